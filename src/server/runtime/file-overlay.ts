@@ -8,9 +8,8 @@ import { constants, write, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { assert } from '../../base/assert.ts';
 
-type Change =
-  | { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array }
-  | { readonly kind: 'truncate'; readonly sizeBytes: number };
+type Write = { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array };
+type Change = Write | { readonly kind: 'truncate'; readonly sizeBytes: number };
 
 /**
  * What is written through such a handle is durable when the write returns. That is one call of the operating
@@ -24,6 +23,14 @@ const WRITE_NOW_MAX_BYTES = 16 * 1024;
 /** If flushes take longer, they go to another thread too. */
 const QUICK_FLUSH_MS = 1;
 
+/**
+ * A preallocated log has a hole behind its last entry. For a write into a hole the file system must also find blocks and
+ * save where they are, which takes longer than the write itself. So one write fills this much of the hole with zeros.
+ */
+const FILL_BYTES = 256 * 1024;
+/** Larger writes would gain less than it costs to write their blocks twice. */
+const FILLING_WRITE_MAX_BYTES = 32 * 1024;
+
 export class FileOverlay {
   readonly #handle: FileHandle;
   /** Opened for files that are flushed again and again. */
@@ -36,6 +43,8 @@ export class FileOverlay {
   #sizeBytes: number;
   #changes: Change[] = [];
   #changedBytes = 0;
+  /** The last part of the file that a write has skipped. It has only zeros, and those before `filledEnd` are on the disk. */
+  #hole: { start: number; filledEnd: number; readonly end: number } | undefined;
   /** End of the last read, and what was read behind it: a recovery reads whole files in small steps. */
   #readEnd = 0;
   #ahead: Block | undefined;
@@ -63,6 +72,11 @@ export class FileOverlay {
 
   writeAt(offset: number, bytes: Uint8Array): void {
     const last = this.#changes.at(-1);
+    if (offset > this.#sizeBytes) {
+      this.#hole = { start: this.#sizeBytes, filledEnd: this.#sizeBytes, end: offset };
+    } else if (this.#hole !== undefined && offset < this.#hole.end) {
+      this.#hole.start = Math.max(this.#hole.start, offset + bytes.length);
+    }
     this.#sizeBytes = Math.max(this.#sizeBytes, offset + bytes.length);
     if (bytes.length === 0 && last?.kind === 'write') return;
     this.#forgetAhead();
@@ -78,6 +92,7 @@ export class FileOverlay {
     this.#forgetAhead();
     this.#changes.push({ kind: 'truncate', sizeBytes });
     this.#sizeBytes = sizeBytes;
+    this.#hole = undefined;
   }
 
   /** At most `sizeBytes` from `offset`, short only at the end of the file. */
@@ -156,7 +171,19 @@ export class FileOverlay {
     if (!this.#isDurable || !isOneWrite || fd === undefined) return undefined;
     this.#takeChanges();
     this.#flushMs *= 0.98;
-    return writeAll(fd, change.bytes, change.offset);
+    return writeAll(fd, this.#withZeros(change), change.offset);
+  }
+
+  /** Returns the bytes of the only change. Zeros follow them if the next write would go into the hole. */
+  #withZeros({ offset, bytes }: Write): Uint8Array {
+    const hole = this.#hole;
+    const end = offset + bytes.length;
+    if (hole?.start !== end || end < hole.filledEnd || end >= hole.end) return bytes;
+    if (bytes.length > FILLING_WRITE_MAX_BYTES) return bytes;
+    hole.filledEnd = Math.min(end + FILL_BYTES, hole.end);
+    const filled = new Uint8Array(hole.filledEnd - offset);
+    filled.set(bytes);
+    return filled;
   }
 
   /** True if the changes are one small write, and the disk has been quick. */
@@ -177,7 +204,8 @@ export class FileOverlay {
     const [change] = this.#takeChanges();
     const fd = this.#durableHandle?.fd;
     assert(change?.kind === 'write' && fd !== undefined, 'one write can be flushed now');
-    const { bytes, offset } = change;
+    const { offset } = change;
+    const bytes = this.#withZeros(change);
     const startedMs = performance.now();
     for (let done = 0; done < bytes.length; ) {
       done += writeSync(fd, bytes, done, bytes.length - done, offset + done);

@@ -168,6 +168,75 @@ describe('files of the runtime', () => {
     await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe('abcd'), 10_000);
   });
 
+  /** Returns a file that was flushed before, and has a hole from its second byte up to its last one. */
+  async function preallocated(name: string, sizeBytes: number): Promise<string> {
+    const path = join(directory, name);
+    await perform({ kind: 'create', path });
+    for (const offset of [0, sizeBytes - 1, 0]) {
+      await perform({ kind: 'write-at', path, offset, bytes: bytes('x') }, { kind: 'flush', path });
+    }
+    return path;
+  }
+
+  test('zeros that fill a hole never replace content, and never make the file longer', async () => {
+    const anyChange = fc.record({
+      kind: fc.constantFrom('next', 'next', 'next', 'anywhere', 'truncate'),
+      offset: fc.nat(700_000),
+      sizeBytes: fc.constantFrom(1, 5000, 30_000, 250_000),
+    });
+    const beforeContent = [
+      { kind: 'anywhere', offset: 100, sizeBytes: 250_000 },
+      { kind: 'next', offset: 0, sizeBytes: 1 },
+    ] as const;
+    let count = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.array(anyChange, { maxLength: 12, size: 'max' }), async (changes) => {
+        let plain = Buffer.alloc(600_000).fill('x', 0, 1).fill('x', 599_999);
+        const path = await preallocated(`log.${count++}`, plain.length);
+        let position = 1;
+        for (const { kind, offset, sizeBytes } of changes) {
+          if (kind === 'truncate') {
+            plain = Buffer.concat([plain], offset);
+            await perform({ kind, path, sizeBytes: offset }, { kind: 'flush', path });
+            continue;
+          }
+          const at = kind === 'next' ? position : offset;
+          if (kind === 'next') position += sizeBytes;
+          plain = Buffer.concat([plain], Math.max(plain.length, at + sizeBytes));
+          const written = plain.subarray(at, at + sizeBytes).fill('y');
+          await perform(
+            { kind: 'write-at', path, offset: at, bytes: Uint8Array.from(written) },
+            { kind: 'flush', path },
+          );
+          expect(readFileSync(path).equals(plain)).toBe(true);
+        }
+      }),
+      { numRuns: 60, endOnFailure: true, examples: [[[...beforeContent]]] },
+    );
+  });
+
+  test.skipIf(process.platform !== 'linux')(
+    'one of many small flushes fills the hole behind it',
+    async () => {
+      const path = await preallocated('log.1', 1_000_000);
+      const write = vi.spyOn(fs, 'writeSync');
+      const writeLater = vi.spyOn(fs, 'write');
+      syncBuiltinESMExports();
+      try {
+        for (let offset = 1; offset < 300_000; offset += 10_000) {
+          const entry = new Uint8Array(10_000);
+          await perform({ kind: 'write-at', path, offset, bytes: entry }, { kind: 'flush', path });
+        }
+        const calls: unknown[][] = [...write.mock.calls, ...writeLater.mock.calls];
+        expect(calls.filter((call) => call[3] === 10_000)).toHaveLength(29);
+        expect(calls.filter((call) => call[3] === 10_000 + 256 * 1024)).toHaveLength(1);
+      } finally {
+        vi.restoreAllMocks();
+        syncBuiltinESMExports();
+      }
+    },
+  );
+
   test('a large file is read from its start to its end', async () => {
     const path = join(directory, 'snapshot.1');
     const content = Uint8Array.from({ length: 2_500_000 }, (_, index) => index % 251);
