@@ -21,6 +21,7 @@ import { TransientMap } from '../../base/transient-map.ts';
 import { ALL_ADDRESSES } from '../core/config.ts';
 import type { Deliver } from './driver.ts';
 import type { PeerAuth } from './peer-auth.ts';
+import { descriptorOf, writePieces } from './socket-write.ts';
 
 /** "host:port" → "host:port". */
 export type DialMap = ReadonlyMap<string, string>;
@@ -46,6 +47,8 @@ export type Accept = (socket: Socket, subject?: string) => void;
 interface Connection {
   readonly id: ConnectionId;
   readonly socket: Socket;
+  /** Set at the first write, if the socket has a descriptor that can be written to. */
+  fd: number | undefined;
   /** Connects this server with another one. */
   readonly isUrgent: boolean;
   readonly output: Uint8Array[];
@@ -67,8 +70,6 @@ interface Connection {
 
 /** What a proxy of the dial map sends once it has reached its target. */
 const PROXY_ANNOUNCEMENT_BYTES = 1;
-/** Below this a turn's output is copied into one buffer; above it, the kernel gathers the pieces. */
-const CONCAT_LIMIT_BYTES = 64 * 1024;
 /**
  * The socket is not read while this much input waits for the core. One turn of the event loop reads up to
  * 2 MB otherwise, and a core that pauses the connection would still get all of it.
@@ -301,6 +302,7 @@ export class Sockets {
     const connection: Connection = {
       id,
       socket,
+      fd: undefined,
       isUrgent,
       output: [],
       outputBytes: 0,
@@ -384,24 +386,15 @@ export class Sockets {
   }
 
   #write(connection: Connection): void {
-    const { output, outputBytes: sizeBytes, socket, written } = connection;
+    const { output, outputBytes: sizeBytes, socket } = connection;
     if (sizeBytes === 0 || socket.destroyed || socket.writableEnded) return;
+    const { sentBytes } = connection;
+    if (sentBytes > 0) output[0] = (output[0] as Uint8Array).subarray(sentBytes);
+    if (connection.writtenBytes === 0) connection.fd = descriptorOf(socket);
     connection.outputBytes = 0;
-    if (connection.sentBytes > 0) {
-      output[0] = (output[0] as Uint8Array).subarray(connection.sentBytes);
-      connection.sentBytes = 0;
-    }
+    connection.sentBytes = 0;
     connection.writtenBytes += sizeBytes;
-    if (output.length === 1) {
-      socket.write(output[0] as Uint8Array, written);
-    } else if (sizeBytes <= CONCAT_LIMIT_BYTES) {
-      socket.write(Buffer.concat(output, sizeBytes), written);
-    } else {
-      socket.cork();
-      for (const bytes of output.slice(0, -1)) socket.write(bytes);
-      socket.write(output.at(-1) as Uint8Array, written);
-      socket.uncork();
-    }
+    writePieces(connection, output, sizeBytes - sentBytes);
     output.length = 0;
   }
 
