@@ -12,9 +12,8 @@
  */
 import { setDefaultResultOrder } from 'node:dns';
 import { readFileSync } from 'node:fs';
-import { PerformanceObserver } from 'node:perf_hooks';
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import type { LogLevel } from './core/seam.ts';
+import { limitHeap } from './runtime/heap-limits.ts';
 import { createLog } from './runtime/log.ts';
 import { type RunningServer, runServer } from './runtime/run-server.ts';
 import type { DialMap } from './runtime/sockets.ts';
@@ -82,38 +81,14 @@ function readDialMap(path: string): DialMap {
   return new Map(Object.entries(JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>));
 }
 
-/** So much memory V8 may use for new objects before it looks which of them are still needed. */
-const NEW_OBJECTS_MAX_BYTES = 32 * 2 ** 20;
-
-/**
- * V8 lets the memory grow to several times of what is in use before it frees the rest. This lets it grow by half. After
- * many writes the server has 40 MB less. While it reads its data there is nothing to free, so the settings would only cost
- * time.
- */
+/** While the server reads its data there is nothing to free, so the limits would only cost time. */
 function saveMemory(server: RunningServer): void {
   const timer = setInterval(() => {
     if (!server.isServing()) return;
-    setFlagsFromString('--heap-growing-percent=50');
-    limitNewObjects();
+    limitHeap();
     clearInterval(timer);
   }, 100);
   timer.unref();
-}
-
-/**
- * From Node.js 22 on, new objects may take 128 MB. Until then none of their array buffers are freed either, so V8 searches
- * all of its memory again and again. That takes a fifth of the time of large writes. The limit itself can only be set when
- * a process starts, but the growth can be stopped later.
- */
-function limitNewObjects(): void {
-  let isGrowing = true;
-  new PerformanceObserver(() => {
-    const space = getHeapSpaceStatistics().find((one) => one.space_name === 'new_space');
-    const mayGrow = space === undefined || space.space_size < NEW_OBJECTS_MAX_BYTES;
-    if (mayGrow === isGrowing) return;
-    isGrowing = mayGrow;
-    setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`);
-  }).observe({ entryTypes: ['gc'] });
 }
 
 function stopOnSignals(requestStop: () => void): void {
