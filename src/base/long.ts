@@ -1,6 +1,6 @@
 /**
- * Splits a signed 64-bit integer into two ints, and joins them again. A DataView does this several times as fast as shifts of
- * bigints.
+ * Splits a signed 64-bit integer into two ints, and joins them again. Arrays over the same memory do this several times as
+ * fast as shifts of bigints, and as the methods of a DataView for bigints.
  */
 
 /** Two signed ints. */
@@ -9,15 +9,26 @@ export interface Halves {
   readonly low: number;
 }
 
-const view = new DataView(new ArrayBuffer(8));
+const longs = BigInt64Array.of(1n);
+const ints = new Int32Array(longs.buffer);
+/** The order of the halves depends on the processor. */
+const LOW = ints.indexOf(1);
+const HIGH = 1 - LOW;
 
 export function halvesOf(long: bigint): Halves {
-  view.setBigInt64(0, long);
-  return { high: view.getInt32(0), low: view.getInt32(4) };
+  longs[0] = long;
+  return { high: ints[HIGH] as number, low: ints[LOW] as number };
 }
 
 export function longOf(high: number, low: number): bigint {
-  view.setInt32(0, high);
-  view.setInt32(4, low);
-  return view.getBigInt64(0);
+  ints[HIGH] = high;
+  ints[LOW] = low;
+  return longs[0] as bigint;
+}
+
+/** Does the same as `view.setBigInt64(at, long)`. */
+export function setLong(view: DataView, at: number, long: bigint): void {
+  longs[0] = long;
+  view.setInt32(at, ints[HIGH] as number);
+  view.setInt32(at + 4, ints[LOW] as number);
 }

@@ -18,6 +18,14 @@ const isLittleEndian = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
 /** So many words fit before one of the two sums in an integer leaves its 16 bits. */
 const ADLER_BLOCK_WORDS = 22;
 
+/** Copies as many of the bytes from `start` up to `stop` as fit into `copiedWords`. Returns the number of whole words. */
+function copyWords(bytes: Uint8Array, start: number, stop: number): number {
+  const end = Math.min(start + copy.length, stop);
+  // A part of an array is slow to make.
+  copy.set(end - start === bytes.length ? bytes : bytes.subarray(start, end));
+  return (end - start) >>> 2;
+}
+
 /** Of the bytes from `start` up to `stop`. */
 export function adler32(
   bytes: Uint8Array,
@@ -28,10 +36,7 @@ export function adler32(
   let at = start;
   let sums = previous;
   while (stop - at >= ADLER_COPIED_MIN_BYTES && isLittleEndian) {
-    const end = Math.min(at + ADLER_STRIDE_BYTES, stop);
-    // A part of an array is slow to make.
-    copy.set(end - at === bytes.length ? bytes : bytes.subarray(at, end));
-    const words = (end - at) >>> 2;
+    const words = copyWords(bytes, at, stop);
     sums = adler32OfWords(words, sums);
     at += 4 * words;
   }
@@ -100,24 +105,37 @@ const CRC_5 = nextTable(CRC_4);
 const CRC_6 = nextTable(CRC_5);
 const CRC_7 = nextTable(CRC_6);
 
+/** From this size on, bytes are copied and then summed as words. An engine checks much less when it reads a constant array. */
+const CRC_COPIED_MIN_BYTES = 32;
+
 export function crc32(bytes: Uint8Array, previous = 0): number {
   let crc = ~previous;
   let at = 0;
-  for (const end = bytes.length - 7; at < end; at += 8) {
-    crc =
-      (CRC_7[(crc ^ (bytes[at] as number)) & 0xff] as number) ^
-      (CRC_6[((crc >>> 8) ^ (bytes[at + 1] as number)) & 0xff] as number) ^
-      (CRC_5[((crc >>> 16) ^ (bytes[at + 2] as number)) & 0xff] as number) ^
-      (CRC_4[(crc >>> 24) ^ (bytes[at + 3] as number)] as number) ^
-      (CRC_3[bytes[at + 4] as number] as number) ^
-      (CRC_2[bytes[at + 5] as number] as number) ^
-      (CRC_1[bytes[at + 6] as number] as number) ^
-      (CRC_0[bytes[at + 7] as number] as number);
+  while (bytes.length - at >= CRC_COPIED_MIN_BYTES && isLittleEndian) {
+    const words = copyWords(bytes, at, bytes.length) & ~1;
+    for (let word = 0; word < words; word += 2) {
+      crc = crcOfTwo(crc ^ (copiedWords[word] as number), copiedWords[word + 1] as number);
+    }
+    at += 4 * words;
   }
   for (; at < bytes.length; at++) {
     crc = (crc >>> 8) ^ (CRC_0[(crc ^ (bytes[at] as number)) & 0xff] as number);
   }
   return ~crc >>> 0;
+}
+
+/** One step over eight bytes, which come as two words with the lowest byte first. `first` has the sum so far mixed in. */
+function crcOfTwo(first: number, second: number): number {
+  return (
+    (CRC_7[first & 0xff] as number) ^
+    (CRC_6[(first >>> 8) & 0xff] as number) ^
+    (CRC_5[(first >>> 16) & 0xff] as number) ^
+    (CRC_4[first >>> 24] as number) ^
+    (CRC_3[second & 0xff] as number) ^
+    (CRC_2[(second >>> 8) & 0xff] as number) ^
+    (CRC_1[(second >>> 16) & 0xff] as number) ^
+    (CRC_0[second >>> 24] as number)
+  );
 }
 
 /** CRC-32 of the integers from `start` up to `stop`, with their bytes in the order of the memory. */
@@ -133,17 +151,7 @@ export function crc32OfWords(
   let crc = ~previous;
   let at = start;
   for (const end = stop - 1; at < end; at += 2) {
-    crc ^= words[at] as number;
-    const next = words[at + 1] as number;
-    crc =
-      (CRC_7[crc & 0xff] as number) ^
-      (CRC_6[(crc >>> 8) & 0xff] as number) ^
-      (CRC_5[(crc >>> 16) & 0xff] as number) ^
-      (CRC_4[crc >>> 24] as number) ^
-      (CRC_3[next & 0xff] as number) ^
-      (CRC_2[(next >>> 8) & 0xff] as number) ^
-      (CRC_1[(next >>> 16) & 0xff] as number) ^
-      (CRC_0[next >>> 24] as number);
+    crc = crcOfTwo(crc ^ (words[at] as number), words[at + 1] as number);
   }
   if (at < stop) {
     crc ^= words[at] as number;

@@ -8,7 +8,7 @@
  */
 import { ByteQueue } from '../base/byte-queue.ts';
 import { copyBytes, plainArray } from '../base/slab.ts';
-import { MalformedError } from './jute.ts';
+import { intAt, MalformedError } from './jute.ts';
 
 const LENGTH_BYTES = 4;
 
@@ -79,11 +79,7 @@ export class FrameReader {
     const chunk = this.#chunk;
     const bytes = chunk ?? this.#queue.bytes;
     const offset = chunk === undefined ? this.#queue.offset : this.#chunkAt;
-    const length =
-      ((bytes[offset] as number) << 24) |
-      ((bytes[offset + 1] as number) << 16) |
-      ((bytes[offset + 2] as number) << 8) |
-      (bytes[offset + 3] as number);
+    const length = intAt(bytes, offset);
     const isLong = length > this.#maxSizeBytes;
     if (length < this.#minSizeBytes || (isLong && this.#keptOfLong === undefined)) {
       const bounds = `${this.#minSizeBytes}..${this.#maxSizeBytes}`;

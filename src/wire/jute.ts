@@ -10,6 +10,7 @@
  *
  * Upstream: BinaryInputArchive, BinaryOutputArchive, zookeeper.jute.
  */
+import { longOf, setLong } from '../base/long.ts';
 import { copyBytes } from '../base/slab.ts';
 import { StacklessError } from '../base/stackless-error.ts';
 
@@ -38,9 +39,6 @@ export const JUTE_MAX_BUFFER = 0xfffff;
 /** A leading byte order mark is part of the string, as in Java. */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
-/** A long goes through this view, because a view for each reader costs more than the rest of it. */
-const longBytes = new Uint8Array(8);
-const longView = new DataView(longBytes.buffer);
 
 /**
  * Where the buffers that a reader returns lie. `own`: each has memory of its own and can be kept for long.
@@ -56,20 +54,15 @@ const RECENT_MAX_LENGTH = 64;
 
 /** Returns the same as the decoder. To find a recent text is faster, and that text has its hash for maps already. */
 function readText(bytes: Uint8Array, start: number, end: number): string {
+  if (end - start > RECENT_MAX_LENGTH) return decoder.decode(bytes.subarray(start, end));
   let hash = 0;
-  let all = end - start > RECENT_MAX_LENGTH ? 0x80 : 0;
-  for (let at = start; at < end && all < 0x80; at++) {
-    const byte = bytes[at] as number;
-    hash = (Math.imul(hash, 31) + byte) | 0;
-    all |= byte;
-  }
-  // Only in plain ASCII is each byte a character of its own, as `isText` needs it.
-  if (all >= 0x80) return decoder.decode(bytes.subarray(start, end));
+  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
   const place = (hash ^ (hash >>> 12)) & (RECENT_TEXTS - 1);
   const recent = recentTexts[place] as string;
   if (isText(recent, bytes, start, end)) return recent;
   const text = decoder.decode(bytes.subarray(start, end));
-  recentTexts[place] = text;
+  // `isText` needs one character for each byte. Those of a text like this are ASCII, or U+FFFD, which equals no byte.
+  if (text.length === end - start) recentTexts[place] = text;
   return text;
 }
 
@@ -79,6 +72,16 @@ function isText(text: string, bytes: Uint8Array, start: number, end: number): bo
     if (text.charCodeAt(at - start) !== bytes[at]) return false;
   }
   return true;
+}
+
+/** The int that begins at `at`. All four bytes must be there. */
+export function intAt(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at] as number) << 24) |
+    ((bytes[at + 1] as number) << 16) |
+    ((bytes[at + 2] as number) << 8) |
+    (bytes[at + 3] as number)
+  );
 }
 
 const UNKNOWN_PLACE = Object.freeze({ record: '?', field: '?' });
@@ -130,19 +133,11 @@ export class JuteReader {
     return this.bytes[this.#take(1)] !== 0;
   }
   int(): number {
-    const at = this.#take(4);
-    const { bytes } = this;
-    return (
-      ((bytes[at] as number) << 24) |
-      ((bytes[at + 1] as number) << 16) |
-      ((bytes[at + 2] as number) << 8) |
-      (bytes[at + 3] as number)
-    );
+    return intAt(this.bytes, this.#take(4));
   }
   long(): bigint {
     const at = this.#take(8);
-    for (let index = 0; index < 8; index++) longBytes[index] = this.bytes[at + index] as number;
-    return longView.getBigInt64(0);
+    return longOf(intAt(this.bytes, at), intAt(this.bytes, at + 4));
   }
 
   /** The next int, without reading past it. */
@@ -297,7 +292,7 @@ export class JuteWriter {
   }
   long(value: bigint): void {
     const at = this.#grow(8);
-    this.#scratch.view.setBigInt64(at, value);
+    setLong(this.#scratch.view, at, value);
   }
   buffer(value: Uint8Array | null): void {
     if (value === null) {

@@ -12,6 +12,7 @@ import {
   buffer,
   type Infer,
   int,
+  intAt,
   JUTE_MAX_BUFFER,
   JuteReader,
   JuteWriter,
@@ -133,11 +134,7 @@ export function tryReadPacket(
 }
 
 function lengthAt(bytes: Uint8Array, at: number, maxSizeBytes: number): number {
-  const value =
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number);
+  const value = intAt(bytes, at);
   if (value < -1 || value > maxSizeBytes) {
     throw new MalformedError(`length ${value} is out of bounds`, {
       record: 'QuorumPacket',

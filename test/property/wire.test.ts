@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ByteQueue } from '../../src/base/byte-queue.ts';
-import { halvesOf, longOf } from '../../src/base/long.ts';
+import { halvesOf, longOf, setLong } from '../../src/base/long.ts';
 import { parseQuorumVerifier, QuorumVerifier } from '../../src/server/core/quorum-verifier.ts';
-import { isValidPath } from '../../src/server/core/tree/path.ts';
+import { isValidPath, parentPath } from '../../src/server/core/tree/path.ts';
 import { zeroStat } from '../../src/server/core/tree/znode.ts';
 import { adler32, crc32, crc32OfInts, crc32OfWords } from '../../src/wire/checksum.ts';
 import * as client from '../../src/wire/client.ts';
@@ -255,6 +255,9 @@ describe('tuned code equals plain code', () => {
         const { high, low } = halvesOf(long);
         expect([high, low]).toEqual([Number(long >> 32n), Number(BigInt.asIntN(32, long))]);
         expect(longOf(high, low)).toBe(long);
+        const view = new DataView(new ArrayBuffer(9));
+        setLong(view, 1, long);
+        expect(view.getBigInt64(1)).toBe(long);
       }),
     );
   });
@@ -297,14 +300,29 @@ describe('tuned code equals plain code', () => {
   });
 
   test('CRC-32 is that of one byte after the other', () => {
+    const shortOrLong = fc.oneof(
+      fc.uint8Array({ maxLength: 80, size: 'max' }),
+      fc.uint8Array({ maxLength: 8000, size: 'max' }),
+    );
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 40 }), fc.nat(), (bytes, cut) => {
+      fc.property(shortOrLong, fc.nat(), (bytes, cut) => {
         const plain = bytes.reduce((crc, byte) => crc32(Uint8Array.of(byte), crc), 0);
         const at = cut % (bytes.length + 1);
         expect(crc32(bytes)).toBe(plain);
         expect(crc32(bytes.subarray(at), crc32(bytes.subarray(0, at)))).toBe(plain);
       }),
-      { numRuns: 300 },
+      { numRuns: 300, endOnFailure: true },
+    );
+  });
+
+  test('the parent of a path stands before its last slash, whichever paths came before', () => {
+    const anyPath = fc.string({ unit: fc.constantFrom('/', 'a', 'b'), maxLength: 4 });
+    fc.assert(
+      fc.property(fc.array(anyPath), (paths) => {
+        const plain = paths.map((path) => /^(.*)\/[^/]*$/.exec(path)?.[1]);
+        expect(paths.map(parentPath)).toEqual(plain);
+      }),
+      { numRuns: 500 },
     );
   });
 
@@ -335,6 +353,8 @@ describe('tuned code equals plain code', () => {
       }),
       { numRuns: 2000 },
     );
+    const paths = Array.from({ length: 0x10000 }, (_, unit) => `/a${String.fromCharCode(unit)}`);
+    expect(paths.filter((path) => isValidPath(path) !== isPlainlyValid(path))).toEqual([]);
   });
 
   test('numbers are read as a DataView reads them', () => {

@@ -32,48 +32,35 @@ export function clientPath(path: string): string {
   return path === ROOT ? '/' : path;
 }
 
+/** Requests often name the same parent. With the same string, maps and comparisons need not read it again. */
+let lastParent = ROOT;
+let lastChild = '/';
+
 /** Returns the key of the parent, or undefined if the path has no slash and so no parent. */
 export function parentPath(path: string): string | undefined {
+  if (path === lastChild) return lastParent;
   const slash = path.lastIndexOf('/');
-  return slash === -1 ? undefined : path.substring(0, slash);
+  if (slash === -1) return undefined;
+  lastChild = path;
+  if (slash !== lastParent.length || !path.startsWith(lastParent)) {
+    lastParent = path.substring(0, slash);
+  }
+  return lastParent;
 }
 
 export function childName(path: string): string {
   return path.substring(path.lastIndexOf('/') + 1);
 }
 
-const SLASH = 0x2f;
-const DOT = 0x2e;
+/**
+ * Finds a component that is empty, "." or "..", or a forbidden UTF-16 unit: control characters, surrogates, the private
+ * use area, and specials.
+ */
+const FORBIDDEN = /\/\.{0,2}(?:\/|$)|[^ -~\u00a0-\ud7ff\uf900-\uffef]/;
 
 /** The full check of a path that a write may store or name. */
 export function isValidPath(path: string): boolean {
-  if (!path.startsWith('/')) return false;
-  if (path === '/') return true;
-  // Where the present component begins, and whether it has anything but dots.
-  let start = 1;
-  let isDots = true;
-  for (let index = 1; index <= path.length; index++) {
-    const unit = index === path.length ? SLASH : path.charCodeAt(index);
-    if (unit === SLASH) {
-      if (index === start || (isDots && index - start <= 2)) return false;
-      start = index + 1;
-      isDots = true;
-    } else {
-      if (isForbiddenUnit(unit)) return false;
-      if (unit !== DOT) isDots = false;
-    }
-  }
-  return true;
-}
-
-/** Control characters, surrogates and the private use area, and specials, by UTF-16 code unit. */
-function isForbiddenUnit(unit: number): boolean {
-  return (
-    unit <= 0x1f ||
-    (unit >= 0x7f && unit <= 0x9f) ||
-    (unit >= 0xd800 && unit <= 0xf8ff) ||
-    unit >= 0xfff0
-  );
+  return path === '/' || (path.startsWith('/') && !FORBIDDEN.test(path));
 }
 
 /**
