@@ -56,7 +56,8 @@ const changeOf = (key: number) => ({
 
 const requests: Readonly<Record<RequestName, (xid: number) => Uint8Array>> = {
   getData: (xid) => pathWatch(xid, OpCode.getData, `/key/${xid % KEYS}`),
-  getChildren: (xid) => pathWatch(xid, OpCode.getChildren, '/large'),
+  // The server keeps the list that it has encoded last, so two lists take turns.
+  getChildren: (xid) => pathWatch(xid, OpCode.getChildren, `/large${xid % 2}`),
   create: (xid) => createOf(xid, `/key/${xid}`),
   setData: (xid) => encodeRequest({ xid, type: OpCode.setData }, SetDataRequest, changeOf(xid)),
   multi: (xid) => {
@@ -84,11 +85,11 @@ class Load {
       return { server, id };
     });
     ensemble.settle();
-    this.#send([createOf(1, '/key'), createOf(2, '/large')]);
+    this.#send([createOf(1, '/key'), createOf(2, '/large0'), createOf(3, '/large1')]);
     this.#send([
-      ...Array.from({ length: KEYS }, (_, index) => createOf(3 + index, `/key/${index}`)),
-      ...Array.from({ length: LARGE_NODE_CHILDREN }, (_, index) =>
-        createOf(3 + KEYS + index, `/large/child-${String(index).padStart(10, '0')}`),
+      ...Array.from({ length: KEYS }, (_, index) => createOf(4 + index, `/key/${index}`)),
+      ...Array.from({ length: 2 * LARGE_NODE_CHILDREN }, (_, index) =>
+        createOf(4 + KEYS + index, `/large${index % 2}/child-${String(index).padStart(10, '0')}`),
       ),
     ]);
   }

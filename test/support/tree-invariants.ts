@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import type { Database } from '../../src/server/core/database.ts';
 import type { DataTree } from '../../src/server/core/tree/data-tree.ts';
-import type { Znode } from '../../src/server/core/tree/node-table.ts';
+import type { Znode } from '../../src/server/core/tree/node-row.ts';
 import { ownerKind } from '../../src/server/core/tree/znode.ts';
 
 const hex = (data: Uint8Array | null) =>

@@ -4,7 +4,8 @@ import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PersistedStat } from '../../../src/server/core/snapshot-port.ts';
-import { NodeTable, type Znode } from '../../../src/server/core/tree/node-table.ts';
+import type { Znode } from '../../../src/server/core/tree/node-row.ts';
+import { NodeTable } from '../../../src/server/core/tree/node-table.ts';
 import { childName, parentPath } from '../../../src/server/core/tree/path.ts';
 import { TreeView } from '../../../src/server/core/tree/tree-view.ts';
 import {
@@ -188,8 +189,24 @@ function arrayBytes(): number {
   return process.memoryUsage().arrayBuffers;
 }
 
+test('keeps every key of an ACL', () => {
+  const stat = createdStat(1n, 1n, 0n);
+  for (const aclKey of [-1n, 0n, 1n, 63n, 64n, 2n ** 31n, 2n ** 32n + 1n, -(2n ** 32n)]) {
+    const node = new NodeTable().add({ path: '/a', data: null, aclKey, stat }, undefined);
+    expect(node.aclKey).toBe(aclKey);
+  }
+});
+
+test('does not find a parent that was removed while its row is kept', () => {
+  const pair = new Pair();
+  for (const added of ['/a', '/a/b']) pair.add(added);
+  pair.table.keepRows();
+  for (const removed of ['/a/b', '/a']) pair.remove(removed);
+  pair.check('/a');
+});
+
 test('copies a stat as ints, with the same bytes and fields as the plain one', () => {
-  const owners = [0n, 77n, -77n, CONTAINER_OWNER, ttlOwner(5000n)];
+  const owners = [0n, 77n, 2n ** 32n, -77n, CONTAINER_OWNER, ttlOwner(5000n)];
   for (const [index, owner] of owners.entries()) {
     const stat = { ...createdStat(BigInt(index) - 2n, 2n ** 40n, owner), version: -1, cversion: 7 };
     const node = new NodeTable().add(

@@ -13,6 +13,7 @@ const step = fc.record({
 
 test('keeps what was added, wherever it moves, and never changes a large value that it has returned', () => {
   let moves = 0;
+  let overwrites = 0;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const places = new Map<number, number>();
@@ -28,6 +29,12 @@ test('keeps what was added, wherever it moves, and never changes a large value t
         if (before !== undefined) {
           const value = plain.get(owner) as Uint8Array;
           if (value.length > SHARED_MAX_BYTES) returned.push([store.get(before), value]);
+          const next = new Uint8Array(sizeBytes ?? 0).fill(index);
+          if (sizeBytes !== undefined && store.overwrite(before, next)) {
+            plain.set(owner, next);
+            overwrites++;
+            return;
+          }
           places.delete(owner);
           plain.delete(owner);
           store.remove(before);
@@ -48,6 +55,7 @@ test('keeps what was added, wherever it moves, and never changes a large value t
     { numRuns: 200 },
   );
   expect(moves).toBeGreaterThan(100);
+  expect(overwrites).toBeGreaterThan(100);
 });
 
 test('uses the memory of what was replaced again', () => {

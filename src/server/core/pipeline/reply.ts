@@ -16,7 +16,7 @@ import {
 import type { JuteWriter } from '../../../wire/jute.ts';
 import type { Applied } from '../database.ts';
 import type { DataTree } from '../tree/data-tree.ts';
-import type { Znode } from '../tree/node-table.ts';
+import type { Znode } from '../tree/node-row.ts';
 import type { PartResult } from '../tree/txn-effect.ts';
 import type { WatchEvent } from '../watch/catch-up.ts';
 import { readMulti } from './operation.ts';

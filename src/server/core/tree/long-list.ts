@@ -1,11 +1,12 @@
 /**
  * The long list of children that was encoded last. Clients that watch the children of one node all ask for the same list
  * after a change. To encode a list of 100,000 names for each of them would keep all other clients waiting.
+ * Upstream: ResponseCache.
  */
 import { JuteWriter } from '../../../wire/jute.ts';
 
 /** From so many children on, a list is kept. */
-export const LONG_LIST = 2000;
+export const LONG_LIST = 64;
 
 export class LongList {
   /** The row of the parent in the table of nodes. */

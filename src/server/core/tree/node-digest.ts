@@ -17,7 +17,9 @@ export function contentDigest(path: string, data: Uint8Array | null): number {
   return data === null ? crc : crc32(data, crc);
 }
 
-const isOutside = (path: string): boolean => path.startsWith(OUTSIDE);
+/** One character rules out most paths, and is faster to compare. */
+const isOutside = (path: string): boolean =>
+  path.length > 1 && path.charCodeAt(1) === OUTSIDE.charCodeAt(1) && path.startsWith(OUTSIDE);
 
 /** What a node adds to the digest of the tree; 0 for what lies below /zookeeper. */
 export function nodeDigest(path: string, content: number, { ints }: FutureStat): number {
@@ -57,9 +59,9 @@ export class DigestSum {
 
   /** The part of one node changes. */
   change(before: number, after: number): void {
-    const low = this.#low + after - before;
+    const low = (this.#low >>> 0) + after - before;
     const carry = low < 0 ? -1 : low >= 2 ** 32 ? 1 : 0;
-    this.#low = low >>> 0;
+    this.#low = low | 0;
     this.#high = (this.#high + carry) | 0;
   }
 }

@@ -10,21 +10,32 @@
  * Upstream: NodeHashMapImpl, which is a concurrent map.
  */
 import { assert } from '../../../base/assert.ts';
-import { StatInts } from '../../../wire/client.ts';
 import type { JuteWriter } from '../../../wire/jute.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
-import { FutureStat } from './future-stat.ts';
 import { LONG_LIST, LongList } from './long-list.ts';
-import { contentDigest, storedDigest } from './node-digest.ts';
+import { contentDigest } from './node-digest.ts';
+import {
+  CHILD_COUNT,
+  CONTENT,
+  DATA,
+  DIGEST,
+  doubled,
+  FIRST_CHILD,
+  HASH,
+  INTEGERS,
+  LAST_CHILD,
+  NEXT_IN_BUCKET,
+  OLDER_SIBLING,
+  PAGE_BITS,
+  PAGE_ROWS,
+  PARENT,
+  Page,
+  STAT_BYTES,
+  YOUNGER_SIBLING,
+  Znode,
+} from './node-row.ts';
 import { NO_PLACE, ValueStore } from './value-store.ts';
-import { shownOwner } from './znode.ts';
 
-/**
- * A page has memory for this many rows, so that the table grows without copying. An operating system gives the
- * memory only when it is used. With fewer and larger pages a processor keeps more of what leads to a row.
- */
-const PAGE_ROWS = 4096;
-const PAGE_BITS = 12;
 /** So many free rows stay when a page is given back. With fewer, a few nodes that come and go could need it again and again. */
 const SPARE_ROWS = PAGE_ROWS / 2;
 /** The first page begins with so many rows, and so many buckets. It doubles until it is as large as the others. */
@@ -32,274 +43,6 @@ const FIRST_ROWS = 128;
 const BUCKET_PAGE_SIZE = 16_384;
 const BUCKET_PAGE_BITS = 14;
 const NO_ROW = -1;
-
-/** Places of the integers of a row. Nodes are named by their rows. */
-const HASH = 0;
-/** The next row with a hash of the same bucket. It lies beside the hash, as a search reads both. */
-const NEXT_IN_BUCKET = 1;
-const DIGEST = 2;
-const PARENT = 3;
-const FIRST_CHILD = 4;
-const LAST_CHILD = 5;
-const OLDER_SIBLING = 6;
-const YOUNGER_SIBLING = 7;
-const CHILD_COUNT = 8;
-/** Where the store has the data. */
-const DATA = 9;
-/** The part of the digest that only changes with the data. */
-const CONTENT = 10;
-const INTEGERS = 11;
-
-/** Places of the other numbers of a row, in bytes: the key of its ACL, and its stat in the order of a snapshot. */
-const ACL_KEY = 0;
-const CZXID = 8;
-const MZXID = 16;
-const CTIME = 24;
-const MTIME = 32;
-const VERSION = 40;
-const CVERSION = 44;
-const AVERSION = 48;
-const OWNER = 52;
-const PZXID = 60;
-const STAT_BYTES = 68;
-
-class Page {
-  integers: Int32Array;
-  bytes: Uint8Array;
-  /** Views of the same memory. */
-  stats: DataView;
-  words: Int32Array;
-  /** Undefined where the row is free. */
-  readonly paths: Array<string | undefined>;
-  /** Its rows that can be used again, counted from its first one. */
-  readonly free: number[] = [];
-  readonly values: ValueStore;
-
-  constructor(values: ValueStore, rows: number) {
-    this.integers = new Int32Array(rows * INTEGERS);
-    this.bytes = new Uint8Array(rows * STAT_BYTES);
-    this.stats = new DataView(this.bytes.buffer);
-    this.words = new Int32Array(this.bytes.buffer);
-    this.paths = new Array<string | undefined>(rows).fill(undefined);
-    this.values = values;
-  }
-
-  /** Doubles the rows. */
-  grow(): void {
-    const { integers, bytes, paths } = this;
-    this.integers = doubled(integers);
-    this.bytes = new Uint8Array(2 * bytes.length);
-    this.bytes.set(bytes);
-    this.stats = new DataView(this.bytes.buffer);
-    this.words = new Int32Array(this.bytes.buffer);
-    for (let rows = paths.length; rows > 0; rows--) paths.push(undefined);
-  }
-}
-
-function doubled(integers: Int32Array): Int32Array {
-  const larger = new Int32Array(2 * integers.length);
-  larger.set(integers);
-  return larger;
-}
-
-/** One node. It shows the present state until the node is removed. */
-export class Znode {
-  readonly row: number;
-  readonly #page: Page;
-  /** Where its integers begin, and where its stat begins. */
-  readonly #integers: number;
-  readonly #stat: number;
-
-  constructor(page: Page, row: number) {
-    const index = row & (PAGE_ROWS - 1);
-    this.row = row;
-    this.#page = page;
-    this.#integers = index * INTEGERS;
-    this.#stat = index * STAT_BYTES;
-  }
-
-  /** "" for the root. */
-  get path(): string {
-    return this.#page.paths[this.row & (PAGE_ROWS - 1)] as string;
-  }
-  /** Copy what is needed after the next change of the tree. */
-  get data(): Uint8Array | null {
-    const { integers, values } = this.#page;
-    const place = (integers[this.#integers + DATA] as number) >>> 0;
-    return place === NO_PLACE ? null : values.get(place);
-  }
-  /** The node keeps a copy, or the array itself if it is large. `content` is CRC-32 of path and data. */
-  setData(data: Uint8Array | null, content = contentDigest(this.path, data)): void {
-    const { integers, values } = this.#page;
-    const at = this.#integers + DATA;
-    const before = (integers[at] as number) >>> 0;
-    if (before !== NO_PLACE) values.remove(before);
-    integers[at] = data === null ? NO_PLACE : values.add(this.row, data);
-    integers[this.#integers + CONTENT] = content;
-  }
-  get dataLength(): number {
-    const { integers, values } = this.#page;
-    const place = (integers[this.#integers + DATA] as number) >>> 0;
-    return place === NO_PLACE ? 0 : values.lengthOf(place);
-  }
-  get childCount(): number {
-    return this.#page.integers[this.#integers + CHILD_COUNT] as number;
-  }
-  /** CRC-32 that this node adds to the digest of the tree; 0 for nodes outside it. */
-  get digest(): number {
-    return (this.#page.integers[this.#integers + DIGEST] as number) >>> 0;
-  }
-  /** CRC-32 of path and data. */
-  get content(): number {
-    return this.#page.integers[this.#integers + CONTENT] as number;
-  }
-  /** Computes the digest again after a change, and returns it. */
-  renewDigest(): number {
-    const { integers, words } = this.#page;
-    const digest = storedDigest(this.path, this.content, words, (this.#stat + CZXID) / 4);
-    integers[this.#integers + DIGEST] = digest;
-    return digest;
-  }
-
-  get aclKey(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + ACL_KEY);
-  }
-  set aclKey(key: bigint) {
-    this.#page.stats.setBigInt64(this.#stat + ACL_KEY, key);
-  }
-  get mzxid(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + MZXID);
-  }
-  get ephemeralOwner(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + OWNER);
-  }
-  get pzxid(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + PZXID);
-  }
-  set pzxid(zxid: bigint) {
-    this.#page.stats.setBigInt64(this.#stat + PZXID, zxid);
-  }
-  get cversion(): number {
-    return this.#page.stats.getInt32(this.#stat + CVERSION);
-  }
-  set cversion(cversion: number) {
-    this.#page.stats.setInt32(this.#stat + CVERSION, cversion);
-  }
-  set aversion(aversion: number) {
-    this.#page.stats.setInt32(this.#stat + AVERSION, aversion);
-  }
-
-  setStat(stat: PersistedStat): void {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    stats.setBigInt64(at + CZXID, stat.czxid);
-    stats.setBigInt64(at + MZXID, stat.mzxid);
-    stats.setBigInt64(at + CTIME, stat.ctime);
-    stats.setBigInt64(at + MTIME, stat.mtime);
-    stats.setInt32(at + VERSION, stat.version);
-    stats.setInt32(at + CVERSION, stat.cversion);
-    stats.setInt32(at + AVERSION, stat.aversion);
-    stats.setBigInt64(at + OWNER, stat.ephemeralOwner);
-    stats.setBigInt64(at + PZXID, stat.pzxid);
-  }
-
-  /** What a write of the data changes. */
-  setModified(zxid: bigint, timeMs: bigint, version: number): void {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    stats.setBigInt64(at + MZXID, zxid);
-    stats.setBigInt64(at + MTIME, timeMs);
-    stats.setInt32(at + VERSION, version);
-  }
-
-  /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
-  writeStat(writer: JuteWriter): void {
-    const { bytes, stats } = this.#page;
-    const at = this.#stat;
-    const { childCount } = this;
-    writer.raw(bytes.subarray(at + CZXID, at + CVERSION));
-    writer.int((2 * stats.getInt32(at + CVERSION) - childCount) | 0);
-    writer.int(stats.getInt32(at + AVERSION));
-    writer.long(shownOwner(stats.getBigInt64(at + OWNER)));
-    writer.int(this.dataLength);
-    writer.int(childCount);
-    writer.raw(bytes.subarray(at + PZXID, at + STAT_BYTES));
-  }
-
-  /** What `wireStat` returns, several times as fast. Later changes do not reach it. */
-  get statInts(): StatInts {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    const { childCount } = this;
-    const hasOwner = shownOwner(this.ephemeralOwner) !== 0n;
-    return new StatInts([
-      stats.getInt32(at + CZXID),
-      stats.getInt32(at + CZXID + 4),
-      stats.getInt32(at + MZXID),
-      stats.getInt32(at + MZXID + 4),
-      stats.getInt32(at + CTIME),
-      stats.getInt32(at + CTIME + 4),
-      stats.getInt32(at + MTIME),
-      stats.getInt32(at + MTIME + 4),
-      stats.getInt32(at + VERSION),
-      (2 * stats.getInt32(at + CVERSION) - childCount) | 0,
-      stats.getInt32(at + AVERSION),
-      hasOwner ? stats.getInt32(at + OWNER) : 0,
-      hasOwner ? stats.getInt32(at + OWNER + 4) : 0,
-      this.dataLength,
-      childCount,
-      stats.getInt32(at + PZXID),
-      stats.getInt32(at + PZXID + 4),
-    ]);
-  }
-
-  /** The same fields as `stat`. Later changes do not reach it. */
-  get futureStat(): FutureStat {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    return new FutureStat([
-      stats.getInt32(at + CZXID),
-      stats.getInt32(at + CZXID + 4),
-      stats.getInt32(at + MZXID),
-      stats.getInt32(at + MZXID + 4),
-      stats.getInt32(at + PZXID),
-      stats.getInt32(at + PZXID + 4),
-      stats.getInt32(at + CTIME),
-      stats.getInt32(at + CTIME + 4),
-      stats.getInt32(at + MTIME),
-      stats.getInt32(at + MTIME + 4),
-      stats.getInt32(at + VERSION),
-      stats.getInt32(at + CVERSION),
-      stats.getInt32(at + AVERSION),
-      stats.getInt32(at + OWNER),
-      stats.getInt32(at + OWNER + 4),
-    ]);
-  }
-
-  /** Writes the node as `NodeEntry` does: path, data, key of the ACL and stat. */
-  writeEntry(writer: JuteWriter): void {
-    writer.ustring(this.path);
-    writer.buffer(this.data);
-    writer.raw(this.#page.bytes.subarray(this.#stat, this.#stat + STAT_BYTES));
-  }
-
-  /** A copy, which later changes do not reach. */
-  get stat(): PersistedStat {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    return {
-      czxid: stats.getBigInt64(at + CZXID),
-      mzxid: stats.getBigInt64(at + MZXID),
-      ctime: stats.getBigInt64(at + CTIME),
-      mtime: stats.getBigInt64(at + MTIME),
-      version: stats.getInt32(at + VERSION),
-      cversion: stats.getInt32(at + CVERSION),
-      aversion: stats.getInt32(at + AVERSION),
-      ephemeralOwner: stats.getBigInt64(at + OWNER),
-      pzxid: stats.getBigInt64(at + PZXID),
-    };
-  }
-}
 
 /** What a new node has. */
 export interface NewNode {
@@ -327,6 +70,8 @@ export class NodeTable {
   #size = 0;
   /** The node that was asked for last: a request needs the same one several times. */
   #recent: Znode | undefined;
+  /** The parent of the node that was added last. It often gets more children. */
+  #recentParent: Znode | undefined;
   /** The same for a path without a node. */
   #missing: string | undefined;
   readonly #longList = new LongList();
@@ -353,6 +98,7 @@ export class NodeTable {
   get(path: string): Znode | undefined {
     if (this.#recent?.path === path) return this.#recent;
     if (this.#missing === path) return undefined;
+    if (this.#recentParent?.path === path) return this.#recentParent;
     const node = this.#find(path);
     if (node === undefined) this.#missing = path;
     else this.#recent = node;
@@ -452,6 +198,7 @@ export class NodeTable {
     if (parent !== undefined) this.#addChild(parent.row, row);
     this.#size++;
     this.#missing = undefined;
+    this.#recentParent = parent;
     this.#recent = new Znode(page, row);
     return this.#recent;
   }
@@ -469,6 +216,7 @@ export class NodeTable {
   /** Removes a node without children. */
   remove({ row }: Znode): void {
     this.#recent = undefined;
+    if (this.#recentParent?.row === row) this.#recentParent = undefined;
     this.#leaveBucket(row);
     const parent = this.#integer(row, PARENT);
     if (parent !== NO_ROW) this.#removeChild(parent, row);

@@ -10,7 +10,7 @@ import {
   STATS_NAME,
   statsPath,
 } from '../../../wire/quota.ts';
-import type { Znode } from './node-table.ts';
+import type { Znode } from './node-row.ts';
 import { childName, parentPath, QUOTA_PATH, ROOT } from './path.ts';
 
 interface Tree {

@@ -9,7 +9,8 @@
 import type { JuteWriter } from '../../../wire/jute.ts';
 import { NodeEntry, type NodeSource } from '../../../wire/snapshot.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
-import type { NodeTable, Znode } from './node-table.ts';
+import type { Znode } from './node-row.ts';
+import type { NodeTable } from './node-table.ts';
 
 export class TreeView implements NodeSource {
   readonly #table: NodeTable;

@@ -8,7 +8,7 @@ import { ErrorCode } from '../../../wire/error-code.ts';
 import type { SubTxn, TxnBody, TxnHeader } from '../../../wire/txn.ts';
 import type { WatchTrigger } from '../watch/watch-trigger.ts';
 import type { DataTree } from './data-tree.ts';
-import type { Znode } from './node-table.ts';
+import type { Znode } from './node-row.ts';
 import { clientPath } from './path.ts';
 import { CONTAINER_OWNER, ttlOwner } from './znode.ts';
 

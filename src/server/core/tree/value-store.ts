@@ -2,7 +2,8 @@
  * The data of all nodes, in a few large arrays. An array of its own takes 200 bytes more than it holds, and the
  * garbage collector visits it again and again.
  *
- * A value is written behind the last one of a chunk. When half of a chunk is not used anymore, the other half moves on.
+ * A value takes the place of the one that it replaces if both need the same room. Otherwise it is written behind the
+ * last one of a chunk. When half of a chunk is not used anymore, the other half moves on.
  * Then the next chunk takes its memory: an engine frees an array late, and writes would fill a hundred megabytes with
  * old ones. Large values have chunks of their own, which are never used again.
  *
@@ -69,6 +70,18 @@ export class ValueStore {
     const place = this.#write(this.#openChunk(sizeBytes), owner, value);
     this.#tidy(full);
     return place;
+  }
+
+  /** Replaces the value at `place` by a copy of `value`. Returns false, and changes nothing, unless both need the same room. */
+  overwrite(place: number, value: Uint8Array): boolean {
+    const { bytes, view } = this.#chunks[place >>> CHUNK_BITS] as Chunk;
+    const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
+    if (view === undefined || entryBytes(view.getInt32(at + 4)) !== entryBytes(value.length)) {
+      return false;
+    }
+    view.setInt32(at + 4, value.length);
+    bytes.set(value, at + HEADER_BYTES);
+    return true;
   }
 
   #write(chunk: Chunk, owner: number, value: Uint8Array): number {
