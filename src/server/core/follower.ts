@@ -77,7 +77,7 @@ export class Follower implements Role, ServingRole {
    * Transactions that are logged but not yet acknowledged, in order. A commit may arrive before this
    * server's own disk has the transaction.
    */
-  readonly #unacked = new Set<Zxid>();
+  readonly #unacked: Zxid[] = [];
   /** Set while the follower waits until the log is durable up to `zxid`. */
   #awaited: { readonly zxid: Zxid; readonly done: () => void } | undefined;
   #connection: PacketConnection | undefined;
@@ -557,7 +557,7 @@ export class Follower implements Role, ServingRole {
    * committed by then.
    */
   #log(decided: DecidedTxn): void {
-    if (this.mode === 'follower') this.#unacked.add(decided.zxid);
+    if (this.mode === 'follower') this.#unacked.push(decided.zxid);
     this.#replica.log(decided);
   }
 
@@ -644,9 +644,8 @@ export class Follower implements Role, ServingRole {
   }
 
   #acknowledge(through: Zxid): void {
-    for (const zxid of this.#unacked) {
-      if (zxid > through) break;
-      this.#unacked.delete(zxid);
+    const later = this.#unacked.findIndex((zxid) => zxid > through);
+    for (const zxid of this.#unacked.splice(0, later === -1 ? this.#unacked.length : later)) {
       this.#context.trace('TxnFlushed', { zxid });
       this.#context.trace('ProposalAcked', { zxid });
       this.#connection?.sendFirst({ type: PacketType.ack, zxid });

@@ -11,36 +11,29 @@
  * Upstream: Leader, LearnerHandler.
  */
 import type { ConnectionEvent, ConnectionId } from '../../base/core.ts';
-import { TransientMap } from '../../base/transient-map.ts';
 import { EPOCH_MAX, formatHex, type Zxid, zxidOf } from '../../base/zxid.ts';
 import { OpCode, opName } from '../../wire/client.ts';
 import { ErrorCode } from '../../wire/error-code.ts';
 import { encode, long } from '../../wire/jute.ts';
-import { PacketType } from '../../wire/quorum.ts';
+import { encodePacket, PacketType } from '../../wire/quorum.ts';
 import type { ClientPort } from './client-port.ts';
 import { peerListenHost } from './config.ts';
 import type { CoreContext } from './context.ts';
 import { isRestored } from './data-commands.ts';
-import { type LeaderSide, LearnerHandler } from './learner-handler.ts';
+import { encodeProposal, type LeaderSide, LearnerHandler } from './learner-handler.ts';
 import { LearnerSync, type SyncEnd } from './learner-sync.ts';
 import type { Membership } from './membership.ts';
 import { PacketConnection } from './packet-connection.ts';
 import { membersOf } from './pipeline/reconfig.ts';
 import { type Request, requestKind } from './pipeline/request.ts';
 import { Primary } from './primary.ts';
+import { findProposal, type Proposal } from './proposal.ts';
 import type { QuorumVerifier } from './quorum-verifier.ts';
 import type { DecidedTxn, Replica } from './replica.ts';
 import type { Role } from './role.ts';
 import { HeartbeatTimer, Listener } from './seam.ts';
 import type { ServingRole } from './serving.ts';
 import type { SessionTracker } from './session/session-tracker.ts';
-
-interface Proposal {
-  readonly decided: DecidedTxn;
-  readonly acks: Set<number>;
-  /** Learners that sent a sync request while this was the newest proposal. They are answered after its commit. */
-  readonly syncs: LearnerHandler[];
-}
 
 type Phase = 'discovery' | 'acknowledgement' | 'synchronization' | 'broadcast';
 
@@ -61,7 +54,8 @@ export class Leader implements Role, ServingRole, LeaderSide {
   readonly #acceptedEpochs = new Map<number, number>();
   readonly #epochAcks = new Set<number>();
   readonly #newLeaderAcks = new Set<number>();
-  readonly #outstanding = new TransientMap<Zxid, Proposal>();
+  /** Proposals that are not committed yet. Their zxids are consecutive. */
+  readonly #outstanding: Proposal[] = [];
   /** The change of the members that this server has not saved yet. It does not acknowledge this proposal before. */
   #unsavedChange: Zxid | undefined;
   /** Learners that arrived during a change of the members. They are synchronized after its commit. */
@@ -111,7 +105,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
 
   get unapplied(): readonly DecidedTxn[] | undefined {
     if (this.#phase !== 'broadcast') return undefined;
-    return [...this.#outstanding.values()].map(({ decided }) => decided);
+    return this.#outstanding.map(({ decided }) => decided);
   }
 
   get tracker(): SessionTracker | undefined {
@@ -298,11 +292,11 @@ export class Leader implements Role, ServingRole, LeaderSide {
   #beginSync(handler: LearnerHandler): SyncEnd {
     // The synchronization may remove transactions from the learner's disk that it has acknowledged. So
     // forget its acknowledgements; the learner sends them again.
-    for (const { acks } of this.#outstanding.values()) acks.delete(handler.sid);
+    for (const { acks } of this.#outstanding) acks.delete(handler.sid);
     if (handler.isObserver) this.#observers.add(handler);
     else this.#forwarding.add(handler);
     return {
-      outstanding: [...this.#outstanding.values()].map(({ decided }) => decided),
+      outstanding: this.#outstanding.map(({ decided }) => decided),
       newLeader: new TextEncoder().encode(this.#newLeaderConfig()),
     };
   }
@@ -426,7 +420,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
       acks: new Set(),
       syncs: [],
     };
-    this.#outstanding.set(decided.zxid, proposal);
+    this.#outstanding.push(proposal);
     if (decided.txn.header.type === OpCode.reconfig) this.#saveChange(decided);
     this.#context.trace('ProposalSent', {
       zxid: decided.zxid,
@@ -436,7 +430,8 @@ export class Leader implements Role, ServingRole, LeaderSide {
     });
     this.#context.metrics.counts.proposalCount++;
     this.#measure(decided.bytes.length);
-    for (const handler of [...this.#forwarding]) handler.propose(decided.zxid, decided.bytes);
+    const packet = encodeProposal(decided);
+    for (const handler of [...this.#forwarding]) handler.propose(decided.zxid, packet);
     // A learner that is closed here may have ended the role.
     if (!this.#isEnded) this.#replica.log(decided);
   }
@@ -453,7 +448,8 @@ export class Leader implements Role, ServingRole, LeaderSide {
   /** Adds the leader's own acknowledgement to each transaction that is durable on its own disk. */
   #flushed(through: Zxid): void {
     if (this.#isEnded) return;
-    for (const [zxid, proposal] of this.#outstanding) {
+    for (const proposal of this.#outstanding) {
+      const { zxid } = proposal.decided;
       if (zxid > through || zxid === this.#unsavedChange) break;
       if (proposal.acks.has(this.#sid)) continue;
       this.#context.trace('TxnFlushed', { zxid });
@@ -463,7 +459,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   acked(handler: LearnerHandler, zxid: Zxid): void {
-    const proposal = this.#outstanding.get(zxid);
+    const proposal = findProposal(this.#outstanding, zxid);
     this.#context.trace('AckReceived', { zxid, from: handler.sid });
     if (proposal === undefined) return;
     proposal.acks.add(handler.sid);
@@ -471,9 +467,10 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #commitReady(): void {
-    for (const [zxid, proposal] of this.#outstanding) {
+    while (this.#outstanding.length > 0) {
+      const proposal = this.#outstanding[0] as Proposal;
       if (this.#isEnded || !this.#hasQuorum(proposal)) return;
-      this.#outstanding.delete(zxid);
+      this.#outstanding.shift();
       this.#commit(proposal);
     }
   }
@@ -498,9 +495,8 @@ export class Leader implements Role, ServingRole, LeaderSide {
     }
     if (decided.txn.header.type === OpCode.reconfig) this.#commitChange(proposal);
     else {
-      for (const handler of [...this.#forwarding]) {
-        handler.send({ type: PacketType.commit, zxid: decided.zxid });
-      }
+      const packet = encodePacket({ type: PacketType.commit, zxid: decided.zxid });
+      for (const handler of [...this.#forwarding]) handler.send(packet);
       for (const handler of this.#observers) handler.inform(decided.zxid, decided.bytes);
     }
     this.#primary?.applied(decided);
@@ -565,7 +561,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     const able = members.voters.filter((sid) => members.hasWeight(sid));
     let best = able.filter((sid) => sid !== this.#sid && acks.has(sid));
     if ((isSame && able.includes(this.#sid)) || best.length === 0) return this.#sid;
-    for (const proposal of this.#outstanding.values()) {
+    for (const proposal of this.#outstanding) {
       const better = best.filter((sid) => proposal.acks.has(sid));
       if (better.length === 0) break;
       best = better;
@@ -585,7 +581,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #syncRequested(handler: LearnerHandler): void {
-    const newest = [...this.#outstanding.values()].at(-1);
+    const newest = this.#outstanding.at(-1);
     if (newest === undefined) handler.send({ type: PacketType.sync, zxid: 0n });
     else newest.syncs.push(handler);
   }
@@ -671,7 +667,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   /** Sync requests that wait for the commit of a proposal. */
   get pendingSyncCount(): number {
     let count = 0;
-    for (const { syncs } of this.#outstanding.values()) count += syncs.length;
+    for (const { syncs } of this.#outstanding) count += syncs.length;
     return count;
   }
   get learnerCount(): number {

@@ -7,7 +7,7 @@
  * Upstream: LearnerHandler.
  */
 import type { ConnectionEvent } from '../../base/core.ts';
-import { formatHex, type Zxid, zxidFrom, zxidOf } from '../../base/zxid.ts';
+import { counterOf, formatHex, type Zxid, zxidFrom, zxidOf } from '../../base/zxid.ts';
 import { decode, encode, int, long, MalformedError, ustring } from '../../wire/jute.ts';
 import {
   decodeForwarded,
@@ -231,7 +231,7 @@ export class LearnerHandler {
     this.send({ type: PacketType.newLeader, zxid: zxidOf(this.#epoch, 0), data: sync.newLeader });
     // An observer gets them by INFORM, once they are committed.
     for (const { zxid, bytes } of this.isObserver ? [] : sync.outstanding) {
-      this.propose(zxid, bytes);
+      this.propose(zxid, encodeProposal({ zxid, bytes }));
     }
   }
 
@@ -256,7 +256,7 @@ export class LearnerHandler {
         const zxid = zxidFrom(packet.zxid);
         this.#acked(zxid);
         // After UPTODATE a learner acknowledges NEWLEADER a second time. Ignore that ACK.
-        if ((zxid & 0xffffffffn) !== 0n) this.#leader.acked(this, zxid);
+        if (counterOf(zxid) !== 0) this.#leader.acked(this, zxid);
         return;
       }
       case PacketType.ping:
@@ -308,10 +308,11 @@ export class LearnerHandler {
     this.#owingSinceMs = zxid >= this.#lastProposed ? undefined : this.#context.now();
   }
 
-  propose(zxid: Zxid, bytes: Uint8Array): void {
+  /** `packet` comes from `encodeProposal`. */
+  propose(zxid: Zxid, packet: Uint8Array): void {
     this.#lastProposed = zxid;
     this.#owingSinceMs ??= this.#context.now();
-    this.send({ type: PacketType.proposal, zxid, data: bytes });
+    this.send(packet);
   }
 
   /**
@@ -388,6 +389,11 @@ export class LearnerHandler {
   }
 }
 
+/** The same bytes can be sent to every learner. */
+export function encodeProposal({ zxid, bytes }: CommittedTxn): Uint8Array {
+  return encodePacket({ type: PacketType.proposal, zxid, data: bytes });
+}
+
 function* snapshotChunks(view: SnapshotView): Generator<Uint8Array, void> {
   yield* encodeSnapshotStream(view);
   yield encode(ustring, SNAPSHOT_SIGNATURE);
@@ -396,7 +402,7 @@ function* snapshotChunks(view: SnapshotView): Generator<Uint8Array, void> {
 /** Encodes committed transactions one at a time, because the history may be larger than any queue. */
 function* historyChunks(txns: readonly CommittedTxn[]): Generator<Uint8Array, void> {
   for (const { zxid, bytes } of txns) {
-    yield encodePacket({ type: PacketType.proposal, zxid, data: bytes });
+    yield encodeProposal({ zxid, bytes });
     yield encodePacket({ type: PacketType.commit, zxid });
   }
 }

@@ -15,12 +15,13 @@ import {
 import { maxRecordSizeBytes } from './config.ts';
 import type { CoreContext } from './context.ts';
 
-type Outgoing = Parameters<typeof encodePacket>[0];
+/** A packet, or its bytes if several learners get the same ones. */
+type Outgoing = Parameters<typeof encodePacket>[0] | Uint8Array;
 
 const CREDIT_BYTES = 1 << 20;
 /**
  * Bound of the waiting packets, including those that wait behind a synchronization. Packets are encoded
- * when they are sent, so that all learners share the bytes of a waiting proposal.
+ * once for all learners, or when they are sent. So all learners share the bytes of a waiting transaction.
  */
 const QUEUE_LIMIT_BYTES = 256 << 20;
 
@@ -54,7 +55,7 @@ export class PacketConnection {
   /** Sends a packet or lets it wait. False if too much is waiting; the caller then closes the connection. */
   send(packet: Outgoing): boolean {
     if (!this.#isBusy && this.#hasCredit) {
-      this.#transmit(encodePacket(packet));
+      this.#transmit(bytesOf(packet));
       return true;
     }
     this.#waiting.push(packet);
@@ -68,7 +69,7 @@ export class PacketConnection {
    */
   sendFirst(packet: Outgoing): boolean {
     if (this.#synchronization !== undefined) return this.send(packet);
-    this.#transmit(encodePacket(packet));
+    this.#transmit(bytesOf(packet));
     return true;
   }
 
@@ -122,7 +123,7 @@ export class PacketConnection {
     while (index < this.#waiting.length && this.#hasCredit) {
       const packet = this.#waiting[index++] as Outgoing;
       this.#waitingBytes -= sizeOf(packet);
-      this.#transmit(encodePacket(packet));
+      this.#transmit(bytesOf(packet));
     }
     this.#waiting.splice(0, index);
   }
@@ -184,6 +185,12 @@ export class PacketConnection {
 
 const PACKET_OVERHEAD_BYTES = 100;
 
-function sizeOf({ data }: Outgoing): number {
-  return PACKET_OVERHEAD_BYTES + (data?.length ?? 0);
+function sizeOf(packet: Outgoing): number {
+  return (
+    PACKET_OVERHEAD_BYTES + ((packet instanceof Uint8Array ? packet : packet.data)?.length ?? 0)
+  );
+}
+
+function bytesOf(packet: Outgoing): Uint8Array {
+  return packet instanceof Uint8Array ? packet : encodePacket(packet);
 }

@@ -53,10 +53,14 @@ export class QuorumVerifier {
 
   /** Sids of other servers than participants do not count, and repetitions neither. */
   containsQuorum(sids: Iterable<number>): boolean {
-    const counted = new Set<number>();
-    for (const sid of sids) if (this.isVoter(sid)) counted.add(sid);
-    if (this.groups !== undefined) return isQuorumOfGroups(this.groups, counted);
-    return counted.size * 2 > this.voters.length;
+    const given: ReadonlySet<number> = sids instanceof Set ? sids : new Set(sids);
+    const { voters, groups } = this;
+    if (groups !== undefined) {
+      return isQuorumOfGroups(groups, new Set(voters.filter((sid) => given.has(sid))));
+    }
+    let count = 0;
+    for (const sid of voters) if (given.has(sid)) count++;
+    return count * 2 > voters.length;
   }
 
   /** The same sids in the same roles, with the same groups and weights. Addresses may differ: each server may write its own as 0.0.0.0. */
