@@ -5,6 +5,7 @@
  * Upstream: NIOServerCnxn, ZooKeeperServer (processConnectRequest, processPacket), FinalRequestProcessor.
  */
 import type { ConnectionEvent, ConnectionId } from '../../base/core.ts';
+import { textOfBytes } from '../../base/latin1.ts';
 import { TransientMap } from '../../base/transient-map.ts';
 import { formatHex } from '../../base/zxid.ts';
 import {
@@ -19,7 +20,7 @@ import {
   Xid,
 } from '../../wire/client.ts';
 import { ErrorCode } from '../../wire/error-code.ts';
-import { JuteReader, type JuteWriter } from '../../wire/jute.ts';
+import { encode, int, JuteReader, type JuteWriter } from '../../wire/jute.ts';
 import { auditRequest, auditSessionEnd } from './audit.ts';
 import {
   answerAuth,
@@ -221,15 +222,15 @@ export class ClientPort {
       this.#pump(connection);
       return;
     }
-    const opening = new Uint8Array(connection.opening.length + bytes.length);
-    opening.set(connection.opening);
-    opening.set(bytes, connection.opening.length);
+    let opening = bytes;
+    if (connection.opening.length > 0) {
+      opening = new Uint8Array(connection.opening.length + bytes.length);
+      opening.set(connection.opening);
+      opening.set(bytes, connection.opening.length);
+    }
     connection.opening = opening;
     if (opening.length < 4) return;
-    const answer = this.#fourLetterWord(
-      String.fromCharCode(...opening.subarray(0, 4)),
-      opening.subarray(4),
-    );
+    const answer = this.#fourLetterWord(textOfBytes(opening.subarray(0, 4)), opening.subarray(4));
     if (answer === 'incomplete') return;
     connection.opening = undefined;
     if (answer !== undefined) {
@@ -325,8 +326,7 @@ export class ClientPort {
 
   /** The request that makes a session known to the whole ensemble. */
   #creationOf(connection: ClientConnection): Request {
-    const body = new Uint8Array(4);
-    new DataView(body.buffer).setInt32(0, connection.timeoutMs);
+    const body = encode(int, connection.timeoutMs);
     return this.#requestOf(connection, 0, OpCode.createSession, body);
   }
 

@@ -71,7 +71,7 @@ export class LocalRequests {
   }
   /** True if too many reads of lists wait. They are all answered at once, and each answer needs memory of its own. */
   hasManyLists(sessionId: bigint): boolean {
-    return (this.#lists.get(sessionId) ?? 0) >= WAITING_LISTS_LIMIT;
+    return this.#lists.size > 0 && (this.#lists.get(sessionId) ?? 0) >= WAITING_LISTS_LIMIT;
   }
 
   /** Bytes of the waiting requests that are larger than this. */

@@ -6,6 +6,7 @@
 import { COUNTER_MAX, epochOf, formatHex, nextZxid, type Zxid, zxidOf } from '../../base/zxid.ts';
 import { OpCode } from '../../wire/client.ts';
 import { ErrorCode } from '../../wire/error-code.ts';
+import { intAt } from '../../wire/jute.ts';
 import { encodeTxn, type Txn } from '../../wire/txn.ts';
 import { optionalSchemes } from './config.ts';
 import { ContainerCheck } from './container-check.ts';
@@ -108,8 +109,7 @@ export class Primary {
   decide(request: Request): DecidedTxn | 'malformed' {
     const { now, wallMs } = { now: this.#context.now(), wallMs: this.#context.wallMs() };
     if (request.type === OpCode.createSession && request.body.length >= 4) {
-      const view = new DataView(request.body.buffer, request.body.byteOffset);
-      this.tracker.add(request.sessionId, view.getInt32(0), now);
+      this.tracker.add(request.sessionId, intAt(request.body, 0), now);
       this.tracker.setOwner(request.sessionId, ownerOf(request.origin));
       this.#scheduleExpiry();
     }

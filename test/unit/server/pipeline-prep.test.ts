@@ -550,3 +550,14 @@ describe('prep', () => {
     expect(pipeline.prep.outstandingCount).toBe(0);
   });
 });
+
+it('forgets a pending change once it is applied, also if a failed multi had replaced it', () => {
+  const pipeline = new Pipeline();
+  pipeline.propose(OpCode.create, createBody('/e'));
+  pipeline.propose(OpCode.multi, multiBody([multiSetData('/e'), multiDelete('/missing')]));
+  pipeline.commit();
+  pipeline.commit();
+  expect(pipeline.prep.futureNode('/e')).toBeDefined();
+  pipeline.database.tree.delete('/e', 99n);
+  expect(pipeline.prep.futureNode('/e')).toBeUndefined();
+});

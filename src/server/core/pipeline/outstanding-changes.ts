@@ -33,6 +33,10 @@ interface ChangeRecord {
   readonly node: FutureNode | undefined;
   /** What the node adds to the digest. */
   readonly digest: number;
+  /** The owner of the node, if it has one. */
+  readonly owner: bigint | undefined;
+  /** A newer record is of the same node. */
+  isReplaced: boolean;
 }
 
 export class OutstandingChanges {
@@ -79,16 +83,17 @@ export class OutstandingChanges {
     const digest = node === undefined ? 0 : nodeDigest(key, node.content, node.stat);
     if (this.count === 0) this.#digest.assign(this.#database.tree.digestSum);
     this.#digest.change(before, digest);
-    const record = { zxid, key, node, digest };
+    const owner = node?.stat.hasOwner === true ? node.stat.ephemeralOwner : undefined;
+    const record = { zxid, key, node, digest, owner, isReplaced: false };
+    if (previous !== undefined) previous.isReplaced = true;
     this.#queue.push(record);
     this.#replaced.push(previous);
     this.#newest.set(key, record);
     this.#countOwner(record, 1);
   }
 
-  #countOwner({ node }: ChangeRecord, change: 1 | -1): void {
-    if (node === undefined || !node.stat.hasOwner) return;
-    const owner = node.stat.ephemeralOwner;
+  #countOwner({ owner }: ChangeRecord, change: 1 | -1): void {
+    if (owner === undefined) return;
     const count = (this.#owners.get(owner) ?? 0) + change;
     if (count === 0) this.#owners.delete(owner);
     else this.#owners.set(owner, count);
@@ -103,8 +108,8 @@ export class OutstandingChanges {
       return paths;
     }
     for (let index = this.#head; index < this.#queue.length; index++) {
-      const { key, node } = this.#queue[index] as ChangeRecord;
-      if (node?.stat.ephemeralOwner === session) paths.add(key);
+      const { key, owner } = this.#queue[index] as ChangeRecord;
+      if (owner === session) paths.add(key);
       else paths.delete(key);
     }
     return paths;
@@ -123,7 +128,10 @@ export class OutstandingChanges {
       const before = previous?.digest ?? this.#database.tree.get(key)?.digest ?? 0;
       this.#digest.change(digest, before);
       if (previous === undefined) this.#newest.delete(key);
-      else this.#newest.set(key, previous);
+      else {
+        previous.isReplaced = false;
+        this.#newest.set(key, previous);
+      }
       this.#countOwner(record, -1);
     }
     this.#replaced = [];
@@ -134,7 +142,7 @@ export class OutstandingChanges {
     while (this.#head < this.#queue.length) {
       const record = this.#queue[this.#head] as ChangeRecord;
       if (record.zxid > zxid) break;
-      if (this.#newest.get(record.key) === record) this.#newest.delete(record.key);
+      if (!record.isReplaced) this.#newest.delete(record.key);
       this.#countOwner(record, -1);
       this.#head++;
     }

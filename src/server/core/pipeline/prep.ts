@@ -62,6 +62,8 @@ export class Prep {
   readonly #features: PrepFeatures;
   /** Sessions whose closing is decided but not applied, with its zxid. The earliest are first. */
   readonly #closing = new Map<bigint, bigint>();
+  /** Many requests come in the same millisecond, and a bigint is slow to make. */
+  #time = { wallMs: 0, long: 0n };
 
   constructor(
     database: Database,
@@ -88,7 +90,8 @@ export class Prep {
     this.#changes.mark();
     // All parts of a multi ask, and the answer cannot change between them.
     let refusal: number | undefined;
-    const timeMs = BigInt(wallMs);
+    if (wallMs !== this.#time.wallMs) this.#time = { wallMs, long: BigInt(wallMs) };
+    const timeMs = this.#time.long;
     const context: RequestContext = {
       changes: this.#changes,
       zxid,
@@ -154,7 +157,7 @@ export class Prep {
 
   #sessionError({ sessionId, origin }: Request): number {
     if (origin.kind === 'internal') return ErrorCode.Ok;
-    if (this.#closing.has(sessionId)) return ErrorCode.SessionExpired;
+    if (this.#closing.size > 0 && this.#closing.has(sessionId)) return ErrorCode.SessionExpired;
     switch (this.#checkSession(sessionId, origin)) {
       case 'ok':
         return ErrorCode.Ok;
