@@ -185,8 +185,8 @@ describe('files of the runtime', () => {
       sizeBytes: fc.constantFrom(1, 5000, 30_000, 250_000),
     });
     const beforeContent = [
-      { kind: 'anywhere', offset: 100, sizeBytes: 250_000 },
-      { kind: 'next', offset: 0, sizeBytes: 1 },
+      { kind: 'anywhere', offset: 300_000, sizeBytes: 250_000 },
+      { kind: 'anywhere', offset: 290_000, sizeBytes: 1 },
     ] as const;
     let count = 0;
     await fc.assert(
