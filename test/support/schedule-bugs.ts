@@ -92,21 +92,21 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
   outstandingNotSent: [
     {
       file: LEADER,
-      find: 'outstanding: [...this.#outstanding.values()].map(({ decided }) => decided),',
+      find: 'outstanding: this.#outstanding.map(({ decided }) => decided),',
       replacement: 'outstanding: [],',
     },
   ],
   staleAcksCount: [
     {
       file: LEADER,
-      find: '    for (const { acks } of this.#outstanding.values()) acks.delete(handler.sid);\n',
+      find: '    for (const { acks } of this.#outstanding) acks.delete(handler.sid);\n',
       replacement: '',
     },
   ],
   ackBeforeFlush: [
     {
       file: FOLLOWER,
-      find: "    if (this.mode === 'follower') this.#unacked.add(decided.zxid);\n",
+      find: "    if (this.mode === 'follower') this.#unacked.push(decided.zxid);\n",
       replacement: '    this.#send({ type: PacketType.ack, zxid: decided.zxid });\n',
     },
   ],
