@@ -92,14 +92,14 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
   outstandingNotSent: [
     {
       file: LEADER,
-      find: 'outstanding: this.#outstanding.map(({ decided }) => decided),',
+      find: 'outstanding: this.#outstanding.all().map(({ decided }) => decided),',
       replacement: 'outstanding: [],',
     },
   ],
   staleAcksCount: [
     {
       file: LEADER,
-      find: '    for (const { acks } of this.#outstanding) acks.delete(handler.sid);\n',
+      find: '    for (const { acks } of this.#outstanding.all()) acks.delete(handler.sid);\n',
       replacement: '',
     },
   ],

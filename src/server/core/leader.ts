@@ -27,7 +27,7 @@ import { PacketConnection } from './packet-connection.ts';
 import { membersOf } from './pipeline/reconfig.ts';
 import { type Request, requestKind } from './pipeline/request.ts';
 import { Primary } from './primary.ts';
-import { findProposal, type Proposal } from './proposal.ts';
+import { type Proposal, Proposals } from './proposal.ts';
 import type { QuorumVerifier } from './quorum-verifier.ts';
 import type { DecidedTxn, Replica } from './replica.ts';
 import type { Role } from './role.ts';
@@ -54,8 +54,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   readonly #acceptedEpochs = new Map<number, number>();
   readonly #epochAcks = new Set<number>();
   readonly #newLeaderAcks = new Set<number>();
-  /** Proposals that are not committed yet. Their zxids are consecutive. */
-  readonly #outstanding: Proposal[] = [];
+  readonly #outstanding = new Proposals();
   /** The change of the members that this server has not saved yet. It does not acknowledge this proposal before. */
   #unsavedChange: Zxid | undefined;
   /** Learners that arrived during a change of the members. They are synchronized after its commit. */
@@ -105,7 +104,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
 
   get unapplied(): readonly DecidedTxn[] | undefined {
     if (this.#phase !== 'broadcast') return undefined;
-    return this.#outstanding.map(({ decided }) => decided);
+    return this.#outstanding.all().map(({ decided }) => decided);
   }
 
   get tracker(): SessionTracker | undefined {
@@ -292,11 +291,11 @@ export class Leader implements Role, ServingRole, LeaderSide {
   #beginSync(handler: LearnerHandler): SyncEnd {
     // The synchronization may remove transactions from the learner's disk that it has acknowledged. So
     // forget its acknowledgements; the learner sends them again.
-    for (const { acks } of this.#outstanding) acks.delete(handler.sid);
+    for (const { acks } of this.#outstanding.all()) acks.delete(handler.sid);
     if (handler.isObserver) this.#observers.add(handler);
     else this.#forwarding.add(handler);
     return {
-      outstanding: this.#outstanding.map(({ decided }) => decided),
+      outstanding: this.#outstanding.all().map(({ decided }) => decided),
       newLeader: new TextEncoder().encode(this.#newLeaderConfig()),
     };
   }
@@ -448,7 +447,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   /** Adds the leader's own acknowledgement to each transaction that is durable on its own disk. */
   #flushed(through: Zxid): void {
     if (this.#isEnded) return;
-    for (const proposal of this.#outstanding) {
+    for (const proposal of this.#outstanding.all()) {
       const { zxid } = proposal.decided;
       if (zxid > through || zxid === this.#unsavedChange) break;
       if (proposal.acks.has(this.#sid)) continue;
@@ -459,7 +458,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   acked(handler: LearnerHandler, zxid: Zxid): void {
-    const proposal = findProposal(this.#outstanding, zxid);
+    const proposal = this.#outstanding.get(zxid);
     this.#context.trace('AckReceived', { zxid, from: handler.sid });
     if (proposal === undefined) return;
     proposal.acks.add(handler.sid);
@@ -467,10 +466,9 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #commitReady(): void {
-    while (this.#outstanding.length > 0) {
-      const proposal = this.#outstanding[0] as Proposal;
+    for (let proposal = this.#outstanding.oldest; proposal; proposal = this.#outstanding.oldest) {
       if (this.#isEnded || !this.#hasQuorum(proposal)) return;
-      this.#outstanding.shift();
+      this.#outstanding.removeOldest();
       this.#commit(proposal);
     }
   }
@@ -561,7 +559,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     const able = members.voters.filter((sid) => members.hasWeight(sid));
     let best = able.filter((sid) => sid !== this.#sid && acks.has(sid));
     if ((isSame && able.includes(this.#sid)) || best.length === 0) return this.#sid;
-    for (const proposal of this.#outstanding) {
+    for (const proposal of this.#outstanding.all()) {
       const better = best.filter((sid) => proposal.acks.has(sid));
       if (better.length === 0) break;
       best = better;
@@ -581,7 +579,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #syncRequested(handler: LearnerHandler): void {
-    const newest = this.#outstanding.at(-1);
+    const newest = this.#outstanding.newest;
     if (newest === undefined) handler.send({ type: PacketType.sync, zxid: 0n });
     else newest.syncs.push(handler);
   }
@@ -667,7 +665,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   /** Sync requests that wait for the commit of a proposal. */
   get pendingSyncCount(): number {
     let count = 0;
-    for (const { syncs } of this.#outstanding) count += syncs.length;
+    for (const { syncs } of this.#outstanding.all()) count += syncs.length;
     return count;
   }
   get learnerCount(): number {
