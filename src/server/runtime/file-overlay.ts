@@ -43,8 +43,8 @@ export class FileOverlay {
   #sizeBytes: number;
   #changes: Change[] = [];
   #changedBytes = 0;
-  /** The last part of the file that a write has skipped. It has only zeros, and those before `filledEnd` are on the disk. */
-  #hole: { start: number; filledEnd: number; readonly end: number } | undefined;
+  /** The last part of the file that a write has skipped. */
+  #hole: Hole | undefined;
   /** End of the last read, and what was read behind it: a recovery reads whole files in small steps. */
   #readEnd = 0;
   #ahead: Block | undefined;
@@ -171,16 +171,22 @@ export class FileOverlay {
     if (!this.#isDurable || !isOneWrite || fd === undefined) return undefined;
     this.#takeChanges();
     this.#flushMs *= 0.98;
-    return writeAll(fd, this.#withZeros(change), change.offset);
+    const bytes = this.#fillsHole(change) ? this.#withZeros(change) : change.bytes;
+    return writeAll(fd, bytes, change.offset);
   }
 
-  /** Returns the bytes of the only change. Zeros follow them if the next write would go into the hole. */
-  #withZeros({ offset, bytes }: Write): Uint8Array {
+  /** True if this write is small, and the next one would go into a part of the hole that is not filled yet. */
+  #fillsHole({ offset, bytes }: Write): boolean {
     const hole = this.#hole;
     const end = offset + bytes.length;
-    if (hole?.start !== end || end < hole.filledEnd || end >= hole.end) return bytes;
-    if (bytes.length > FILLING_WRITE_MAX_BYTES) return bytes;
-    hole.filledEnd = Math.min(end + FILL_BYTES, hole.end);
+    if (hole?.start !== end || bytes.length > FILLING_WRITE_MAX_BYTES) return false;
+    return end >= hole.filledEnd && end < hole.end;
+  }
+
+  /** Returns the bytes of the write with zeros behind them, and notes that those fill the next part of the hole. */
+  #withZeros({ offset, bytes }: Write): Uint8Array {
+    const hole = this.#hole as Hole;
+    hole.filledEnd = Math.min(hole.start + FILL_BYTES, hole.end);
     const filled = new Uint8Array(hole.filledEnd - offset);
     filled.set(bytes);
     return filled;
@@ -195,7 +201,8 @@ export class FileOverlay {
       this.#flushMs < QUICK_FLUSH_MS &&
       this.#changes.length === 1 &&
       change?.kind === 'write' &&
-      change.bytes.length <= WRITE_NOW_MAX_BYTES
+      change.bytes.length <= WRITE_NOW_MAX_BYTES &&
+      !this.#fillsHole(change)
     );
   }
 
@@ -204,8 +211,7 @@ export class FileOverlay {
     const [change] = this.#takeChanges();
     const fd = this.#durableHandle?.fd;
     assert(change?.kind === 'write' && fd !== undefined, 'one write can be flushed now');
-    const { offset } = change;
-    const bytes = this.#withZeros(change);
+    const { bytes, offset } = change;
     const startedMs = performance.now();
     for (let done = 0; done < bytes.length; ) {
       done += writeSync(fd, bytes, done, bytes.length - done, offset + done);
@@ -248,6 +254,13 @@ export class FileOverlay {
       await writeFully(this.#handle, pieces, change.offset);
     }
   }
+}
+
+/** A part of the file that has only zeros. Those before `filledEnd` were given to the operating system. */
+interface Hole {
+  start: number;
+  filledEnd: number;
+  readonly end: number;
 }
 
 const READ_AHEAD_BYTES = 1024 * 1024;

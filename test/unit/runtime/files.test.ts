@@ -216,7 +216,7 @@ describe('files of the runtime', () => {
   });
 
   test.skipIf(process.platform !== 'linux')(
-    'one of many small flushes fills the hole behind it',
+    'one of many small flushes fills the hole behind it, in another thread',
     async () => {
       const path = await preallocated('log.1', 1_000_000);
       const write = vi.spyOn(fs, 'writeSync');
@@ -229,7 +229,8 @@ describe('files of the runtime', () => {
         }
         const calls: unknown[][] = [...write.mock.calls, ...writeLater.mock.calls];
         expect(calls.filter((call) => call[3] === 10_000)).toHaveLength(29);
-        expect(calls.filter((call) => call[3] === 10_000 + 256 * 1024)).toHaveLength(1);
+        const later: unknown[][] = writeLater.mock.calls;
+        expect(later.filter((call) => call[3] === 10_000 + 256 * 1024)).toHaveLength(1);
       } finally {
         vi.restoreAllMocks();
         syncBuiltinESMExports();
