@@ -33,7 +33,9 @@ export function limitHeap(): void {
  * otherwise search all of its memory five times a second.
  */
 function oldGrowthPercent(usedBytes: number): number {
-  return 50 * Math.ceil((2 * OLD_GROWTH_MIN_BYTES) / Math.max(usedBytes, 2 ** 20));
+  const percent = (100 * OLD_GROWTH_MIN_BYTES) / Math.max(usedBytes, 2 ** 20);
+  // Steps of 50, so that the flag seldom changes.
+  return 50 * Math.ceil(percent / 50);
 }
 
 /**

@@ -8,7 +8,7 @@ import { Socket } from 'node:net';
 
 /** Pieces up to this size together are copied into one buffer. Larger output is gathered by the kernel. */
 const JOINED_MAX_BYTES = 256 * 1024;
-/** Every write uses this memory again. */
+/** That buffer. All sockets share it, so the stream gets a copy. */
 const joined = Buffer.allocUnsafeSlow(JOINED_MAX_BYTES);
 
 /**

@@ -35,7 +35,7 @@ interface ChangeRecord {
   readonly digest: number;
   /** The owner of the node, if it has one. */
   readonly owner: bigint | undefined;
-  /** A newer record is of the same node. */
+  /** True if there is a newer record of the same node. */
   isReplaced: boolean;
 }
 
