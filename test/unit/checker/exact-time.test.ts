@@ -135,3 +135,27 @@ test('a handshake that was given up during the fault may arrive late and move th
   expect(verdict(1.7e9)).toEqual(['pass']);
   expect(verdict(1.1e9)).toEqual(['violation']);
 });
+
+test('a leader may give up after a partition, until its connections send again', () => {
+  /** The fault lasts from 1 s to 2 s, so connections may be silent until 3.2 s. */
+  const verdict = (kind: string, endedMs: number, lostMs: number) => {
+    const lines: Line[] = [
+      [2100, { process: 'nemesis', type: 'info', f: 'phase', value: 'recovery' }],
+      [2200, { process: 1, type: 'invoke', f: 'put' }],
+      [lostMs, { process: 1, type: 'info', f: 'put', error: 'ConnectionLoss' }],
+      [9000, { process: 'nemesis', type: 'info', f: 'phase', value: 'final' }],
+    ];
+    const results = checkKeptConnections({
+      ...evidenceOf(lines, endedMs, {}),
+      plan: { cluster, workloadParams: {} },
+      sessions: [{ timeoutMs: 900, time: 0 }],
+      faults: [{ kind, applied: 1e9, healed: 2e9 }],
+    } as never);
+    return results.map((result) => result.verdict);
+  };
+  expect(verdict('partition-one', 3190, 3210)).toEqual(['pass']);
+  expect(verdict('partition-one', 3210, 3220)).toEqual(['violation']);
+  expect(verdict('partition-one', 3190, 3000)).toEqual(['violation']);
+  expect(verdict('partition-one', 2500, 3600)).toEqual(['violation']);
+  expect(verdict('slow-disk', 3190, 3210)).toEqual(['violation']);
+});

@@ -68,6 +68,11 @@ interface Data {
 }
 type Segment = Data | { readonly kind: 'accept' | 'fin' | 'reset' };
 
+/** How long after the heal a connection may still be silent, if its link was cut for `cutUs`. */
+export function longestBackoffUs(cutUs: number): number {
+  return Math.min(cutUs + RETRANSMISSION_US, MAX_BACKOFF_US);
+}
+
 const WINDOW_BYTES = 256 * 1024;
 const RETRANSMISSION_US = 200_000;
 const MAX_BACKOFF_US = 8_000_000;

@@ -5,10 +5,12 @@
 
 import { Findings, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { Plan } from '../../../harness/plan.ts';
 import { lonelySpans } from '../../../harness/quorum-spans.ts';
 import { recoveryPhase } from '../../../harness/recovery-phase.ts';
 import { voterCount } from '../../../harness/voters.ts';
+import { longestBackoffUs } from '../../../harness/world/simulation/network.ts';
 import { ensembleOf } from '../cluster.ts';
 import type { Evidence, TimedEvent } from '../evidence.ts';
 
@@ -117,6 +119,7 @@ export function checkKeptConnections(evidence: Evidence): readonly CheckResult[]
     findings.looked++;
     if (error !== 'ConnectionLoss' || f === largeRequests) continue;
     if (session !== undefined && hasMovedAway(evidence, session, time)) continue;
+    if (hasEndedInBackoff(evidence, time)) continue;
     findings.add({
       kind: 'connection-lost-without-fault',
       message:
@@ -128,6 +131,26 @@ export function checkKeptConnections(evidence: Evidence): readonly CheckResult[]
   }
   if (findings.looked === 0) return [];
   return [findings.result('kept-connections', 'operations', 'No client lost its connection')];
+}
+
+/** A client notices within this time that the role of its server has ended. */
+const NOTICED_NS = 1e9;
+
+/**
+ * After a partition a connection stays silent until its next retransmission. A leader or a follower may give up meanwhile,
+ * although the fault has ended. Returns true if that happened just before `timeNs`.
+ */
+function hasEndedInBackoff({ events, faults = [] }: Evidence, timeNs: number): boolean {
+  const ends = [...events.values()]
+    .flat()
+    .filter(({ act, time = 0 }) => act === 'RoleEnded' && time <= timeNs)
+    .filter(({ time = 0 }) => time >= timeNs - NOTICED_NS);
+  return faults.some(({ kind, applied, healed }) => {
+    if (faultKinds.get(kind)?.family !== 'partition') return false;
+    if (applied === undefined || healed === undefined) return false;
+    const untilNs = healed + 1000 * longestBackoffUs((healed - applied) / 1000);
+    return ends.some(({ time = 0 }) => time >= healed && time <= untilNs);
+  });
 }
 
 /**
