@@ -67,26 +67,23 @@ export class PeerAuth {
   }
 
   /**
-   * Undefined if this server need not authenticate there. Else it authenticates, and calls `ready` with the initial
-   * message that it has sent for it.
+   * Undefined if this server need not authenticate there. Else it authenticates, and calls `ready`: with true if it
+   * has sent the initial message of an election connection for this.
    */
   caller(
     host: string,
     port: number,
   ):
-    | ((socket: Socket, ready: (sent: number) => void, failed: (why: string) => void) => void)
+    | ((socket: Socket, ready: (hasSent: boolean) => void, failed: (why: string) => void) => void)
     | undefined {
     const { login, servers, own } = this.#settings;
     if (login === undefined) return undefined;
     const isElection = servers.some((one) => one.host === host && one.electionPort === port);
     return (socket, ready, failed) => {
       const address = `${formatHost(own.host)}:${own.electionPort}`;
-      const message = isElection
-        ? encodeInitialMessage({ sid: BigInt(own.sid), address })
-        : new Uint8Array();
-      if (isElection) socket.write(message);
+      if (isElection) socket.write(encodeInitialMessage({ sid: BigInt(own.sid), address }));
       void authenticate(socket, login).then((problem) => {
-        if (problem === undefined) ready(message.length);
+        if (problem === undefined) ready(isElection);
         else {
           this.#log.write('warn', 'a server refused to authenticate this one', {
             host,

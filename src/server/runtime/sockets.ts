@@ -57,8 +57,8 @@ interface Connection {
   inputBytes: number;
   isPausedByCore: boolean;
   isEstablished: boolean;
-  /** How much of the first output was sent already, so that this server could authenticate. */
-  sentBytes: number;
+  /** The first message of the core is left out: one like it was sent already, so that this server could authenticate. */
+  skipsFirst: boolean;
   isDirty: boolean;
   connectTimer: NodeJS.Timeout | undefined;
   /** Bytes that were given to the socket, and those of them that `bytes-drained` has counted. */
@@ -169,8 +169,8 @@ export class Sockets {
         this.#established(connection);
         return;
       }
-      const ready = (sentBytes: number): void => {
-        connection.sentBytes = sentBytes;
+      const ready = (hasSentMessage: boolean): void => {
+        connection.skipsFirst = hasSentMessage;
         this.#read(connection);
         this.#established(connection);
         socket.resume();
@@ -309,7 +309,7 @@ export class Sockets {
       inputBytes: 0,
       isPausedByCore: false,
       isEstablished,
-      sentBytes: 0,
+      skipsFirst: false,
       isDirty: false,
       connectTimer: undefined,
       writtenBytes: 0,
@@ -388,13 +388,12 @@ export class Sockets {
   #write(connection: Connection): void {
     const { output, outputBytes: sizeBytes, socket } = connection;
     if (sizeBytes === 0 || socket.destroyed || socket.writableEnded) return;
-    const { sentBytes } = connection;
-    if (sentBytes > 0) output[0] = (output[0] as Uint8Array).subarray(sentBytes);
+    const skippedBytes = connection.skipsFirst ? (output.shift() as Uint8Array).length : 0;
     if (connection.writtenBytes === 0) connection.fd = descriptorOf(socket);
     connection.outputBytes = 0;
-    connection.sentBytes = 0;
+    connection.skipsFirst = false;
     connection.writtenBytes += sizeBytes;
-    writePieces(connection, output, sizeBytes - sentBytes);
+    writePieces(connection, output, sizeBytes - skippedBytes);
     output.length = 0;
   }
 

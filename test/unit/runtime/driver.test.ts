@@ -1,5 +1,5 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -204,6 +204,27 @@ describe('driver', () => {
       state: { mode: 'leader' },
       recentEvents: ['started', 'stop-requested'],
     });
+  });
+
+  test('the first message of the core is left out if one of another length was sent to authenticate', async () => {
+    const authenticate = (socket: Socket, ready: (hasSent: boolean) => void): void => {
+      socket.write(Uint8Array.of(1, 1, 1));
+      ready(true);
+    };
+    const peerAuth = { caller: () => authenticate, guard: () => undefined };
+    const { core, driver } = open({ peerAuth: peerAuth as never });
+    const connection = 2 as ConnectionId;
+    core.perform({ type: 'listen', listener: 'election', host: '127.0.0.1', port: 21_987 });
+    driver.start(1, 'seed');
+    while (core.of('listening').length === 0) await pass(1);
+    core.perform(
+      { type: 'dial', connection, host: '127.0.0.1', port: 21_987, timeoutMs: 10_000 },
+      { type: 'send', connection, bytes: Uint8Array.of(2, 2, 2, 2, 2) },
+      { type: 'send', connection, bytes: Uint8Array.of(3) },
+    );
+    driver.enqueue({ type: 'timer-fired', timer: 'poke' });
+    const received = (): number[] => core.of('bytes-received').flatMap(({ bytes }) => [...bytes]);
+    await expect.poll(received, { timeout: 10_000 }).toEqual([1, 1, 1, 3]);
   });
 
   test('dials go where the dial map says, and are established when the proxy says so', async () => {
