@@ -68,8 +68,11 @@ export type ConnectionEffect =
     }
   /** The bytes belong to the world until `bytes-drained` counts them. */
   | { readonly type: 'send'; readonly connection: ConnectionId; readonly bytes: Uint8Array }
-  /** Bytes sent before are still delivered (FIN, not RST). No event follows for this connection. */
-  | { readonly type: 'close'; readonly connection: ConnectionId }
+  /**
+   * Bytes sent before are still delivered (FIN, not RST). No event follows for this connection. `isInputOver` says that the
+   * other side has announced its last bytes. Then the world need not wait for more, and may answer more with RST.
+   */
+  | { readonly type: 'close'; readonly connection: ConnectionId; readonly isInputOver?: true }
   /**
    * Stops reading, which slows down the sender. Bytes that the world had read before still arrive, at most
    * `INPUT_AFTER_PAUSE_MAX_BYTES`. The core keeps them.

@@ -576,7 +576,7 @@ export class ClientPort {
     }
     const { err, write } = writeReply(local.request, applied);
     this.#sendReply(local, this.#metrics.updatelatency, err, decided.zxid, write);
-    if (type === OpCode.closeSession) this.#close(connection);
+    if (type === OpCode.closeSession) this.#close(connection, true);
   }
 
   #answer(local: LocalRequest): void {
@@ -593,7 +593,7 @@ export class ClientPort {
     if (request.type === OpCode.closeSession) {
       this.#localSessions?.remove(request.sessionId);
       this.#sendReply(local, this.#metrics.readlatency, ErrorCode.Ok, lastProcessed);
-      this.#close(connection);
+      this.#close(connection, true);
       return;
     }
     const answer = answerRead(database, this.watches, request, connection.id);
@@ -652,9 +652,9 @@ export class ClientPort {
     if (connection !== undefined) this.#close(connection);
   }
 
-  #close(connection: ClientConnection): void {
+  #close(connection: ClientConnection, isInputOver?: true): void {
     if (!this.connections.has(connection.id)) return;
-    this.#context.close(connection.id);
+    this.#context.close(connection.id, isInputOver);
     this.#forget(connection);
   }
 

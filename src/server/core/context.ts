@@ -30,7 +30,8 @@ export interface CoreContext {
   /** Dials; the answer is `connection-established` or `connection-closed`. Returns the new id. */
   dial(host: string, port: number): ConnectionId;
   send(connection: ConnectionId, bytes: Uint8Array): void;
-  close(connection: ConnectionId): void;
+  /** See the effect `close`. */
+  close(connection: ConnectionId, isInputOver?: true): void;
   pauseReading(connection: ConnectionId): void;
   resumeReading(connection: ConnectionId): void;
   listen(listener: string, host: string, port: number): void;

@@ -89,8 +89,10 @@ export class ServerContext implements CoreContext {
   send(connection: ConnectionId, bytes: Uint8Array): void {
     this.#push({ type: 'send', connection, bytes });
   }
-  close(connection: ConnectionId): void {
-    this.#push({ type: 'close', connection });
+  close(connection: ConnectionId, isInputOver?: true): void {
+    this.#push(
+      isInputOver ? { type: 'close', connection, isInputOver } : { type: 'close', connection },
+    );
   }
   pauseReading(connection: ConnectionId): void {
     this.#push({ type: 'pause-reading', connection });

@@ -27,7 +27,9 @@ import { messageOf } from '../../base/thrown.ts';
 import type { CommandAnswer, ServerEffect, ServerEvent, ServerInput } from '../core/seam.ts';
 import { Files } from './files.ts';
 import type { ServerLog } from './log.ts';
+import { Polling } from './polling.ts';
 import { type SocketOptions, Sockets } from './sockets.ts';
+import { SpareTime } from './spare-time.ts';
 import { type TimerOptions, Timers } from './timers.ts';
 import type { TraceFile } from './trace-file.ts';
 
@@ -62,6 +64,8 @@ export class Driver {
   readonly #sockets: Sockets;
   readonly #files: Files;
   readonly #timers: Timers;
+  readonly #spareTime = new SpareTime();
+  readonly #polling = new Polling();
   readonly #urgent: TakeInput[] = [];
   readonly #queue: TakeInput[] = [];
   #scheduled: NodeJS.Immediate | undefined;
@@ -82,7 +86,7 @@ export class Driver {
     this.#options = options;
     const deliver: Deliver = (take, isUrgent) => this.#deliver(take, isUrgent);
     this.#sockets = new Sockets(deliver, options);
-    this.#files = new Files(deliver);
+    this.#files = new Files(deliver, this.#spareTime);
     this.#timers = new Timers(options, deliver);
   }
 
@@ -124,11 +128,20 @@ export class Driver {
   }
 
   #runBatch(): void {
-    do this.#runTurn();
-    while (this.#files.endTurn());
-    if (this.#ended) return;
-    const isBusy = this.#urgent.length + this.#queue.length > 0 || this.#isTurnAwaited;
-    this.#scheduled = isBusy ? setImmediate(() => this.#runBatch()) : undefined;
+    const startedMs = performance.now();
+    if (this.#hasWork) {
+      const isOneRequest = this.#queue.length === 1 && this.#urgent.length === 0;
+      do this.#runTurn();
+      while (this.#files.endTurn());
+      if (this.#ended) return;
+      this.#polling.worked(startedMs, performance.now(), isOneRequest);
+    } else this.#spareTime.waited(this.#polling.looked(startedMs));
+    const goesOn = this.#hasWork || this.#polling.goesOn;
+    this.#scheduled = goesOn ? setImmediate(() => this.#runBatch()) : undefined;
+  }
+
+  get #hasWork(): boolean {
+    return this.#urgent.length + this.#queue.length > 0 || this.#isTurnAwaited;
   }
 
   #runTurn(): void {
@@ -165,7 +178,9 @@ export class Driver {
       if (this.#ended) return;
       if (this.#readClocks() - startedMs >= BATCH_BUDGET_MS) break;
     }
-    queue.splice(0, taken);
+    // `splice` makes an array of what it removes, and to set `length` calls into the engine.
+    if (taken === queue.length) while (queue.pop() !== undefined);
+    else queue.splice(0, taken);
   }
 
   #step(input: ServerInput): void {
@@ -213,7 +228,7 @@ export class Driver {
         this.#sockets.send(effect.connection, effect.bytes);
         break;
       case 'close':
-        this.#sockets.close(effect.connection);
+        this.#sockets.close(effect.connection, effect.isInputOver);
         break;
       case 'pause-reading':
         this.#sockets.pauseReading(effect.connection);

@@ -66,12 +66,12 @@ export class Files {
   readonly #underWay = new Set<Promise<void>>();
   /** Files whose next operation is a flush that waits for the end of the turn. */
   readonly #flushable = new Set<string>();
-  readonly #spareTime: Pick<SpareTime, 'hasSome' | 'flushed'>;
+  readonly #spareTime: Pick<SpareTime, 'hasSome' | 'waited'>;
   #stopped = false;
 
   constructor(
     deliver: Deliver,
-    spareTime: Pick<SpareTime, 'hasSome' | 'flushed'> = new SpareTime(),
+    spareTime: Pick<SpareTime, 'hasSome' | 'waited'> = new SpareTime(),
   ) {
     this.#deliver = deliver;
     this.#spareTime = spareTime;
@@ -145,7 +145,7 @@ export class Files {
 
   #flushFile(file: FileOverlay): FileResult {
     try {
-      this.#spareTime.flushed(file.flushNow());
+      this.#spareTime.waited(file.flushNow());
       return { ok: true };
     } catch (error) {
       file.failure = error as Error;

@@ -26,11 +26,13 @@ export function descriptorOf(socket: Socket): number | undefined {
  * `written` is called when the kernel has taken the last byte, which may be before this function returns.
  */
 export function writePieces(
-  { socket, fd, written }: Writable,
+  target: Writable,
   pieces: readonly Uint8Array[],
   sizeBytes: number,
 ): void {
+  const { fd, written } = target;
   if (pieces.length > 1 && sizeBytes > JOINED_MAX_BYTES) {
+    const { socket } = target;
     socket.cork();
     for (const bytes of pieces.slice(0, -1)) socket.write(bytes);
     socket.write(pieces.at(-1) as Uint8Array, written);
@@ -38,18 +40,21 @@ export function writePieces(
     return;
   }
   const bytes = pieces.length === 1 ? (pieces[0] as Uint8Array) : join(pieces);
-  const isDirect = fd !== undefined && socket.writableLength === 0;
+  const isDirect = fd !== undefined && target.unsentBytes === 0;
   const takenBytes = isDirect ? tryWrite(fd, bytes, sizeBytes) : 0;
   if (takenBytes === sizeBytes) {
     written();
     return;
   }
   const rest = bytes.subarray(takenBytes, sizeBytes);
-  socket.write(bytes === joined ? Buffer.from(rest) : rest, written);
+  target.socket.write(bytes === joined ? Buffer.from(rest) : rest, written);
 }
 
-interface Writable {
+export interface Writable {
+  /** Only read if bytes have to pass the stream. */
   readonly socket: Socket;
+  /** Bytes that wait in the stream. */
+  readonly unsentBytes: number;
   /** See `descriptorOf`. */
   readonly fd: number | undefined;
   readonly written: (error?: Error | null) => void;

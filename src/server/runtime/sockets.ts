@@ -14,14 +14,15 @@
  * its timeout, and a dial to a dead server is refused, as on a real network.
  * There are no such proxies for servers that use TLS among themselves.
  */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, Socket } from 'node:net';
 import { assert } from '../../base/assert.ts';
 import { type ConnectionId, INPUT_AFTER_PAUSE_MAX_BYTES } from '../../base/core.ts';
 import { TransientMap } from '../../base/transient-map.ts';
 import { ALL_ADDRESSES } from '../core/config.ts';
 import type { Deliver } from './driver.ts';
+import { Link } from './link.ts';
 import type { PeerAuth } from './peer-auth.ts';
-import { descriptorOf, writePieces } from './socket-write.ts';
+import { acceptHandles, type TcpHandle } from './tcp-handle.ts';
 
 /** "host:port" → "host:port". */
 export type DialMap = ReadonlyMap<string, string>;
@@ -46,12 +47,10 @@ export type Accept = (socket: Socket, subject?: string) => void;
 
 interface Connection {
   readonly id: ConnectionId;
-  readonly socket: Socket;
-  /** Set at the first write, if the socket has a descriptor that can be written to. */
-  fd: number | undefined;
+  readonly link: Link;
   /** Connects this server with another one. */
   readonly isUrgent: boolean;
-  readonly output: Uint8Array[];
+  output: Uint8Array[];
   outputBytes: number;
   /** Bytes that were read from the socket and that the core has not handled yet. */
   inputBytes: number;
@@ -64,8 +63,6 @@ interface Connection {
   /** Bytes that were given to the socket, and those of them that `bytes-drained` has counted. */
   writtenBytes: number;
   drainedBytes: number;
-  /** Called when the kernel has taken what was written. Always the same function: Node.js then needs less time. */
-  readonly written: (error?: Error | null) => void;
 }
 
 /** What a proxy of the dial map sends once it has reached its target. */
@@ -77,6 +74,11 @@ const PROXY_ANNOUNCEMENT_BYTES = 1;
 const INPUT_LIMIT_BYTES = INPUT_AFTER_PAUSE_MAX_BYTES / 2;
 /** Fewer bytes that the kernel has taken are not reported. No core waits for so few. */
 const REPORTED_BYTES = 16 * 1024;
+/**
+ * A connection whose input is over, and that has had no more output than this, is closed at once. The other side has room for
+ * all of it. Of more output a part may still be here, and unexpected input would destroy that.
+ */
+const SHORT_OUTPUT_BYTES = 8 * 1024;
 /** How long a closed connection may take to deliver its last bytes before it is torn down. */
 const LINGER_MS = 2000;
 /** The same limit while the server halts. */
@@ -126,6 +128,8 @@ export class Sockets {
     const guard = this.#encryption?.guard(listener, admit);
     server.on('connection', guard ?? ((socket) => admit(socket)));
     server.on('listening', () => {
+      const isPlain = guard === undefined && admit === accept;
+      if (isPlain) acceptHandles(server, (handle) => this.#accept(listener, handle));
       this.#deliver(() => (isCurrent() ? { type: 'listening', listener } : undefined), isUrgent);
     });
     server.on('error', (error: NodeJS.ErrnoException) => {
@@ -155,10 +159,13 @@ export class Sockets {
     const { isProxied, ...route } = this.#route(host, port);
     const target = { ...route, allowHalfOpen: true, noDelay: true };
     const secure = this.#encryption?.dial(target, host);
-    const socket = secure ?? connect(target);
     const authenticate = this.#peerAuth?.caller(host, port);
-    const connection = this.#adopt(id, socket, { isEstablished: false, isUrgent: true });
-    if (authenticate === undefined) this.#read(connection);
+    const connection = this.#add(id, { isEstablished: false, isUrgent: true });
+    const { link } = connection;
+    const socket =
+      secure ?? connect(authenticate === undefined ? { ...target, onread: link.onread } : target);
+    link.useSocket(socket);
+    if (authenticate === undefined && secure !== undefined) link.readStream();
     connection.connectTimer = setTimeout(() => {
       this.#lose(connection, `no connection to ${host}:${port} within ${timeoutMs} ms`);
     }, timeoutMs);
@@ -171,7 +178,7 @@ export class Sockets {
       }
       const ready = (hasSentMessage: boolean): void => {
         connection.skipsFirst = hasSentMessage;
-        this.#read(connection);
+        link.readStream();
         this.#established(connection);
         socket.resume();
       };
@@ -188,12 +195,12 @@ export class Sockets {
     this.#markDirty(connection);
   }
 
-  close(id: ConnectionId): void {
+  close(id: ConnectionId, isInputOver = false): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     this.#connections.delete(id);
     clearTimeout(connection.connectTimer);
-    this.#finish(connection);
+    this.#finish(connection, isInputOver);
   }
 
   /** The socket is paused when it brings more input. Often none comes before the core resumes it. */
@@ -206,8 +213,7 @@ export class Sockets {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     connection.isPausedByCore = false;
-    const isRoomy = connection.inputBytes < INPUT_LIMIT_BYTES;
-    if (isRoomy && connection.socket.isPaused()) connection.socket.resume();
+    if (wantsInput(connection)) connection.link.resume();
   }
 
   /** The end of a turn: one write per connection that has output. */
@@ -242,7 +248,7 @@ export class Sockets {
     for (const listener of [...this.#listeners.keys()]) this.unlisten(listener);
     for (const connection of this.#connections.values()) {
       clearTimeout(connection.connectTimer);
-      connection.socket.destroy();
+      connection.link.destroy();
     }
     this.#connections.clear();
     for (const socket of this.#lingering) socket.destroy();
@@ -272,13 +278,16 @@ export class Sockets {
     this.#markDirty(connection);
   }
 
-  #accept(listener: string, socket: Socket, subject?: string): void {
+  #accept(listener: string, source: Socket | TcpHandle, subject?: string): void {
     const id = this.#nextAcceptedId as ConnectionId;
     this.#nextAcceptedId += 2;
-    const remote = formatRemote(socket);
+    const remote = formatRemote(source);
     const isUrgent = this.#urgent.has(listener);
-    const connection = this.#adopt(id, socket, { isEstablished: true, isUrgent });
-    this.#read(connection);
+    const connection = this.#add(id, { isEstablished: true, isUrgent });
+    if (source instanceof Socket) {
+      connection.link.useSocket(source);
+      connection.link.readStream();
+    } else connection.link.useHandle(source);
     this.#deliver(
       () =>
         this.#connections.get(id) === connection
@@ -294,15 +303,17 @@ export class Sockets {
     );
   }
 
-  #adopt(
+  #add(
     id: ConnectionId,
-    socket: Socket,
     { isEstablished, isUrgent }: Pick<Connection, 'isEstablished' | 'isUrgent'>,
   ): Connection {
     const connection: Connection = {
       id,
-      socket,
-      fd: undefined,
+      link: new Link({
+        received: (bytes) => this.#received(connection, bytes),
+        written: () => this.#written(connection),
+        lost: (reason) => this.#lose(connection, reason),
+      }),
       isUrgent,
       output: [],
       outputBytes: 0,
@@ -314,40 +325,24 @@ export class Sockets {
       connectTimer: undefined,
       writtenBytes: 0,
       drainedBytes: 0,
-      written: (error) => {
-        if (!error) this.#written(connection);
-      },
     };
     this.#connections.set(id, connection);
-    socket.on('end', () => this.#lose(connection, 'end of stream'));
-    socket.on('error', (error: NodeJS.ErrnoException) => {
-      this.#lose(connection, error.code ?? error.message);
-    });
-    socket.on('close', () => {
-      this.#lingering.delete(socket);
-      this.#lose(connection, 'closed');
-    });
     return connection;
   }
 
-  #read(connection: Connection): void {
-    const { id, socket } = connection;
-    socket.on('data', (chunk: Buffer) => {
-      const skipped = connection.isEstablished ? 0 : PROXY_ANNOUNCEMENT_BYTES;
-      if (skipped > 0) this.#established(connection);
-      if (chunk.length === skipped) return;
-      const { buffer, byteOffset, byteLength } = chunk;
-      const bytes = new Uint8Array(buffer, byteOffset + skipped, byteLength - skipped);
-      connection.inputBytes += bytes.length;
-      if (connection.inputBytes >= INPUT_LIMIT_BYTES || connection.isPausedByCore) socket.pause();
-      this.#deliver(() => {
-        if (this.#connections.get(id) !== connection) return undefined;
-        connection.inputBytes -= bytes.length;
-        const isRoomy = connection.inputBytes < INPUT_LIMIT_BYTES;
-        if (isRoomy && socket.isPaused() && !connection.isPausedByCore) socket.resume();
-        return { type: 'bytes-received', connection: id, bytes };
-      }, connection.isUrgent);
-    });
+  #received(connection: Connection, chunk: Uint8Array): void {
+    const { id, link, isEstablished } = connection;
+    const bytes = isEstablished ? chunk : chunk.subarray(PROXY_ANNOUNCEMENT_BYTES);
+    if (!isEstablished) this.#established(connection);
+    if (bytes.length === 0) return;
+    connection.inputBytes += bytes.length;
+    if (!wantsInput(connection)) link.pause();
+    this.#deliver(() => {
+      if (this.#connections.get(id) !== connection) return undefined;
+      connection.inputBytes -= bytes.length;
+      if (wantsInput(connection)) link.resume();
+      return { type: 'bytes-received', connection: id, bytes };
+    }, connection.isUrgent);
   }
 
   /**
@@ -364,19 +359,21 @@ export class Sockets {
     }, connection.isUrgent);
   }
 
-  #finish(connection: Connection): void {
-    const { socket } = connection;
-    if (!connection.isEstablished || socket.destroyed) {
-      socket.destroy();
+  #finish(connection: Connection, isInputOver = false): void {
+    const { link } = connection;
+    if (!connection.isEstablished || !link.isWritable) {
+      link.destroy();
       return;
     }
     this.#write(connection);
+    const socket = link.end(isInputOver && connection.writtenBytes <= SHORT_OUTPUT_BYTES);
+    if (socket === undefined) return;
     this.#lingering.add(socket);
-    socket.removeAllListeners('data');
-    socket.end();
-    socket.resume();
     const timer = setTimeout(() => socket.destroy(), LINGER_MS);
-    socket.on('close', () => clearTimeout(timer));
+    socket.on('close', () => {
+      this.#lingering.delete(socket);
+      clearTimeout(timer);
+    });
   }
 
   #markDirty(connection: Connection): void {
@@ -386,20 +383,19 @@ export class Sockets {
   }
 
   #write(connection: Connection): void {
-    const { output, outputBytes: sizeBytes, socket } = connection;
-    if (sizeBytes === 0 || socket.destroyed || socket.writableEnded) return;
+    const { output, outputBytes: sizeBytes, link } = connection;
+    if (sizeBytes === 0 || !link.isWritable) return;
     const skippedBytes = connection.skipsFirst ? (output.shift() as Uint8Array).length : 0;
-    if (connection.writtenBytes === 0) connection.fd = descriptorOf(socket);
+    connection.output = [];
     connection.outputBytes = 0;
     connection.skipsFirst = false;
     connection.writtenBytes += sizeBytes;
-    writePieces(connection, output, sizeBytes - skippedBytes);
-    output.length = 0;
+    link.write(output, sizeBytes - skippedBytes);
   }
 
   #written(connection: Connection): void {
-    const { id, socket } = connection;
-    const takenBytes = connection.writtenBytes - socket.writableLength;
+    const { id, link } = connection;
+    const takenBytes = connection.writtenBytes - link.unsentBytes;
     const sizeBytes = takenBytes - connection.drainedBytes;
     if (sizeBytes < REPORTED_BYTES) return;
     connection.drainedBytes = takenBytes;
@@ -413,8 +409,17 @@ export class Sockets {
   }
 }
 
+function wantsInput({ inputBytes, isPausedByCore }: Connection): boolean {
+  return inputBytes < INPUT_LIMIT_BYTES && !isPausedByCore;
+}
+
 /** `host:port`. An IPv4 address has its usual form, even on a dual-stack listener. */
-function formatRemote(socket: Socket): string {
-  const address = (socket.remoteAddress ?? 'unknown').replace(/^::ffff:/, '');
-  return `${address.includes(':') ? `[${address}]` : address}:${socket.remotePort ?? 0}`;
+function formatRemote(source: Socket | TcpHandle): string {
+  const peer = { address: 'unknown', port: 0 };
+  if (source instanceof Socket) {
+    peer.address = source.remoteAddress ?? peer.address;
+    peer.port = source.remotePort ?? peer.port;
+  } else source.getpeername(peer);
+  const address = peer.address.replace(/^::ffff:/, '');
+  return `${address.includes(':') ? `[${address}]` : address}:${peer.port}`;
 }

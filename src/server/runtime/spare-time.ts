@@ -6,18 +6,18 @@ import { performance } from 'node:perf_hooks';
 
 /** The answer changes at most this often. */
 const MEASURED_MS = 10;
-/** If other work than flushes takes more than this share of the time, there is none to spare. */
+/** If work takes more than this share of the time, there is none to spare. */
 const BUSY_SHARE = 0.4;
 
 export class SpareTime {
   #loop = performance.eventLoopUtilization();
   #processor = process.cpuUsage();
-  #flushedMs = 0;
+  #waitedMs = 0;
   #hasSome = true;
 
-  /** A flush in this thread took so long. */
-  flushed(ms: number): void {
-    this.#flushedMs += ms;
+  /** This thread has waited so long without sleeping: for a flush, or by polling. */
+  waited(ms: number): void {
+    this.#waitedMs += ms;
   }
 
   get hasSome(): boolean {
@@ -29,9 +29,9 @@ export class SpareTime {
   #measure(idleMs: number): void {
     const { user, system } = process.cpuUsage(this.#processor);
     const usedMs = (user + system) / 1000;
-    this.#hasSome = usedMs - this.#flushedMs < BUSY_SHARE * (usedMs + idleMs);
+    this.#hasSome = usedMs - this.#waitedMs < BUSY_SHARE * (usedMs + idleMs);
     this.#loop = performance.eventLoopUtilization();
     this.#processor = process.cpuUsage();
-    this.#flushedMs = 0;
+    this.#waitedMs = 0;
   }
 }

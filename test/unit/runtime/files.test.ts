@@ -27,7 +27,7 @@ const spareTime = {
   get hasSome(): boolean {
     return hasSpareTime;
   },
-  flushed: (): void => {},
+  waited: (): void => {},
 };
 
 beforeEach(() => {

@@ -3,7 +3,11 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { descriptorOf, writePieces } from '../../../src/server/runtime/socket-write.ts';
+import {
+  descriptorOf,
+  type Writable,
+  writePieces,
+} from '../../../src/server/runtime/socket-write.ts';
 
 let socket: Socket;
 let other: Socket;
@@ -24,6 +28,15 @@ afterEach(() => {
   other.destroy();
 });
 
+const targetOf = (fd: number | undefined, written: () => void): Writable => ({
+  socket,
+  fd,
+  written,
+  get unsentBytes() {
+    return socket.writableLength;
+  },
+});
+
 test.each([
   ['its descriptor', descriptorOf],
   ['its stream alone', () => undefined],
@@ -31,7 +44,7 @@ test.each([
   const sent: Uint8Array[] = [];
   const received: Buffer[] = [];
   const written = vi.fn();
-  const target = { socket, fd: fdOf(socket), written };
+  const target = targetOf(fdOf(socket), written);
   let writeCount = 0;
   const write = (sizes: readonly number[]): void => {
     const pieces = sizes.map((size, index) => new Uint8Array(size).fill(sent.length + index));
@@ -59,7 +72,7 @@ test.skipIf(process.platform === 'win32')('a small write does not pass the strea
   const written = vi.fn();
   const write = vi.spyOn(socket, 'write');
   const pieces = [Uint8Array.of(1), Uint8Array.of(2)];
-  writePieces({ socket, fd: descriptorOf(socket), written }, pieces, 2);
+  writePieces(targetOf(descriptorOf(socket), written), pieces, 2);
   expect(written).toHaveBeenCalledOnce();
   expect(write).not.toHaveBeenCalled();
   expect(await once(other, 'data')).toEqual([Buffer.of(1, 2)]);
@@ -67,7 +80,7 @@ test.skipIf(process.platform === 'win32')('a small write does not pass the strea
 
 test('the stream reports a connection that was reset', async () => {
   const failed = once(socket, 'error');
-  const target = { socket, fd: descriptorOf(socket), written: () => {} };
+  const target = targetOf(descriptorOf(socket), () => {});
   other.resetAndDestroy();
   for (let count = 0; count < 100; count++) writePieces(target, [Uint8Array.of(1)], 1);
   const [error] = (await failed) as [NodeJS.ErrnoException];
