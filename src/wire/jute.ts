@@ -52,15 +52,33 @@ const RECENT_TEXTS = 4096;
 const recentTexts: string[] = new Array(RECENT_TEXTS).fill('');
 const RECENT_MAX_LENGTH = 64;
 
+/** Arguments of `String.fromCharCode`, one list for each length. */
+const codesByLength: number[][] = [];
+
+/** Returns the same as the decoder. A short text of plain ASCII takes half the time. */
+export function decodeText(bytes: Uint8Array, start: number, end: number): string {
+  const length = end - start;
+  if (length > RECENT_MAX_LENGTH) return decoder.decode(bytes.subarray(start, end));
+  while (codesByLength.length <= length) codesByLength.push(Array.from(codesByLength, () => 0));
+  const codes = codesByLength[length] as number[];
+  let bits = 0;
+  for (let index = 0; index < length; index++) {
+    const code = bytes[start + index] as number;
+    codes[index] = code;
+    bits |= code;
+  }
+  return bits < 0x80 ? String.fromCharCode(...codes) : decoder.decode(bytes.subarray(start, end));
+}
+
 /** Returns the same as the decoder. To find a recent text is faster, and that text has its hash for maps already. */
 function readText(bytes: Uint8Array, start: number, end: number): string {
-  if (end - start > RECENT_MAX_LENGTH) return decoder.decode(bytes.subarray(start, end));
+  if (end - start > RECENT_MAX_LENGTH) return decodeText(bytes, start, end);
   let hash = 0;
   for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
   const place = (hash ^ (hash >>> 12)) & (RECENT_TEXTS - 1);
   const recent = recentTexts[place] as string;
   if (isText(recent, bytes, start, end)) return recent;
-  const text = decoder.decode(bytes.subarray(start, end));
+  const text = decodeText(bytes, start, end);
   // `isText` needs one character for each byte. Those of a text like this are ASCII, or U+FFFD, which equals no byte.
   if (text.length === end - start) recentTexts[place] = text;
   return text;

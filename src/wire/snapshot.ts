@@ -18,6 +18,7 @@ import { Acl } from './client.ts';
 import {
   buffer,
   type Codec,
+  decodeText,
   type Infer,
   int,
   JUTE_MAX_BUFFER,
@@ -87,11 +88,11 @@ export interface SnapshotSink {
   acl(key: bigint, acl: readonly Acl[]): void;
   node(node: NodeEntry): void;
   /**
-   * If there is one, it gets most nodes instead of `node`, and faster. From `at` on, `bytes` has the rest of the
-   * node as it is encoded: the key of its ACL and its stat, NODE_TAIL_SIZE_BYTES together. Both arrays are valid
-   * only during the call.
+   * If there is one, it gets most nodes instead of `node`, and faster. From `at` on, `view` has the rest of the
+   * node as it is encoded: the key of its ACL and its stat, NODE_TAIL_SIZE_BYTES together. Data and view are
+   * valid only during the call.
    */
-  encodedNode?(path: string, data: Uint8Array, bytes: Uint8Array, at: number): void;
+  encodedNode?(path: string, data: Uint8Array, view: DataView, at: number): void;
   finish(zxid: bigint): void;
 }
 
@@ -211,6 +212,8 @@ export class SnapshotDecoder {
   #part: Part;
   #left = 0;
   #checksum = ADLER32_EMPTY;
+  /** Of the bytes that are being read. */
+  #view: DataView = new DataView(new ArrayBuffer(0));
 
   /** `maxFieldSizeBytes` bounds a path and the data of a node (upstream: jute.maxbuffer + extrasize). */
   constructor(
@@ -236,6 +239,7 @@ export class SnapshotDecoder {
     this.#queue.push(chunk);
     const { bytes, offset } = this.#queue;
     const reader = new JuteReader(bytes, offset, this.#maxFieldSizeBytes, 'slab');
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     while (this.#readPart(reader));
     if (this.#form === 'file' && reader.offset > offset) {
       this.#checksum = adler32(bytes.subarray(offset, reader.offset), this.#checksum);
@@ -374,12 +378,14 @@ export class SnapshotDecoder {
     }
     const sink = this.#sink;
     if (sink.encodedNode !== undefined && isPlainNode(reader, this.#maxFieldSizeBytes)) {
-      const path = reader.ustring() as string;
-      const length = reader.int();
-      const data = reader.bytes.subarray(reader.offset, reader.offset + length);
-      reader.offset += length;
-      sink.encodedNode(path, data, reader.bytes, reader.offset);
-      reader.offset += NODE_TAIL_SIZE_BYTES;
+      const { bytes, offset } = reader;
+      const view = this.#view;
+      const pathEnd = offset + 4 + view.getInt32(offset);
+      const dataEnd = pathEnd + 4 + view.getInt32(pathEnd);
+      // No path comes twice, so it is of no use to look for a recent text.
+      const path = decodeText(bytes, offset + 4, pathEnd);
+      sink.encodedNode(path, bytes.subarray(pathEnd + 4, dataEnd), view, dataEnd);
+      reader.offset = dataEnd + NODE_TAIL_SIZE_BYTES;
       return true;
     }
     const node = readPlainNode(reader, this.#maxFieldSizeBytes) ?? this.#read(reader, NodeEntry);

@@ -59,12 +59,17 @@ type TxnOf<Row> = Row extends { readonly 1: infer C; readonly 4: Codec<infer T> 
   : never;
 type CreateSession = TxnOf<OpRow<'createSession'>>;
 export type SubTxn = Exclude<TxnOf<OpRow>, CreateSession> & {
-  /**
-   * CRC-32 of the path and the data that a node will have, if the server that decided the transaction still has it in
-   * memory. It is not part of the bytes.
-   */
-  readonly content?: number;
+  /** Only the server that decided the transaction has them. They are not part of the bytes. */
+  readonly sums?: NodeSums;
 };
+
+/** Two CRC-32 of the node that a transaction writes. */
+export interface NodeSums {
+  /** Of its path. */
+  readonly pathSum: number;
+  /** Of its path and its data. */
+  readonly content: number;
+}
 
 export type TxnBody =
   | SubTxn

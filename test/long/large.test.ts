@@ -50,8 +50,8 @@ describe('nodes', () => {
   test('are missed if a snapshot loses one of them', async () => {
     const lost = await lostNodes({
       file: 'src/server/core/database.ts',
-      find: 'encodedNode: (path, data, bytes, at) =>',
-      replacement: "encodedNode: (path, data, bytes, at) => path.endsWith('/node-77') ||",
+      find: 'encodedNode: (path, data, view, at) =>',
+      replacement: "encodedNode: (path, data, view, at) => path.endsWith('/node-77') ||",
     });
     expect(lost['nodes at the observer']).toBe(1);
   });

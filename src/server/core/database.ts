@@ -205,7 +205,7 @@ export class Database {
       },
       acl: (key, acl) => tree.loadAcl(key, acl),
       node: (node) => tree.loadNode(node),
-      encodedNode: (path, data, bytes, at) => tree.loadEncodedNode(path, data, bytes, at),
+      encodedNode: (path, data, view, at) => tree.loadEncodedNode(path, data, view, at),
       finish: (zxid) => {
         assert(isOpen, 'a load finishes once');
         isOpen = false;

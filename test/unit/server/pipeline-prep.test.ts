@@ -223,6 +223,8 @@ describe('setData, setACL and check', () => {
     pipeline.session = 'ok';
     expect(errOf(pipeline.setData('x'))).toBe(-8);
     expect(errOf(pipeline.setData('/x/'))).toBe(-8);
+    // The tree keys the root so, but this is no path.
+    expect(errOf(pipeline.setData(''))).toBe(-8);
     expect(errOf(pipeline.setData('/x'))).toBe(-101);
     expect(errOf(pipeline.setData('/a', '', 9))).toBe(-102);
     expect(errOf(pipeline.setAcl('x', null))).toBe(-8);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DataTree } from '../../../src/server/core/tree/data-tree.ts';
 import { FutureStat, stampOf } from '../../../src/server/core/tree/future-stat.ts';
-import { contentDigest, nodeDigest } from '../../../src/server/core/tree/node-digest.ts';
+import { contentDigest, nodeDigest, pathSumOf } from '../../../src/server/core/tree/node-digest.ts';
 import {
   childName,
   isReservedPath,
@@ -20,13 +20,14 @@ import { adler32, crc32, crc32OfText } from '../../../src/wire/checksum.ts';
 import { NODE_TAIL_SIZE_BYTES } from '../../../src/wire/snapshot.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
+const tail = new DataView(new ArrayBuffer(NODE_TAIL_SIZE_BYTES));
 
 describe('a loaded tree', () => {
   it('has copies of the data, of any size', () => {
     for (const length of [100, 9000]) {
       const tree = DataTree.toLoad();
       const data = new Uint8Array(length).fill(1);
-      tree.loadEncodedNode('', data, new Uint8Array(NODE_TAIL_SIZE_BYTES), 0);
+      tree.loadEncodedNode('', data, tail, 0);
       data.fill(2);
       expect(tree.get('/')?.data).toEqual(new Uint8Array(length).fill(1));
     }
@@ -34,12 +35,28 @@ describe('a loaded tree', () => {
 });
 
 describe('a snapshot', () => {
-  it('is refused if it has a path twice', () => {
+  const loaded = (paths: readonly string[]): DataTree => {
     const tree = DataTree.toLoad();
-    const tail = new Uint8Array(NODE_TAIL_SIZE_BYTES);
-    const none = new Uint8Array(0);
-    for (const path of ['', '/a', '/a']) tree.loadEncodedNode(path, none, tail, 0);
-    expect(() => tree.finishLoad()).toThrow('/a comes twice');
+    for (const path of paths) tree.loadEncodedNode(path, new Uint8Array(0), tail, 0);
+    tree.finishLoad();
+    return tree;
+  };
+  /** The parent of each of the last 300 has to be searched for, and came only just before. */
+  const searched = Array.from({ length: 300 }, (_, n) => [`/${n}`, `/${n}-`, `/${n}/x`]).flat();
+
+  it.each([
+    ['one after the other', ['', '/a', '/a']],
+    ['before searches for parents', ['', '/a', '/a', ...searched]],
+    ['around searches for parents', ['', '/a', ...searched, '/a']],
+  ])('is refused if it has a path twice, %s', (_, paths) => {
+    expect(() => loaded(paths)).toThrow('/a comes twice');
+  });
+
+  it('may have two paths with the same CRC-32', () => {
+    const paths = ['', ...searched, '/plumless', '/buckeroo'];
+    expect(pathSumOf('/plumless')).toBe(pathSumOf('/buckeroo'));
+    const tree = loaded(paths);
+    expect(paths.map((path) => tree.get(path)?.path)).toEqual(paths);
   });
 });
 
@@ -66,7 +83,11 @@ describe('checksums', () => {
   it('of nodes equal upstream', () => {
     const empty = new Uint8Array(0);
     const digest = (path: string, data: Uint8Array | null) =>
-      nodeDigest(path, contentDigest(path, data), FutureStat.created(stampOf(0n, 0n), 0n));
+      nodeDigest(
+        path,
+        contentDigest(pathSumOf(path), data),
+        FutureStat.created(stampOf(0n, 0n), 0n),
+      );
     expect(digest('', empty)).toBe(68323592);
     expect(digest('/zookeeper', null)).toBe(1303661912);
     expect(digest('/zookeeper/config', empty)).toBe(0);

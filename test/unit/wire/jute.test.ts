@@ -3,6 +3,7 @@ import {
   bool,
   buffer,
   decode,
+  decodeText,
   encode,
   int,
   JuteReader,
@@ -52,6 +53,17 @@ describe('jute', () => {
     for (const text of [...texts, ...texts.toReversed()]) {
       const bytes = typeof text === 'string' ? new TextEncoder().encode(text) : text;
       expect(decode(ustring, encode(buffer, bytes))).toBe(plain.decode(bytes));
+    }
+  });
+
+  test('a text of any length is decoded as by the decoder, with any byte at its end', () => {
+    const plain = new TextDecoder('utf-8', { ignoreBOM: true });
+    for (let length = 0; length < 70; length++) {
+      for (const last of [0, 0x7f, 0x80, 0xff]) {
+        const bytes = Uint8Array.from({ length: length + 2 }, (_, at) => 40 + at);
+        bytes[length] = last;
+        expect(decodeText(bytes, 1, length + 1)).toBe(plain.decode(bytes.subarray(1, -1)));
+      }
     }
   });
 

@@ -2,7 +2,8 @@
  * Checks permissions, and fixes up the ACLs that clients send. Upstream: ZooKeeperServer.checkACL,
  * PrepRequestProcessor.fixupACL.
  */
-import type { Acl, Id } from '../../../wire/client.ts';
+import { type Acl, type Id, OPEN_ACL } from '../../../wire/client.ts';
+import { isEqual } from '../tree/acl-cache.ts';
 import { authScheme } from './auth.ts';
 
 /**
@@ -14,6 +15,7 @@ export function isPermitted(
   permissions: number,
   authinfo: readonly Id[],
 ): boolean {
+  if (acl === OPEN_ACL) return true;
   if (acl.length === 0 || authinfo.some((id) => id.scheme === 'super')) return true;
   return acl.some(({ perms, id }) => (perms & permissions) !== 0 && matches(id, authinfo));
 }
@@ -37,8 +39,9 @@ export function fixupAcl(
     authinfo,
     schemes,
   }: { readonly authinfo: readonly Id[]; readonly schemes: ReadonlySet<string> },
-): Acl[] | undefined {
+): readonly Acl[] | undefined {
   if (acl === null || acl.length === 0) return undefined;
+  if (isEqual(acl, OPEN_ACL)) return OPEN_ACL;
   const fixed: Acl[] = [];
   for (const entry of withoutDuplicates(acl)) {
     const { scheme, id } = entry.id;

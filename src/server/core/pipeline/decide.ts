@@ -8,8 +8,15 @@ import { ErrorCode } from '../../../wire/error-code.ts';
 import type { SubTxn } from '../../../wire/txn.ts';
 import type { QuotaCheck } from '../quota-check.ts';
 import { FutureStat, type Stamp } from '../tree/future-stat.ts';
-import { contentDigest } from '../tree/node-digest.ts';
-import { isReservedPath, isValidPath, nodeKey, parentPath, sequenceSuffix } from '../tree/path.ts';
+import { contentDigest, pathSumOf } from '../tree/node-digest.ts';
+import {
+  isReservedPath,
+  isValidPath,
+  nodeKey,
+  parentPath,
+  ROOT,
+  sequenceSuffix,
+} from '../tree/path.ts';
 import {
   CONTAINER_OWNER,
   nextVersion,
@@ -124,14 +131,10 @@ function recordCreation(
   changes.set(zxid, parentKey, withStat(parent, parentStat, parent.childCount + 1));
   const ephemeral = isEphemeral(operation);
   const stat = FutureStat.created(stamp, ephemeral ? sessionId : ownerOf(operation));
-  const content = contentDigest(nodeKey(path), data);
-  changes.set(zxid, path, {
-    stat,
-    dataLength: data?.length ?? 0,
-    content,
-    acl,
-    childCount: 0,
-  });
+  const pathSum = pathSumOf(nodeKey(path));
+  const content = contentDigest(pathSum, data);
+  const node = { stat, dataLength: data?.length ?? 0, pathSum, content, acl, childCount: 0 };
+  changes.set(zxid, path, node);
   if (operation.type === OpCode.createTTL) {
     return {
       type: operation.type,
@@ -144,7 +147,7 @@ function recordCreation(
   return {
     type: operation.type === OpCode.create2 ? OpCode.create2 : OpCode.create,
     body: { path, data, acl, isEphemeral: ephemeral, parentCversion },
-    content,
+    sums: node,
   };
 }
 
@@ -204,7 +207,8 @@ export function recordDeletions(
 
 function withStat(node: FutureNode, stat: FutureStat, childCount: number): FutureNode {
   // Each field by name: this is several times as fast as `...`.
-  return { stat, dataLength: node.dataLength, content: node.content, acl: node.acl, childCount };
+  const { dataLength, pathSum, content, acl } = node;
+  return { stat, dataLength, pathSum, content, acl, childCount };
 }
 
 /** Deletes a container that the leader found empty. Checks again, because it may have got a child meanwhile. */
@@ -222,12 +226,10 @@ function decideDeleteContainer(context: RequestContext, path: string): Decision 
   return { type: OpCode.deleteContainer, body: { path } };
 }
 
-/**
- * The checks that setData, setACL and check share: path, well-formed ACL, existence, permission.
- */
+/** The checks that setData, setACL and check share: path, existence, permission. The path of a node that exists is valid. */
 function findNode(context: RequestContext, path: string, permission: number): FutureNode | number {
-  const node = context.changes.get(path);
-  if (node === undefined) return ErrorCode.NoNode;
+  const node = path === ROOT ? undefined : context.changes.get(path);
+  if (node === undefined) return isValidPath(path) ? ErrorCode.NoNode : ErrorCode.BadArguments;
   return isPermitted(node.acl, permission, context.authinfo) ? node : ErrorCode.NoAuth;
 }
 
@@ -235,7 +237,6 @@ function decideSetData(context: RequestContext, operation: Operation<'setData'>)
   const { path, data } = operation;
   const refusal = context.checkSession();
   if (refusal !== 0) return refusal;
-  if (!isValidPath(path)) return ErrorCode.BadArguments;
   const node = findNode(context, path, Permission.write);
   if (typeof node === 'number') return node;
   const dataLength = data?.length ?? 0;
@@ -243,10 +244,11 @@ function decideSetData(context: RequestContext, operation: Operation<'setData'>)
   if (!isWanted(operation.version, node.stat.version)) return ErrorCode.BadVersion;
   const version = nextVersion(node.stat.version);
   const stat = node.stat.modified(context.stamp, version);
-  const { acl, childCount } = node;
-  const content = contentDigest(nodeKey(path), data);
-  context.changes.set(context.zxid, path, { stat, dataLength, content, acl, childCount });
-  return { type: OpCode.setData, body: { path, data, version }, content };
+  const { pathSum, acl, childCount } = node;
+  const content = contentDigest(pathSum, data);
+  const changed = { stat, dataLength, pathSum, content, acl, childCount };
+  context.changes.set(context.zxid, path, changed);
+  return { type: OpCode.setData, body: { path, data, version }, sums: changed };
 }
 
 function decideSetAcl(context: RequestContext, operation: Operation<'setACL'>): Decision {
@@ -271,7 +273,6 @@ function decideCheck(
 ): Decision {
   const refusal = context.checkSession();
   if (refusal !== 0) return refusal;
-  if (!isValidPath(path)) return ErrorCode.BadArguments;
   const node = findNode(context, path, Permission.read);
   if (typeof node === 'number') return node;
   if (!isWanted(version, node.stat.version)) return ErrorCode.BadVersion;

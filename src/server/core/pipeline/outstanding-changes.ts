@@ -11,17 +11,16 @@
 
 import { TransientMap } from '../../../base/transient-map.ts';
 import type { Acl } from '../../../wire/client.ts';
+import type { NodeSums } from '../../../wire/txn.ts';
 import type { Database } from '../database.ts';
 import type { FutureStat } from '../tree/future-stat.ts';
 import { DigestSum, nodeDigest } from '../tree/node-digest.ts';
 import { nodeKey } from '../tree/path.ts';
 
 /** One node of the future tree. Never changed: a newer record replaces it. */
-export interface FutureNode {
+export interface FutureNode extends NodeSums {
   readonly stat: FutureStat;
   readonly dataLength: number;
-  /** CRC-32 of path and data. */
-  readonly content: number;
   readonly acl: readonly Acl[];
   readonly childCount: number;
 }
@@ -71,8 +70,8 @@ export class OutstandingChanges {
     const { tree } = this.#database;
     const node = tree.get(key);
     if (node === undefined) return undefined;
-    const { futureStat, dataLength, content, childCount } = node;
-    return { stat: futureStat, dataLength, content, acl: tree.acl(node), childCount };
+    const { futureStat, dataLength, pathSum, content, childCount } = node;
+    return { stat: futureStat, dataLength, pathSum, content, acl: tree.acl(node), childCount };
   }
 
   /** Sets a node, or deletes it where `node` is undefined. */

@@ -43,7 +43,7 @@ export class AclCache {
     let entry = this.#byText.get(text);
     if (entry === undefined) {
       this.#lastKey++;
-      entry = { key: this.#lastKey, acl, text, uses: 0 };
+      entry = entryOf(this.#lastKey, acl, text);
       this.#byKey.set(entry.key, entry);
       this.#byText.set(text, entry);
     }
@@ -74,7 +74,7 @@ export class AclCache {
   /** An entry of a snapshot; unused until a node claims it. */
   load(key: bigint, acl: readonly Acl[]): void {
     if (key === OPEN_ACL_KEY || this.#byKey.has(key)) return;
-    const entry = { key, acl, text: aclText(acl), uses: 0 };
+    const entry = entryOf(key, acl, aclText(acl));
     this.#byKey.set(key, entry);
     if (!this.#byText.has(entry.text)) this.#byText.set(entry.text, entry);
     if (key > this.#lastKey) this.#lastKey = key;
@@ -100,7 +100,13 @@ export class AclCache {
   }
 }
 
-function isEqual(one: readonly Acl[], other: readonly Acl[]): boolean {
+/** The usual list is kept as `OPEN_ACL` itself, which `isPermitted` need not read. */
+function entryOf(key: bigint, acl: readonly Acl[], text: string): Entry {
+  return { key, acl: isEqual(acl, OPEN_ACL) ? OPEN_ACL : acl, text, uses: 0 };
+}
+
+export function isEqual(one: readonly Acl[], other: readonly Acl[]): boolean {
+  if (one === other) return true;
   if (one.length !== other.length) return false;
   for (let index = 0; index < one.length; index++) {
     const { perms, id } = one[index] as Acl;

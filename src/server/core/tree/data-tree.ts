@@ -9,6 +9,7 @@ import { assert } from '../../../base/assert.ts';
 import { type Acl, Permission } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { type JuteWriter, MalformedError } from '../../../wire/jute.ts';
+import type { NodeSums } from '../../../wire/txn.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
 import { AclCache, OPEN_ACL_KEY } from './acl-cache.ts';
 import { DigestSum } from './node-digest.ts';
@@ -27,8 +28,8 @@ const noPaths: ReadonlySet<string> = new Set();
 
 export interface Creation {
   readonly data: Uint8Array | null;
-  /** CRC-32 of path and data, if it is known. */
-  readonly content?: number | undefined;
+  /** If they are known. */
+  readonly sums?: NodeSums | undefined;
   readonly acl: readonly Acl[];
   readonly owner: bigint;
   readonly parentCversion: number;
@@ -140,7 +141,7 @@ export class DataTree {
    */
   create(path: string, creation: Creation): TreeError {
     const parent = this.#above(path);
-    const existing = this.#nodes.get(nodeKey(path));
+    const existing = this.#nodes.get(nodeKey(path), creation.sums?.pathSum);
     if (parent !== undefined && existing?.path !== ROOT) this.#raiseParent(parent, creation);
     if (existing !== undefined) {
       this.#beforeChange(existing);
@@ -148,12 +149,12 @@ export class DataTree {
       return ErrorCode.NodeExists;
     }
     if (parent === undefined) return ErrorCode.NoNode;
-    const { data, content, acl, owner, zxid, timeMs } = creation;
+    const { data, sums, acl, owner, zxid, timeMs } = creation;
     this.#insert(
       {
         path,
         data,
-        content,
+        sums,
         aclKey: this.#acls.intern(acl),
         stat: createdStat(zxid, timeMs, owner),
       },
@@ -196,14 +197,14 @@ export class DataTree {
   setData(
     path: string,
     data: Uint8Array | null,
-    change: Pick<Creation, 'zxid' | 'timeMs' | 'content'> & { readonly version: number },
+    change: Pick<Creation, 'zxid' | 'timeMs' | 'sums'> & { readonly version: number },
   ): TreeError {
-    const node = this.get(path);
+    const node = this.#nodes.get(nodeKey(path), change.sums?.pathSum);
     if (node === undefined) return ErrorCode.NoNode;
     this.#beforeChange(node);
     const addedBytes = (data?.length ?? 0) - node.dataLength;
     this.#dataSizeBytes += addedBytes;
-    node.setData(data, change.content);
+    node.setData(data, change.sums?.content);
     this.quotas.changed(path, addedBytes);
     node.setModified(change.zxid, change.timeMs, change.version);
     this.#redigest(node);
@@ -275,9 +276,9 @@ export class DataTree {
   }
 
   /** The same for a node whose numbers are still encoded; see `SnapshotSink`. */
-  loadEncodedNode(path: string, data: Uint8Array, bytes: Uint8Array, at: number): void {
+  loadEncodedNode(path: string, data: Uint8Array, view: DataView, at: number): void {
     const kept = data.length > SHARED_MAX_BYTES ? data.slice() : data;
-    const node = this.#nodes.addEncoded(path, kept, bytes, at, this.#checkPlace(path));
+    const node = this.#nodes.addEncoded(path, kept, view, at, this.#checkPlace(path));
     this.#acls.claim(node.aclKey);
     this.#inserted(node);
   }
@@ -322,7 +323,7 @@ export class DataTree {
   #inserted(node: Znode): void {
     const { path } = node;
     this.#dataSizeBytes += path.length + node.dataLength;
-    this.#index(path, node.ephemeralOwner);
+    if (node.hasOwner) this.#index(path, node.ephemeralOwner);
     this.#redigest(node);
   }
 

@@ -11,10 +11,22 @@ import { ZOOKEEPER_PATH } from './path.ts';
 
 const OUTSIDE = `${ZOOKEEPER_PATH}/`;
 
-/** CRC-32(path ‖ data), with which the digest of a node begins. It stays as it is while only the stat changes. */
-export function contentDigest(path: string, data: Uint8Array | null): number {
-  const crc = crc32OfText(path);
-  return data === null ? crc : crc32(data, crc);
+/** The path that was summed last. A request needs the same one several times. */
+let lastPath = '';
+let lastSum = 0;
+
+/** CRC-32 of a path, as a signed int. The table of nodes uses it as the hash. */
+export function pathSumOf(path: string): number {
+  if (path !== lastPath) {
+    lastPath = path;
+    lastSum = crc32OfText(path) | 0;
+  }
+  return lastSum;
+}
+
+/** CRC-32(path ‖ data) as a signed int. The digest of a node begins with it. It stays as it is while only the stat changes. */
+export function contentDigest(pathSum: number, data: Uint8Array | null): number {
+  return data === null ? pathSum : crc32(data, pathSum) | 0;
 }
 
 /** One character rules out most paths, and is faster to compare. */

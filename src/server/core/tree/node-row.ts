@@ -18,7 +18,7 @@ import { shownOwner } from './znode.ts';
 export const PAGE_ROWS = 4096;
 export const PAGE_BITS = 12;
 
-/** Places of the integers of a row. Nodes are named by their rows. */
+/** Places of the integers of a row. Nodes are named by their rows. The hash is CRC-32 of the path. */
 export const HASH = 0;
 /** The next row with a hash of the same bucket. It lies beside the hash, as a search reads both. */
 export const NEXT_IN_BUCKET = 1;
@@ -117,7 +117,7 @@ export class Znode {
     return place === NO_PLACE ? null : values.get(place);
   }
   /** The node keeps a copy, or the array itself if it is large. `content` is CRC-32 of path and data. */
-  setData(data: Uint8Array | null, content = contentDigest(this.path, data)): void {
+  setData(data: Uint8Array | null, content = contentDigest(this.pathSum, data)): void {
     const { integers, values } = this.#page;
     const at = this.#integers + DATA;
     const before = (integers[at] as number) >>> 0;
@@ -140,6 +140,10 @@ export class Znode {
   get digest(): number {
     return (this.#page.integers[this.#integers + DIGEST] as number) >>> 0;
   }
+  /** CRC-32 of the path. */
+  get pathSum(): number {
+    return this.#page.integers[this.#integers + HASH] as number;
+  }
   /** CRC-32 of path and data. */
   get content(): number {
     return this.#page.integers[this.#integers + CONTENT] as number;
@@ -147,7 +151,7 @@ export class Znode {
   /** Computes the digest again after a change, and returns it. */
   renewDigest(): number {
     const { integers, words } = this.#page;
-    const digest = storedDigest(this.path, this.content, words, (this.#stat + CZXID) / 4);
+    const digest = storedDigest(this.path, this.content, words, (this.#stat + CZXID) >>> 2);
     integers[this.#integers + DIGEST] = digest;
     return digest;
   }
@@ -165,14 +169,18 @@ export class Znode {
     return this.#page.stats.getBigInt64(this.#stat + MZXID);
   }
   get ephemeralOwner(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + OWNER);
-  }
-  get #shownOwner(): bigint {
     const { stats } = this.#page;
     const at = this.#stat + OWNER;
-    return (stats.getInt32(at) | stats.getInt32(at + 4)) === 0
-      ? 0n
-      : shownOwner(this.ephemeralOwner);
+    return longOf(stats.getInt32(at), stats.getInt32(at + 4));
+  }
+  /** Also true for containers and nodes with a TTL. Faster than `ephemeralOwner`. */
+  get hasOwner(): boolean {
+    const { words } = this.#page;
+    const at = (this.#stat + OWNER) >>> 2;
+    return words[at] !== 0 || words[at + 1] !== 0;
+  }
+  get #shownOwner(): bigint {
+    return this.hasOwner ? shownOwner(this.ephemeralOwner) : 0n;
   }
   get pzxid(): bigint {
     return this.#page.stats.getBigInt64(this.#stat + PZXID);
@@ -232,7 +240,7 @@ export class Znode {
     const { stats } = this.#page;
     const at = this.#stat;
     const { childCount } = this;
-    const hasOwner = this.#shownOwner !== 0n;
+    const hasOwner = this.hasOwner && this.#shownOwner !== 0n;
     return new StatInts([
       stats.getInt32(at + CZXID),
       stats.getInt32(at + CZXID + 4),

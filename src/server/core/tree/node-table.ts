@@ -11,9 +11,10 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { JuteWriter } from '../../../wire/jute.ts';
+import type { NodeSums } from '../../../wire/txn.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
 import { LONG_LIST, LongList } from './long-list.ts';
-import { contentDigest } from './node-digest.ts';
+import { contentDigest, pathSumOf } from './node-digest.ts';
 import {
   CHILD_COUNT,
   CONTENT,
@@ -48,8 +49,8 @@ const NO_ROW = -1;
 export interface NewNode {
   readonly path: string;
   readonly data: Uint8Array | null;
-  /** CRC-32 of path and data, if it is known. */
-  readonly content?: number | undefined;
+  /** If they are known. */
+  readonly sums?: NodeSums | undefined;
   readonly aclKey: bigint;
   readonly stat: PersistedStat;
 }
@@ -63,8 +64,13 @@ export class NodeTable {
   /** Rows that exist, free or not. There are as many buckets, or more after a load. */
   #rowCount = 0;
   #bucketCount = 0;
-  /** While a snapshot is loaded, the buckets double at once instead of growing one by one, which is faster. */
-  #isLoading = false;
+  /**
+   * While a snapshot is loaded: the first row that is in no bucket yet. Rows are entered when a search needs them, or at the
+   * end. Many at once take a fraction of the time, because a processor then fetches several buckets together.
+   */
+  #unentered: number | undefined;
+  /** A path that was loaded twice. */
+  #repeated: string | undefined;
   /** The lower bits of a hash that can name a bucket: 2^n - 1. */
   #mask = 0;
   #size = 0;
@@ -95,18 +101,20 @@ export class NodeTable {
     return page?.paths[row & (PAGE_ROWS - 1)] === undefined ? undefined : new Znode(page, row);
   }
 
-  get(path: string): Znode | undefined {
+  /** `pathSum` is CRC-32 of the path, if it is known. */
+  get(path: string, pathSum?: number): Znode | undefined {
     if (this.#recent?.path === path) return this.#recent;
     if (this.#missing === path) return undefined;
     if (this.#recentParent?.path === path) return this.#recentParent;
-    const node = this.#find(path);
+    const hash = pathSum ?? pathSumOf(path);
+    const node =
+      this.#find(path, hash) ?? (this.#enterLoaded() ? this.#find(path, hash) : undefined);
     if (node === undefined) this.#missing = path;
     else this.#recent = node;
     return node;
   }
 
-  #find(path: string): Znode | undefined {
-    const hash = hashOf(path);
+  #find(path: string, hash: number): Znode | undefined {
     if (this.#bucketCount === 0) return undefined;
     let row = this.#firstIn(this.#bucketOf(hash));
     while (row !== NO_ROW) {
@@ -124,49 +132,70 @@ export class NodeTable {
   /** The nodes of a snapshot follow. The table must be empty. */
   beginLoad(): void {
     assert(this.#rowCount === 0, 'only an empty table is loaded');
-    this.#isLoading = true;
+    this.#unentered = 0;
   }
 
   /** Returns a path that was added twice, if there is one. */
   endLoad(): string | undefined {
-    this.#isLoading = false;
-    for (let row = 0; row < this.#rowCount; row++) {
-      const hash = this.#integer(row, HASH);
-      let other = this.#integer(row, NEXT_IN_BUCKET);
-      for (; other !== NO_ROW; other = this.#integer(other, NEXT_IN_BUCKET)) {
-        if (this.#integer(other, HASH) !== hash) continue;
-        const path = this.at(row)?.path;
-        if (path === this.at(other)?.path) return path;
-      }
+    this.#enterLoaded();
+    this.#unentered = undefined;
+    return this.#repeated;
+  }
+
+  /** Enters the loaded rows that are in no bucket yet. Returns false if there are none. */
+  #enterLoaded(): boolean {
+    let row = this.#unentered;
+    if (row === undefined || row === this.#rowCount) return false;
+    if (this.#rowCount > this.#bucketCount) {
+      for (let bucket = 0; bucket < this.#bucketCount; bucket++) this.#setFirst(bucket, NO_ROW);
+      const count = Math.max(this.#rowCount, 2 * this.#bucketCount);
+      while (this.#bucketCount < count) this.#addBucket();
+      row = 0;
     }
-    return undefined;
+    for (let next = row; next < this.#rowCount; next++) {
+      this.#enterBucket(next, this.#integer(next, HASH));
+    }
+    for (let next = this.#unentered as number; next < this.#rowCount; next++) this.#findTwin(next);
+    this.#unentered = this.#rowCount;
+    return true;
+  }
+
+  /** Notes the path of a loaded row if an older row has it too. */
+  #findTwin(row: number): void {
+    const hash = this.#integer(row, HASH);
+    let other = this.#integer(row, NEXT_IN_BUCKET);
+    for (; other !== NO_ROW; other = this.#integer(other, NEXT_IN_BUCKET)) {
+      if (this.#integer(other, HASH) !== hash) continue;
+      const path = this.at(row)?.path;
+      if (path === this.at(other)?.path) this.#repeated ??= path;
+    }
   }
 
   /**
    * Adds a node as the youngest child of its parent. Its path must not have a node yet. While the table is loaded, only
    * `endLoad` checks that.
    */
-  add({ path, data, content, aclKey, stat }: NewNode, parent: Znode | undefined): Znode {
-    const node = this.#addNode(path, data, parent, content);
+  add({ path, data, sums, aclKey, stat }: NewNode, parent: Znode | undefined): Znode {
+    const node = this.#addNode(path, data, parent, sums);
     node.setStat(stat);
     node.aclKey = aclKey;
     return node;
   }
 
-  /** The same for a node of a snapshot. From `at` on, `bytes` has the key of its ACL and its stat. */
+  /** The same for a node of a snapshot. From `at` on, `view` has the key of its ACL and its stat. */
   addEncoded(
     path: string,
     data: Uint8Array | null,
-    bytes: Uint8Array,
+    view: DataView,
     at: number,
     parent: Znode | undefined,
   ): Znode {
     const node = this.#addNode(path, data, parent);
-    const page = this.#pages[node.row >>> PAGE_BITS] as Page;
+    const { stats } = this.#pages[node.row >>> PAGE_BITS] as Page;
     const start = (node.row & (PAGE_ROWS - 1)) * STAT_BYTES;
-    // A loop is faster than a view for so few bytes.
-    for (let index = 0; index < STAT_BYTES; index++) {
-      page.bytes[start + index] = bytes[at + index] as number;
+    // For so few bytes a loop is faster than a part of an array.
+    for (let index = 0; index < STAT_BYTES; index += 4) {
+      stats.setInt32(start + index, view.getInt32(at + index, true), true);
     }
     return node;
   }
@@ -175,7 +204,7 @@ export class NodeTable {
     path: string,
     data: Uint8Array | null,
     parent: Znode | undefined,
-    content = contentDigest(path, data),
+    sums?: NodeSums,
   ): Znode {
     const row = this.#takeRow();
     const page = this.#pages[row >>> PAGE_BITS] as Page;
@@ -183,7 +212,7 @@ export class NodeTable {
     page.paths[index] = path;
     const { integers } = page;
     const first = index * INTEGERS;
-    const hash = hashOf(path);
+    const hash = sums?.pathSum ?? pathSumOf(path);
     integers[first + HASH] = hash;
     integers[first + DIGEST] = 0;
     integers[first + PARENT] = parent?.row ?? NO_ROW;
@@ -193,8 +222,8 @@ export class NodeTable {
     integers[first + YOUNGER_SIBLING] = NO_ROW;
     integers[first + CHILD_COUNT] = 0;
     integers[first + DATA] = data === null ? NO_PLACE : this.#values.add(row, data);
-    integers[first + CONTENT] = content;
-    this.#enterBucket(row, hash);
+    integers[first + CONTENT] = sums?.content ?? contentDigest(hash, data);
+    if (this.#unentered === undefined) this.#enterBucket(row, hash);
     if (parent !== undefined) this.#addChild(parent.row, row);
     this.#size++;
     this.#missing = undefined;
@@ -353,7 +382,9 @@ export class NodeTable {
   }
 
   #bucketOf(hash: number): number {
-    const bucket = hash & this.#mask;
+    // Sums of similar paths differ in similar bits, so mix them.
+    const mixed = Math.imul(hash, 0x9e3779b1);
+    const bucket = (mixed ^ (mixed >>> 15)) & this.#mask;
     return bucket < this.#bucketCount ? bucket : bucket & (this.#mask >>> 1);
   }
 
@@ -389,9 +420,7 @@ export class NodeTable {
       const [first] = this.#pages as [Page];
       if (added === first.paths.length) first.grow();
     }
-    if (added < this.#bucketCount) return added;
-    if (this.#isLoading) this.#doubleBuckets(added);
-    else this.#splitBucket();
+    if (added >= this.#bucketCount && this.#unentered === undefined) this.#splitBucket();
     return added;
   }
 
@@ -422,21 +451,4 @@ export class NodeTable {
       row = next;
     }
   }
-
-  /** Doubles the buckets for the first `rowCount` rows. */
-  #doubleBuckets(rowCount: number): void {
-    for (let bucket = 0; bucket < this.#bucketCount; bucket++) this.#setFirst(bucket, NO_ROW);
-    const count = Math.max(FIRST_ROWS, 2 * this.#bucketCount);
-    while (this.#bucketCount < count) this.#addBucket();
-    for (let row = 0; row < rowCount; row++) this.#enterBucket(row, this.#integer(row, HASH));
-  }
-}
-
-/** FNV-1a over UTF-16 units, with its upper bits mixed into the lower ones. */
-function hashOf(path: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < path.length; at++) {
-    hash = Math.imul(hash ^ path.charCodeAt(at), 0x01000193);
-  }
-  return hash ^ (hash >>> 15);
 }

@@ -32,6 +32,8 @@ export function clientPath(path: string): string {
   return path === ROOT ? '/' : path;
 }
 
+const SLASH = 0x2f;
+
 /** Requests often name the same parent. With the same string, maps and comparisons need not read it again. */
 let lastParent = ROOT;
 let lastChild = '/';
@@ -39,7 +41,9 @@ let lastChild = '/';
 /** Returns the key of the parent, or undefined if the path has no slash and so no parent. */
 export function parentPath(path: string): string | undefined {
   if (path === lastChild) return lastParent;
-  const slash = path.lastIndexOf('/');
+  // A loop is faster than `lastIndexOf` for a name of the usual length.
+  let slash = path.length - 1;
+  while (slash >= 0 && path.charCodeAt(slash) !== SLASH) slash--;
   if (slash === -1) return undefined;
   lastChild = path;
   if (slash !== lastParent.length || !path.startsWith(lastParent)) {

@@ -5,7 +5,7 @@
  */
 import { type MultiResult, OpCode, type Stat } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
-import type { SubTxn, TxnBody, TxnHeader } from '../../../wire/txn.ts';
+import type { NodeSums, SubTxn, TxnBody, TxnHeader } from '../../../wire/txn.ts';
 import type { WatchTrigger } from '../watch/watch-trigger.ts';
 import type { DataTree } from './data-tree.ts';
 import type { Znode } from './node-row.ts';
@@ -59,7 +59,7 @@ function applySingle(tree: DataTree, header: TxnHeader, txn: SubTxn, isAnswered:
     case OpCode.deleteContainer:
       return remove(tree, txn.body.path, header.zxid);
     case OpCode.setData:
-      return setData(tree, header, txn.body, isAnswered, txn.content);
+      return setData(tree, header, txn.body, isAnswered, txn.sums);
     case OpCode.reconfig:
       return { ...setData(tree, header, txn.body, isAnswered), data: txn.body.data };
     case OpCode.setACL: {
@@ -83,10 +83,10 @@ function setData(
   { zxid, time: timeMs }: TxnHeader,
   body: SetData,
   isAnswered: boolean,
-  content?: number,
+  sums?: NodeSums,
 ): Effect {
   const { path, data, version } = body;
-  const err = tree.setData(path, data, { version, zxid, timeMs, content });
+  const err = tree.setData(path, data, { version, zxid, timeMs, sums });
   return err === 0 ? changed(tree, path, 'changed', isAnswered) : { err, path, events: [] };
 }
 
@@ -94,8 +94,8 @@ function create(tree: DataTree, header: TxnHeader, txn: Create, isAnswered: bool
   const { path, data, acl, parentCversion } = txn.body;
   const { zxid, time: timeMs } = header;
   const owner = ownerOf(header, txn);
-  const { content } = txn;
-  const err = tree.create(path, { data, content, acl, owner, parentCversion, zxid, timeMs });
+  const { sums } = txn;
+  const err = tree.create(path, { data, sums, acl, owner, parentCversion, zxid, timeMs });
   if (err !== 0) return { err, path, events: [] };
   const effect = changed(tree, path, 'created', isAnswered);
   // As upstream, the client sees the node as it was before the server counted into it.
