@@ -3,7 +3,7 @@
  *
  * Appended and written bytes wait in memory (see file-overlay.ts) and reach the operating system only at
  * `flush`: write, then fdatasync, or both in one call. Flushes that queue up behind a running one are answered together by the
- * next (group commit). A small flush begins at the end of a turn, which may do it in this thread. A flush that failed is never tried again: the kernel drops dirty pages after an
+ * next (group commit). If this thread has time to spare, a small flush waits for the end of the turn and is done in it. A flush that failed is never tried again: the kernel drops dirty pages after an
  * error and would report success for a retry, so from then on the file only answers `io-error`.
  *
  * Names (create, rename, unlink) are changed at once; `flush-directory` makes them durable.
@@ -166,7 +166,8 @@ export class Files {
         return;
       }
       const file = this.#open.get(path);
-      if (head.request.kind === 'flush' && file?.failure === undefined && file?.canFlushNow) {
+      const isSmallFlush = head.request.kind === 'flush' && file?.canFlushNow === true;
+      if (isSmallFlush && file.failure === undefined && this.#spareTime.hasSome) {
         this.#flushable.add(path);
         return;
       }

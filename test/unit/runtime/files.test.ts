@@ -178,6 +178,16 @@ describe('files of the runtime', () => {
     return path;
   }
 
+  test('without time to spare, a small flush does not wait for the end of the turn', async () => {
+    const path = await preallocated('log.1', 10);
+    hasSpareTime = false;
+    const first = results.length;
+    files.request(first as FileOperationId, { kind: 'append', path, bytes: bytes('y') });
+    files.request((first + 1) as FileOperationId, { kind: 'flush', path });
+    await vi.waitFor(() => expect(results[first + 1]).toEqual({ ok: true }), 10_000);
+    expect(statSync(path).size).toBe(11);
+  });
+
   test('zeros that fill a hole never replace content, and never make the file longer', async () => {
     const anyChange = fc.record({
       kind: fc.constantFrom('next', 'next', 'next', 'anywhere', 'truncate'),
