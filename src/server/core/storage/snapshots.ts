@@ -13,8 +13,11 @@ import { completeSize } from './replay.ts';
 import type { StorageTarget } from './target.ts';
 import { cutLogsAfter } from './truncation.ts';
 
-/** Bytes wait in memory until they are flushed, so a large snapshot is flushed as it grows. */
-const FLUSH_EVERY_BYTES = 4 * 1024 * 1024;
+/**
+ * Bytes wait in memory until they are flushed, so a large snapshot is flushed as it grows. A flush of the log may have to wait
+ * for such a flush. With 4 MB, the slowest creates took half as long again.
+ */
+const FLUSH_EVERY_BYTES = 1024 * 1024;
 
 const temporaryPath = (directory: string, zxid: Zxid): string =>
   `${directory}/${snapshotName(zxid)}.tmp`;
