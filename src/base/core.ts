@@ -71,6 +71,7 @@ export type ConnectionEffect =
   /**
    * Bytes sent before are still delivered (FIN, not RST). No event follows for this connection. `isInputOver` says that the
    * other side has announced its last bytes. Then the world need not wait for more, and may answer more with RST.
+   * A packet that the network has lost is not sent again after that.
    */
   | { readonly type: 'close'; readonly connection: ConnectionId; readonly isInputOver?: true }
   /**

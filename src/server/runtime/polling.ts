@@ -10,6 +10,8 @@ const QUICK_MS = 0.1;
 /** A quick request adds 1 to the credit, and any other work takes `MISS` away. Polling needs half of the most. */
 const CREDIT_MAX = 16;
 const MISS = 4;
+/** The most looks in a row. Fake timers in the tests of a user may stop the clock. */
+const LOOKS_MAX = 500;
 
 export class Polling {
   readonly #isPossible: boolean;
@@ -17,6 +19,7 @@ export class Polling {
   /** When the last work ended, and when the last look after it found nothing. */
   #workedMs = Number.NEGATIVE_INFINITY;
   #lookedMs = 0;
+  #lookCount = 0;
 
   constructor(processorCount = availableParallelism()) {
     this.#isPossible = processorCount > 1;
@@ -28,17 +31,19 @@ export class Polling {
     this.#credit = Math.max(0, Math.min(this.#credit + (isQuick ? 1 : -MISS), CREDIT_MAX));
     this.#workedMs = toMs;
     this.#lookedMs = toMs;
+    this.#lookCount = 0;
   }
 
   /** A look has found nothing. Returns the milliseconds that it took. */
   looked(nowMs: number): number {
     const tookMs = nowMs - this.#lookedMs;
     this.#lookedMs = nowMs;
+    this.#lookCount++;
     return tookMs;
   }
 
   get goesOn(): boolean {
     const hasCredit = this.#isPossible && 2 * this.#credit >= CREDIT_MAX;
-    return hasCredit && this.#lookedMs - this.#workedMs < QUICK_MS;
+    return hasCredit && this.#lookCount < LOOKS_MAX && this.#lookedMs - this.#workedMs < QUICK_MS;
   }
 }

@@ -75,10 +75,10 @@ const INPUT_LIMIT_BYTES = INPUT_AFTER_PAUSE_MAX_BYTES / 2;
 /** Fewer bytes that the kernel has taken are not reported. No core waits for so few. */
 const REPORTED_BYTES = 16 * 1024;
 /**
- * A connection whose input is over, and that has had no more output than this, is closed at once. The other side has room for
- * all of it. Of more output a part may still be here, and unexpected input would destroy that.
+ * A connection whose input is over, and that has had no more output than this, is closed at once. Even the smallest window of
+ * TCP has room for so much. Of more output a part may still be here, and unexpected input would destroy that.
  */
-const SHORT_OUTPUT_BYTES = 8 * 1024;
+const SHORT_OUTPUT_BYTES = 1024;
 /** How long a closed connection may take to deliver its last bytes before it is torn down. */
 const LINGER_MS = 2000;
 /** The same limit while the server halts. */

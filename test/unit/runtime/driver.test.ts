@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { assert } from '../../../src/base/assert.ts';
 import type { ConnectionId } from '../../../src/base/core.ts';
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
@@ -110,6 +110,36 @@ describe('driver', () => {
     expect(slowBefore('heartbeat')).toBeLessThan(10);
     expect(slowBefore('bytes-received')).toBeLessThan(10);
     peer.destroy();
+  });
+
+  test('long output survives a ping of a slow reader whose input should have been over', async () => {
+    const { core, driver } = open();
+    const bytes = new Uint8Array(400_000);
+    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port: 21_986 });
+    core.react = (input, effects) => {
+      if (input.type !== 'connection-accepted') return;
+      effects.push({ type: 'send', connection: input.connection, bytes });
+      effects.push({ type: 'close', connection: input.connection, isInputOver: true });
+    };
+    driver.start(1, 'seed');
+    while (core.of('listening').length + core.of('listen-failed').length === 0) await pass(1);
+    const socket = connect({ host: '127.0.0.1', port: 21_986 }).pause();
+    while (core.of('connection-accepted').length === 0) await pass(1);
+    socket.write('ping');
+    await pass(20);
+    expect(Buffer.concat(await socket.toArray()).length).toBe(bytes.length);
+  });
+
+  test('the thread sleeps again after many quick requests', async () => {
+    const { core, driver } = open();
+    core.react = () => {
+      if (core.events.length < 2000) {
+        queueMicrotask(() => driver.enqueue({ type: 'timer-fired', timer: 'request' }));
+      }
+    };
+    driver.start(1, 'seed');
+    while (core.events.length < 2000) await pass(1);
+    await vi.waitFor(() => expect(process.getActiveResourcesInfo()).not.toContain('Immediate'));
   });
 
   test('an event that is ready at once joins the queue and never re-enters the step', async () => {

@@ -24,6 +24,14 @@ test('polling begins after eight quick requests, and ends a tenth of a milliseco
   expect(polling.goesOn).toBe(false);
 });
 
+test('it also ends if the clock stands still', () => {
+  const polling = new Polling(2);
+  const { nowMs } = pollsOf(polling, 100, () => 0);
+  let looks = 0;
+  for (; polling.goesOn && looks < 10_000; looks++) polling.looked(nowMs);
+  expect(looks).toBe(500);
+});
+
 test('one slow request in twenty does not end it', () => {
   const { polls } = pollsOf(new Polling(2), 100, (index) => (index % 20 === 0 ? 5 : 0.05));
   expect(polls).toBe(92);
