@@ -12,6 +12,7 @@ import {
   bool,
   buffer,
   type Codec,
+  encode,
   type Infer,
   int,
   JuteReader,
@@ -255,9 +256,25 @@ export const CreateMode = {
   persistentSequentialTtl: 6,
 } as const;
 
-const NullableAcls = nullableVector(Acl);
+/** Most new nodes have `OPEN_ACL`. This codec knows its bytes, and returns that very list for them. */
+function knowingOpenAcl<T extends readonly Acl[] | null>(plain: Codec<T>): Codec<T> {
+  const open = OPEN_ACL as T;
+  const bytes = encode(plain, open).slice();
+  return {
+    read: (reader) => (reader.skipIf(bytes) ? open : plain.read(reader)),
+    write: (writer, value) => (value === open ? writer.raw(bytes) : plain.write(writer, value)),
+    shape: plain.shape,
+  };
+}
+
+const NullableAcls = knowingOpenAcl(nullableVector(Acl));
 export const CreateRequest = tuned(
-  record('CreateRequest', { path: nullableUstring, data: buffer, acl: NullableAcls, flags: int }),
+  record('CreateRequest', {
+    path: nullableUstring,
+    data: buffer,
+    acl: nullableVector(Acl),
+    flags: int,
+  }),
   {
     read: (reader) => ({
       path: reader.ustring(),
@@ -400,12 +417,12 @@ export const KeeperState = { disconnected: 0, syncConnected: 3, expired: -112 } 
 export const CreateSessionTxn = record('CreateSessionTxn', { timeoutMs: int });
 export const CloseSessionTxn = record('CloseSessionTxn', { paths: vector(ustring) });
 export const ErrorTxn = record('ErrorTxn', { err: int });
-const Acls = vector(Acl);
+const Acls = knowingOpenAcl(vector(Acl));
 export const CreateTxn = tuned(
   record('CreateTxn', {
     path: ustring,
     data: buffer,
-    acl: Acls,
+    acl: vector(Acl),
     isEphemeral: bool,
     parentCversion: int,
   }),

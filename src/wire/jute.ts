@@ -165,6 +165,17 @@ export class JuteReader {
     return value;
   }
 
+  /** Reads past the next bytes if they are these. Returns whether they were. */
+  skipIf(expected: Uint8Array): boolean {
+    const { bytes, offset } = this;
+    if (this.remaining < expected.length) return false;
+    for (let at = 0; at < expected.length; at++) {
+      if (bytes[offset + at] !== expected[at]) return false;
+    }
+    this.offset += expected.length;
+    return true;
+  }
+
   #length(): number {
     const length = this.int();
     if (length < -1 || length > this.#maxSizeBytes) {
@@ -307,6 +318,12 @@ export class JuteWriter {
     for (let index = 0; index < values.length; index++) {
       view.setInt32(at + 4 * index, values[index] as number);
     }
+  }
+  /** Copies the ints from byte `start` up to `end`. For a few of them this is faster than `raw` with a part of an array. */
+  copyInts(source: DataView, start: number, end: number): void {
+    const shift = this.#grow(end - start) - start;
+    const { view } = this.#scratch;
+    for (let at = start; at < end; at += 4) view.setInt32(at + shift, source.getInt32(at));
   }
   long(value: bigint): void {
     const at = this.#grow(8);

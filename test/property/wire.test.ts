@@ -102,6 +102,13 @@ describe('round trips', () => {
   });
 
   const tunedRecords = records.filter(({ codec }) => 'plain' in codec);
+  const read = (by: Codec<unknown>, bytes: Uint8Array): unknown => {
+    try {
+      return decode(by, bytes);
+    } catch (error) {
+      return String(error);
+    }
+  };
 
   test('records are written out by hand for the requests that are frequent', () => {
     expect(tunedRecords.length).toBeGreaterThanOrEqual(14);
@@ -109,13 +116,6 @@ describe('round trips', () => {
 
   test.each(tunedRecords)('$name is the same by hand and from its fields', ({ codec, values }) => {
     const { plain } = codec as Codec<unknown> & { readonly plain: Codec<unknown> };
-    const read = (by: Codec<unknown>, bytes: Uint8Array): unknown => {
-      try {
-        return decode(by, bytes);
-      } catch (error) {
-        return String(error);
-      }
-    };
     fc.assert(
       fc.property(values, anyDamage, (value, harm) => {
         const bytes = encode(plain, value);
@@ -125,6 +125,21 @@ describe('round trips', () => {
       }),
       { numRuns: 100 },
     );
+  });
+
+  test('the usual ACL of a new node is the same by hand, also if one byte differs or is missing', () => {
+    const node = { path: '/a', data: null, acl: client.OPEN_ACL };
+    const value = { flags: 0, isEphemeral: false, parentCversion: 1, ...node };
+    for (const { plain, ...codec } of [client.CreateRequest, client.CreateTxn]) {
+      const bytes = encode<unknown>(plain, value);
+      expect(encode<unknown>(codec, value)).toEqual(bytes);
+      expect(codec.read(new JuteReader(bytes)).acl).toBe(client.OPEN_ACL);
+      for (const [at, byte] of bytes.entries()) {
+        for (const other of [bytes.with(at, byte ^ 1), bytes.subarray(0, at)]) {
+          expect(read(codec, other)).toEqual(read(plain, other));
+        }
+      }
+    }
   });
 
   test('transactions, with and without digest', () => {

@@ -140,7 +140,8 @@ export class Database {
   }
 
   #see(sessionId: bigint): void {
-    if (sessionId === this.#lastSeen) return;
+    // V8 compares two bigints slowly if one of them was ever undefined here.
+    if (this.#lastSeen !== undefined && sessionId === this.#lastSeen) return;
     this.#lastSeen = sessionId;
     const server = BigInt.asUintN(64, sessionId) >> 56n;
     const highest = this.#highestSessions.get(server);

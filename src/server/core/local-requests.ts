@@ -6,9 +6,9 @@
  * Upstream: CommitProcessor.
  */
 import type { ConnectionId } from '../../base/core.ts';
-import { TransientMap } from '../../base/transient-map.ts';
 import type { ThrottlingSettings } from './config.ts';
 import { isListRead, type Request } from './pipeline/request.ts';
+import { SessionMap } from './session/session-map.ts';
 
 /** Beyond this bound connections with waiting requests are not read. */
 const WAITING_LIMIT_BYTES = 8 << 20;
@@ -40,7 +40,7 @@ export class LocalRequests {
   readonly #handlers: LocalRequestHandlers;
   readonly #limit: number;
   readonly #maxCount: number;
-  readonly #sessions = new TransientMap<bigint, Entry[]>();
+  readonly #sessions = new SessionMap<Entry[]>();
   /** Number of waiting reads of lists, by session. */
   readonly #lists = new Map<bigint, number>();
   #count = 0;

@@ -9,14 +9,7 @@ import type { SubTxn } from '../../../wire/txn.ts';
 import type { QuotaCheck } from '../quota-check.ts';
 import { FutureStat, type Stamp } from '../tree/future-stat.ts';
 import { contentDigest, pathSumOf } from '../tree/node-digest.ts';
-import {
-  isReservedPath,
-  isValidPath,
-  nodeKey,
-  parentPath,
-  ROOT,
-  sequenceSuffix,
-} from '../tree/path.ts';
+import { isReservedPath, isValidPath, nodeKey, parentPath, sequenceSuffix } from '../tree/path.ts';
 import {
   CONTAINER_OWNER,
   nextVersion,
@@ -228,7 +221,7 @@ function decideDeleteContainer(context: RequestContext, path: string): Decision 
 
 /** The checks that setData, setACL and check share: path, existence, permission. The path of a node that exists is valid. */
 function findNode(context: RequestContext, path: string, permission: number): FutureNode | number {
-  const node = path === ROOT ? undefined : context.changes.get(path);
+  const node = path.length === 0 ? undefined : context.changes.get(path);
   if (node === undefined) return isValidPath(path) ? ErrorCode.NoNode : ErrorCode.BadArguments;
   return isPermitted(node.acl, permission, context.authinfo) ? node : ErrorCode.NoAuth;
 }

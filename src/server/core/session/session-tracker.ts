@@ -8,6 +8,8 @@
  * nor used, but its ephemerals still exist.
  * Upstream: SessionTrackerImpl, ExpiryQueue.
  */
+import { SessionMap } from './session-map.ts';
+
 interface Session {
   deadlineMs: number;
   owner: string | undefined;
@@ -16,7 +18,7 @@ interface Session {
 
 export class SessionTracker {
   readonly #tickTimeMs: number;
-  readonly #sessions = new Map<bigint, Session>();
+  readonly #sessions = new SessionMap<Session>();
   /** Sessions by deadline; their number is bounded by the longest timeout over the tick. */
   readonly #buckets = new Map<number, Set<bigint>>();
 

@@ -223,16 +223,16 @@ export class Znode {
 
   /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
   writeStat(writer: JuteWriter): void {
-    const { bytes, stats } = this.#page;
+    const { stats } = this.#page;
     const at = this.#stat;
     const { childCount } = this;
-    writer.raw(bytes.subarray(at + CZXID, at + CVERSION));
+    writer.copyInts(stats, at + CZXID, at + CVERSION);
     writer.int((2 * stats.getInt32(at + CVERSION) - childCount) | 0);
     writer.int(stats.getInt32(at + AVERSION));
     writer.long(this.#shownOwner);
     writer.int(this.dataLength);
     writer.int(childCount);
-    writer.raw(bytes.subarray(at + PZXID, at + STAT_BYTES));
+    writer.copyInts(stats, at + PZXID, at + STAT_BYTES);
   }
 
   /** What `wireStat` returns, several times as fast. Later changes do not reach it. */
@@ -289,7 +289,7 @@ export class Znode {
   writeEntry(writer: JuteWriter): void {
     writer.ustring(this.path);
     writer.buffer(this.data);
-    writer.raw(this.#page.bytes.subarray(this.#stat, this.#stat + STAT_BYTES));
+    writer.copyInts(this.#page.stats, this.#stat, this.#stat + STAT_BYTES);
   }
 
   /** A copy, which later changes do not reach. */

@@ -24,12 +24,13 @@ export function isReservedPath(path: string): boolean {
 
 /** The key of a path in the tree and in the pending changes. */
 export function nodeKey(path: string): string {
-  return path === '/' ? ROOT : path;
+  // To compare lengths is faster than to compare strings.
+  return path.length === 1 && path === '/' ? ROOT : path;
 }
 
 /** The path that clients see: in watches and events the root is "/". */
 export function clientPath(path: string): string {
-  return path === ROOT ? '/' : path;
+  return path.length === 0 ? '/' : path;
 }
 
 const SLASH = 0x2f;
