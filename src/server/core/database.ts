@@ -140,7 +140,7 @@ export class Database {
   }
 
   #see(sessionId: bigint): void {
-    // V8 compares two bigints slowly if one of them was ever undefined here.
+    // The first check keeps undefined out of the comparison. V8 would otherwise compile a slow one.
     if (this.#lastSeen !== undefined && sessionId === this.#lastSeen) return;
     this.#lastSeen = sessionId;
     const server = BigInt.asUintN(64, sessionId) >> 56n;

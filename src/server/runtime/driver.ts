@@ -12,8 +12,9 @@
  * heartbeats have a queue of their own. Otherwise a leader whose clients ask for much at once is silent for
  * seconds, and loses its followers.
  *
- * A batch ends with the event `turn-ended`, if the core waits for it. Small flushes come last. If the event loop
- * has time to spare, they are done in this thread, and their completions are handled at once.
+ * A batch ends with the event `turn-ended`, if the core waits for it. If the event loop has time to spare, small
+ * flushes come last. They are then done in this thread, and their completions are handled at once. After a batch the driver
+ * may poll for the next request (`polling.ts`).
  *
  * Effects on files need not wait for the end of their step. Files are ordered only among themselves, so the
  * disk can write the next transactions while the step answers the ones before.

@@ -92,7 +92,10 @@ export class Link implements Writable {
     else this.#readAgain(handle);
   }
 
-  /** A handle does not tell why it has read nothing, so ask the kernel. A socket takes over unless it is the end. */
+  /**
+   * The handle has read nothing, and does not say why. This method reads the descriptor to find out. If the input has not
+   * ended, the link goes on with a socket.
+   */
   #readAgain(handle: TcpHandle): void {
     const sizeBytes = tryRead(handle.fd);
     if (sizeBytes === 0) {

@@ -5,7 +5,8 @@
  * kernel has taken 16 kB, so that not every answer causes an event. `close` is graceful: bytes that
  * were sent before are still delivered, then FIN. Input that arrives meanwhile is read and discarded. If a
  * socket is closed with unread input, the kernel sends RST, and this can destroy the last answer on its
- * way. After the core has closed a connection, it gets no further event of it, not even a queued one.
+ * way. Only a short connection whose input is over is closed at once (`SHORT_OUTPUT_BYTES`).
+ * After the core has closed a connection, it gets no further event of it, not even a queued one.
  *
  * The dial map (tests only, `UMPIRE_DIAL_MAP`) sends a dial to another address than the configured one. So
  * the harness can put a proxy into every link, while the addresses inside the protocols stay true. Such a

@@ -3,7 +3,7 @@
  * PrepRequestProcessor.fixupACL.
  */
 import { type Acl, type Id, OPEN_ACL } from '../../../wire/client.ts';
-import { isEqual } from '../tree/acl-cache.ts';
+import { isSameAcl } from '../tree/acl-cache.ts';
 import { authScheme } from './auth.ts';
 
 /**
@@ -41,7 +41,7 @@ export function fixupAcl(
   }: { readonly authinfo: readonly Id[]; readonly schemes: ReadonlySet<string> },
 ): readonly Acl[] | undefined {
   if (acl === null || acl.length === 0) return undefined;
-  if (isEqual(acl, OPEN_ACL)) return OPEN_ACL;
+  if (isSameAcl(acl, OPEN_ACL)) return OPEN_ACL;
   const fixed: Acl[] = [];
   for (const entry of withoutDuplicates(acl)) {
     const { scheme, id } = entry.id;

@@ -221,6 +221,7 @@ function decideDeleteContainer(context: RequestContext, path: string): Decision 
 
 /** The checks that setData, setACL and check share: path, existence, permission. The path of a node that exists is valid. */
 function findNode(context: RequestContext, path: string, permission: number): FutureNode | number {
+  // The tree keeps the root under the empty path, but a client must not name it so.
   const node = path.length === 0 ? undefined : context.changes.get(path);
   if (node === undefined) return isValidPath(path) ? ErrorCode.NoNode : ErrorCode.BadArguments;
   return isPermitted(node.acl, permission, context.authinfo) ? node : ErrorCode.NoAuth;

@@ -35,7 +35,7 @@ export class AclCache {
   /** The key of a list, with one use more. */
   intern(acl: readonly Acl[]): bigint {
     const recent = this.#recent;
-    if (recent !== undefined && isEqual(recent.acl, acl)) {
+    if (recent !== undefined && isSameAcl(recent.acl, acl)) {
       recent.uses++;
       return recent.key;
     }
@@ -102,10 +102,10 @@ export class AclCache {
 
 /** The usual list is kept as `OPEN_ACL` itself, which `isPermitted` need not read. */
 function entryOf(key: bigint, acl: readonly Acl[], text: string): Entry {
-  return { key, acl: isEqual(acl, OPEN_ACL) ? OPEN_ACL : acl, text, uses: 0 };
+  return { key, acl: isSameAcl(acl, OPEN_ACL) ? OPEN_ACL : acl, text, uses: 0 };
 }
 
-export function isEqual(one: readonly Acl[], other: readonly Acl[]): boolean {
+export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
   if (one === other) return true;
   if (one.length !== other.length) return false;
   for (let index = 0; index < one.length; index++) {

@@ -28,7 +28,7 @@ const noPaths: ReadonlySet<string> = new Set();
 
 export interface Creation {
   readonly data: Uint8Array | null;
-  /** If they are known. */
+  /** The server that decided the transaction has these sums. Others compute them. */
   readonly sums?: NodeSums | undefined;
   readonly acl: readonly Acl[];
   readonly owner: bigint;

@@ -49,7 +49,7 @@ const NO_ROW = -1;
 export interface NewNode {
   readonly path: string;
   readonly data: Uint8Array | null;
-  /** If they are known. */
+  /** The server that decided the transaction has these sums. Others compute them. */
   readonly sums?: NodeSums | undefined;
   readonly aclKey: bigint;
   readonly stat: PersistedStat;
