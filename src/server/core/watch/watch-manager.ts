@@ -45,6 +45,7 @@ export class WatchManager {
     data: new TransientMap(),
     child: new TransientMap(),
   };
+  /** An entry stays until its connection ends, because a client often sets a watch again that has fired. */
   readonly #paths = new TransientMap<ConnectionId, Readonly<Record<WatchTable, Set<string>>>>();
   /** Recursive watches in existence; without any, ancestors need no look. */
   #recursiveCount = 0;
@@ -54,6 +55,7 @@ export class WatchManager {
   get count(): number {
     return this.#count;
   }
+  /** Open connections that have set a watch. */
   get connectionCount(): number {
     return this.#paths.size;
   }
@@ -106,6 +108,7 @@ export class WatchManager {
     for (const table of ['data', 'child'] as const) {
       for (const path of [...paths[table]]) this.#clear(connection, table, path, ALL_MODES);
     }
+    this.#paths.delete(connection);
   }
 
   /**
@@ -181,9 +184,9 @@ export class WatchManager {
   }
 
   #add(connection: ConnectionId, table: WatchTable, path: string, mode: number): void {
-    const held = this.#held(connection, table, path);
-    if ((held & mode) !== 0) return;
     let holders = this.#tables[table].get(path);
+    const held = holders?.get(connection) ?? 0;
+    if ((held & mode) !== 0) return;
     if (holders === undefined) {
       holders = new Map();
       this.#tables[table].set(path, holders);
@@ -214,9 +217,7 @@ export class WatchManager {
     holders.delete(connection);
     if (holders.size === 0) this.#tables[table].delete(path);
     this.#count--;
-    const paths = this.#paths.get(connection);
-    paths?.[table].delete(path);
-    if (paths?.data.size === 0 && paths.child.size === 0) this.#paths.delete(connection);
+    this.#paths.get(connection)?.[table].delete(path);
     return true;
   }
 }
