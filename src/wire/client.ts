@@ -15,6 +15,7 @@ import {
   encode,
   type Infer,
   int,
+  intsOf,
   JuteReader,
   JuteWriter,
   long,
@@ -260,8 +261,9 @@ export const CreateMode = {
 function knowingOpenAcl<T extends readonly Acl[] | null>(plain: Codec<T>): Codec<T> {
   const open = OPEN_ACL as T;
   const bytes = encode(plain, open).slice();
+  const ints = intsOf(bytes);
   return {
-    read: (reader) => (reader.skipIf(bytes) ? open : plain.read(reader)),
+    read: (reader) => (reader.skipIf(ints, bytes.length) ? open : plain.read(reader)),
     write: (writer, value) => (value === open ? writer.raw(bytes) : plain.write(writer, value)),
     shape: plain.shape,
   };
@@ -542,14 +544,13 @@ interface Operation {
   readonly txn: AnyCodec;
   readonly reply: AnyCodec;
 }
-const byCode = new Map<number, Operation>(
-  (operations as readonly AnyRow[]).map(([name, code, kind, request, txn, reply]) => [
-    code,
-    { name, kind, request, txn, reply },
-  ]),
-);
+/** An array is several times as fast as a map. It begins with the lowest code, which is that of `closeSession`. */
+const byCode: Array<Operation | undefined> = [];
+for (const [name, code, kind, request, txn, reply] of operations as readonly AnyRow[]) {
+  byCode[code - OpCode.closeSession] = { name, kind, request, txn, reply };
+}
 export function operationOf(code: number): Operation | undefined {
-  return byCode.get(code);
+  return byCode[code - OpCode.closeSession];
 }
 export function opName(code: number): string {
   return operationOf(code)?.name ?? `op${code}`;
@@ -572,7 +573,7 @@ type PartOf<Row> = Row extends { readonly 1: infer C; readonly 3: Codec<infer T>
  * MultiHeader{-1, true, -1}.
  */
 export type MultiOperation = PartOf<OpRow<(typeof partNames)[number]>>;
-const partRows = select(partNames);
+const partRow = select(partNames);
 
 export const MultiRequest: Codec<readonly MultiOperation[]> = {
   read: (reader) => {
@@ -583,14 +584,14 @@ export const MultiRequest: Codec<readonly MultiOperation[]> = {
       reader.int();
       if (done) return operations;
       const codec =
-        partRows.get(type)?.request ?? reader.fail(`operation ${type} is not allowed in a multi`);
+        partRow(type)?.request ?? reader.fail(`operation ${type} is not allowed in a multi`);
       operations.push({ type, request: codec.read(reader) } as MultiOperation);
     }
   },
   write: (writer, operations) => {
     for (const { type, request } of operations) {
       writeMultiHeader(writer, type, -1);
-      partRows.get(type)?.request?.write(writer, request);
+      partRow(type)?.request?.write(writer, request);
     }
     writeMultiEnd(writer);
   },
@@ -604,7 +605,7 @@ type ResultOf<Row> = Row extends { readonly 1: infer C; readonly 5: Codec<infer 
     ? { readonly type: C }
     : never;
 export type MultiResult = ResultOf<OpRow<(typeof resultNames)[number]>>;
-const resultRows = select(resultNames);
+const resultRow = select(resultNames);
 
 export const MultiResponse: Codec<readonly MultiResult[]> = {
   read: (reader) => {
@@ -614,22 +615,24 @@ export const MultiResponse: Codec<readonly MultiResult[]> = {
       const done = reader.bool();
       reader.int();
       if (done) return results;
-      const { reply } = resultRows.get(type) ?? reader.fail(`result type ${type} is unknown`);
+      const { reply } = resultRow(type) ?? reader.fail(`result type ${type} is unknown`);
       results.push({ type, ...(reply?.read(reader) as object) } as MultiResult);
     }
   },
   write: (writer, results) => {
     for (const result of results) {
       writeMultiHeader(writer, result.type, result.type === OpCode.error ? result.err : 0);
-      resultRows.get(result.type)?.reply?.write(writer, result);
+      resultRow(result.type)?.reply?.write(writer, result);
     }
     writeMultiEnd(writer);
   },
   shape: { kind: 'record', name: 'MultiResponse', fields: [] },
 };
 
-function select(names: readonly OpName[]): ReadonlyMap<number, Operation | undefined> {
-  return new Map(names.map((name) => [OpCode[name], operationOf(OpCode[name])]));
+/** Returns an `operationOf` that knows only these names. */
+function select(names: readonly OpName[]): (code: number) => Operation | undefined {
+  const selected = byCode.map((row) => (row && names.includes(row.name) ? row : undefined));
+  return (code) => selected[code - OpCode.closeSession];
 }
 
 function writeMultiHeader(writer: JuteWriter, type: number, err: number): void {

@@ -48,9 +48,18 @@ const encoder = new TextEncoder();
 export type BufferMemory = 'own' | 'slab' | 'view';
 
 /** Short texts that were read lately: clients name the same nodes again and again. */
-const RECENT_TEXTS = 4096;
+const RECENT_BITS = 12;
+const RECENT_TEXTS = 1 << RECENT_BITS;
 const recentTexts: string[] = new Array(RECENT_TEXTS).fill('');
-const RECENT_MAX_LENGTH = 64;
+const RECENT_MAX_LENGTH = 60;
+/**
+ * The length and the bytes of each, as ints. The last int of a text may overlap the one before. Ints are compared several
+ * times as fast as characters.
+ */
+const TEXT_INTS = 1 + RECENT_MAX_LENGTH / 4;
+const recentInts = new Int32Array(RECENT_TEXTS * TEXT_INTS);
+/** The same for the text that is being read. */
+const textInts = new Int32Array(TEXT_INTS);
 
 /** Arguments of `String.fromCharCode`, one list for each length. */
 const codesByLength: number[][] = [];
@@ -72,24 +81,25 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
 
 /** Returns the same as the decoder. To find a recent text is faster, and that text has its hash for maps already. */
 function readText(bytes: Uint8Array, start: number, end: number): string {
-  if (end - start > RECENT_MAX_LENGTH) return decodeText(bytes, start, end);
+  const length = end - start;
+  if (length < 4 || length > RECENT_MAX_LENGTH) return decodeText(bytes, start, end);
+  textInts[0] = length;
+  let count = 1;
   let hash = 0;
-  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
-  const place = (hash ^ (hash >>> 12)) & (RECENT_TEXTS - 1);
-  const recent = recentTexts[place] as string;
-  if (isText(recent, bytes, start, end)) return recent;
-  const text = decodeText(bytes, start, end);
-  // `isText` needs one character for each byte. Those of a text like this are ASCII, or U+FFFD, which equals no byte.
-  if (text.length === end - start) recentTexts[place] = text;
-  return text;
-}
-
-function isText(text: string, bytes: Uint8Array, start: number, end: number): boolean {
-  if (text.length !== end - start) return false;
-  for (let at = start; at < end; at++) {
-    if (text.charCodeAt(at - start) !== bytes[at]) return false;
+  for (let at = start; at < end; at += 4) {
+    const int = intAt(bytes, Math.min(at, end - 4));
+    textInts[count++] = int;
+    hash = Math.imul(hash ^ (hash >>> 15) ^ int, 0x9e3779b1);
   }
-  return true;
+  const place = hash >>> (32 - RECENT_BITS);
+  const first = place * TEXT_INTS;
+  let same = 0;
+  while (same < count && recentInts[first + same] === textInts[same]) same++;
+  if (same === count) return recentTexts[place] as string;
+  for (; same < count; same++) recentInts[first + same] = textInts[same] as number;
+  const text = decodeText(bytes, start, end);
+  recentTexts[place] = text;
+  return text;
 }
 
 /** The int that begins at `at`. All four bytes must be there. */
@@ -100,6 +110,15 @@ export function intAt(bytes: Uint8Array, at: number): number {
     ((bytes[at + 2] as number) << 8) |
     (bytes[at + 3] as number)
   );
+}
+
+/** Four or more bytes as ints, for `skipIf`. The last int may overlap the one before. */
+export function intsOf(bytes: Uint8Array): readonly number[] {
+  const ints: number[] = [];
+  for (let at = 0; at < bytes.length; at += 4) {
+    ints.push(intAt(bytes, Math.min(at, bytes.length - 4)));
+  }
+  return ints;
 }
 
 const UNKNOWN_PLACE = Object.freeze({ record: '?', field: '?' });
@@ -165,14 +184,15 @@ export class JuteReader {
     return value;
   }
 
-  /** Reads past the next bytes if they are these. Returns whether they were. */
-  skipIf(expected: Uint8Array): boolean {
+  /** Reads past the next `sizeBytes` if `intsOf` makes these ints of them. Returns whether they were. */
+  skipIf(expected: readonly number[], sizeBytes: number): boolean {
     const { bytes, offset } = this;
-    if (this.remaining < expected.length) return false;
-    for (let at = 0; at < expected.length; at++) {
-      if (bytes[offset + at] !== expected[at]) return false;
+    if (this.remaining < sizeBytes) return false;
+    for (let index = 0; index < expected.length; index++) {
+      const at = offset + Math.min(4 * index, sizeBytes - 4);
+      if (intAt(bytes, at) !== expected[index]) return false;
     }
-    this.offset += expected.length;
+    this.offset += sizeBytes;
     return true;
   }
 
@@ -357,15 +377,24 @@ export class JuteWriter {
     const at = this.#grow(4 + length);
     const { bytes, view } = this.#scratch;
     view.setInt32(at, length);
-    for (let index = 0; index < length; index++) {
+    let bits = 0;
+    let index = 0;
+    // Four at once, because each turn of a loop checks again what kind of string and array it has.
+    for (; index + 4 <= length; index += 4) {
+      const first = value.charCodeAt(index);
+      const second = value.charCodeAt(index + 1);
+      const third = value.charCodeAt(index + 2);
+      const fourth = value.charCodeAt(index + 3);
+      bits |= first | second | third | fourth;
+      view.setInt32(at + 4 + index, (first << 24) | (second << 16) | (third << 8) | fourth);
+    }
+    for (; index < length; index++) {
       const unit = value.charCodeAt(index);
-      if (unit > 0x7f) {
-        this.#end = at;
-        return false;
-      }
+      bits |= unit;
       bytes[at + 4 + index] = unit;
     }
-    return true;
+    if (bits > 0x7f) this.#end = at;
+    return bits <= 0x7f;
   }
 
   #text(value: string): void {

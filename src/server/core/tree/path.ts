@@ -42,14 +42,16 @@ let lastChild = '/';
 /** Returns the key of the parent, or undefined if the path has no slash and so no parent. */
 export function parentPath(path: string): string | undefined {
   if (path === lastChild) return lastParent;
-  // A loop is faster than `lastIndexOf` for a name of the usual length.
-  let slash = path.length - 1;
-  while (slash >= 0 && path.charCodeAt(slash) !== SLASH) slash--;
+  // The last slash is often where it was in the path before. `indexOf` is several times as fast as `lastIndexOf` or a loop.
+  const { length } = lastParent;
+  let slash = length < path.length && path.charCodeAt(length) === SLASH ? length : -1;
+  for (let next = path.indexOf('/', slash + 1); next !== -1; next = path.indexOf('/', next + 1)) {
+    slash = next;
+  }
   if (slash === -1) return undefined;
   lastChild = path;
-  if (slash !== lastParent.length || !path.startsWith(lastParent)) {
-    lastParent = path.substring(0, slash);
-  }
+  const parent = path.substring(0, slash);
+  if (parent !== lastParent) lastParent = parent;
   return lastParent;
 }
 
