@@ -54,7 +54,7 @@ export class PacketConnection {
 
   /** Sends a packet or lets it wait. False if too much is waiting; the caller then closes the connection. */
   send(packet: Outgoing): boolean {
-    if (!this.#isBusy && this.#hasCredit) {
+    if (!this.#isBusy() && this.#hasCredit()) {
       this.#transmit(bytesOf(packet));
       return true;
     }
@@ -89,16 +89,16 @@ export class PacketConnection {
 
   /** Gives credit back. True if other data was waiting for it: then the other end receives, even if slowly. */
   drained(sizeBytes: number): boolean {
-    const hasBacklog = this.#isBusy;
+    const hasBacklog = this.#isBusy();
     this.#inFlightBytes -= sizeBytes;
     this.#pump();
     return hasBacklog;
   }
 
-  get #hasCredit(): boolean {
+  #hasCredit(): boolean {
     return this.#inFlightBytes < CREDIT_BYTES;
   }
-  get #isBusy(): boolean {
+  #isBusy(): boolean {
     return this.#synchronization !== undefined || this.#waiting.length > 0;
   }
 
@@ -109,7 +109,7 @@ export class PacketConnection {
 
   #pump(): void {
     while (this.#synchronization !== undefined) {
-      if (!this.#hasCredit) return;
+      if (!this.#hasCredit()) return;
       const { chunks, ended } = this.#synchronization;
       const chunk = chunks.next();
       if (chunk.done === true) {
@@ -120,7 +120,7 @@ export class PacketConnection {
       }
     }
     let index = 0;
-    while (index < this.#waiting.length && this.#hasCredit) {
+    while (index < this.#waiting.length && this.#hasCredit()) {
       const packet = this.#waiting[index++] as Outgoing;
       this.#waitingBytes -= sizeOf(packet);
       this.#transmit(bytesOf(packet));

@@ -130,18 +130,18 @@ export class Driver {
 
   #runBatch(): void {
     const startedMs = performance.now();
-    if (this.#hasWork) {
+    if (this.#hasWork()) {
       const isOneRequest = this.#queue.length === 1 && this.#urgent.length === 0;
       do this.#runTurn();
       while (this.#files.endTurn());
       if (this.#ended) return;
       this.#polling.worked(startedMs, performance.now(), isOneRequest);
     } else this.#spareTime.waited(this.#polling.looked(startedMs));
-    const goesOn = this.#hasWork || this.#polling.goesOn;
+    const goesOn = this.#hasWork() || this.#polling.goesOn;
     this.#scheduled = goesOn ? setImmediate(() => this.#runBatch()) : undefined;
   }
 
-  get #hasWork(): boolean {
+  #hasWork(): boolean {
     return this.#urgent.length + this.#queue.length > 0 || this.#isTurnAwaited;
   }
 
