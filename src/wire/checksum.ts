@@ -164,18 +164,15 @@ export function crc32OfWords(
   return ~crc >>> 0;
 }
 
-/** CRC-32 of integers, with the highest byte of each first. */
-export function crc32OfInts(ints: readonly number[], previous: number): number {
-  let crc = ~previous;
-  for (let index = 0; index < ints.length; index++) {
-    const int = ints[index] as number;
-    crc =
-      (CRC_3[(crc ^ (int >>> 24)) & 0xff] as number) ^
-      (CRC_2[((crc >>> 8) ^ (int >>> 16)) & 0xff] as number) ^
-      (CRC_1[((crc >>> 16) ^ (int >>> 8)) & 0xff] as number) ^
-      (CRC_0[((crc >>> 24) ^ int) & 0xff] as number);
+/** Tables like those above, one behind the other: what a byte adds to a CRC-32 if 0, 1, 2 … bytes follow it. */
+export function crc32Tables(count: number): Int32Array {
+  const tables = new Int32Array(256 * count);
+  tables.set(CRC_0);
+  for (let at = 256; at < tables.length; at++) {
+    const before = tables[at - 256] as number;
+    tables[at] = (before >>> 8) ^ (CRC_0[before & 0xff] as number);
   }
-  return ~crc >>> 0;
+  return tables;
 }
 
 /** CRC-32 of a text in UTF-8. For plain ASCII this takes a third of the time of encoding it first. */

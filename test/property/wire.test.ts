@@ -5,7 +5,7 @@ import { halvesOf, longOf, setLong } from '../../src/base/long.ts';
 import { parseQuorumVerifier, QuorumVerifier } from '../../src/server/core/quorum-verifier.ts';
 import { isValidPath, parentPath } from '../../src/server/core/tree/path.ts';
 import { zeroStat } from '../../src/server/core/tree/znode.ts';
-import { adler32, crc32, crc32OfInts, crc32OfWords } from '../../src/wire/checksum.ts';
+import { adler32, crc32, crc32OfWords } from '../../src/wire/checksum.ts';
 import * as client from '../../src/wire/client.ts';
 import {
   decodeNotification,
@@ -221,6 +221,8 @@ describe('tuned code equals plain code', () => {
     const anyUnits = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 300 }),
       fc.string({ unit: 'binary-ascii', maxLength: 300 }),
+      // One character that is not ASCII, at any place.
+      fc.tuple(fc.nat(9), fc.nat(9)).map(([at, rest]) => `${'a'.repeat(at)}é${'a'.repeat(rest)}`),
       // With surrogates that have no partner.
       fc.array(fc.nat({ max: 0xffff })).map((units) => String.fromCharCode(...units)),
     );
@@ -238,6 +240,22 @@ describe('tuned code equals plain code', () => {
         expect([...writer.finish()]).toEqual([...before, ...plain]);
       }),
       { numRuns: 500 },
+    );
+  });
+
+  test('a text is read as a decoder reads it, whichever texts came before', () => {
+    // Few different bytes, so that texts come again, and others differ only in their length or in one place.
+    const byte = fc.oneof({ weight: 30, arbitrary: fc.constant(0x61) }, fc.constantFrom(0, 0xc3));
+    const texts = fc.array(fc.array(byte, { maxLength: 70, size: 'max' }), { size: 'large' });
+    fc.assert(
+      fc.property(texts, (sequence) => {
+        for (const text of sequence) {
+          const bytes = Uint8Array.from([0, 0, 0, text.length, ...text, sequence.length]);
+          const plain = new TextDecoder().decode(Uint8Array.from(text));
+          expect(new JuteReader(bytes).ustring()).toBe(plain);
+        }
+      }),
+      { endOnFailure: true },
     );
   });
 
@@ -304,7 +322,6 @@ describe('tuned code equals plain code', () => {
         const bytes = new Uint8Array(4 * values.length);
         const view = new DataView(bytes.buffer);
         for (const [index, value] of values.entries()) view.setInt32(4 * index, value);
-        expect(crc32OfInts(values, previous)).toBe(crc32(bytes, previous));
         const start = from % values.length;
         const words = new Int32Array(bytes.buffer);
         const sum = crc32OfWords(words, start, values.length, previous);

@@ -75,7 +75,7 @@ export class Pipeline {
   commit(): Applied {
     const txn = this.#pending.shift();
     if (txn === undefined) throw new Error('nothing is pending');
-    const applied = this.database.apply(txn);
+    const applied = this.database.apply(txn, { isAnswered: true, isWatched: true });
     this.prep.applied(applied.zxid);
     return applied;
   }

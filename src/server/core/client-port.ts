@@ -147,6 +147,7 @@ export class ClientPort {
     for (const sessionId of seen) this.#sessionIds.observe(sessionId);
     this.#replica.clients = {
       takeRequest: ({ clientId, cxid }) => this.#local.takeCommitted(clientId, cxid),
+      hasWatches: () => this.watches.count > 0,
       applied: (decided, applied, local) => this.#committed(decided, applied, local),
     };
   }

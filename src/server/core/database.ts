@@ -20,7 +20,7 @@ import { type QuorumVerifier, tryParseQuorumVerifier } from './quorum-verifier.t
 import type { SnapshotLoader, SnapshotView } from './snapshot-port.ts';
 import { DataTree } from './tree/data-tree.ts';
 import { CONFIG_PATH } from './tree/path.ts';
-import { applyBody, type PartResult } from './tree/txn-effect.ts';
+import { type Audience, applyBody, type PartResult } from './tree/txn-effect.ts';
 import { ownerKind } from './tree/znode.ts';
 import type { WatchTrigger } from './watch/watch-trigger.ts';
 
@@ -54,6 +54,8 @@ export interface LoggedDigest {
 const DIGEST_INTERVAL = 128;
 const DIGESTS_MAX = 1024;
 
+const NOBODY: Audience = { isAnswered: false, isWatched: false };
+
 const encoder = new TextEncoder();
 
 export class Database {
@@ -86,12 +88,12 @@ export class Database {
     return this.#tree.size + 1;
   }
 
-  /** If no request of this server waits for the transaction, the result needs no stats. They are slow to make. */
-  apply(txn: Txn, isAnswered = true): Applied {
+  /** The result has only what the audience needs. */
+  apply(txn: Txn, audience = NOBODY): Applied {
     const { header } = txn;
     const zxid = zxidFrom(header.zxid);
     this.#see(header.clientId);
-    const effect = applyBody(this.#tree, header, txn.txn, isAnswered);
+    const effect = applyBody(this.#tree, header, txn.txn, audience);
     const created = this.#createSession(txn);
     const closed = this.#closeSession(txn);
     // Move the zxid once, after the last part of a multi: a snapshot between the parts must not claim to

@@ -26,6 +26,7 @@ export interface DecidedTxn {
 interface ClientsOfReplica {
   /** Takes out the request that waits for a transaction. Most transactions are of clients of other servers. */
   takeRequest(header: TxnHeader): LocalRequest | undefined;
+  hasWatches(): boolean;
   /** Fires watches, and answers the request. */
   applied(decided: DecidedTxn, applied: Applied, request: LocalRequest | undefined): void;
 }
@@ -184,7 +185,9 @@ export class Replica {
   /** Applies a committed transaction, sends its reply and watch events, and takes a snapshot when one is due. */
   apply(decided: DecidedTxn): Applied {
     const request = this.clients?.takeRequest(decided.txn.header);
-    const applied = this.database.apply(decided.txn, request !== undefined);
+    const isWatched = this.clients?.hasWatches() === true;
+    const audience = { isAnswered: request !== undefined, isWatched };
+    const applied = this.database.apply(decided.txn, audience);
     if (applied.isDigestEqual === false) this.#context.metrics.counts.digestMismatchesCount++;
     this.committedLog.add({ zxid: decided.zxid, bytes: decided.bytes });
     if (this.#context.config.isTraced) this.#traceApplied(decided, applied);

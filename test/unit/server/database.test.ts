@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Database } from '../../../src/server/core/database.ts';
+import { type Applied, Database } from '../../../src/server/core/database.ts';
 import type { SnapshotNode, SnapshotView } from '../../../src/server/core/snapshot-port.ts';
 import { wireStat } from '../../../src/server/core/tree/znode.ts';
 import { adler32 } from '../../../src/wire/checksum.ts';
@@ -15,6 +15,9 @@ function txn(zxid: bigint, body: TxnBody, clientId = 7n): Txn {
     header: { clientId, cxid: 1, zxid, time: 1000n + zxid, type: body.type },
     txn: body,
   };
+}
+function applyFully(database: Database, applied: Txn): Applied {
+  return database.apply(applied, { isAnswered: true, isWatched: true });
 }
 function create(path: string, parentCversion: number, isEphemeral = false): TxnBody {
   const data = new Uint8Array([1]);
@@ -68,7 +71,7 @@ describe('transactions of Apache ZooKeeper 3.9.5', () => {
       expect(adler32(payload)).toBe(checksum);
       const decoded = decodeTxn(payload);
       expect(encodeTxn(decoded)).toEqual(payload);
-      const applied = database.apply(decoded);
+      const applied = applyFully(database, decoded);
       if (treeDigest === undefined) {
         expect(applied).toMatchObject({ type: OpCode.error, err: -103 });
         expect(applied.isDigestEqual).toBeUndefined();
@@ -87,7 +90,8 @@ describe('transactions of Apache ZooKeeper 3.9.5', () => {
   it('differ from those of another tree', () => {
     const database = new Database();
     database.apply(txn(1n, create('/other', 1)));
-    const applied = database.apply(
+    const applied = applyFully(
+      database,
       decodeTxn((goldenEntries[1] as { payload: Uint8Array }).payload),
     );
     expect(applied.isDigestEqual).toBe(false);
@@ -107,21 +111,23 @@ describe('transactions of Apache ZooKeeper 3.9.5', () => {
 describe('apply', () => {
   it('returns the reply and the events of each operation', () => {
     const database = new Database();
-    const created = database.apply(txn(1n, create('/a', 1)));
+    const created = applyFully(database, txn(1n, create('/a', 1)));
     expect(created).toMatchObject({ zxid: 1n, err: 0, path: '/a', stat: { czxid: 1n } });
     expect(created.events).toMatchObject([{ change: 'created', path: '/a' }]);
     const data = new Uint8Array([2, 3]);
-    const set = database.apply(
+    const set = applyFully(
+      database,
       txn(2n, { type: OpCode.setData, body: { path: '/a', data, version: 1 } }),
     );
     expect(set.stat).toMatchObject({ version: 1, mzxid: 2n, mtime: 1002n, dataLength: 2 });
     expect(set.events).toMatchObject([{ change: 'changed', path: '/a' }]);
     const acl = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
-    const secured = database.apply(
+    const secured = applyFully(
+      database,
       txn(3n, { type: OpCode.setACL, body: { path: '/a', acl, version: 1 } }),
     );
     expect(secured).toMatchObject({ stat: { aversion: 1, mzxid: 2n }, events: [] });
-    const deleted = database.apply(txn(4n, { type: OpCode.delete, body: { path: '/a' } }));
+    const deleted = applyFully(database, txn(4n, { type: OpCode.delete, body: { path: '/a' } }));
     expect(deleted.events).toMatchObject([{ change: 'deleted', path: '/a', acl }]);
     expect(stored(database, '/').stat).toMatchObject({ cversion: 1, pzxid: 4n, version: 0 });
   });
@@ -133,7 +139,7 @@ describe('apply', () => {
       { type: OpCode.error, body: { err: -103 } },
       create('/b', 2),
     ] as never;
-    const applied = database.apply(txn(1n, { type: OpCode.multi, body }));
+    const applied = applyFully(database, txn(1n, { type: OpCode.multi, body }));
     expect(applied.results).toEqual([
       { type: OpCode.error, err: 0 },
       { type: OpCode.error, err: -103 },
@@ -154,7 +160,7 @@ describe('apply', () => {
       { type: OpCode.check, body: { path: '/a', version: 2 } },
       { type: OpCode.delete, body: { path: '/a/b' } },
     ] as never;
-    const applied = database.apply(txn(9n, { type: OpCode.multi, body }));
+    const applied = applyFully(database, txn(9n, { type: OpCode.multi, body }));
     expect(applied.results).toMatchObject([
       { type: OpCode.create, path: '/a' },
       { type: OpCode.create2, path: '/a/b', stat: { czxid: 9n } },
@@ -177,7 +183,8 @@ describe('apply', () => {
     database.apply(txn(2n, create('/one', 1, true)));
     database.apply(txn(3n, create('/two', 2, true)));
     database.apply(txn(4n, create('/other', 3, true), 8n));
-    const applied = database.apply(
+    const applied = applyFully(
+      database,
       txn(5n, { type: OpCode.closeSession, body: { paths: ['/two'] } }),
     );
     expect(applied.closedSession).toBe(7n);
@@ -190,7 +197,7 @@ describe('apply', () => {
   it('repairs a parent when a creation is replayed over a newer snapshot', () => {
     const database = new Database();
     database.apply(txn(5n, create('/a', 3)));
-    const again = database.apply(txn(7n, create('/a', 4)));
+    const again = applyFully(database, txn(7n, create('/a', 4)));
     expect(again).toMatchObject({ err: -110, events: [] });
     expect(stored(database, '/').stat).toMatchObject({ cversion: 4, pzxid: 7n });
     expect(stored(database, '/a').stat.czxid).toBe(5n);
@@ -319,4 +326,24 @@ describe('start of a server', () => {
     );
     expect([...database.sessionIdsSeen()]).toEqual([0x0200000000000005n]);
   });
+});
+
+it('leaves out the stats and events that nobody needs, and changes the tree all the same', () => {
+  const set = { type: OpCode.setData, body: { path: '/a', data: null, version: 1 } } as const;
+  const digests = new Set<bigint>();
+  for (const isAnswered of [false, true]) {
+    for (const isWatched of [false, true]) {
+      const database = new Database();
+      const apply = (zxid: bigint, body: TxnBody) =>
+        database.apply(txn(zxid, body), { isAnswered, isWatched });
+      for (const { stat, events } of [apply(1n, create('/a', 1, true)), apply(2n, set)]) {
+        expect([stat !== undefined, events.length]).toEqual([isAnswered, isWatched ? 1 : 0]);
+      }
+      digests.add(database.treeDigest);
+      // The audit log names the nodes that end with a session.
+      const { events } = apply(3n, { type: OpCode.closeSession, body: null });
+      expect(events).toMatchObject([{ change: 'deleted', path: '/a' }]);
+    }
+  }
+  expect(digests.size).toBe(1);
 });

@@ -57,6 +57,7 @@ describe('a snapshot', () => {
     expect(pathSumOf('/plumless')).toBe(pathSumOf('/buckeroo'));
     const tree = loaded(paths);
     expect(paths.map((path) => tree.get(path)?.path)).toEqual(paths);
+    expect(paths.map((path) => tree.get(path, pathSumOf(path))?.path)).toEqual(paths);
   });
 });
 
@@ -86,7 +87,7 @@ describe('checksums', () => {
       nodeDigest(
         path,
         contentDigest(pathSumOf(path), data),
-        FutureStat.created(stampOf(0n, 0n), 0n),
+        FutureStat.created(stampOf(0n, 0n), 0n).sum,
       );
     expect(digest('', empty)).toBe(68323592);
     expect(digest('/zookeeper', null)).toBe(1303661912);

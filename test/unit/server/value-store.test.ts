@@ -30,7 +30,7 @@ test('keeps what was added, wherever it moves, and never changes a large value t
           const value = plain.get(owner) as Uint8Array;
           if (value.length > SHARED_MAX_BYTES) returned.push([store.get(before), value]);
           const next = new Uint8Array(sizeBytes ?? 0).fill(index);
-          if (sizeBytes !== undefined && store.overwrite(before, next)) {
+          if (sizeBytes !== undefined && store.overwrite(before, value.length, next)) {
             plain.set(owner, next);
             overwrites++;
             return;
@@ -47,7 +47,6 @@ test('keeps what was added, wherever it moves, and never changes a large value t
       });
       for (const [owner, value] of plain) {
         const place = places.get(owner) as number;
-        expect(store.lengthOf(place)).toBe(value.length);
         expect(Buffer.compare(store.get(place), value)).toBe(0);
       }
       for (const [now, then] of returned) expect(Buffer.compare(now, then)).toBe(0);

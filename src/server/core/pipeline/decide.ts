@@ -91,10 +91,11 @@ function decideCreate(context: RequestContext, operation: CreateOperation): Deci
   const { cversion } = parent.stat;
   const path = operation.path + (isSequential(flags) ? sequenceSuffix(cversion) : '');
   if (!isValidPath(path)) return ErrorCode.BadArguments;
-  if (changes.get(path) !== undefined) return ErrorCode.NodeExists;
+  const pathSum = pathSumOf(nodeKey(path));
+  if (changes.get(path, pathSum) !== undefined) return ErrorCode.NodeExists;
   if (ownerKind(parent.stat.ephemeralOwner) === 'session') return ErrorCode.NoChildrenForEphemerals;
   if (context.exceedsQuota(path, operation.data?.length ?? 0, 1)) return ErrorCode.QuotaExceeded;
-  return recordCreation(context, operation, { path, acl, parentKey, parent });
+  return recordCreation(context, operation, { path, pathSum, acl, parentKey, parent });
 }
 
 /** The mode, the TTL and the type of the operation must agree. */
@@ -110,12 +111,13 @@ function recordCreation(
   operation: CreateOperation,
   place: {
     readonly path: string;
+    readonly pathSum: number;
     readonly acl: readonly Acl[];
     readonly parentKey: string;
     readonly parent: FutureNode;
   },
 ): SubTxn {
-  const { path, acl, parentKey, parent } = place;
+  const { path, pathSum, acl, parentKey, parent } = place;
   const { data } = operation;
   const parentCversion = (parent.stat.cversion + 1) | 0;
   // The same rule as on apply: a counter that would wrap stays.
@@ -124,7 +126,6 @@ function recordCreation(
   changes.set(zxid, parentKey, withStat(parent, parentStat, parent.childCount + 1));
   const ephemeral = isEphemeral(operation);
   const stat = FutureStat.created(stamp, ephemeral ? sessionId : ownerOf(operation));
-  const pathSum = pathSumOf(nodeKey(path));
   const content = contentDigest(pathSum, data);
   const node = { stat, dataLength: data?.length ?? 0, pathSum, content, acl, childCount: 0 };
   changes.set(zxid, path, node);

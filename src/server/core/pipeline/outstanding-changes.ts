@@ -3,18 +3,18 @@
  * pending change on top. New requests are decided against this view, because their transactions are applied
  * after the pending ones. The view also has the digest of that future tree.
  *
- * Records are a queue in order of zxid, and a map from each path to its newest record. If a multi fails
- * half-way, its changes are taken back, and the map and the queue are exactly as before.
+ * Records are a queue in order of zxid. A table has the newest record for each hash of a path, and each record names the
+ * one before it with the same hash. A search ends at the first record that is applied, so nothing has to be removed from the
+ * table. If a multi fails half-way, its changes are taken back, and the table and the queue are as before.
  * Upstream: PrepRequestProcessor.addChangeRecord, rollbackPendingChanges,
  * ZooKeeperServer.outstandingChanges.
  */
 
-import { TransientMap } from '../../../base/transient-map.ts';
 import type { Acl } from '../../../wire/client.ts';
 import type { NodeSums } from '../../../wire/txn.ts';
 import type { Database } from '../database.ts';
 import type { FutureStat } from '../tree/future-stat.ts';
-import { DigestSum, nodeDigest } from '../tree/node-digest.ts';
+import { DigestSum, nodeDigest, pathSumOf } from '../tree/node-digest.ts';
 import { nodeKey } from '../tree/path.ts';
 
 /** One node of the future tree. Never changed: a newer record replaces it. */
@@ -28,24 +28,32 @@ export interface FutureNode extends NodeSums {
 interface ChangeRecord {
   readonly zxid: bigint;
   readonly key: string;
+  readonly pathSum: number;
   /** Undefined: the node is deleted. */
   readonly node: FutureNode | undefined;
-  /** What the node adds to the digest. */
+  /** What the node adds to the digest, and what it added before this change. */
   readonly digest: number;
+  readonly digestBefore: number;
   /** The owner of the node, if it has one. */
   readonly owner: bigint | undefined;
-  /** True if there is a newer record of the same node. */
-  isReplaced: boolean;
+  /** Where the queue has the record before this one in the same bucket. */
+  older: number;
 }
+
+const NO_RECORD = -1;
+const BUCKETS_MIN = 1024;
+/** So many applied records may stand at the head of the queue before it is cut. */
+const APPLIED_MAX = 1024;
 
 export class OutstandingChanges {
   readonly #database: Database;
-  #queue: ChangeRecord[] = [];
-  /** Records before this index have been applied; cut off now and then. */
+  /** Records before `#head` have been applied, and are undefined. */
+  #queue: Array<ChangeRecord | undefined> = [];
   #head = 0;
-  readonly #newest = new TransientMap<string, ChangeRecord>();
-  /** For each record since the last mark, the one that it replaced. */
-  #replaced: Array<ChangeRecord | undefined> = [];
+  /** For each bucket: where the queue has its newest record. The length is a power of two. */
+  #newest = new Int32Array(BUCKETS_MIN).fill(NO_RECORD);
+  /** Records since the last mark. */
+  #markedCount = 0;
   readonly #digest = new DigestSum();
   /** By the owner of ephemeral nodes: the number of records with such a node. */
   readonly #owners = new Map<bigint, number>();
@@ -63,32 +71,69 @@ export class OutstandingChanges {
     return this.count === 0 ? this.#database.treeDigest : this.#digest.value;
   }
 
-  get(path: string): FutureNode | undefined {
-    const key = nodeKey(path);
-    const record = this.#newest.get(key);
+  /** `pathSum` is CRC-32 of the key of the path. */
+  get(path: string, pathSum = pathSumOf(nodeKey(path))): FutureNode | undefined {
+    const record = this.#find(nodeKey(path), pathSum);
     if (record !== undefined) return record.node;
     const { tree } = this.#database;
-    const node = tree.get(key);
+    const node = tree.get(path, pathSum);
     if (node === undefined) return undefined;
-    const { futureStat, dataLength, pathSum, content, childCount } = node;
+    const { futureStat, dataLength, content, childCount } = node;
     return { stat: futureStat, dataLength, pathSum, content, acl: tree.acl(node), childCount };
+  }
+
+  /** Returns the newest record of a node, unless it is applied. */
+  #find(key: string, pathSum: number): ChangeRecord | undefined {
+    let index = this.#newest[this.#bucketOf(pathSum)] as number;
+    while (index >= this.#head) {
+      const record = this.#queue[index];
+      if (record === undefined || (record.pathSum === pathSum && record.key === key)) return record;
+      index = record.older;
+    }
+    return undefined;
+  }
+
+  #bucketOf(pathSum: number): number {
+    // Sums of similar paths differ in similar bits, so mix them.
+    return Math.imul(pathSum, 0x9e3779b1) >>> Math.clz32(this.#newest.length - 1);
   }
 
   /** Sets a node, or deletes it where `node` is undefined. */
   set(zxid: bigint, path: string, node: FutureNode | undefined): void {
     const key = nodeKey(path);
-    const previous = this.#newest.get(key);
-    const before = previous?.digest ?? this.#database.tree.get(key)?.digest ?? 0;
-    const digest = node === undefined ? 0 : nodeDigest(key, node.content, node.stat);
-    if (this.count === 0) this.#digest.assign(this.#database.tree.digestSum);
-    this.#digest.change(before, digest);
+    const pathSum = node?.pathSum ?? pathSumOf(key);
+    const { tree } = this.#database;
+    const digestBefore = this.#find(key, pathSum)?.digest ?? tree.get(key, pathSum)?.digest ?? 0;
+    const digest = node === undefined ? 0 : nodeDigest(key, node.content, node.stat.sum);
+    if (this.count === 0) this.#digest.assign(tree.digestSum);
+    else if (this.count >= this.#newest.length) this.#cut();
+    this.#digest.change(digestBefore, digest);
     const owner = node?.stat.hasOwner === true ? node.stat.ephemeralOwner : undefined;
-    const record = { zxid, key, node, digest, owner, isReplaced: false };
-    if (previous !== undefined) previous.isReplaced = true;
+    const record = { zxid, key, pathSum, node, digest, digestBefore, owner, older: NO_RECORD };
+    this.#enter(record, this.#queue.length);
     this.#queue.push(record);
-    this.#replaced.push(previous);
-    this.#newest.set(key, record);
+    this.#markedCount++;
     this.#countOwner(record, 1);
+  }
+
+  #enter(record: ChangeRecord, index: number): void {
+    const bucket = this.#bucketOf(record.pathSum);
+    record.older = this.#newest[bucket] as number;
+    this.#newest[bucket] = index;
+  }
+
+  /** Drops the applied records, and enters the others into a table with at least two buckets for each. */
+  #cut(): void {
+    const records = this.#queue.slice(this.#head) as ChangeRecord[];
+    this.#queue = records;
+    this.#head = 0;
+    let length = BUCKETS_MIN;
+    while (length < 2 * records.length) length *= 2;
+    if (length !== this.#newest.length) this.#newest = new Int32Array(length);
+    this.#newest.fill(NO_RECORD);
+    for (let index = 0; index < records.length; index++) {
+      this.#enter(records[index] as ChangeRecord, index);
+    }
   }
 
   #countOwner({ owner }: ChangeRecord, change: 1 | -1): void {
@@ -103,7 +148,9 @@ export class OutstandingChanges {
     const paths = new Set(this.#database.tree.ephemeralsOf(session));
     if (!this.#owners.has(session)) {
       // Thousands of sessions may end at once. Then there are too many records to look at all of them for each session.
-      for (const path of paths) if (this.#newest.has(path)) paths.delete(path);
+      for (const path of paths) {
+        if (this.#find(path, pathSumOf(path)) !== undefined) paths.delete(path);
+      }
       return paths;
     }
     for (let index = this.#head; index < this.#queue.length; index++) {
@@ -116,24 +163,18 @@ export class OutstandingChanges {
 
   /** From here on changes can be taken back. */
   mark(): void {
-    this.#replaced = [];
+    this.#markedCount = 0;
   }
 
   /** Takes back every change since the last mark. */
   rollback(): void {
-    for (const previous of this.#replaced.reverse()) {
-      const record = this.#queue.pop() as ChangeRecord;
-      const { key, digest } = record;
-      const before = previous?.digest ?? this.#database.tree.get(key)?.digest ?? 0;
-      this.#digest.change(digest, before);
-      if (previous === undefined) this.#newest.delete(key);
-      else {
-        previous.isReplaced = false;
-        this.#newest.set(key, previous);
-      }
+    const records = this.#queue.splice(this.#queue.length - this.#markedCount) as ChangeRecord[];
+    for (const record of records.reverse()) {
+      this.#digest.change(record.digest, record.digestBefore);
+      this.#newest[this.#bucketOf(record.pathSum)] = record.older;
       this.#countOwner(record, -1);
     }
-    this.#replaced = [];
+    this.#markedCount = 0;
   }
 
   /** The transactions up to `zxid` are in the database now. */
@@ -141,24 +182,16 @@ export class OutstandingChanges {
     while (this.#head < this.#queue.length) {
       const record = this.#queue[this.#head] as ChangeRecord;
       if (record.zxid > zxid) break;
-      if (!record.isReplaced) this.#newest.delete(record.key);
       this.#countOwner(record, -1);
-      this.#head++;
+      this.#queue[this.#head++] = undefined;
     }
-    if (this.#head > 1024 && this.#head * 2 > this.#queue.length) {
-      this.#queue = this.#queue.slice(this.#head);
-      this.#head = 0;
-    } else if (this.#head === this.#queue.length) {
-      this.#queue.length = 0;
-      this.#head = 0;
-    }
+    if (this.#head > APPLIED_MAX && this.#head > 2 * this.count) this.#cut();
   }
 
   reset(): void {
-    this.#queue = [];
-    this.#replaced = [];
-    this.#head = 0;
-    this.#newest.clear();
+    this.#head = this.#queue.length;
+    this.#cut();
+    this.#markedCount = 0;
     this.#owners.clear();
   }
 }

@@ -78,8 +78,9 @@ export class DataTree {
     config.aversion = -1;
   }
 
-  get(path: string): Znode | undefined {
-    return this.#nodes.get(nodeKey(path));
+  /** `pathSum` is CRC-32 of the key of the path, if it is known. */
+  get(path: string, pathSum?: number): Znode | undefined {
+    return this.#nodes.get(nodeKey(path), pathSum);
   }
   acl(node: Znode): readonly Acl[] {
     return this.#acls.get(node.aclKey);

@@ -5,6 +5,7 @@
  */
 import { type Halves, halvesOf, longOf } from '../../../base/long.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
+import { Place, sumOfCreated, sumOfInt } from './stat-sum.ts';
 
 /** What a transaction writes into the stats that it changes. */
 export interface Stamp {
@@ -16,27 +17,19 @@ export function stampOf(zxid: bigint, timeMs: bigint): Stamp {
   return { zxid: halvesOf(zxid), timeMs: halvesOf(timeMs) };
 }
 
-/** Places of the fields. */
-const CZXID = 0;
-const MZXID = 2;
-const PZXID = 4;
-const CTIME = 6;
-const MTIME = 8;
-const VERSION = 10;
-const CVERSION = 11;
-const AVERSION = 12;
-const OWNER = 13;
-
 export class FutureStat implements PersistedStat {
-  readonly ints: readonly number[];
+  readonly #ints: readonly number[];
+  /** See `stat-sum.ts`. */
+  readonly sum: number;
 
-  constructor(ints: readonly number[]) {
-    this.ints = ints;
+  constructor(ints: readonly number[], sum: number) {
+    this.#ints = ints;
+    this.sum = sum;
   }
 
   static created({ zxid, timeMs }: Stamp, owner: bigint): FutureStat {
     const session = halvesOf(owner);
-    return new FutureStat([
+    const ints = [
       zxid.high,
       zxid.low,
       zxid.high,
@@ -52,70 +45,78 @@ export class FutureStat implements PersistedStat {
       0,
       session.high,
       session.low,
-    ]);
+    ];
+    return new FutureStat(ints, sumOfCreated(zxid, timeMs, session));
   }
 
   /** After a write of the data. */
   modified({ zxid, timeMs }: Stamp, version: number): FutureStat {
-    const ints = this.ints.slice();
-    ints[MZXID] = zxid.high;
-    ints[MZXID + 1] = zxid.low;
-    ints[MTIME] = timeMs.high;
-    ints[MTIME + 1] = timeMs.low;
-    ints[VERSION] = version;
-    return new FutureStat(ints);
+    const ints = this.#ints.slice();
+    const change =
+      putLong(ints, Place.mzxid, zxid) ^
+      putLong(ints, Place.mtime, timeMs) ^
+      putInt(ints, Place.version, version);
+    return new FutureStat(ints, this.sum ^ change);
   }
 
   /** After a change of the children. */
   withChildren({ zxid }: Stamp, cversion: number): FutureStat {
-    const ints = this.ints.slice();
-    ints[PZXID] = zxid.high;
-    ints[PZXID + 1] = zxid.low;
-    ints[CVERSION] = cversion;
-    return new FutureStat(ints);
+    const ints = this.#ints.slice();
+    const change = putLong(ints, Place.pzxid, zxid) ^ putInt(ints, Place.cversion, cversion);
+    return new FutureStat(ints, this.sum ^ change);
   }
 
   withAversion(aversion: number): FutureStat {
-    const ints = this.ints.slice();
-    ints[AVERSION] = aversion;
-    return new FutureStat(ints);
+    const ints = this.#ints.slice();
+    return new FutureStat(ints, this.sum ^ putInt(ints, Place.aversion, aversion));
   }
 
   #int(at: number): number {
-    return this.ints[at] as number;
+    return this.#ints[at] as number;
   }
   #long(at: number): bigint {
     return longOf(this.#int(at), this.#int(at + 1));
   }
   get czxid(): bigint {
-    return this.#long(CZXID);
+    return this.#long(Place.czxid);
   }
   get mzxid(): bigint {
-    return this.#long(MZXID);
+    return this.#long(Place.mzxid);
   }
   get pzxid(): bigint {
-    return this.#long(PZXID);
+    return this.#long(Place.pzxid);
   }
   get ctime(): bigint {
-    return this.#long(CTIME);
+    return this.#long(Place.ctime);
   }
   get mtime(): bigint {
-    return this.#long(MTIME);
+    return this.#long(Place.mtime);
   }
   get version(): number {
-    return this.#int(VERSION);
+    return this.#int(Place.version);
   }
   get cversion(): number {
-    return this.#int(CVERSION);
+    return this.#int(Place.cversion);
   }
   get aversion(): number {
-    return this.#int(AVERSION);
+    return this.#int(Place.aversion);
   }
   /** Also true for containers and nodes with a TTL. Faster than `ephemeralOwner`. */
   get hasOwner(): boolean {
-    return this.#int(OWNER) !== 0 || this.#int(OWNER + 1) !== 0;
+    return this.#int(Place.owner) !== 0 || this.#int(Place.owner + 1) !== 0;
   }
   get ephemeralOwner(): bigint {
-    return this.#long(OWNER);
+    return this.#long(Place.owner);
   }
+}
+
+/** Writes a field, and returns what that changes in the sum. */
+function putInt(ints: number[], place: number, int: number): number {
+  const change = (ints[place] as number) ^ int;
+  ints[place] = int;
+  return sumOfInt(place, change);
+}
+
+function putLong(ints: number[], place: number, { high, low }: Halves): number {
+  return (ints[place] === high ? 0 : putInt(ints, place, high)) ^ putInt(ints, place + 1, low);
 }

@@ -2,12 +2,13 @@
  * The layout of a row in the table of nodes (`node-table.ts`), the pages that hold the rows, and `Znode`, which reads and
  * writes one row.
  */
-import { longOf, setLong } from '../../../base/long.ts';
+import { halvesOf, longOf, setLong } from '../../../base/long.ts';
 import { StatInts } from '../../../wire/client.ts';
 import type { JuteWriter } from '../../../wire/jute.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
 import { FutureStat } from './future-stat.ts';
-import { contentDigest, storedDigest } from './node-digest.ts';
+import { contentDigest, nodeDigest } from './node-digest.ts';
+import { Place, sumOfInt, sumOfStored } from './stat-sum.ts';
 import { NO_PLACE, type ValueStore } from './value-store.ts';
 import { shownOwner } from './znode.ts';
 
@@ -33,7 +34,11 @@ export const CHILD_COUNT = 8;
 export const DATA = 9;
 /** The part of the digest that only changes with the data. */
 export const CONTENT = 10;
-export const INTEGERS = 11;
+/** The part that only changes with the stat (`stat-sum.ts`). */
+const STAT_SUM = 11;
+/** The store has it too, but to look there would often miss the cache of the processor. */
+export const DATA_LENGTH = 12;
+export const INTEGERS = 13;
 
 /** Places of the other numbers of a row, in bytes: the key of its ACL, and its stat in the order of a snapshot. */
 const ACL_KEY = 0;
@@ -46,7 +51,7 @@ const CVERSION = 44;
 const AVERSION = 48;
 const OWNER = 52;
 const PZXID = 60;
-export const STAT_BYTES = 68;
+const STAT_BYTES = 68;
 
 /** The usual keys of ACLs. A request needs the key several times, and a bigint is slow to make. */
 const smallKeys = Array.from({ length: 64 }, (_, key) => BigInt(key));
@@ -121,24 +126,24 @@ export class Znode {
     const { integers, values } = this.#page;
     const at = this.#integers + DATA;
     const before = (integers[at] as number) >>> 0;
+    const lengthBefore = this.dataLength;
     integers[this.#integers + CONTENT] = content;
+    integers[this.#integers + DATA_LENGTH] = data?.length ?? 0;
     if (before !== NO_PLACE) {
-      if (data !== null && values.overwrite(before, data)) return;
+      if (data !== null && values.overwrite(before, lengthBefore, data)) return;
       values.remove(before);
     }
     integers[at] = data === null ? NO_PLACE : values.add(this.row, data);
   }
   get dataLength(): number {
-    const { integers, values } = this.#page;
-    const place = (integers[this.#integers + DATA] as number) >>> 0;
-    return place === NO_PLACE ? 0 : values.lengthOf(place);
+    return this.#page.integers[this.#integers + DATA_LENGTH] as number;
   }
   get childCount(): number {
     return this.#page.integers[this.#integers + CHILD_COUNT] as number;
   }
-  /** CRC-32 that this node adds to the digest of the tree; 0 for nodes outside it. */
+  /** What this node adds to the digest of the tree; see `nodeDigest`. */
   get digest(): number {
-    return (this.#page.integers[this.#integers + DIGEST] as number) >>> 0;
+    return this.#page.integers[this.#integers + DIGEST] as number;
   }
   /** CRC-32 of the path. */
   get pathSum(): number {
@@ -148,11 +153,13 @@ export class Znode {
   get content(): number {
     return this.#page.integers[this.#integers + CONTENT] as number;
   }
+  #statSum(): number {
+    return this.#page.integers[this.#integers + STAT_SUM] as number;
+  }
   /** Computes the digest again after a change, and returns it. */
   renewDigest(): number {
-    const { integers, words } = this.#page;
-    const digest = storedDigest(this.path, this.content, words, (this.#stat + CZXID) >>> 2);
-    integers[this.#integers + DIGEST] = digest;
+    const digest = nodeDigest(this.path, this.content, this.#statSum());
+    this.#page.integers[this.#integers + DIGEST] = digest;
     return digest;
   }
 
@@ -179,23 +186,23 @@ export class Znode {
     const at = (this.#stat + OWNER) >>> 2;
     return words[at] !== 0 || words[at + 1] !== 0;
   }
-  get #shownOwner(): bigint {
+  #shownOwner(): bigint {
     return this.hasOwner ? shownOwner(this.ephemeralOwner) : 0n;
   }
   get pzxid(): bigint {
     return this.#page.stats.getBigInt64(this.#stat + PZXID);
   }
   set pzxid(zxid: bigint) {
-    setLong(this.#page.stats, this.#stat + PZXID, zxid);
+    this.#addToSum(putLong(this.#page.stats, this.#stat + PZXID, Place.pzxid, zxid));
   }
   get cversion(): number {
     return this.#page.stats.getInt32(this.#stat + CVERSION);
   }
   set cversion(cversion: number) {
-    this.#page.stats.setInt32(this.#stat + CVERSION, cversion);
+    this.#addToSum(putInt(this.#page.stats, this.#stat + CVERSION, Place.cversion, cversion));
   }
   set aversion(aversion: number) {
-    this.#page.stats.setInt32(this.#stat + AVERSION, aversion);
+    this.#addToSum(putInt(this.#page.stats, this.#stat + AVERSION, Place.aversion, aversion));
   }
 
   setStat(stat: PersistedStat): void {
@@ -210,15 +217,38 @@ export class Znode {
     stats.setInt32(at + AVERSION, stat.aversion);
     setLong(stats, at + OWNER, stat.ephemeralOwner);
     setLong(stats, at + PZXID, stat.pzxid);
+    this.#sumStat();
+  }
+
+  /** Copies the key of the ACL and the stat from a snapshot, where they begin at `at`. */
+  setEncoded(view: DataView, at: number): void {
+    const { stats } = this.#page;
+    const start = this.#stat;
+    // For so few bytes a loop is faster than a part of an array.
+    for (let index = 0; index < STAT_BYTES; index += 4) {
+      stats.setInt32(start + index, view.getInt32(at + index, true), true);
+    }
+    this.#sumStat();
+  }
+
+  #sumStat(): void {
+    const { integers, words } = this.#page;
+    integers[this.#integers + STAT_SUM] = sumOfStored(words, (this.#stat + CZXID) >>> 2);
   }
 
   /** What a write of the data changes. */
   setModified(zxid: bigint, timeMs: bigint, version: number): void {
     const { stats } = this.#page;
     const at = this.#stat;
-    setLong(stats, at + MZXID, zxid);
-    setLong(stats, at + MTIME, timeMs);
-    stats.setInt32(at + VERSION, version);
+    this.#addToSum(
+      putLong(stats, at + MZXID, Place.mzxid, zxid) ^
+        putLong(stats, at + MTIME, Place.mtime, timeMs) ^
+        putInt(stats, at + VERSION, Place.version, version),
+    );
+  }
+
+  #addToSum(change: number): void {
+    this.#page.integers[this.#integers + STAT_SUM] = this.#statSum() ^ change;
   }
 
   /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
@@ -229,7 +259,7 @@ export class Znode {
     writer.copyInts(stats, at + CZXID, at + CVERSION);
     writer.int((2 * stats.getInt32(at + CVERSION) - childCount) | 0);
     writer.int(stats.getInt32(at + AVERSION));
-    writer.long(this.#shownOwner);
+    writer.long(this.#shownOwner());
     writer.int(this.dataLength);
     writer.int(childCount);
     writer.copyInts(stats, at + PZXID, at + STAT_BYTES);
@@ -240,7 +270,7 @@ export class Znode {
     const { stats } = this.#page;
     const at = this.#stat;
     const { childCount } = this;
-    const hasOwner = this.hasOwner && this.#shownOwner !== 0n;
+    const hasOwner = this.hasOwner && this.#shownOwner() !== 0n;
     return new StatInts([
       stats.getInt32(at + CZXID),
       stats.getInt32(at + CZXID + 4),
@@ -266,7 +296,7 @@ export class Znode {
   get futureStat(): FutureStat {
     const { stats } = this.#page;
     const at = this.#stat;
-    return new FutureStat([
+    const ints = [
       stats.getInt32(at + CZXID),
       stats.getInt32(at + CZXID + 4),
       stats.getInt32(at + MZXID),
@@ -282,7 +312,8 @@ export class Znode {
       stats.getInt32(at + AVERSION),
       stats.getInt32(at + OWNER),
       stats.getInt32(at + OWNER + 4),
-    ]);
+    ];
+    return new FutureStat(ints, this.#statSum());
   }
 
   /** Writes the node as `NodeEntry` does: path, data, key of the ACL and stat. */
@@ -308,4 +339,17 @@ export class Znode {
       pzxid: stats.getBigInt64(at + PZXID),
     };
   }
+}
+
+/** Writes the field of a stat that begins at byte `at`, and has this place in the digest. Returns what that changes in the sum. */
+function putInt(stats: DataView, at: number, place: number, int: number): number {
+  const change = stats.getInt32(at) ^ int;
+  stats.setInt32(at, int);
+  return sumOfInt(place, change);
+}
+
+function putLong(stats: DataView, at: number, place: number, long: bigint): number {
+  const { high, low } = halvesOf(long);
+  const change = stats.getInt32(at) === high ? 0 : putInt(stats, at, place, high);
+  return change ^ putInt(stats, at + 4, place + 1, low);
 }

@@ -19,6 +19,7 @@ import {
   CHILD_COUNT,
   CONTENT,
   DATA,
+  DATA_LENGTH,
   DIGEST,
   doubled,
   FIRST_CHILD,
@@ -31,7 +32,6 @@ import {
   PAGE_ROWS,
   PARENT,
   Page,
-  STAT_BYTES,
   YOUNGER_SIBLING,
   Znode,
 } from './node-row.ts';
@@ -80,6 +80,7 @@ export class NodeTable {
   #recentParent: Znode | undefined;
   /** The same for a path without a node. */
   #missing: string | undefined;
+  #missingSum = 0;
   readonly #longList = new LongList();
   /** Numbers of the pages that have free rows, and of those that were given back. */
   readonly #roomy: number[] = [];
@@ -103,14 +104,20 @@ export class NodeTable {
 
   /** `pathSum` is CRC-32 of the path, if it is known. */
   get(path: string, pathSum?: number): Znode | undefined {
-    if (this.#recent?.path === path) return this.#recent;
-    if (this.#missing === path) return undefined;
-    if (this.#recentParent?.path === path) return this.#recentParent;
+    const recent = this.#recent;
+    if (pathSum === undefined) {
+      if (recent?.path === path) return recent;
+      if (this.#missing === path) return undefined;
+      if (this.#recentParent?.path === path) return this.#recentParent;
+    } else if (recent?.pathSum === pathSum && recent.path === path) return recent;
     const hash = pathSum ?? pathSumOf(path);
     const node =
       this.#find(path, hash) ?? (this.#enterLoaded() ? this.#find(path, hash) : undefined);
-    if (node === undefined) this.#missing = path;
-    else this.#recent = node;
+    if (node !== undefined) this.#recent = node;
+    else if (pathSum === undefined) {
+      this.#missing = path;
+      this.#missingSum = hash;
+    }
     return node;
   }
 
@@ -191,12 +198,7 @@ export class NodeTable {
     parent: Znode | undefined,
   ): Znode {
     const node = this.#addNode(path, data, parent);
-    const { stats } = this.#pages[node.row >>> PAGE_BITS] as Page;
-    const start = (node.row & (PAGE_ROWS - 1)) * STAT_BYTES;
-    // For so few bytes a loop is faster than a part of an array.
-    for (let index = 0; index < STAT_BYTES; index += 4) {
-      stats.setInt32(start + index, view.getInt32(at + index, true), true);
-    }
+    node.setEncoded(view, at);
     return node;
   }
 
@@ -212,7 +214,7 @@ export class NodeTable {
     page.paths[index] = path;
     const { integers } = page;
     const first = index * INTEGERS;
-    const hash = sums?.pathSum ?? pathSumOf(path);
+    const hash = sums?.pathSum ?? (this.#missing === path ? this.#missingSum : pathSumOf(path));
     integers[first + HASH] = hash;
     integers[first + DIGEST] = 0;
     integers[first + PARENT] = parent?.row ?? NO_ROW;
@@ -222,6 +224,7 @@ export class NodeTable {
     integers[first + YOUNGER_SIBLING] = NO_ROW;
     integers[first + CHILD_COUNT] = 0;
     integers[first + DATA] = data === null ? NO_PLACE : this.#values.add(row, data);
+    integers[first + DATA_LENGTH] = data?.length ?? 0;
     integers[first + CONTENT] = sums?.content ?? contentDigest(hash, data);
     if (this.#unentered === undefined) this.#enterBucket(row, hash);
     if (parent !== undefined) this.#addChild(parent.row, row);

@@ -25,48 +25,56 @@ export interface Effect {
   readonly events: readonly WatchTrigger[];
 }
 
-const NO_EFFECT: Effect = { err: 0, events: [] };
+/** Who needs the effect. What nobody needs is left out, because it is slow to make. */
+export interface Audience {
+  /** False if no client of this server gets the result. It then has neither stats nor the results of parts. */
+  readonly isAnswered: boolean;
+  /** False if this server has no watches. There are then no events but those of deletions, which the audit log needs. */
+  readonly isWatched: boolean;
+}
 
-/** If `isAnswered` is false, no client of this server gets the result, and it has neither stats nor those of parts. */
+const NO_EVENTS: readonly WatchTrigger[] = [];
+const NO_EFFECT: Effect = { err: 0, events: NO_EVENTS };
+
 export function applyBody(
   tree: DataTree,
   header: TxnHeader,
   txn: TxnBody,
-  isAnswered: boolean,
+  audience: Audience,
 ): Effect {
   switch (txn.type) {
     case OpCode.multi:
-      return applyMulti(tree, header, txn.body, isAnswered);
+      return applyMulti(tree, header, txn.body, audience);
     case OpCode.closeSession:
       return closeSession(tree, header, txn.body?.paths ?? []);
     case OpCode.createSession:
       return NO_EFFECT;
     default:
-      return applySingle(tree, header, txn, isAnswered);
+      return applySingle(tree, header, txn, audience);
   }
 }
 
 type Create = Extract<SubTxn, { readonly body: { readonly parentCversion: number } }>;
 
-function applySingle(tree: DataTree, header: TxnHeader, txn: SubTxn, isAnswered: boolean): Effect {
+function applySingle(tree: DataTree, header: TxnHeader, txn: SubTxn, audience: Audience): Effect {
   switch (txn.type) {
     case OpCode.create:
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL:
-      return create(tree, header, txn, isAnswered);
+      return create(tree, header, txn, audience);
     case OpCode.delete:
     case OpCode.deleteContainer:
       return remove(tree, txn.body.path, header.zxid);
     case OpCode.setData:
-      return setData(tree, header, txn.body, isAnswered, txn.sums);
+      return setData(tree, header, txn.body, audience, txn.sums);
     case OpCode.reconfig:
-      return { ...setData(tree, header, txn.body, isAnswered), data: txn.body.data };
+      return { ...setData(tree, header, txn.body, audience), data: txn.body.data };
     case OpCode.setACL: {
       const { path, acl, version } = txn.body;
       const err = tree.setAcl(path, acl, version);
       return err === 0
-        ? { ...changed(tree, path, 'changed', isAnswered), events: [] }
+        ? { ...changed(tree, path, 'changed', audience), events: [] }
         : { err, path, events: [] };
     }
     case OpCode.check:
@@ -82,22 +90,22 @@ function setData(
   tree: DataTree,
   { zxid, time: timeMs }: TxnHeader,
   body: SetData,
-  isAnswered: boolean,
+  audience: Audience,
   sums?: NodeSums,
 ): Effect {
   const { path, data, version } = body;
   const err = tree.setData(path, data, { version, zxid, timeMs, sums });
-  return err === 0 ? changed(tree, path, 'changed', isAnswered) : { err, path, events: [] };
+  return err === 0 ? changed(tree, path, 'changed', audience) : { err, path, events: [] };
 }
 
-function create(tree: DataTree, header: TxnHeader, txn: Create, isAnswered: boolean): Effect {
+function create(tree: DataTree, header: TxnHeader, txn: Create, audience: Audience): Effect {
   const { path, data, acl, parentCversion } = txn.body;
   const { zxid, time: timeMs } = header;
   const owner = ownerOf(header, txn);
   const { sums } = txn;
   const err = tree.create(path, { data, sums, acl, owner, parentCversion, zxid, timeMs });
   if (err !== 0) return { err, path, events: [] };
-  const effect = changed(tree, path, 'created', isAnswered);
+  const effect = changed(tree, path, 'created', audience);
   // As upstream, the client sees the node as it was before the server counted into it.
   tree.quotas.created(path, data?.length ?? 0);
   return effect;
@@ -125,12 +133,13 @@ function changed(
   tree: DataTree,
   path: string,
   change: WatchTrigger['change'],
-  isAnswered: boolean,
+  audience: Audience,
 ): Effect {
-  const node = tree.get(path);
-  if (node === undefined) return { err: 0, path, events: [] };
+  const { isAnswered, isWatched } = audience;
+  const node = isAnswered || isWatched ? tree.get(path) : undefined;
+  if (node === undefined) return { err: 0, path, events: NO_EVENTS };
   const stat = isAnswered ? node.statInts : undefined;
-  return { err: 0, path, stat, events: [triggerOf(tree, node, change)] };
+  return { err: 0, path, stat, events: isWatched ? [triggerOf(tree, node, change)] : NO_EVENTS };
 }
 
 function triggerOf(tree: DataTree, node: Znode, change: WatchTrigger['change']): WatchTrigger {
@@ -161,7 +170,7 @@ function applyMulti(
   tree: DataTree,
   header: TxnHeader,
   subs: readonly SubTxn[],
-  isAnswered: boolean,
+  audience: Audience,
 ): Effect {
   const failedAt = subs.findIndex((sub) => sub.type === OpCode.error);
   const results: PartResult[] = [];
@@ -176,8 +185,8 @@ function applyMulti(
       if (err === 0) err = subErr;
       continue;
     }
-    const effect = applySingle(tree, header, sub, isAnswered);
-    if (isAnswered) results.push(resultOf(sub, effect));
+    const effect = applySingle(tree, header, sub, audience);
+    if (audience.isAnswered) results.push(resultOf(sub, effect));
     for (const event of effect.events) events.push(event);
     if (err === 0) err = effect.err;
   }

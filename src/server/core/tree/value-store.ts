@@ -72,13 +72,14 @@ export class ValueStore {
     return place;
   }
 
-  /** Replaces the value at `place` by a copy of `value`. Returns false, and changes nothing, unless both need the same room. */
-  overwrite(place: number, value: Uint8Array): boolean {
+  /**
+   * Replaces the value at `place`, which has `length` bytes, by a copy of `value`. Returns false, and changes nothing, unless
+   * both need the same room.
+   */
+  overwrite(place: number, length: number, value: Uint8Array): boolean {
     const { bytes, view } = this.#chunks[place >>> CHUNK_BITS] as Chunk;
     const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
-    if (view === undefined || entryBytes(view.getInt32(at + 4)) !== entryBytes(value.length)) {
-      return false;
-    }
+    if (view === undefined || entryBytes(length) !== entryBytes(value.length)) return false;
     view.setInt32(at + 4, value.length);
     bytes.set(value, at + HEADER_BYTES);
     return true;
@@ -118,13 +119,6 @@ export class ValueStore {
     const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
     const start = at + HEADER_BYTES;
     return bytes.subarray(start, start + view.getInt32(at + 4));
-  }
-
-  lengthOf(place: number): number {
-    const { bytes, view } = this.#chunks[place >>> CHUNK_BITS] as Chunk;
-    return view === undefined
-      ? bytes.length
-      : view.getInt32(((place & PLACE_IN_CHUNK) << STEP_BITS) + 4);
   }
 
   remove(place: number): void {

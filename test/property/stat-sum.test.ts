@@ -1,0 +1,65 @@
+/** Digests of nodes that are kept up to date field by field, against Node's own CRC-32 of all bytes. */
+import { crc32 } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { PersistedStat } from '../../src/server/core/snapshot-port.ts';
+import { FutureStat, stampOf } from '../../src/server/core/tree/future-stat.ts';
+import { nodeDigest } from '../../src/server/core/tree/node-digest.ts';
+import { NodeTable } from '../../src/server/core/tree/node-table.ts';
+import { createdStat } from '../../src/server/core/tree/znode.ts';
+
+const PATH = '/a';
+
+function plainDigest(data: Uint8Array, stat: PersistedStat): number {
+  const bytes = Buffer.alloc(60);
+  const longs = [stat.czxid, stat.mzxid, stat.pzxid, stat.ctime, stat.mtime];
+  for (const [index, value] of longs.entries()) bytes.writeBigInt64BE(value, 8 * index);
+  const ints = [stat.version, stat.cversion, stat.aversion];
+  for (const [index, value] of ints.entries()) bytes.writeInt32BE(value, 40 + 4 * index);
+  bytes.writeBigInt64BE(stat.ephemeralOwner, 52);
+  return crc32(Buffer.concat([Buffer.from(PATH), data, bytes])) | 0;
+}
+
+/** Small numbers too, so that the high half often stays as it is. */
+const long = fc.oneof(fc.bigInt(0n, 3n), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n));
+const change = fc.record({
+  kind: fc.constantFrom('data', 'children', 'acl'),
+  zxid: long,
+  timeMs: long,
+  version: fc.integer(),
+});
+
+test('a row and a future stat have the digest of their bytes after every change', () => {
+  const creation = fc.tuple(long, long, long, fc.uint8Array());
+  fc.assert(
+    fc.property(creation, fc.array(change), ([czxid, ctime, owner, data], changes) => {
+      const stat = createdStat(czxid, ctime, owner);
+      const node = new NodeTable().add({ path: PATH, data, aclKey: 1n, stat }, undefined);
+      let future = FutureStat.created(stampOf(czxid, ctime), owner);
+      const compare = (): void => {
+        const plain = plainDigest(data, node.stat);
+        expect(node.renewDigest()).toBe(plain);
+        expect(nodeDigest(PATH, node.content, node.futureStat.sum)).toBe(plain);
+        expect(nodeDigest(PATH, node.content, future.sum)).toBe(plain);
+        expect(plainDigest(data, future)).toBe(plain);
+      };
+      compare();
+      for (const { kind, zxid, timeMs, version } of changes) {
+        const stamp = stampOf(zxid, timeMs);
+        if (kind === 'data') {
+          node.setModified(zxid, timeMs, version);
+          future = future.modified(stamp, version);
+        } else if (kind === 'children') {
+          node.pzxid = zxid;
+          node.cversion = version;
+          future = future.withChildren(stamp, version);
+        } else {
+          node.aversion = version;
+          future = future.withAversion(version);
+        }
+        compare();
+      }
+    }),
+    { numRuns: 300 },
+  );
+});

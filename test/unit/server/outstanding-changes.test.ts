@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { prngStream } from '../../../src/base/prng.ts';
+import { Database } from '../../../src/server/core/database.ts';
+import {
+  type FutureNode,
+  OutstandingChanges,
+} from '../../../src/server/core/pipeline/outstanding-changes.ts';
+import { FutureStat, stampOf } from '../../../src/server/core/tree/future-stat.ts';
+import { pathSumOf } from '../../../src/server/core/tree/node-digest.ts';
+import { OPEN_ACL } from '../../../src/wire/client.ts';
+
+interface Change {
+  readonly zxid: bigint;
+  readonly path: string;
+  readonly node: FutureNode | undefined;
+}
+
+function nodeOf(path: string, zxid: bigint): FutureNode {
+  const stat = FutureStat.created(stampOf(zxid, 0n), 0n);
+  const pathSum = pathSumOf(path);
+  return { stat, dataLength: 0, pathSum, content: pathSum, acl: OPEN_ACL, childCount: 0 };
+}
+
+/** The first two have the same CRC-32. */
+const paths = ['/plumless', '/buckeroo', ...Array.from({ length: 3000 }, (_, key) => `/${key}`)];
+
+// With many pending changes the table grows, also in the middle of a multi that fails.
+test.each([10, 1000, 5000])('finds the newest of up to %i changes, as a list does', (maxCount) => {
+  const prng = prngStream('5eed', `changes/${maxCount}`);
+  const anyPath = () => paths[prng.int(0, prng.pick([3, paths.length - 1]))] as string;
+  const changes = new OutstandingChanges(new Database());
+  let plain: Change[] = [];
+  for (let zxid = 1n; zxid <= 4000n; zxid++) {
+    const { digest } = changes;
+    const parts = Array.from({ length: prng.int(1, 12) }, anyPath).map((path) => ({
+      zxid,
+      path,
+      node: prng.int(0, 4) === 0 ? undefined : nodeOf(path, zxid),
+    }));
+    changes.mark();
+    for (const { path, node } of parts) changes.set(zxid, path, node);
+    if (prng.int(0, 2) === 0) {
+      changes.rollback();
+      expect(changes.digest).toBe(digest);
+    } else plain.push(...parts);
+    if (plain.length > maxCount) {
+      const applied = prng.pick(plain).zxid;
+      changes.applied(applied);
+      plain = plain.filter((change) => change.zxid > applied);
+    }
+    expect(changes.count).toBe(plain.length);
+    for (const path of [anyPath(), ...parts.map((part) => part.path)]) {
+      expect(changes.get(path)).toBe(plain.findLast((change) => change.path === path)?.node);
+    }
+  }
+  changes.reset();
+  expect(paths.filter((path) => changes.get(path) !== undefined)).toEqual([]);
+});
