@@ -24,7 +24,7 @@ import { type Audience, applyBody, type PartResult } from './tree/txn-effect.ts'
 import { ownerKind } from './tree/znode.ts';
 import type { WatchTrigger } from './watch/watch-trigger.ts';
 
-/** The result of a transaction, with everything that its reply, its watch events and the session tables need. */
+/** The result of a transaction, for its reply, its watch events and the session tables. See `Audience` for what is left out. */
 export interface Applied {
   readonly zxid: Zxid;
   /** Type of the transaction; -1 if it records a failure. */

@@ -56,3 +56,14 @@ test.each([10, 1000, 5000])('finds the newest of up to %i changes, as a list doe
   changes.reset();
   expect(paths.filter((path) => changes.get(path) !== undefined)).toEqual([]);
 });
+
+test('many changes of one node do not lengthen the search for another with the same CRC-32', () => {
+  const changes = new OutstandingChanges(new Database());
+  const node = nodeOf('/plumless', 1n);
+  // If each search passed all changes, this would take 20 billion steps and never end in time.
+  for (let count = 0; count < 200_000; count++) {
+    changes.set(1n, '/plumless', node);
+    if (changes.get('/buckeroo') !== undefined) throw new Error('found the wrong node');
+  }
+  expect(changes.get('/plumless')).toBe(node);
+});

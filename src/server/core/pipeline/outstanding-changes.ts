@@ -3,8 +3,8 @@
  * pending change on top. New requests are decided against this view, because their transactions are applied
  * after the pending ones. The view also has the digest of that future tree.
  *
- * Records are a queue in order of zxid. A table has the newest record for each hash of a path, and each record names the
- * one before it with the same hash. A search ends at the first record that is applied, so nothing has to be removed from the
+ * Records are a queue in order of zxid. The newest record of each node is also in a hash table, whose buckets are chains from
+ * newer to older records. A search ends at the first record that is applied, so applied ones need not be removed from the
  * table. If a multi fails half-way, its changes are taken back, and the table and the queue are as before.
  * Upstream: PrepRequestProcessor.addChangeRecord, rollbackPendingChanges,
  * ZooKeeperServer.outstandingChanges.
@@ -36,14 +36,17 @@ interface ChangeRecord {
   readonly digestBefore: number;
   /** The owner of the node, if it has one. */
   readonly owner: bigint | undefined;
-  /** Where the queue has the record before this one in the same bucket. */
+  /** Where the queue has this record, and the next one of its bucket. */
+  index: number;
   older: number;
+  /** True if there is a newer record of the same node. */
+  isReplaced: boolean;
 }
 
 const NO_RECORD = -1;
 const BUCKETS_MIN = 1024;
-/** So many applied records may stand at the head of the queue before it is cut. */
-const APPLIED_MAX = 1024;
+/** The queue is cut when more records than this are applied, and they are two thirds of it. */
+const CUT_MIN = 1024;
 
 export class OutstandingChanges {
   readonly #database: Database;
@@ -52,8 +55,8 @@ export class OutstandingChanges {
   #head = 0;
   /** For each bucket: where the queue has its newest record. The length is a power of two. */
   #newest = new Int32Array(BUCKETS_MIN).fill(NO_RECORD);
-  /** Records since the last mark. */
-  #markedCount = 0;
+  /** For each record since the last mark, the one that it replaced. */
+  #replaced: Array<ChangeRecord | undefined> = [];
   readonly #digest = new DigestSum();
   /** By the owner of ephemeral nodes: the number of records with such a node. */
   readonly #owners = new Map<bigint, number>();
@@ -86,8 +89,8 @@ export class OutstandingChanges {
   #find(key: string, pathSum: number): ChangeRecord | undefined {
     let index = this.#newest[this.#bucketOf(pathSum)] as number;
     while (index >= this.#head) {
-      const record = this.#queue[index];
-      if (record === undefined || (record.pathSum === pathSum && record.key === key)) return record;
+      const record = this.#queue[index] as ChangeRecord;
+      if (record.pathSum === pathSum && record.key === key) return record;
       index = record.older;
     }
     return undefined;
@@ -103,23 +106,55 @@ export class OutstandingChanges {
     const key = nodeKey(path);
     const pathSum = node?.pathSum ?? pathSumOf(key);
     const { tree } = this.#database;
-    const digestBefore = this.#find(key, pathSum)?.digest ?? tree.get(key, pathSum)?.digest ?? 0;
+    const previous = this.#find(key, pathSum);
+    const digestBefore = previous?.digest ?? tree.get(key, pathSum)?.digest ?? 0;
     const digest = node === undefined ? 0 : nodeDigest(key, node.content, node.stat.sum);
     if (this.count === 0) this.#digest.assign(tree.digestSum);
     else if (this.count >= this.#newest.length) this.#cut();
     this.#digest.change(digestBefore, digest);
     const owner = node?.stat.hasOwner === true ? node.stat.ephemeralOwner : undefined;
-    const record = { zxid, key, pathSum, node, digest, digestBefore, owner, older: NO_RECORD };
-    this.#enter(record, this.#queue.length);
+    const record: ChangeRecord = {
+      zxid,
+      key,
+      pathSum,
+      node,
+      digest,
+      digestBefore,
+      owner,
+      index: this.#queue.length,
+      older: NO_RECORD,
+      isReplaced: false,
+    };
+    if (previous !== undefined) this.#leave(previous);
+    this.#enter(record);
     this.#queue.push(record);
-    this.#markedCount++;
+    this.#replaced.push(previous);
     this.#countOwner(record, 1);
   }
 
-  #enter(record: ChangeRecord, index: number): void {
+  #enter(record: ChangeRecord): void {
+    record.isReplaced = false;
+    record.older = this.#relink(record, record.index);
+  }
+
+  /** Otherwise a client could make a long chain with many changes of one node, and slow down other searches. */
+  #leave(record: ChangeRecord): void {
+    record.isReplaced = true;
+    this.#relink(record, record.older);
+  }
+
+  /** Finds the place of a record in its chain, and lets the link to that place lead `to` another one. Returns the old link. */
+  #relink(record: ChangeRecord, to: number): number {
     const bucket = this.#bucketOf(record.pathSum);
-    record.older = this.#newest[bucket] as number;
-    this.#newest[bucket] = index;
+    let newer: ChangeRecord | undefined;
+    let index = this.#newest[bucket] as number;
+    while (index > record.index) {
+      newer = this.#queue[index] as ChangeRecord;
+      index = newer.older;
+    }
+    if (newer === undefined) this.#newest[bucket] = to;
+    else newer.older = to;
+    return index;
   }
 
   /** Drops the applied records, and enters the others into a table with at least two buckets for each. */
@@ -132,7 +167,9 @@ export class OutstandingChanges {
     if (length !== this.#newest.length) this.#newest = new Int32Array(length);
     this.#newest.fill(NO_RECORD);
     for (let index = 0; index < records.length; index++) {
-      this.#enter(records[index] as ChangeRecord, index);
+      const record = records[index] as ChangeRecord;
+      record.index = index;
+      if (!record.isReplaced) this.#enter(record);
     }
   }
 
@@ -163,18 +200,19 @@ export class OutstandingChanges {
 
   /** From here on changes can be taken back. */
   mark(): void {
-    this.#markedCount = 0;
+    this.#replaced = [];
   }
 
   /** Takes back every change since the last mark. */
   rollback(): void {
-    const records = this.#queue.splice(this.#queue.length - this.#markedCount) as ChangeRecord[];
-    for (const record of records.reverse()) {
+    for (const previous of this.#replaced.reverse()) {
+      const record = this.#queue.pop() as ChangeRecord;
       this.#digest.change(record.digest, record.digestBefore);
-      this.#newest[this.#bucketOf(record.pathSum)] = record.older;
+      this.#leave(record);
+      if (previous !== undefined) this.#enter(previous);
       this.#countOwner(record, -1);
     }
-    this.#markedCount = 0;
+    this.#replaced = [];
   }
 
   /** The transactions up to `zxid` are in the database now. */
@@ -185,13 +223,13 @@ export class OutstandingChanges {
       this.#countOwner(record, -1);
       this.#queue[this.#head++] = undefined;
     }
-    if (this.#head > APPLIED_MAX && this.#head > 2 * this.count) this.#cut();
+    if (this.#head > CUT_MIN && this.#head > 2 * this.count) this.#cut();
   }
 
   reset(): void {
     this.#head = this.#queue.length;
     this.#cut();
-    this.#markedCount = 0;
+    this.#replaced = [];
     this.#owners.clear();
   }
 }

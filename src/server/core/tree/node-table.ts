@@ -78,7 +78,7 @@ export class NodeTable {
   #recent: Znode | undefined;
   /** The parent of the node that was added last. It often gets more children. */
   #recentParent: Znode | undefined;
-  /** The same for a path without a node. */
+  /** The last path that was asked for without its CRC-32 and has no node, and that CRC-32. A creation often follows. */
   #missing: string | undefined;
   #missingSum = 0;
   readonly #longList = new LongList();

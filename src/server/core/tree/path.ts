@@ -42,11 +42,12 @@ let lastChild = '/';
 /** Returns the key of the parent, or undefined if the path has no slash and so no parent. */
 export function parentPath(path: string): string | undefined {
   if (path === lastChild) return lastParent;
-  // The last slash is often where it was in the path before. `indexOf` is several times as fast as `lastIndexOf` or a loop.
-  const { length } = lastParent;
-  let slash = length < path.length && path.charCodeAt(length) === SLASH ? length : -1;
-  for (let next = path.indexOf('/', slash + 1); next !== -1; next = path.indexOf('/', next + 1)) {
-    slash = next;
+  // The last slash is often where it was in the path before. To check that is several times as fast as to search from the end.
+  let slash = lastParent.length;
+  const isSlash = slash < path.length && path.charCodeAt(slash) === SLASH;
+  if (!isSlash || path.includes('/', slash + 1)) {
+    slash = path.length - 1;
+    while (slash >= 0 && path.charCodeAt(slash) !== SLASH) slash--;
   }
   if (slash === -1) return undefined;
   lastChild = path;
