@@ -29,7 +29,9 @@ describe('standard watches', () => {
     expect(watches.count).toBe(2);
     expect(fire(watches, 'changed', '/a')).toEqual(['1 3 /a', '2 3 /a']);
     expect(fire(watches, 'changed', '/a')).toEqual([]);
-    expect([watches.count, watches.pathCount]).toEqual([0, 0]);
+    expect([watches.count, watches.connectionCount, watches.pathCount]).toEqual([0, 2, 0]);
+    for (const connection of [one, two]) watches.removeConnection(connection);
+    expect([watches.count, watches.connectionCount, watches.pathCount]).toEqual([0, 0, 0]);
   });
 
   it('hear of a creation: the node, then the children of the parent', () => {

@@ -137,13 +137,13 @@ export class OutstandingChanges {
     record.older = this.#relink(record, record.index);
   }
 
-  /** Otherwise a client could make a long chain with many changes of one node, and slow down other searches. */
+  /** Takes a record out of its chain. If replaced records stayed, many changes of one node would slow down other searches. */
   #leave(record: ChangeRecord): void {
     record.isReplaced = true;
     this.#relink(record, record.older);
   }
 
-  /** Finds the place of a record in its chain, and lets the link to that place lead `to` another one. Returns the old link. */
+  /** Finds the link of a chain that leads to the place of `record`, and sets it to the index `to`. Returns the index that it had. */
   #relink(record: ChangeRecord, to: number): number {
     const bucket = this.#bucketOf(record.pathSum);
     let newer: ChangeRecord | undefined;

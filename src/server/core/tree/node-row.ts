@@ -36,7 +36,7 @@ export const DATA = 9;
 export const CONTENT = 10;
 /** The part that only changes with the stat (`stat-sum.ts`). */
 const STAT_SUM = 11;
-/** The store has it too, but to look there would often miss the cache of the processor. */
+/** The length of the data. The store has it too, but a read there often misses the cache of the processor. */
 export const DATA_LENGTH = 12;
 export const INTEGERS = 13;
 

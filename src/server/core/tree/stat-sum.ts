@@ -36,20 +36,19 @@ export function sumOfInt(place: number, int: number): number {
   );
 }
 
-/** The same for the two halves of a long. */
-export function sumOfLong(place: number, high: number, low: number): number {
+function sumOfLong(place: number, { high, low }: Halves): number {
   return (high === 0 ? 0 : sumOfInt(place, high)) ^ sumOfInt(place + 1, low);
 }
 
 /** The sum of the stat of a new node: its three zxids are the same, and so are its two times. */
 export function sumOfCreated(zxid: Halves, timeMs: Halves, owner: Halves): number {
   return (
-    sumOfLong(Place.czxid, zxid.high, zxid.low) ^
-    sumOfLong(Place.mzxid, zxid.high, zxid.low) ^
-    sumOfLong(Place.pzxid, zxid.high, zxid.low) ^
-    sumOfLong(Place.ctime, timeMs.high, timeMs.low) ^
-    sumOfLong(Place.mtime, timeMs.high, timeMs.low) ^
-    sumOfLong(Place.owner, owner.high, owner.low)
+    sumOfLong(Place.czxid, zxid) ^
+    sumOfLong(Place.mzxid, zxid) ^
+    sumOfLong(Place.pzxid, zxid) ^
+    sumOfLong(Place.ctime, timeMs) ^
+    sumOfLong(Place.mtime, timeMs) ^
+    sumOfLong(Place.owner, owner)
   );
 }
 

@@ -25,11 +25,11 @@ export interface Effect {
   readonly events: readonly WatchTrigger[];
 }
 
-/** Who needs the effect. What nobody needs is left out, because it is slow to make. */
+/** Says which parts of an effect this server uses. `applyBody` leaves out the other parts, because they are slow to make. */
 export interface Audience {
-  /** False if no client of this server gets the result. It then has neither stats nor the results of parts. */
+  /** False if no client of this server gets the result. The effect then has neither stats nor the results of parts. */
   readonly isAnswered: boolean;
-  /** False if this server has no watches. There are then no events but those of deletions, which the audit log needs. */
+  /** False if this server has no watches. The effect then has only the events of deletions, which the audit log needs. */
   readonly isWatched: boolean;
 }
 
