@@ -138,30 +138,20 @@ function crcOfTwo(first: number, second: number): number {
   );
 }
 
-/** CRC-32 of the integers from `start` up to `stop`, with their bytes in the order of the memory. */
-export function crc32OfWords(
-  words: Int32Array,
-  start: number,
-  stop: number,
-  previous: number,
+/** One step over four bytes. Only the lowest eight bits of each count. */
+function crcOfFour(
+  crc: number,
+  first: number,
+  second: number,
+  third: number,
+  fourth: number,
 ): number {
-  if (!isLittleEndian) {
-    return crc32(new Uint8Array(words.buffer, 4 * start, 4 * (stop - start)), previous);
-  }
-  let crc = ~previous;
-  let at = start;
-  for (const end = stop - 1; at < end; at += 2) {
-    crc = crcOfTwo(crc ^ (words[at] as number), words[at + 1] as number);
-  }
-  if (at < stop) {
-    crc ^= words[at] as number;
-    crc =
-      (CRC_3[crc & 0xff] as number) ^
-      (CRC_2[(crc >>> 8) & 0xff] as number) ^
-      (CRC_1[(crc >>> 16) & 0xff] as number) ^
-      (CRC_0[crc >>> 24] as number);
-  }
-  return ~crc >>> 0;
+  return (
+    (CRC_3[(crc ^ first) & 0xff] as number) ^
+    (CRC_2[((crc >>> 8) ^ second) & 0xff] as number) ^
+    (CRC_1[((crc >>> 16) ^ third) & 0xff] as number) ^
+    (CRC_0[((crc >>> 24) ^ fourth) & 0xff] as number)
+  );
 }
 
 /** Tables like those above, one behind the other: what a byte adds to a CRC-32 if 0, 1, 2 … bytes follow it. */
@@ -175,13 +165,34 @@ export function crc32Tables(count: number): Int32Array {
   return tables;
 }
 
-/** CRC-32 of a text in UTF-8. For plain ASCII this takes a third of the time of encoding it first. */
-export function crc32OfText(text: string): number {
-  let crc = ~0;
+/** Does the same as `crc32` for a text in UTF-8. For plain ASCII this takes a third of the time of encoding it first. */
+export function crc32OfText(text: string, previous = 0): number {
+  let crc = ~previous;
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
-    if (unit > 0x7f) return crc32(encoder.encode(text));
+    if (unit > 0x7f) return crc32(encoder.encode(text), previous);
     crc = (crc >>> 8) ^ (CRC_0[(crc ^ unit) & 0xff] as number);
   }
   return ~crc >>> 0;
+}
+
+/** CRC-32 of the bytes from `start` up to `stop`, as a signed int. Undefined if one of them is not ASCII. */
+export function crc32OfAscii(bytes: Uint8Array, start: number, stop: number): number | undefined {
+  let crc = ~0;
+  let bits = 0;
+  let at = start;
+  for (; at + 4 <= stop; at += 4) {
+    const first = bytes[at] as number;
+    const second = bytes[at + 1] as number;
+    const third = bytes[at + 2] as number;
+    const fourth = bytes[at + 3] as number;
+    bits |= first | second | third | fourth;
+    crc = crcOfFour(crc, first, second, third, fourth);
+  }
+  for (; at < stop; at++) {
+    const byte = bytes[at] as number;
+    bits |= byte;
+    crc = (crc >>> 8) ^ (CRC_0[(crc ^ byte) & 0xff] as number);
+  }
+  return bits > 0x7f ? undefined : ~crc;
 }

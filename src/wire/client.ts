@@ -269,7 +269,7 @@ function knowingOpenAcl<T extends readonly Acl[] | null>(plain: Codec<T>): Codec
   };
 }
 
-const NullableAcls = knowingOpenAcl(nullableVector(Acl));
+export const NullableAcls = knowingOpenAcl(nullableVector(Acl));
 export const CreateRequest = tuned(
   record('CreateRequest', {
     path: nullableUstring,

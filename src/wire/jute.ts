@@ -127,6 +127,8 @@ export class JuteReader {
   readonly bytes: Uint8Array;
   readonly #maxSizeBytes: number;
   readonly #buffers: BufferMemory;
+  /** The buffer of `bytes`. It is slow to ask an array for it. */
+  #memory: ArrayBufferLike | undefined;
   offset: number;
   /** Set by `record` so that an error names its place. */
   place: { record: string; field: string } = UNKNOWN_PLACE;
@@ -209,10 +211,23 @@ export class JuteReader {
     const length = this.#length();
     if (length === -1) return null;
     const at = this.#take(length);
-    if (this.#buffers === 'view') return this.bytes.subarray(at, at + length);
+    if (this.#buffers === 'view') return this.part(at, length);
     return this.#buffers === 'own'
       ? this.bytes.slice(at, at + length)
       : copyBytes(this.bytes, at, at + length);
+  }
+
+  /** Does the same as `bytes.subarray`, in half the time from the second call on. */
+  part(start: number, sizeBytes: number): Uint8Array {
+    this.#memory ??= this.bytes.buffer;
+    return new Uint8Array(this.#memory, this.bytes.byteOffset + start, sizeBytes);
+  }
+
+  /** Reads past a buffer or a ustring. Returns the number of its bytes, which end at `offset`; -1 for null. */
+  skipBuffer(): number {
+    const length = this.#length();
+    if (length > 0) this.#take(length);
+    return length;
   }
 
   ustring(): string | null {
@@ -339,11 +354,13 @@ export class JuteWriter {
       view.setInt32(at + 4 * index, values[index] as number);
     }
   }
-  /** Copies the ints from byte `start` up to `end`. For a few of them this is faster than `raw` with a part of an array. */
-  copyInts(source: DataView, start: number, end: number): void {
-    const shift = this.#grow(end - start) - start;
+  /** Writes the ints that `source` has at these places, counted from `start`. */
+  pickInts(source: Int32Array, start: number, places: Int32Array): void {
+    const at = this.#grow(4 * places.length);
     const { view } = this.#scratch;
-    for (let at = start; at < end; at += 4) view.setInt32(at + shift, source.getInt32(at));
+    for (let index = 0; index < places.length; index++) {
+      view.setInt32(at + 4 * index, source[start + (places[index] as number)] as number);
+    }
   }
   long(value: bigint): void {
     const at = this.#grow(8);

@@ -13,7 +13,7 @@
  * SerializeUtils, DataTree.serialize, ReferenceCountedACLCache.
  */
 import { ByteQueue } from '../base/byte-queue.ts';
-import { ADLER32_EMPTY, adler32 } from './checksum.ts';
+import { ADLER32_EMPTY, adler32, crc32OfAscii } from './checksum.ts';
 import { Acl } from './client.ts';
 import {
   buffer,
@@ -90,9 +90,9 @@ export interface SnapshotSink {
   /**
    * If there is one, it gets most nodes instead of `node`, and faster. From `at` on, `view` has the rest of the
    * node as it is encoded: the key of its ACL and its stat, NODE_TAIL_SIZE_BYTES together. Data and view are
-   * valid only during the call.
+   * valid only during the call. `pathSum` is CRC-32 of the path as a signed int, if the path is ASCII.
    */
-  encodedNode?(path: string, data: Uint8Array, view: DataView, at: number): void;
+  encodedNode?(path: string, data: Uint8Array, view: DataView, at: number, pathSum?: number): void;
   finish(zxid: bigint): void;
 }
 
@@ -384,7 +384,14 @@ export class SnapshotDecoder {
       const dataEnd = pathEnd + 4 + view.getInt32(pathEnd);
       // No path comes twice, so it is of no use to look for a recent text.
       const path = decodeText(bytes, offset + 4, pathEnd);
-      sink.encodedNode(path, bytes.subarray(pathEnd + 4, dataEnd), view, dataEnd);
+      const pathSum = crc32OfAscii(bytes, offset + 4, pathEnd);
+      sink.encodedNode(
+        path,
+        reader.part(pathEnd + 4, dataEnd - pathEnd - 4),
+        view,
+        dataEnd,
+        pathSum,
+      );
       reader.offset = dataEnd + NODE_TAIL_SIZE_BYTES;
       return true;
     }

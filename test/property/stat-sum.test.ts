@@ -3,7 +3,15 @@ import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PersistedStat } from '../../src/server/core/snapshot-port.ts';
-import { FutureStat, stampOf } from '../../src/server/core/tree/future-stat.ts';
+import {
+  afterChild,
+  afterCreation,
+  afterSetAcl,
+  afterSetData,
+  mtimeOf,
+  pzxidOf,
+  stampOf,
+} from '../../src/server/core/tree/future-stat.ts';
 import { nodeDigest } from '../../src/server/core/tree/node-digest.ts';
 import { NodeTable } from '../../src/server/core/tree/node-table.ts';
 import { createdStat } from '../../src/server/core/tree/znode.ts';
@@ -35,27 +43,32 @@ test('a row and a future stat have the digest of their bytes after every change'
     fc.property(creation, fc.array(change), ([czxid, ctime, owner, data], changes) => {
       const stat = createdStat(czxid, ctime, owner);
       const node = new NodeTable().add({ path: PATH, data, aclKey: 1n, stat }, undefined);
-      let future = FutureStat.created(stampOf(czxid, ctime), owner);
+      let future = afterCreation(stampOf(czxid, ctime), owner);
       const compare = (): void => {
         const plain = plainDigest(data, node.stat);
         expect(node.renewDigest()).toBe(plain);
-        expect(nodeDigest(PATH, node.content, node.futureStat.sum)).toBe(plain);
         expect(nodeDigest(PATH, node.content, future.sum)).toBe(plain);
-        expect(plainDigest(data, future)).toBe(plain);
+        expect(node.futureStat).toEqual(future);
+        expect([mtimeOf(future), pzxidOf(future)]).toEqual([node.stat.mtime, node.stat.pzxid]);
+        const copy = new NodeTable().add(
+          { path: PATH, data, aclKey: 1n, stat: node.stat },
+          undefined,
+        );
+        expect(copy.renewDigest()).toBe(plain);
       };
       compare();
       for (const { kind, zxid, timeMs, version } of changes) {
         const stamp = stampOf(zxid, timeMs);
         if (kind === 'data') {
           node.setModified(zxid, timeMs, version);
-          future = future.modified(stamp, version);
+          future = afterSetData(future, stamp, version);
         } else if (kind === 'children') {
           node.pzxid = zxid;
           node.cversion = version;
-          future = future.withChildren(stamp, version);
+          future = afterChild(future, stamp, version);
         } else {
           node.aversion = version;
-          future = future.withAversion(version);
+          future = afterSetAcl(future, version);
         }
         compare();
       }

@@ -5,7 +5,7 @@ import { halvesOf, longOf, setLong } from '../../src/base/long.ts';
 import { parseQuorumVerifier, QuorumVerifier } from '../../src/server/core/quorum-verifier.ts';
 import { isValidPath, parentPath } from '../../src/server/core/tree/path.ts';
 import { zeroStat } from '../../src/server/core/tree/znode.ts';
-import { adler32, crc32, crc32OfWords } from '../../src/wire/checksum.ts';
+import { adler32, crc32, crc32OfAscii, crc32OfText } from '../../src/wire/checksum.ts';
 import * as client from '../../src/wire/client.ts';
 import {
   decodeNotification,
@@ -315,19 +315,24 @@ describe('tuned code equals plain code', () => {
     );
   });
 
-  test('CRC-32 of integers is that of their bytes', () => {
-    const ints = fc.array(fc.integer(), { minLength: 1, maxLength: 20 });
+  test('CRC-32 of a text, and of a part of ASCII bytes, is that of the bytes', () => {
+    const text = fc.oneof(
+      fc.string({ maxLength: 30 }),
+      fc.string({ unit: 'binary', maxLength: 3 }),
+    );
     fc.assert(
-      fc.property(ints, fc.nat(), fc.nat(), (values, from, previous) => {
-        const bytes = new Uint8Array(4 * values.length);
-        const view = new DataView(bytes.buffer);
-        for (const [index, value] of values.entries()) view.setInt32(4 * index, value);
-        const start = from % values.length;
-        const words = new Int32Array(bytes.buffer);
-        const sum = crc32OfWords(words, start, values.length, previous);
-        expect(sum).toBe(crc32(bytes.subarray(4 * start), previous));
+      fc.property(text, text, text, fc.integer(), (before, first, second, previous) => {
+        const encoder = new TextEncoder();
+        const bytes = encoder.encode(first + second);
+        expect(crc32OfText(first + second, previous)).toBe(crc32(bytes, previous));
+        const all = encoder.encode(`${before}${first}${second}é`);
+        const stop = all.length - 2;
+        const isAscii = bytes.every((byte) => byte < 0x80);
+        expect(crc32OfAscii(all, stop - bytes.length, stop)).toBe(
+          isAscii ? crc32(bytes) | 0 : undefined,
+        );
       }),
-      { numRuns: 300 },
+      { numRuns: 500 },
     );
   });
 

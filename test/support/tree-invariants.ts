@@ -50,7 +50,7 @@ export function brokenInvariants(tree: DataTree): string[] {
     if (tree.get(path)?.row !== node.row) problems.push(`${path} is not found`);
     const isSession = ownerKind(node.stat.ephemeralOwner) === 'session';
     if (isSession) ephemerals++;
-    if (isSession !== tree.ephemeralsOf(node.stat.ephemeralOwner).has(path)) {
+    if (isSession !== tree.ephemeralsOf(node.stat.ephemeralOwner).includes(path)) {
       problems.push(`${path} is indexed wrongly`);
     }
     sizeBytes += path.length + (node.data?.length ?? 0);
@@ -58,7 +58,7 @@ export function brokenInvariants(tree: DataTree): string[] {
   }
   if (tree.ephemeralCount !== ephemerals) problems.push('the count of ephemerals is wrong');
   let indexed = 0;
-  for (const owner of tree.ephemeralOwners()) indexed += tree.ephemeralsOf(owner).size;
+  for (const owner of tree.ephemeralOwners()) indexed += tree.ephemeralsOf(owner).length;
   if (indexed !== ephemerals) problems.push('the index holds a node that is gone');
   if (tree.dataSizeBytes !== sizeBytes) problems.push('the size is wrong');
   if (tree.digest !== BigInt.asIntN(64, digest)) problems.push('the digest is wrong');

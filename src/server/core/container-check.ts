@@ -12,6 +12,7 @@ import type { CoreContext } from './context.ts';
 import type { FutureNode } from './pipeline/outstanding-changes.ts';
 import type { Request } from './pipeline/request.ts';
 import type { DataTree } from './tree/data-tree.ts';
+import { mtimeOf } from './tree/future-stat.ts';
 import { ownerKind, ttlOf } from './tree/znode.ts';
 
 /** Nodes that are looked at in one step. */
@@ -72,8 +73,8 @@ export class ContainerCheck {
   #isOver(path: string): boolean {
     const node = this.#surroundings.future(path);
     if (node === undefined || node.childCount > 0) return false;
-    const { ephemeralOwner, cversion, mtime } = node.stat;
-    const idleMs = this.#context.wallMs() - Number(mtime);
+    const { ephemeralOwner, cversion } = node.stat;
+    const idleMs = this.#context.wallMs() - Number(mtimeOf(node.stat));
     const { maxNeverUsedMs } = this.#context.config.containers;
     switch (ownerKind(ephemeralOwner)) {
       case 'container':

@@ -208,7 +208,7 @@ export class Database {
       },
       acl: (key, acl) => tree.loadAcl(key, acl),
       node: (node) => tree.loadNode(node),
-      encodedNode: (path, data, view, at) => tree.loadEncodedNode(path, data, view, at),
+      encodedNode: (path, data, view, at, sum) => tree.loadEncodedNode(path, data, view, at, sum),
       finish: (zxid) => {
         assert(isOpen, 'a load finishes once');
         isOpen = false;

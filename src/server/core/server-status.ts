@@ -233,7 +233,7 @@ function statusLists(sources: StatusSources): StatusLists {
     ephemerals() {
       const tree = replica?.database.tree;
       if (tree === undefined) return [];
-      return Array.from(tree.ephemeralOwners(), (id) => [id, [...tree.ephemeralsOf(id)]] as const);
+      return Array.from(tree.ephemeralOwners(), (id) => [id, tree.ephemeralsOf(id)] as const);
     },
     watches: () =>
       connections()

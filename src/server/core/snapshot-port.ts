@@ -49,6 +49,6 @@ export interface SnapshotLoader {
   acl(key: bigint, acl: readonly Acl[]): void;
   node(node: SnapshotNode): void;
   /** The same for a node whose numbers are still encoded; see `SnapshotSink`. */
-  encodedNode?(path: string, data: Uint8Array, view: DataView, at: number): void;
+  encodedNode?(path: string, data: Uint8Array, view: DataView, at: number, pathSum?: number): void;
   finish(zxid: bigint): void;
 }

@@ -268,7 +268,7 @@ describe('snapshots', () => {
     expect(copy.treeDigest).toBe(database.treeDigest);
     expect(copy.lastProcessedZxid).toBe(3n);
     expect([...copy.sessions]).toEqual([[7n, 4000]]);
-    expect([...copy.tree.ephemeralsOf(7n)]).toEqual(['/a/e']);
+    expect(copy.tree.ephemeralsOf(7n)).toEqual(['/a/e']);
     expect([...copy.tree.aclEntries()]).toEqual([...database.tree.aclEntries()]);
     const orphan = copy.beginLoad();
     const [root] = nodesOf(new Database().openSnapshot()) as [SnapshotNode];

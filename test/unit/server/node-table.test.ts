@@ -3,7 +3,6 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { PersistedStat } from '../../../src/server/core/snapshot-port.ts';
 import type { Znode } from '../../../src/server/core/tree/node-row.ts';
 import { NodeTable } from '../../../src/server/core/tree/node-table.ts';
 import { childName, parentPath } from '../../../src/server/core/tree/path.ts';
@@ -215,15 +214,11 @@ test('copies a stat as ints, with the same bytes and fields as the plain one', (
     );
     const plain = wireStat(node);
     const copy = node.statInts;
-    const future = node.futureStat;
     node.setModified(99n, 99n, 99);
     for (const field of Object.keys(plain) as (keyof Stat)[]) {
       expect(copy[field]).toBe(plain[field]);
     }
     expect(encode(Stat, copy)).toEqual(encode(Stat, plain));
-    for (const field of Object.keys(stat) as (keyof PersistedStat)[]) {
-      expect(future[field]).toBe(stat[field]);
-    }
   }
 });
 

@@ -5,7 +5,7 @@ import {
   type FutureNode,
   OutstandingChanges,
 } from '../../../src/server/core/pipeline/outstanding-changes.ts';
-import { FutureStat, stampOf } from '../../../src/server/core/tree/future-stat.ts';
+import { afterCreation, stampOf } from '../../../src/server/core/tree/future-stat.ts';
 import { pathSumOf } from '../../../src/server/core/tree/node-digest.ts';
 import { OPEN_ACL } from '../../../src/wire/client.ts';
 
@@ -16,7 +16,7 @@ interface Change {
 }
 
 function nodeOf(path: string, zxid: bigint): FutureNode {
-  const stat = FutureStat.created(stampOf(zxid, 0n), 0n);
+  const stat = afterCreation(stampOf(zxid, 0n), 0n);
   const pathSum = pathSumOf(path);
   return { stat, dataLength: 0, pathSum, content: pathSum, acl: OPEN_ACL, childCount: 0 };
 }

@@ -123,7 +123,7 @@ describe('create', () => {
     pipeline.create('/p', 4);
     const owner = (path: string) => tree.get(path)?.stat.ephemeralOwner;
     expect([owner('/e'), owner('/c'), owner('/p')]).toEqual([SESSION, -(1n << 63n), 0n]);
-    expect([...tree.ephemeralsOf(SESSION)]).toEqual(['/e']);
+    expect(tree.ephemeralsOf(SESSION)).toEqual(['/e']);
     expect([...tree.containers]).toEqual(['/c']);
     const body = { path: '/t', data: null, acl: OPEN_ACL, flags: 5, ttlMs: 100n };
     expect(errOf(pipeline.write(OpCode.createTTL, CreateTtlRequest, body))).toBe(-6);
@@ -253,12 +253,11 @@ describe('setData, setACL and check', () => {
       );
       return 'txn' in prepared ? prepared.txn.txn : prepared;
     });
-    expect(results.map((txn) => JSON.stringify(txn).includes('"err":-103'))).toEqual([
-      false,
-      false,
-      true,
-      false,
-    ]);
+    expect(results).toMatchObject(
+      [{ version: 1 }, { version: 2 }, { err: -103 }, { version: 3 }].map((body) => ({
+        body: [{ body }],
+      })),
+    );
     pipeline.commitAll();
     expect(pipeline.database.tree.get('/a')?.stat.version).toBe(3);
   });

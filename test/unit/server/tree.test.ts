@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DataTree } from '../../../src/server/core/tree/data-tree.ts';
-import { FutureStat, stampOf } from '../../../src/server/core/tree/future-stat.ts';
+import { afterCreation, stampOf } from '../../../src/server/core/tree/future-stat.ts';
 import { contentDigest, nodeDigest, pathSumOf } from '../../../src/server/core/tree/node-digest.ts';
 import {
   childName,
@@ -87,7 +87,7 @@ describe('checksums', () => {
       nodeDigest(
         path,
         contentDigest(pathSumOf(path), data),
-        FutureStat.created(stampOf(0n, 0n), 0n).sum,
+        afterCreation(stampOf(0n, 0n), 0n).sum,
       );
     expect(digest('', empty)).toBe(68323592);
     expect(digest('/zookeeper', null)).toBe(1303661912);

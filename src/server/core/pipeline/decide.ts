@@ -3,11 +3,20 @@
  * the error), then its effect on the future tree and its transaction. Clients see that order, so
  * it is part of the protocol. Upstream: PrepRequestProcessor.pRequest2Txn.
  */
+import { crc32OfText } from '../../../wire/checksum.ts';
 import { type Acl, CreateMode, type Id, OpCode, Permission } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import type { SubTxn } from '../../../wire/txn.ts';
 import type { QuotaCheck } from '../quota-check.ts';
-import { FutureStat, type Stamp } from '../tree/future-stat.ts';
+import {
+  afterChild,
+  afterCreation,
+  afterSetAcl,
+  afterSetData,
+  type FutureStat,
+  pzxidOf,
+  type Stamp,
+} from '../tree/future-stat.ts';
 import { contentDigest, pathSumOf } from '../tree/node-digest.ts';
 import { isReservedPath, isValidPath, nodeKey, parentPath, sequenceSuffix } from '../tree/path.ts';
 import {
@@ -89,9 +98,13 @@ function decideCreate(context: RequestContext, operation: CreateOperation): Deci
   if (parent === undefined) return ErrorCode.NoNode;
   if (!isPermitted(parent.acl, Permission.create, authinfo)) return ErrorCode.NoAuth;
   const { cversion } = parent.stat;
-  const path = operation.path + (isSequential(flags) ? sequenceSuffix(cversion) : '');
+  const suffix = isSequential(flags) ? sequenceSuffix(cversion) : '';
+  const path = operation.path + suffix;
   if (!isValidPath(path)) return ErrorCode.BadArguments;
-  const pathSum = pathSumOf(nodeKey(path));
+  // The sum of "/" is that of its key, so it cannot be continued.
+  const startSum = operation.path.length > 1 ? operation.pathSum : undefined;
+  const pathSum =
+    startSum === undefined ? pathSumOf(nodeKey(path)) : crc32OfText(suffix, startSum) | 0;
   if (changes.get(path, pathSum) !== undefined) return ErrorCode.NodeExists;
   if (ownerKind(parent.stat.ephemeralOwner) === 'session') return ErrorCode.NoChildrenForEphemerals;
   if (context.exceedsQuota(path, operation.data?.length ?? 0, 1)) return ErrorCode.QuotaExceeded;
@@ -122,10 +135,10 @@ function recordCreation(
   const parentCversion = (parent.stat.cversion + 1) | 0;
   // The same rule as on apply: a counter that would wrap stays.
   const raised = raisedCversion(parent.stat.cversion, parentCversion);
-  const parentStat = raised === undefined ? parent.stat : parent.stat.withChildren(stamp, raised);
+  const parentStat = raised === undefined ? parent.stat : afterChild(parent.stat, stamp, raised);
   changes.set(zxid, parentKey, withStat(parent, parentStat, parent.childCount + 1));
   const ephemeral = isEphemeral(operation);
-  const stat = FutureStat.created(stamp, ephemeral ? sessionId : ownerOf(operation));
+  const stat = afterCreation(stamp, ephemeral ? sessionId : ownerOf(operation));
   const content = contentDigest(pathSum, data);
   const node = { stat, dataLength: data?.length ?? 0, pathSum, content, acl, childCount: 0 };
   changes.set(zxid, path, node);
@@ -194,7 +207,7 @@ export function recordDeletions(
     const parent = changes.get(parentKey);
     if (parent === undefined) continue;
     const { stat, childCount } = parent;
-    const parentStat = zxid > stat.pzxid ? stat.withChildren(stamp, stat.cversion) : stat;
+    const parentStat = zxid > pzxidOf(stat) ? afterChild(stat, stamp, stat.cversion) : stat;
     changes.set(zxid, parentKey, withStat(parent, parentStat, childCount - count));
   }
 }
@@ -221,9 +234,14 @@ function decideDeleteContainer(context: RequestContext, path: string): Decision 
 }
 
 /** The checks that setData, setACL and check share: path, existence, permission. The path of a node that exists is valid. */
-function findNode(context: RequestContext, path: string, permission: number): FutureNode | number {
+function findNode(
+  context: RequestContext,
+  path: string,
+  permission: number,
+  pathSum?: number,
+): FutureNode | number {
   // The tree keeps the root under the empty path, but a client must not name it so.
-  const node = path.length === 0 ? undefined : context.changes.get(path);
+  const node = path.length === 0 ? undefined : context.changes.get(path, pathSum);
   if (node === undefined) return isValidPath(path) ? ErrorCode.NoNode : ErrorCode.BadArguments;
   return isPermitted(node.acl, permission, context.authinfo) ? node : ErrorCode.NoAuth;
 }
@@ -232,13 +250,13 @@ function decideSetData(context: RequestContext, operation: Operation<'setData'>)
   const { path, data } = operation;
   const refusal = context.checkSession();
   if (refusal !== 0) return refusal;
-  const node = findNode(context, path, Permission.write);
+  const node = findNode(context, path, Permission.write, operation.pathSum);
   if (typeof node === 'number') return node;
   const dataLength = data?.length ?? 0;
   if (context.exceedsQuota(path, dataLength - node.dataLength, 0)) return ErrorCode.QuotaExceeded;
   if (!isWanted(operation.version, node.stat.version)) return ErrorCode.BadVersion;
   const version = nextVersion(node.stat.version);
-  const stat = node.stat.modified(context.stamp, version);
+  const stat = afterSetData(node.stat, context.stamp, version);
   const { pathSum, acl, childCount } = node;
   const content = contentDigest(pathSum, data);
   const changed = { stat, dataLength, pathSum, content, acl, childCount };
@@ -257,7 +275,7 @@ function decideSetAcl(context: RequestContext, operation: Operation<'setACL'>): 
   if (typeof node === 'number') return node;
   if (!isWanted(operation.version, node.stat.aversion)) return ErrorCode.BadVersion;
   const version = nextVersion(node.stat.aversion);
-  const stat = node.stat.withAversion(version);
+  const stat = afterSetAcl(node.stat, version);
   context.changes.set(context.zxid, path, { ...node, acl, stat });
   return { type: OpCode.setACL, body: { path, acl, version } };
 }

@@ -112,7 +112,8 @@ export class OutstandingChanges {
     if (this.count === 0) this.#digest.assign(tree.digestSum);
     else if (this.count >= this.#newest.length) this.#cut();
     this.#digest.change(digestBefore, digest);
-    const owner = node?.stat.hasOwner === true ? node.stat.ephemeralOwner : undefined;
+    const owner =
+      node === undefined || node.stat.ephemeralOwner === 0n ? undefined : node.stat.ephemeralOwner;
     const record: ChangeRecord = {
       zxid,
       key,

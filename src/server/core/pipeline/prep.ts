@@ -57,6 +57,7 @@ const noFeatures: PrepFeatures = {
 const CLOSE_SESSION_LIST_BYTES = JUTE_MAX_BUFFER - 1024;
 
 export class Prep {
+  readonly #database: Database;
   readonly #changes: OutstandingChanges;
   readonly #checkSession: SessionCheck;
   readonly #features: PrepFeatures;
@@ -70,6 +71,7 @@ export class Prep {
     checkSession: SessionCheck,
     features: Partial<PrepFeatures> = {},
   ) {
+    this.#database = database;
     this.#changes = new OutstandingChanges(database);
     this.#checkSession = checkSession;
     this.#features = { ...noFeatures, ...features };
@@ -141,7 +143,7 @@ export class Prep {
         return tryDecode(ReconfigRequest, body) && ErrorCode.ReconfigDisabled;
       }
       case OpCode.multi: {
-        const operations = readMulti(body);
+        const operations = readMulti(body, this.#database.tree);
         return operations === undefined ? undefined : this.#decideMulti(context, operations);
       }
       case OpCode.check:
@@ -151,7 +153,7 @@ export class Prep {
         break;
       default:
     }
-    const operation = readOperation(type, body);
+    const operation = readOperation(type, body, this.#database.tree);
     return operation === undefined ? undefined : decide(context, operation);
   }
 

@@ -14,7 +14,6 @@ import {
   OpCode,
   type OpRow,
   PathRequest,
-  PathWatchRequest,
   Permission,
   SetWatches2Request,
   SetWatchesRequest,
@@ -32,9 +31,10 @@ import type { WatchManager, WatchTable } from '../watch/watch-manager.ts';
 import { isPermitted } from './acl.ts';
 import { authScheme } from './auth.ts';
 import { answerMultiRead } from './multi-read.ts';
-import { tryDecode } from './operation.ts';
+import { ignoreMalformed, readerOf, tryDecode } from './operation.ts';
 import { writeNode } from './reply.ts';
 import type { Request } from './request.ts';
+import { type RequestPath, readPath } from './request-path.ts';
 
 export interface Answer {
   readonly err: number;
@@ -91,19 +91,33 @@ export function answerRead(
   }
 }
 
+/** Reads a `PathWatchRequest`. Undefined if the bytes don't decode. */
+function readPathAndWatch(
+  body: Uint8Array,
+  tree: DataTree,
+): (RequestPath & { readonly watch: boolean }) | undefined {
+  const reader = readerOf(body);
+  try {
+    const { path, pathSum } = readPath(reader, tree);
+    return { path, pathSum, watch: reader.bool() };
+  } catch (error) {
+    return ignoreMalformed(error);
+  }
+}
+
 function answerNode(
   tree: DataTree,
   watches: WatchManager,
   request: Request,
   connection: ConnectionId,
 ): Answer {
-  const body = tryDecode(PathWatchRequest, request.body);
+  const body = readPathAndWatch(request.body, tree);
   if (body === undefined || body.path === null) return MALFORMED;
-  const { path, watch } = body;
+  const { path, pathSum, watch } = body;
   const isExists = request.type === OpCode.exists;
   // Only `exists` checks the path. All other reads take any string as a key.
   if (isExists && path.includes('\0')) return { err: ErrorCode.BadArguments };
-  const node = tree.get(path);
+  const node = tree.get(path, pathSum);
   if (node !== undefined && !isPermitted(tree.acl(node), Permission.read, request.authinfo)) {
     return { err: ErrorCode.NoAuth };
   }
@@ -159,7 +173,7 @@ function answerEphemerals(tree: DataTree, { body, sessionId }: Request): Answer 
   const request = tryDecode(PathRequest, body);
   if (request === undefined) return MALFORMED;
   const prefix = (request.path ?? '').trim() === '' ? '/' : (request.path ?? '/');
-  const paths = [...tree.ephemeralsOf(sessionId)].filter((path) => path.startsWith(prefix));
+  const paths = tree.ephemeralsOf(sessionId).filter((path) => path.startsWith(prefix));
   return {
     err: 0,
     write: (writer) => GetChildrenResponse.write(writer, { children: paths }),

@@ -10,6 +10,7 @@ import type { ServerAddress } from '../config.ts';
 import type { Membership } from '../membership.ts';
 import { isGroupLine, parseQuorumGroups } from '../quorum-groups.ts';
 import { parseQuorumVerifier, parseServerLine, QuorumVerifier } from '../quorum-verifier.ts';
+import { afterSetData } from '../tree/future-stat.ts';
 import { CONFIG_PATH } from '../tree/path.ts';
 import { isPermitted } from './acl.ts';
 import type { Decision, RequestContext } from './decide.ts';
@@ -51,7 +52,7 @@ export function decideReconfig(
   if (node === undefined) return ErrorCode.NoNode;
   if (!isPermitted(node.acl, Permission.write, context.authinfo)) return ErrorCode.NoAuth;
   const data = new TextEncoder().encode(members.toText());
-  const stat = node.stat.modified(context.stamp, -1);
+  const stat = afterSetData(node.stat, context.stamp, -1);
   context.changes.set(context.zxid, CONFIG_PATH, { ...node, dataLength: data.length, stat });
   return { type: OpCode.reconfig, body: { path: CONFIG_PATH, data, version: -1 } };
 }

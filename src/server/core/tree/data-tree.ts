@@ -12,6 +12,7 @@ import { type JuteWriter, MalformedError } from '../../../wire/jute.ts';
 import type { NodeSums } from '../../../wire/txn.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
 import { AclCache, OPEN_ACL_KEY } from './acl-cache.ts';
+import { Ephemerals } from './ephemerals.ts';
 import { DigestSum } from './node-digest.ts';
 import type { Znode } from './node-row.ts';
 import { type NewNode, NodeTable } from './node-table.ts';
@@ -24,7 +25,6 @@ import { createdStat, ownerKind, raisedCversion, zeroStat } from './znode.ts';
 const CONFIG_ACL: readonly Acl[] = [
   { perms: Permission.read, id: { scheme: 'world', id: 'anyone' } },
 ];
-const noPaths: ReadonlySet<string> = new Set();
 
 export interface Creation {
   readonly data: Uint8Array | null;
@@ -42,13 +42,12 @@ export type TreeError = 0 | typeof ErrorCode.NoNode | typeof ErrorCode.NodeExist
 export class DataTree {
   readonly #nodes = new NodeTable();
   readonly #acls = new AclCache();
-  readonly #ephemerals = new Map<bigint, Set<string>>();
+  readonly #ephemerals = new Ephemerals(this.#nodes);
   readonly #containers = new Set<string>();
   readonly #ttls = new Set<string>();
   readonly quotas = new Quotas(this);
   readonly digestSum = new DigestSum();
   #dataSizeBytes = 0;
-  #ephemeralCount = 0;
   #view: TreeView | undefined;
   /** The parent of the node that was loaded last. */
   #lastParent: Znode | undefined;
@@ -82,16 +81,20 @@ export class DataTree {
   get(path: string, pathSum?: number): Znode | undefined {
     return this.#nodes.get(nodeKey(path), pathSum);
   }
+  /** The path of one of the nodes whose paths have this CRC-32. */
+  pathWith(pathSum: number): string | undefined {
+    return this.#nodes.pathWith(pathSum);
+  }
   acl(node: Znode): readonly Acl[] {
     return this.#acls.get(node.aclKey);
   }
   /** Paths of a session's ephemerals, in order of creation. */
-  ephemeralsOf(session: bigint): ReadonlySet<string> {
-    return this.#ephemerals.get(session) ?? noPaths;
+  ephemeralsOf(session: bigint): string[] {
+    return this.#ephemerals.pathsOf(session);
   }
   /** Sessions that own ephemerals. */
   ephemeralOwners(): IterableIterator<bigint> {
-    return this.#ephemerals.keys();
+    return this.#ephemerals.owners();
   }
   get containers(): ReadonlySet<string> {
     return this.#containers;
@@ -106,7 +109,7 @@ export class DataTree {
     return this.digestSum.value;
   }
   get ephemeralCount(): number {
-    return this.#ephemeralCount;
+    return this.#ephemerals.count;
   }
   /** Characters of paths and bytes of data, as `mntr` counts them. */
   get dataSizeBytes(): number {
@@ -277,9 +280,15 @@ export class DataTree {
   }
 
   /** The same for a node whose numbers are still encoded; see `SnapshotSink`. */
-  loadEncodedNode(path: string, data: Uint8Array, view: DataView, at: number): void {
+  loadEncodedNode(
+    path: string,
+    data: Uint8Array,
+    view: DataView,
+    at: number,
+    pathSum?: number,
+  ): void {
     const kept = data.length > SHARED_MAX_BYTES ? data.slice() : data;
-    const node = this.#nodes.addEncoded(path, kept, view, at, this.#checkPlace(path));
+    const node = this.#nodes.addEncoded(path, kept, view, at, this.#checkPlace(path), pathSum);
     this.#acls.claim(node.aclKey);
     this.#inserted(node);
   }
@@ -324,42 +333,28 @@ export class DataTree {
   #inserted(node: Znode): void {
     const { path } = node;
     this.#dataSizeBytes += path.length + node.dataLength;
-    if (node.hasOwner) this.#index(path, node.ephemeralOwner);
+    if (node.hasOwner) this.#index(node);
     this.#redigest(node);
   }
 
-  #index(path: string, owner: bigint): void {
-    switch (ownerKind(owner)) {
-      case 'container':
-        this.#containers.add(path);
-        break;
-      case 'ttl':
-        this.#ttls.add(path);
-        break;
-      case 'session': {
-        const paths = this.#ephemerals.get(owner);
-        if (paths === undefined) this.#ephemerals.set(owner, new Set([path]));
-        else paths.add(path);
-        this.#ephemeralCount++;
-        break;
-      }
-      default:
-    }
+  #index({ path, row, ephemeralOwner }: Znode): void {
+    const kind = ownerKind(ephemeralOwner);
+    if (kind === 'session') this.#ephemerals.add(ephemeralOwner, row);
+    else if (kind === 'container') this.#containers.add(path);
+    else this.#ttls.add(path);
   }
 
   #remove(node: Znode): void {
-    const { path, ephemeralOwner, dataLength } = node;
+    const { path, row, ephemeralOwner, dataLength } = node;
     this.#acls.release(node.aclKey);
     this.#dataSizeBytes -= path.length + dataLength;
     this.digestSum.change(node.digest, 0);
-    this.#containers.delete(path);
-    this.#ttls.delete(path);
+    const kind = ownerKind(ephemeralOwner);
+    if (kind === 'session') this.#ephemerals.remove(ephemeralOwner, row);
+    else if (kind === 'container') this.#containers.delete(path);
+    else if (kind === 'ttl') this.#ttls.delete(path);
     this.#nodes.remove(node);
     this.quotas.deleted(path, dataLength);
-    const paths = this.#ephemerals.get(ephemeralOwner);
-    if (paths?.delete(path) !== true) return;
-    this.#ephemeralCount--;
-    if (paths.size === 0) this.#ephemerals.delete(ephemeralOwner);
   }
 
   #beforeChange(node: Znode): void {

@@ -1,11 +1,11 @@
 /**
- * The stat of a node as it will be after transactions that are not applied yet: the 15 ints that the digest of the
- * node sums up, in that order. Most fields only pass from one state of the node to the next, and a bigint is slow to
- * make and to write. A field becomes a value when it is read.
+ * The stat of a node as it will be after transactions that are not applied yet. It has the fields that a later transaction
+ * reads or changes, and the sum of all fields for the digest. A long is kept as two ints, because a bigint is slow to make.
+ *
+ * The functions name each field: this is several times as fast as `...`.
  */
 import { type Halves, halvesOf, longOf } from '../../../base/long.ts';
-import type { PersistedStat } from '../snapshot-port.ts';
-import { Place, sumOfCreated, sumOfInt } from './stat-sum.ts';
+import { Place, sumOfCreated, sumOfInt, sumOfLong } from './stat-sum.ts';
 
 /** What a transaction writes into the stats that it changes. */
 export interface Stamp {
@@ -17,106 +17,83 @@ export function stampOf(zxid: bigint, timeMs: bigint): Stamp {
   return { zxid: halvesOf(zxid), timeMs: halvesOf(timeMs) };
 }
 
-export class FutureStat implements PersistedStat {
-  readonly #ints: readonly number[];
+export interface FutureStat {
   /** See `stat-sum.ts`. */
   readonly sum: number;
-
-  constructor(ints: readonly number[], sum: number) {
-    this.#ints = ints;
-    this.sum = sum;
-  }
-
-  static created({ zxid, timeMs }: Stamp, owner: bigint): FutureStat {
-    const session = halvesOf(owner);
-    const ints = [
-      zxid.high,
-      zxid.low,
-      zxid.high,
-      zxid.low,
-      zxid.high,
-      zxid.low,
-      timeMs.high,
-      timeMs.low,
-      timeMs.high,
-      timeMs.low,
-      0,
-      0,
-      0,
-      session.high,
-      session.low,
-    ];
-    return new FutureStat(ints, sumOfCreated(zxid, timeMs, session));
-  }
-
-  /** After a write of the data. */
-  modified({ zxid, timeMs }: Stamp, version: number): FutureStat {
-    const ints = this.#ints.slice();
-    const change =
-      putLong(ints, Place.mzxid, zxid) ^
-      putLong(ints, Place.mtime, timeMs) ^
-      putInt(ints, Place.version, version);
-    return new FutureStat(ints, this.sum ^ change);
-  }
-
-  /** After a change of the children. */
-  withChildren({ zxid }: Stamp, cversion: number): FutureStat {
-    const ints = this.#ints.slice();
-    const change = putLong(ints, Place.pzxid, zxid) ^ putInt(ints, Place.cversion, cversion);
-    return new FutureStat(ints, this.sum ^ change);
-  }
-
-  withAversion(aversion: number): FutureStat {
-    const ints = this.#ints.slice();
-    return new FutureStat(ints, this.sum ^ putInt(ints, Place.aversion, aversion));
-  }
-
-  #int(at: number): number {
-    return this.#ints[at] as number;
-  }
-  #long(at: number): bigint {
-    return longOf(this.#int(at), this.#int(at + 1));
-  }
-  get czxid(): bigint {
-    return this.#long(Place.czxid);
-  }
-  get mzxid(): bigint {
-    return this.#long(Place.mzxid);
-  }
-  get pzxid(): bigint {
-    return this.#long(Place.pzxid);
-  }
-  get ctime(): bigint {
-    return this.#long(Place.ctime);
-  }
-  get mtime(): bigint {
-    return this.#long(Place.mtime);
-  }
-  get version(): number {
-    return this.#int(Place.version);
-  }
-  get cversion(): number {
-    return this.#int(Place.cversion);
-  }
-  get aversion(): number {
-    return this.#int(Place.aversion);
-  }
-  /** Also true for containers and nodes with a TTL. Faster than `ephemeralOwner`. */
-  get hasOwner(): boolean {
-    return this.#int(Place.owner) !== 0 || this.#int(Place.owner + 1) !== 0;
-  }
-  get ephemeralOwner(): bigint {
-    return this.#long(Place.owner);
-  }
+  readonly mzxidHigh: number;
+  readonly mzxidLow: number;
+  readonly mtimeHigh: number;
+  readonly mtimeLow: number;
+  readonly pzxidHigh: number;
+  readonly pzxidLow: number;
+  readonly version: number;
+  readonly cversion: number;
+  readonly aversion: number;
+  readonly ephemeralOwner: bigint;
 }
 
-/** Writes a field, and returns what that changes in the sum. */
-function putInt(ints: number[], place: number, int: number): number {
-  const change = (ints[place] as number) ^ int;
-  ints[place] = int;
-  return sumOfInt(place, change);
+export const mtimeOf = (stat: FutureStat): bigint => longOf(stat.mtimeHigh, stat.mtimeLow);
+export const pzxidOf = (stat: FutureStat): bigint => longOf(stat.pzxidHigh, stat.pzxidLow);
+
+export function afterCreation({ zxid, timeMs }: Stamp, owner: bigint): FutureStat {
+  const { high, low } = halvesOf(owner);
+  const ownerSum = sumOfLong(Place.owner, high, low);
+  return {
+    sum: sumOfCreated(zxid.high, zxid.low, timeMs.high, timeMs.low) ^ ownerSum,
+    mzxidHigh: zxid.high,
+    mzxidLow: zxid.low,
+    mtimeHigh: timeMs.high,
+    mtimeLow: timeMs.low,
+    pzxidHigh: zxid.high,
+    pzxidLow: zxid.low,
+    version: 0,
+    cversion: 0,
+    aversion: 0,
+    ephemeralOwner: owner,
+  };
 }
 
-function putLong(ints: number[], place: number, { high, low }: Halves): number {
-  return (ints[place] === high ? 0 : putInt(ints, place, high)) ^ putInt(ints, place + 1, low);
+export function afterSetData(stat: FutureStat, stamp: Stamp, version: number): FutureStat {
+  const { zxid, timeMs } = stamp;
+  const change =
+    sumOfLong(Place.mzxid, stat.mzxidHigh ^ zxid.high, stat.mzxidLow ^ zxid.low) ^
+    sumOfLong(Place.mtime, stat.mtimeHigh ^ timeMs.high, stat.mtimeLow ^ timeMs.low) ^
+    sumOfInt(Place.version, stat.version ^ version);
+  return {
+    sum: stat.sum ^ change,
+    mzxidHigh: zxid.high,
+    mzxidLow: zxid.low,
+    mtimeHigh: timeMs.high,
+    mtimeLow: timeMs.low,
+    pzxidHigh: stat.pzxidHigh,
+    pzxidLow: stat.pzxidLow,
+    version,
+    cversion: stat.cversion,
+    aversion: stat.aversion,
+    ephemeralOwner: stat.ephemeralOwner,
+  };
+}
+
+/** After a child was created or deleted. */
+export function afterChild(stat: FutureStat, { zxid }: Stamp, cversion: number): FutureStat {
+  const change =
+    sumOfLong(Place.pzxid, stat.pzxidHigh ^ zxid.high, stat.pzxidLow ^ zxid.low) ^
+    sumOfInt(Place.cversion, stat.cversion ^ cversion);
+  return {
+    sum: stat.sum ^ change,
+    mzxidHigh: stat.mzxidHigh,
+    mzxidLow: stat.mzxidLow,
+    mtimeHigh: stat.mtimeHigh,
+    mtimeLow: stat.mtimeLow,
+    pzxidHigh: zxid.high,
+    pzxidLow: zxid.low,
+    version: stat.version,
+    cversion,
+    aversion: stat.aversion,
+    ephemeralOwner: stat.ephemeralOwner,
+  };
+}
+
+export function afterSetAcl(stat: FutureStat, aversion: number): FutureStat {
+  return { ...stat, sum: stat.sum ^ sumOfInt(Place.aversion, stat.aversion ^ aversion), aversion };
 }

@@ -11,9 +11,17 @@ import { crc32WithStat } from './stat-sum.ts';
 
 const OUTSIDE = `${ZOOKEEPER_PATH}/`;
 
+/** The same path is often asked for again: a parent that gets many children, or a node that was missing and is created. */
+let lastPath = '';
+let lastSum = 0;
+
 /** CRC-32 of a path, as a signed int. The table of nodes and the pending changes use it as the hash. */
 export function pathSumOf(path: string): number {
-  return crc32OfText(path) | 0;
+  if (path !== lastPath) {
+    lastPath = path;
+    lastSum = crc32OfText(path) | 0;
+  }
+  return lastSum;
 }
 
 /** CRC-32(path ‖ data) as a signed int. The digest of a node begins with it. It stays as it is while only the stat changes. */

@@ -2,13 +2,13 @@
  * The layout of a row in the table of nodes (`node-table.ts`), the pages that hold the rows, and `Znode`, which reads and
  * writes one row.
  */
-import { halvesOf, longOf, setLong } from '../../../base/long.ts';
+import { halvesOf, longOf } from '../../../base/long.ts';
 import { StatInts } from '../../../wire/client.ts';
 import type { JuteWriter } from '../../../wire/jute.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
-import { FutureStat } from './future-stat.ts';
+import type { FutureStat } from './future-stat.ts';
 import { contentDigest, nodeDigest } from './node-digest.ts';
-import { Place, sumOfInt, sumOfStored } from './stat-sum.ts';
+import { Place, STAT_INTS, sumOfChange, sumOfInt, sumOfStat } from './stat-sum.ts';
 import { NO_PLACE, type ValueStore } from './value-store.ts';
 import { shownOwner } from './znode.ts';
 
@@ -18,50 +18,58 @@ import { shownOwner } from './znode.ts';
  */
 export const PAGE_ROWS = 4096;
 export const PAGE_BITS = 12;
+export const NO_ROW = -1;
 
-/** Places of the integers of a row. Nodes are named by their rows. The hash is CRC-32 of the path. */
+/**
+ * Places of the integers of a row. A long takes two, the high half first. What a read or a write of the data needs comes first, so
+ * that it takes few lines of the processor's cache. The hash is CRC-32 of the path.
+ */
 export const HASH = 0;
-/** The next row with a hash of the same bucket. It lies beside the hash, as a search reads both. */
-export const NEXT_IN_BUCKET = 1;
-export const DIGEST = 2;
-export const PARENT = 3;
-export const FIRST_CHILD = 4;
-export const LAST_CHILD = 5;
-export const OLDER_SIBLING = 6;
-export const YOUNGER_SIBLING = 7;
-export const CHILD_COUNT = 8;
-/** Where the store has the data. */
-export const DATA = 9;
+export const DIGEST = 1;
 /** The part of the digest that only changes with the data. */
-export const CONTENT = 10;
+export const CONTENT = 2;
 /** The part that only changes with the stat (`stat-sum.ts`). */
-const STAT_SUM = 11;
+const STAT_SUM = 3;
+/** Where the store has the data. */
+export const DATA = 4;
 /** The length of the data. The store has it too, but a read there often misses the cache of the processor. */
-export const DATA_LENGTH = 12;
-export const INTEGERS = 13;
+export const DATA_LENGTH = 5;
+export const CHILD_COUNT = 6;
+const ACL_KEY = 7;
+/** The stat, in the order of the digest. */
+const STAT = 9;
+const CZXID = STAT + Place.czxid;
+const MZXID = STAT + Place.mzxid;
+const PZXID = STAT + Place.pzxid;
+const CTIME = STAT + Place.ctime;
+const MTIME = STAT + Place.mtime;
+const VERSION = STAT + Place.version;
+const CVERSION = STAT + Place.cversion;
+const AVERSION = STAT + Place.aversion;
+const OWNER = STAT + Place.owner;
+/** Other nodes are named by their rows. */
+export const PARENT = STAT + STAT_INTS;
+export const FIRST_CHILD = PARENT + 1;
+export const LAST_CHILD = PARENT + 2;
+export const OLDER_SIBLING = PARENT + 3;
+export const YOUNGER_SIBLING = PARENT + 4;
+/** Only of an ephemeral node: the neighbours among those of its session (`ephemerals.ts`). */
+export const OLDER_EPHEMERAL = PARENT + 5;
+export const YOUNGER_EPHEMERAL = PARENT + 6;
+export const INTEGERS = PARENT + 7;
 
-/** Places of the other numbers of a row, in bytes: the key of its ACL, and its stat in the order of a snapshot. */
-const ACL_KEY = 0;
-const CZXID = 8;
-const MZXID = 16;
-const CTIME = 24;
-const MTIME = 32;
-const VERSION = 40;
-const CVERSION = 44;
-const AVERSION = 48;
-const OWNER = 52;
-const PZXID = 60;
-const STAT_BYTES = 68;
+/** The places of the ints that follow the data of a node in a snapshot. */
+const SNAPSHOT_PLACES = Int32Array.from([
+  ...[ACL_KEY, CZXID, MZXID, CTIME, MTIME].flatMap((place) => [place, place + 1]),
+  ...[VERSION, CVERSION, AVERSION],
+  ...[OWNER, PZXID].flatMap((place) => [place, place + 1]),
+]);
 
 /** The usual keys of ACLs. A request needs the key several times, and a bigint is slow to make. */
 const smallKeys = Array.from({ length: 64 }, (_, key) => BigInt(key));
 
 export class Page {
   integers: Int32Array;
-  bytes: Uint8Array;
-  /** Views of the same memory. */
-  stats: DataView;
-  words: Int32Array;
   /** Undefined where the row is free. */
   readonly paths: Array<string | undefined>;
   /** Its rows that can be used again, counted from its first one. */
@@ -70,45 +78,30 @@ export class Page {
 
   constructor(values: ValueStore, rows: number) {
     this.integers = new Int32Array(rows * INTEGERS);
-    this.bytes = new Uint8Array(rows * STAT_BYTES);
-    this.stats = new DataView(this.bytes.buffer);
-    this.words = new Int32Array(this.bytes.buffer);
     this.paths = new Array<string | undefined>(rows).fill(undefined);
     this.values = values;
   }
 
   /** Doubles the rows. */
   grow(): void {
-    const { integers, bytes, paths } = this;
-    this.integers = doubled(integers);
-    this.bytes = new Uint8Array(2 * bytes.length);
-    this.bytes.set(bytes);
-    this.stats = new DataView(this.bytes.buffer);
-    this.words = new Int32Array(this.bytes.buffer);
+    const { integers, paths } = this;
+    this.integers = new Int32Array(2 * integers.length);
+    this.integers.set(integers);
     for (let rows = paths.length; rows > 0; rows--) paths.push(undefined);
   }
-}
-
-export function doubled(integers: Int32Array): Int32Array {
-  const larger = new Int32Array(2 * integers.length);
-  larger.set(integers);
-  return larger;
 }
 
 /** One node. It shows the present state until the node is removed. */
 export class Znode {
   readonly row: number;
   readonly #page: Page;
-  /** Where its integers begin, and where its stat begins. */
-  readonly #integers: number;
-  readonly #stat: number;
+  /** Where its integers begin. */
+  readonly #at: number;
 
   constructor(page: Page, row: number) {
-    const index = row & (PAGE_ROWS - 1);
     this.row = row;
     this.#page = page;
-    this.#integers = index * INTEGERS;
-    this.#stat = index * STAT_BYTES;
+    this.#at = (row & (PAGE_ROWS - 1)) * INTEGERS;
   }
 
   /** "" for the root. */
@@ -118,238 +111,216 @@ export class Znode {
   /** Copy what is needed after the next change of the tree. */
   get data(): Uint8Array | null {
     const { integers, values } = this.#page;
-    const place = (integers[this.#integers + DATA] as number) >>> 0;
+    const place = (integers[this.#at + DATA] as number) >>> 0;
     return place === NO_PLACE ? null : values.get(place);
   }
   /** The node keeps a copy, or the array itself if it is large. `content` is CRC-32 of path and data. */
   setData(data: Uint8Array | null, content = contentDigest(this.pathSum, data)): void {
     const { integers, values } = this.#page;
-    const at = this.#integers + DATA;
-    const before = (integers[at] as number) >>> 0;
-    const lengthBefore = this.dataLength;
-    integers[this.#integers + CONTENT] = content;
-    integers[this.#integers + DATA_LENGTH] = data?.length ?? 0;
+    const at = this.#at;
+    const before = (integers[at + DATA] as number) >>> 0;
+    const lengthBefore = integers[at + DATA_LENGTH] as number;
+    integers[at + CONTENT] = content;
+    integers[at + DATA_LENGTH] = data?.length ?? 0;
     if (before !== NO_PLACE) {
       if (data !== null && values.overwrite(before, lengthBefore, data)) return;
       values.remove(before);
     }
-    integers[at] = data === null ? NO_PLACE : values.add(this.row, data);
+    integers[at + DATA] = data === null ? NO_PLACE : values.add(this.row, data);
   }
   get dataLength(): number {
-    return this.#page.integers[this.#integers + DATA_LENGTH] as number;
+    return this.#page.integers[this.#at + DATA_LENGTH] as number;
   }
   get childCount(): number {
-    return this.#page.integers[this.#integers + CHILD_COUNT] as number;
+    return this.#page.integers[this.#at + CHILD_COUNT] as number;
   }
   /** What this node adds to the digest of the tree; see `nodeDigest`. */
   get digest(): number {
-    return this.#page.integers[this.#integers + DIGEST] as number;
+    return this.#page.integers[this.#at + DIGEST] as number;
   }
   /** CRC-32 of the path. */
   get pathSum(): number {
-    return this.#page.integers[this.#integers + HASH] as number;
+    return this.#page.integers[this.#at + HASH] as number;
   }
   /** CRC-32 of path and data. */
   get content(): number {
-    return this.#page.integers[this.#integers + CONTENT] as number;
-  }
-  #statSum(): number {
-    return this.#page.integers[this.#integers + STAT_SUM] as number;
+    return this.#page.integers[this.#at + CONTENT] as number;
   }
   /** Computes the digest again after a change, and returns it. */
   renewDigest(): number {
-    const digest = nodeDigest(this.path, this.content, this.#statSum());
-    this.#page.integers[this.#integers + DIGEST] = digest;
+    const { integers } = this.#page;
+    const at = this.#at;
+    const digest = nodeDigest(this.path, this.content, integers[at + STAT_SUM] as number);
+    integers[at + DIGEST] = digest;
     return digest;
   }
 
   get aclKey(): bigint {
-    const { stats } = this.#page;
-    const high = stats.getInt32(this.#stat + ACL_KEY);
-    const low = stats.getInt32(this.#stat + ACL_KEY + 4);
+    const { integers } = this.#page;
+    const high = integers[this.#at + ACL_KEY] as number;
+    const low = integers[this.#at + ACL_KEY + 1] as number;
     return (high === 0 && low >= 0 ? smallKeys[low] : undefined) ?? longOf(high, low);
   }
   set aclKey(key: bigint) {
-    setLong(this.#page.stats, this.#stat + ACL_KEY, key);
+    setLong(this.#page.integers, this.#at + ACL_KEY, key);
   }
   get mzxid(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + MZXID);
+    return longAt(this.#page.integers, this.#at + MZXID);
   }
   get ephemeralOwner(): bigint {
-    const { stats } = this.#page;
-    const at = this.#stat + OWNER;
-    return longOf(stats.getInt32(at), stats.getInt32(at + 4));
+    return this.hasOwner ? longAt(this.#page.integers, this.#at + OWNER) : 0n;
   }
-  /** Also true for containers and nodes with a TTL. Faster than `ephemeralOwner`. */
+  /** Also true for containers and nodes with a TTL. */
   get hasOwner(): boolean {
-    const { words } = this.#page;
-    const at = (this.#stat + OWNER) >>> 2;
-    return words[at] !== 0 || words[at + 1] !== 0;
-  }
-  #shownOwner(): bigint {
-    return this.hasOwner ? shownOwner(this.ephemeralOwner) : 0n;
+    const { integers } = this.#page;
+    return integers[this.#at + OWNER] !== 0 || integers[this.#at + OWNER + 1] !== 0;
   }
   get pzxid(): bigint {
-    return this.#page.stats.getBigInt64(this.#stat + PZXID);
+    return longAt(this.#page.integers, this.#at + PZXID);
   }
   set pzxid(zxid: bigint) {
-    this.#addToSum(putLong(this.#page.stats, this.#stat + PZXID, Place.pzxid, zxid));
+    changeLong(this.#page.integers, this.#at, Place.pzxid, zxid);
   }
   get cversion(): number {
-    return this.#page.stats.getInt32(this.#stat + CVERSION);
+    return this.#page.integers[this.#at + CVERSION] as number;
   }
   set cversion(cversion: number) {
-    this.#addToSum(putInt(this.#page.stats, this.#stat + CVERSION, Place.cversion, cversion));
+    changeInt(this.#page.integers, this.#at, Place.cversion, cversion);
   }
   set aversion(aversion: number) {
-    this.#addToSum(putInt(this.#page.stats, this.#stat + AVERSION, Place.aversion, aversion));
-  }
-
-  setStat(stat: PersistedStat): void {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    setLong(stats, at + CZXID, stat.czxid);
-    setLong(stats, at + MZXID, stat.mzxid);
-    setLong(stats, at + CTIME, stat.ctime);
-    setLong(stats, at + MTIME, stat.mtime);
-    stats.setInt32(at + VERSION, stat.version);
-    stats.setInt32(at + CVERSION, stat.cversion);
-    stats.setInt32(at + AVERSION, stat.aversion);
-    setLong(stats, at + OWNER, stat.ephemeralOwner);
-    setLong(stats, at + PZXID, stat.pzxid);
-    this.#sumStat();
-  }
-
-  /** Copies the key of the ACL and the stat from a snapshot, where they begin at `at`. */
-  setEncoded(view: DataView, at: number): void {
-    const { stats } = this.#page;
-    const start = this.#stat;
-    // For so few bytes a loop is faster than a part of an array.
-    for (let index = 0; index < STAT_BYTES; index += 4) {
-      stats.setInt32(start + index, view.getInt32(at + index, true), true);
-    }
-    this.#sumStat();
-  }
-
-  #sumStat(): void {
-    const { integers, words } = this.#page;
-    integers[this.#integers + STAT_SUM] = sumOfStored(words, (this.#stat + CZXID) >>> 2);
+    changeInt(this.#page.integers, this.#at, Place.aversion, aversion);
   }
 
   /** What a write of the data changes. */
   setModified(zxid: bigint, timeMs: bigint, version: number): void {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    this.#addToSum(
-      putLong(stats, at + MZXID, Place.mzxid, zxid) ^
-        putLong(stats, at + MTIME, Place.mtime, timeMs) ^
-        putInt(stats, at + VERSION, Place.version, version),
-    );
+    const { integers } = this.#page;
+    changeLong(integers, this.#at, Place.mzxid, zxid);
+    changeLong(integers, this.#at, Place.mtime, timeMs);
+    changeInt(integers, this.#at, Place.version, version);
   }
 
-  #addToSum(change: number): void {
-    this.#page.integers[this.#integers + STAT_SUM] = this.#statSum() ^ change;
+  setStat(stat: PersistedStat): void {
+    const { integers } = this.#page;
+    const at = this.#at;
+    setLong(integers, at + CZXID, stat.czxid);
+    setLong(integers, at + MZXID, stat.mzxid);
+    setLong(integers, at + PZXID, stat.pzxid);
+    setLong(integers, at + CTIME, stat.ctime);
+    setLong(integers, at + MTIME, stat.mtime);
+    integers[at + VERSION] = stat.version;
+    integers[at + CVERSION] = stat.cversion;
+    integers[at + AVERSION] = stat.aversion;
+    setLong(integers, at + OWNER, stat.ephemeralOwner);
+    integers[at + STAT_SUM] = sumOfStat(integers, at + STAT);
   }
 
-  /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
-  writeStat(writer: JuteWriter): void {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    const { childCount } = this;
-    writer.copyInts(stats, at + CZXID, at + CVERSION);
-    writer.int((2 * stats.getInt32(at + CVERSION) - childCount) | 0);
-    writer.int(stats.getInt32(at + AVERSION));
-    writer.long(this.#shownOwner());
-    writer.int(this.dataLength);
-    writer.int(childCount);
-    writer.copyInts(stats, at + PZXID, at + STAT_BYTES);
-  }
-
-  /** What `wireStat` returns, several times as fast. Later changes do not reach it. */
-  get statInts(): StatInts {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    const { childCount } = this;
-    const hasOwner = this.hasOwner && this.#shownOwner() !== 0n;
-    return new StatInts([
-      stats.getInt32(at + CZXID),
-      stats.getInt32(at + CZXID + 4),
-      stats.getInt32(at + MZXID),
-      stats.getInt32(at + MZXID + 4),
-      stats.getInt32(at + CTIME),
-      stats.getInt32(at + CTIME + 4),
-      stats.getInt32(at + MTIME),
-      stats.getInt32(at + MTIME + 4),
-      stats.getInt32(at + VERSION),
-      (2 * stats.getInt32(at + CVERSION) - childCount) | 0,
-      stats.getInt32(at + AVERSION),
-      hasOwner ? stats.getInt32(at + OWNER) : 0,
-      hasOwner ? stats.getInt32(at + OWNER + 4) : 0,
-      this.dataLength,
-      childCount,
-      stats.getInt32(at + PZXID),
-      stats.getInt32(at + PZXID + 4),
-    ]);
-  }
-
-  /** The same fields as `stat`. Later changes do not reach it. */
-  get futureStat(): FutureStat {
-    const { stats } = this.#page;
-    const at = this.#stat;
-    const ints = [
-      stats.getInt32(at + CZXID),
-      stats.getInt32(at + CZXID + 4),
-      stats.getInt32(at + MZXID),
-      stats.getInt32(at + MZXID + 4),
-      stats.getInt32(at + PZXID),
-      stats.getInt32(at + PZXID + 4),
-      stats.getInt32(at + CTIME),
-      stats.getInt32(at + CTIME + 4),
-      stats.getInt32(at + MTIME),
-      stats.getInt32(at + MTIME + 4),
-      stats.getInt32(at + VERSION),
-      stats.getInt32(at + CVERSION),
-      stats.getInt32(at + AVERSION),
-      stats.getInt32(at + OWNER),
-      stats.getInt32(at + OWNER + 4),
-    ];
-    return new FutureStat(ints, this.#statSum());
+  /** Copies the key of the ACL and the stat from a snapshot, where they begin at byte `start`. */
+  setEncoded(view: DataView, start: number): void {
+    const { integers } = this.#page;
+    const at = this.#at;
+    for (let index = 0; index < SNAPSHOT_PLACES.length; index++) {
+      integers[at + (SNAPSHOT_PLACES[index] as number)] = view.getInt32(start + 4 * index);
+    }
+    integers[at + STAT_SUM] = sumOfStat(integers, at + STAT);
   }
 
   /** Writes the node as `NodeEntry` does: path, data, key of the ACL and stat. */
   writeEntry(writer: JuteWriter): void {
     writer.ustring(this.path);
     writer.buffer(this.data);
-    writer.copyInts(this.#page.stats, this.#stat, this.#stat + STAT_BYTES);
+    writer.pickInts(this.#page.integers, this.#at, SNAPSHOT_PLACES);
+  }
+
+  /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
+  writeStat(writer: JuteWriter): void {
+    writer.ints(this.statInts.ints);
+  }
+
+  /** What `wireStat` returns, several times as fast. Later changes do not reach it. */
+  get statInts(): StatInts {
+    const { integers } = this.#page;
+    const at = this.#at;
+    const childCount = integers[at + CHILD_COUNT] as number;
+    const isShown = this.hasOwner && shownOwner(this.ephemeralOwner) !== 0n;
+    return new StatInts([
+      integers[at + CZXID],
+      integers[at + CZXID + 1],
+      integers[at + MZXID],
+      integers[at + MZXID + 1],
+      integers[at + CTIME],
+      integers[at + CTIME + 1],
+      integers[at + MTIME],
+      integers[at + MTIME + 1],
+      integers[at + VERSION],
+      (2 * (integers[at + CVERSION] as number) - childCount) | 0,
+      integers[at + AVERSION],
+      isShown ? integers[at + OWNER] : 0,
+      isShown ? integers[at + OWNER + 1] : 0,
+      integers[at + DATA_LENGTH],
+      childCount,
+      integers[at + PZXID],
+      integers[at + PZXID + 1],
+    ] as number[]);
+  }
+
+  /** Later changes do not reach it. */
+  get futureStat(): FutureStat {
+    const { integers } = this.#page;
+    const at = this.#at;
+    return {
+      sum: integers[at + STAT_SUM] as number,
+      mzxidHigh: integers[at + MZXID] as number,
+      mzxidLow: integers[at + MZXID + 1] as number,
+      mtimeHigh: integers[at + MTIME] as number,
+      mtimeLow: integers[at + MTIME + 1] as number,
+      pzxidHigh: integers[at + PZXID] as number,
+      pzxidLow: integers[at + PZXID + 1] as number,
+      version: integers[at + VERSION] as number,
+      cversion: integers[at + CVERSION] as number,
+      aversion: integers[at + AVERSION] as number,
+      ephemeralOwner: this.ephemeralOwner,
+    };
   }
 
   /** A copy, which later changes do not reach. */
   get stat(): PersistedStat {
-    const { stats } = this.#page;
-    const at = this.#stat;
+    const { integers } = this.#page;
+    const at = this.#at;
     return {
-      czxid: stats.getBigInt64(at + CZXID),
-      mzxid: stats.getBigInt64(at + MZXID),
-      ctime: stats.getBigInt64(at + CTIME),
-      mtime: stats.getBigInt64(at + MTIME),
-      version: stats.getInt32(at + VERSION),
-      cversion: stats.getInt32(at + CVERSION),
-      aversion: stats.getInt32(at + AVERSION),
-      ephemeralOwner: stats.getBigInt64(at + OWNER),
-      pzxid: stats.getBigInt64(at + PZXID),
+      czxid: longAt(integers, at + CZXID),
+      mzxid: longAt(integers, at + MZXID),
+      ctime: longAt(integers, at + CTIME),
+      mtime: longAt(integers, at + MTIME),
+      version: integers[at + VERSION] as number,
+      cversion: integers[at + CVERSION] as number,
+      aversion: integers[at + AVERSION] as number,
+      ephemeralOwner: longAt(integers, at + OWNER),
+      pzxid: longAt(integers, at + PZXID),
     };
   }
 }
 
-/** Writes the field of a stat that begins at byte `at`, and has this place in the digest. Returns what that changes in the sum. */
-function putInt(stats: DataView, at: number, place: number, int: number): number {
-  const change = stats.getInt32(at) ^ int;
-  stats.setInt32(at, int);
-  return sumOfInt(place, change);
+function longAt(integers: Int32Array, at: number): bigint {
+  return longOf(integers[at] as number, integers[at + 1] as number);
 }
 
-function putLong(stats: DataView, at: number, place: number, long: bigint): number {
+function setLong(integers: Int32Array, at: number, long: bigint): void {
   const { high, low } = halvesOf(long);
-  const change = stats.getInt32(at) === high ? 0 : putInt(stats, at, place, high);
-  return change ^ putInt(stats, at + 4, place + 1, low);
+  integers[at] = high;
+  integers[at + 1] = low;
+}
+
+/** Changes the field with this place in the stat of the row that begins at `start`, and the sum of that stat. */
+function changeInt(integers: Int32Array, start: number, place: number, int: number): void {
+  const at = start + STAT + place;
+  (integers[start + STAT_SUM] as number) ^= sumOfInt(place, (integers[at] as number) ^ int);
+  integers[at] = int;
+}
+
+function changeLong(integers: Int32Array, start: number, place: number, long: bigint): void {
+  const at = start + STAT + place;
+  const { high, low } = halvesOf(long);
+  (integers[start + STAT_SUM] as number) ^= sumOfChange(integers, start + STAT, place, high, low);
+  integers[at] = high;
+  integers[at + 1] = low;
 }

@@ -5,8 +5,7 @@
  * write need not sum up the 60 bytes of a stat again. It changes the *sum of the stat* by what its three fields add. A stat
  * of zeros has the sum 0.
  */
-import type { Halves } from '../../../base/long.ts';
-import { crc32, crc32OfWords, crc32Tables } from '../../../wire/checksum.ts';
+import { crc32, crc32Tables } from '../../../wire/checksum.ts';
 
 /** Places of the fields among the 15 ints of a stat, in the order of the digest. The high half of a long comes first. */
 export const Place = {
@@ -21,43 +20,92 @@ export const Place = {
   owner: 13,
 } as const;
 
-const STAT_BYTES = 60;
+export const STAT_INTS = 15;
+const STAT_BYTES = 4 * STAT_INTS;
 const tables = crc32Tables(STAT_BYTES);
 const CRC_OF_ZEROS = crc32(new Uint8Array(STAT_BYTES)) | 0;
 
-/** What an int at this place adds to the sum. For a change, `int` is the exclusive or of the old and the new one. */
-export function sumOfInt(place: number, int: number): number {
-  const last = (STAT_BYTES - 4 - (place << 2)) << 8;
+/** Where the table for the lowest byte of the int at this place begins. Those for its higher bytes follow. */
+const tablesOf = (place: number): number => (STAT_BYTES - 4 - (place << 2)) << 8;
+
+/** Tables for the longs that a new node has several times, so that each is looked up once. The low half comes first. */
+const zxidTables = combined([Place.czxid, Place.mzxid, Place.pzxid]);
+const timeTables = combined([Place.ctime, Place.mtime]);
+const HIGH_TABLES = 0x400;
+
+function combined(places: readonly number[]): Int32Array {
+  const sums = new Int32Array(8 * 256);
+  for (const place of places) {
+    const start = tablesOf(place + 1);
+    for (let at = 0; at < sums.length; at++) (sums[at] as number) ^= tables[start + at] as number;
+  }
+  return sums;
+}
+
+function lookUp(four: Int32Array, start: number, int: number): number {
+  if (int === 0) return 0;
   return (
-    (tables[last | 0x300 | (int >>> 24)] as number) ^
-    (tables[last | 0x200 | ((int >>> 16) & 0xff)] as number) ^
-    (tables[last | 0x100 | ((int >>> 8) & 0xff)] as number) ^
-    (tables[last | (int & 0xff)] as number)
+    (four[start | 0x300 | (int >>> 24)] as number) ^
+    (four[start | 0x200 | ((int >>> 16) & 0xff)] as number) ^
+    (four[start | 0x100 | ((int >>> 8) & 0xff)] as number) ^
+    (four[start | (int & 0xff)] as number)
   );
 }
 
-function sumOfLong(place: number, { high, low }: Halves): number {
+/** What an int at this place adds to the sum. For a change, `int` is the exclusive or of the old and the new one. */
+export function sumOfInt(place: number, int: number): number {
+  return lookUp(tables, tablesOf(place), int);
+}
+
+/** The same for the halves of a long. */
+export function sumOfLong(place: number, high: number, low: number): number {
   return (high === 0 ? 0 : sumOfInt(place, high)) ^ sumOfInt(place + 1, low);
 }
 
-/** The sum of the stat of a new node: its three zxids are the same, and so are its two times. */
-export function sumOfCreated(zxid: Halves, timeMs: Halves, owner: Halves): number {
+/** The sum of the stat of a new node without an owner: its three zxids are the same, and so are its two times. */
+export function sumOfCreated(
+  zxidHigh: number,
+  zxidLow: number,
+  timeHigh: number,
+  timeLow: number,
+): number {
   return (
-    sumOfLong(Place.czxid, zxid) ^
-    sumOfLong(Place.mzxid, zxid) ^
-    sumOfLong(Place.pzxid, zxid) ^
-    sumOfLong(Place.ctime, timeMs) ^
-    sumOfLong(Place.mtime, timeMs) ^
-    sumOfLong(Place.owner, owner)
+    lookUp(zxidTables, HIGH_TABLES, zxidHigh) ^
+    lookUp(zxidTables, 0, zxidLow) ^
+    lookUp(timeTables, HIGH_TABLES, timeHigh) ^
+    lookUp(timeTables, 0, timeLow)
   );
 }
 
-/** The sum of a stat in the order of a snapshot. It has 15 words from `start` on, with their bytes as on the wire. */
-export function sumOfStored(words: Int32Array, start: number): number {
-  const zxids = crc32OfWords(words, start, start + 4, 0);
-  // The pzxid is the last one in a snapshot, and the third here.
-  const pzxid = crc32OfWords(words, start + 13, start + 15, zxids);
-  return crc32OfWords(words, start + 4, start + 13, pzxid) ^ CRC_OF_ZEROS;
+/** The sum of a stat whose ints begin at `start`: that of a new node, and what has changed since. Often nothing has. */
+export function sumOfStat(ints: Int32Array, start: number): number {
+  const zxidHigh = ints[start + Place.czxid] as number;
+  const zxidLow = ints[start + Place.czxid + 1] as number;
+  const timeHigh = ints[start + Place.ctime] as number;
+  const timeLow = ints[start + Place.ctime + 1] as number;
+  let sum =
+    sumOfCreated(zxidHigh, zxidLow, timeHigh, timeLow) ^
+    sumOfChange(ints, start, Place.mzxid, zxidHigh, zxidLow) ^
+    sumOfChange(ints, start, Place.pzxid, zxidHigh, zxidLow) ^
+    sumOfChange(ints, start, Place.mtime, timeHigh, timeLow);
+  for (let place = Place.version; place < STAT_INTS; place++) {
+    const int = ints[start + place] as number;
+    if (int !== 0) sum ^= sumOfInt(place, int);
+  }
+  return sum;
+}
+
+/** What it changes in the sum that the long at this place is not the given one. */
+export function sumOfChange(
+  ints: Int32Array,
+  start: number,
+  place: number,
+  high: number,
+  low: number,
+): number {
+  const highChange = (ints[start + place] as number) ^ high;
+  const lowChange = (ints[start + place + 1] as number) ^ low;
+  return (highChange | lowChange) === 0 ? 0 : sumOfLong(place, highChange, lowChange);
 }
 
 /** Continues a CRC-32 with the stat that has this sum. Returns a signed int. */

@@ -9,7 +9,7 @@
 import type { JuteWriter } from '../../../wire/jute.ts';
 import { NodeEntry, type NodeSource } from '../../../wire/snapshot.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
-import type { Znode } from './node-row.ts';
+import { NO_ROW, PARENT, type Znode } from './node-row.ts';
 import type { NodeTable } from './node-table.ts';
 
 export class TreeView implements NodeSource {
@@ -53,7 +53,7 @@ export class TreeView implements NodeSource {
 
   #pass(): Znode | undefined {
     for (; this.#nextRow < this.#endRow; this.#nextRow++) {
-      if (this.#early.delete(this.#nextRow)) continue;
+      if (this.#early.size > 0 && this.#early.delete(this.#nextRow)) continue;
       const next = this.#table.at(this.#nextRow);
       if (next === undefined) continue;
       const node = this.#highestAhead(next);
@@ -68,9 +68,9 @@ export class TreeView implements NodeSource {
   #highestAhead(node: Znode): Znode {
     let highest = node;
     for (;;) {
-      const parent = this.#table.parentOf(highest);
-      if (parent === undefined || this.#hasPassed(parent.row)) return highest;
-      highest = parent;
+      const parent = this.#table.integer(highest.row, PARENT);
+      if (parent === NO_ROW || this.#hasPassed(parent)) return highest;
+      highest = this.#table.at(parent) as Znode;
     }
   }
 

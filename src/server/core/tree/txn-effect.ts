@@ -156,7 +156,7 @@ function triggerOf(tree: DataTree, node: Znode, change: WatchTrigger['change']):
 function closeSession(tree: DataTree, header: TxnHeader, listed: readonly string[]): Effect {
   const events: WatchTrigger[] = [];
   for (const path of listed) events.push(...remove(tree, path, header.zxid).events);
-  for (const path of [...tree.ephemeralsOf(header.clientId)]) {
+  for (const path of tree.ephemeralsOf(header.clientId)) {
     events.push(...remove(tree, path, header.zxid).events);
   }
   return { err: 0, events };

@@ -32,6 +32,8 @@ const noBytes = new Uint8Array(0);
 
 interface Chunk {
   readonly bytes: Uint8Array;
+  /** The buffer of `bytes`. With it a part is made in half the time that `subarray` takes. */
+  readonly memory: ArrayBufferLike;
   /** Undefined if the chunk is one large value. */
   readonly view: DataView | undefined;
   endBytes: number;
@@ -58,7 +60,13 @@ export class ValueStore {
       // A part of a much larger buffer would keep all of it.
       const isWhole = value.buffer.byteLength <= 1.125 * value.length;
       const bytes = isWhole ? value : value.slice();
-      const number = this.#addChunk({ bytes, view: undefined, endBytes: 0, unusedBytes: 0 });
+      const number = this.#addChunk({
+        bytes,
+        memory: bytes.buffer,
+        view: undefined,
+        endBytes: 0,
+        unusedBytes: 0,
+      });
       return (number << CHUNK_BITS) >>> 0;
     }
     const sizeBytes = entryBytes(value.length);
@@ -100,7 +108,8 @@ export class ValueStore {
     const sizeBytes = Math.max(Math.min(growing, CHUNK_BYTES), neededBytes);
     const bytes = this.#spare.length >= sizeBytes ? this.#spare : new Uint8Array(sizeBytes);
     this.#spare = noBytes;
-    const chunk = { bytes, view: new DataView(bytes.buffer), endBytes: 0, unusedBytes: 0 };
+    const memory = bytes.buffer;
+    const chunk = { bytes, memory, view: new DataView(memory), endBytes: 0, unusedBytes: 0 };
     this.#current = this.#addChunk(chunk);
     return chunk;
   }
@@ -114,11 +123,10 @@ export class ValueStore {
 
   /** Only a large value stays as it is after the next change of the store. */
   get(place: number): Uint8Array {
-    const { bytes, view } = this.#chunks[place >>> CHUNK_BITS] as Chunk;
+    const { bytes, memory, view } = this.#chunks[place >>> CHUNK_BITS] as Chunk;
     if (view === undefined) return bytes;
     const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
-    const start = at + HEADER_BYTES;
-    return bytes.subarray(start, start + view.getInt32(at + 4));
+    return new Uint8Array(memory, at + HEADER_BYTES, view.getInt32(at + 4));
   }
 
   remove(place: number): void {
