@@ -70,8 +70,8 @@ export type ConnectionEffect =
   | { readonly type: 'send'; readonly connection: ConnectionId; readonly bytes: Uint8Array }
   /**
    * Bytes sent before are still delivered (FIN, not RST). No event follows for this connection. `isInputOver` says that the
-   * other side has announced its last bytes. Then the world need not wait for more, and may answer more with RST.
-   * A packet that the network has lost is not sent again after that.
+   * other side has announced its last bytes, or was sent nothing. Then the world need not wait for more, and may answer more
+   * with RST. A packet that the network has lost is not sent again after that.
    */
   | { readonly type: 'close'; readonly connection: ConnectionId; readonly isInputOver?: true }
   /**

@@ -243,7 +243,7 @@ export class ClientPort {
     }
     if (this.#role === undefined) {
       this.#metrics.counts.cnxnClosedWithoutZkServerRunning++;
-      this.#close(connection);
+      this.#close(connection, true);
       return;
     }
     connection.frames.push(opening);

@@ -530,14 +530,16 @@ describe('recovery', () => {
     }
   });
 
-  it('reads in pieces of at most 64 KiB', () => {
+  it('reads a log in pieces of at most 64 KiB, and a snapshot in pieces of 256 KiB', () => {
     const disk = diskOf({ ...base, 'log.100000001': logFile(range(1, 1, 20, 30_000)) });
     new StorageLife(disk).recover();
-    const reads = disk.journal.flatMap((request) =>
-      request.kind === 'read' ? [request.sizeBytes] : [],
-    );
-    expect(reads.length).toBeGreaterThan(8);
-    expect(Math.max(...reads)).toBe(65_536);
+    const readsOf = (name: string) =>
+      disk.journal.flatMap((request) =>
+        request.kind === 'read' && request.path.includes(name) ? [request.sizeBytes] : [],
+      );
+    expect(readsOf('/log.').length).toBeGreaterThan(8);
+    expect(Math.max(...readsOf('/log.'))).toBe(65_536);
+    expect(Math.max(...readsOf('/snapshot.'))).toBe(262_144);
   });
 });
 

@@ -11,7 +11,7 @@ import type { CoreContext } from '../context.ts';
 export type Sequence<T> = Generator<FileRequest, T, FileResult>;
 export type FileSuccess = Extract<FileResult, { readonly ok: true }>;
 
-/** The size of the largest read. It also bounds the work of one event during recovery. */
+/** The size of most reads. It also bounds the work of one event during recovery. */
 export const READ_SIZE_BYTES = 64 * 1024;
 
 /** Upstream's ExitCode. */

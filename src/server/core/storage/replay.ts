@@ -91,6 +91,9 @@ export function* replay(catalog: Catalog, options: ReplayOptions): Sequence<Repl
   }
 }
 
+/** A snapshot is read in larger steps than other files, because an event takes as long as loading fifty nodes. */
+const SNAPSHOT_READ_BYTES = 4 * READ_SIZE_BYTES;
+
 const ignoringSink: SnapshotSink = { session() {}, acl() {}, node() {}, finish() {} };
 
 class Replay {
@@ -168,7 +171,7 @@ class Replay {
       const plain = (bytes: Uint8Array) => decoder.push(bytes);
       const push = compression === undefined ? plain : decompress(plain);
       // One event must not unpack too much.
-      const readBytes = compression === undefined ? READ_SIZE_BYTES : READ_SIZE_BYTES / 8;
+      const readBytes = compression === undefined ? SNAPSHOT_READ_BYTES : READ_SIZE_BYTES / 8;
       for (let offset = 0; offset < sizeBytes; offset += readBytes) {
         push(yield* readAt(file.path, offset, readBytes));
       }
