@@ -9,6 +9,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundleServer } from '../../src/harness/bundle.ts';
+import { INLINING_FLAGS } from '../../src/server/runtime/inlining.ts';
 import { rows, WINDOWS } from './rows.ts';
 
 const ALLOWED_GROWTH = 0.1;
@@ -21,6 +22,7 @@ const V8_FLAGS = [
   '--expose-gc',
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',
+  ...INLINING_FLAGS,
 ];
 
 interface Recorded {

@@ -3,7 +3,7 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 /** So much memory V8 may use for new objects before it looks which of them are still needed. */
-const NEW_OBJECTS_MAX_BYTES = 32 * 2 ** 20;
+const NEW_OBJECTS_MAX_BYTES = 24 * 2 ** 20;
 /** The memory of old objects may always grow by so much. */
 const OLD_GROWTH_MIN_BYTES = 16 * 2 ** 20;
 
@@ -44,5 +44,7 @@ function oldGrowthPercent(usedBytes: number): number {
  * a process starts, but the growth can be stopped later.
  */
 function newGrowthFactor(sizeBytes: number): number {
-  return sizeBytes < NEW_OBJECTS_MAX_BYTES ? 2 : 1;
+  if (sizeBytes >= NEW_OBJECTS_MAX_BYTES) return 1;
+  // V8 begins with a power of two, so doubling alone would pass the limit.
+  return 3 * sizeBytes === NEW_OBJECTS_MAX_BYTES ? 3 : 2;
 }
