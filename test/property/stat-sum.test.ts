@@ -28,8 +28,12 @@ function plainDigest(data: Uint8Array, stat: PersistedStat): number {
   return crc32(Buffer.concat([Buffer.from(PATH), data, bytes])) | 0;
 }
 
-/** Small numbers too, so that the high half often stays as it is. */
-const long = fc.oneof(fc.bigInt(0n, 3n), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n));
+/** Small numbers too, so that one of the halves often stays as it is. */
+const long = fc.oneof(
+  fc.bigInt(0n, 3n),
+  fc.bigInt(0n, 3n).map((high) => high << 32n),
+  fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
+);
 const change = fc.record({
   kind: fc.constantFrom('data', 'children', 'acl'),
   zxid: long,
