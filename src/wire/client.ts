@@ -573,7 +573,7 @@ type PartOf<Row> = Row extends { readonly 1: infer C; readonly 3: Codec<infer T>
  * MultiHeader{-1, true, -1}.
  */
 export type MultiOperation = PartOf<OpRow<(typeof partNames)[number]>>;
-const partRow = select(partNames);
+export const partRow = select(partNames);
 
 export const MultiRequest: Codec<readonly MultiOperation[]> = {
   read: (reader) => {

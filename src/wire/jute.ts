@@ -217,7 +217,7 @@ export class JuteReader {
       : copyBytes(this.bytes, at, at + length);
   }
 
-  /** Does the same as `bytes.subarray`, in half the time from the second call on. */
+  /** Returns a part of `bytes` without a copy. It must lie within them. From the second call on this is faster than `subarray`. */
   part(start: number, sizeBytes: number): Uint8Array {
     this.#memory ??= this.bytes.buffer;
     return new Uint8Array(this.#memory, this.bytes.byteOffset + start, sizeBytes);

@@ -100,7 +100,7 @@ test('a multi is what its codec reads', () => {
   expect(comparedCount).toBeGreaterThan(300);
 });
 
-test('a multi with setACL, reconfig or deleteContainer cannot be read', () => {
+test('a multi with setACL, reconfig, deleteContainer or getData cannot be read', () => {
   const body = multiBody([multiSetData('/a', 0)]).slice();
   for (const type of [OpCode.setACL, OpCode.reconfig, OpCode.deleteContainer, OpCode.getData]) {
     const path = encode(nullableUstring, '/a');

@@ -9,6 +9,7 @@ import {
   type OpName,
   type OpRow,
   operationOf,
+  partRow,
 } from '../../../wire/client.ts';
 import { type Codec, JuteReader, MalformedError } from '../../../wire/jute.ts';
 import { type KnownPaths, readPath } from './request-path.ts';
@@ -71,16 +72,6 @@ function readSent(reader: JuteReader, type: number, tree: KnownPaths | undefined
   return sent;
 }
 
-const PART_TYPES: readonly number[] = [
-  OpCode.setData,
-  OpCode.create,
-  OpCode.create2,
-  OpCode.delete,
-  OpCode.check,
-  OpCode.createContainer,
-  OpCode.createTTL,
-];
-
 /** Reads what `MultiRequest` reads. An unknown create flag makes the whole request unreadable, as upstream. */
 export function readMulti(body: Uint8Array, tree?: KnownPaths): readonly Operation[] | undefined {
   const reader = readerOf(body);
@@ -91,7 +82,7 @@ export function readMulti(body: Uint8Array, tree?: KnownPaths): readonly Operati
       const isDone = reader.bool();
       reader.int();
       if (isDone) return operations;
-      if (!PART_TYPES.includes(type)) return undefined;
+      if (partRow(type) === undefined) return undefined;
       const sent = readSent(reader, type, tree);
       const partType = sent.flags === undefined ? type : createTypeOf(type, sent.flags);
       if (sent.path === null || partType === undefined) return undefined;

@@ -91,7 +91,7 @@ export function* replay(catalog: Catalog, options: ReplayOptions): Sequence<Repl
   }
 }
 
-/** A snapshot is read in larger steps than other files, because an event takes as long as loading fifty nodes. */
+/** A snapshot is read in larger steps than other files, because each step costs an event. */
 const SNAPSHOT_READ_BYTES = 4 * READ_SIZE_BYTES;
 
 const ignoringSink: SnapshotSink = { session() {}, acl() {}, node() {}, finish() {} };
