@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { applyPatches } from '../../../src/harness/bundle.ts';
 import { checkersIn, faultKinds, HarnessError } from '../../../src/harness/index.ts';
 import { projectRoot } from '../../../src/harness/installation.ts';
@@ -10,12 +12,22 @@ import {
   parseZooEntry,
   patchesOf,
   readZoo,
+  type ZooEntry,
   zooEntries,
 } from '../../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../../workloads/index.ts';
 
 const zoo = readZoo();
 const checkers = checkersIn(workloads.values()).map(({ name }) => name);
+
+function changedFiles(entry: ZooEntry): Array<{ source: string; patched: string }> {
+  const patches = patchesOf([entry]);
+  return Array.from(new Set(patches.map(({ file }) => file)), (name) => {
+    const source = readFileSync(join(projectRoot, name), 'utf8');
+    const here = patches.filter(({ file }) => file === name);
+    return { source, patched: applyPatches(source, here) };
+  });
+}
 
 describe('zoo', () => {
   it('has the three canaries', () => {
@@ -26,16 +38,32 @@ describe('zoo', () => {
   });
 
   it.each([...zoo.values()])('$id fits the sources as they are', (entry) => {
-    const patches = patchesOf([entry]);
-    for (const name of new Set(patches.map(({ file }) => file))) {
-      const source = readFileSync(join(projectRoot, name), 'utf8');
-      const here = patches.filter(({ file }) => file === name);
-      const patched = applyPatches(source, here);
+    for (const { source, patched } of changedFiles(entry)) {
       expect(patched).not.toBe(source);
       // Throws if it does not parse.
       expect(transformSync(patched, { loader: 'ts' }).code).not.toBe('');
     }
     for (const name of entry.seenBy) expect(checkers).toContain(name);
+  });
+
+  // Such a bug would be found, but as a crash and not as what it describes.
+  it('has no bug that names a variable which does not exist', () => {
+    const cwd = mkdtempSync(join(tmpdir(), 'umpire-zoo-'));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    for (const entry of zoo.values()) {
+      for (const [index, { patched }] of changedFiles(entry).entries()) {
+        writeFileSync(join(cwd, `${entry.id}.${index}.ts`), patched);
+      }
+    }
+    const biome = join(projectRoot, 'node_modules/@biomejs/biome/bin/biome');
+    const command = [
+      biome,
+      'lint',
+      '--only=correctness/noUndeclaredVariables',
+      '--error-on-warnings',
+    ];
+    const { status, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+    expect(status, stderr).toBe(0);
   });
 
   it.each(aimedEntries())('$id has a run that exists', ({ run }) => {
