@@ -7,6 +7,7 @@
 import { constants, write, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { assert } from '../../base/assert.ts';
+import { BLOCK_BYTES, type FilePart, LogTail } from './log-tail.ts';
 
 type Write = { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array };
 type Change = Write | { readonly kind: 'truncate'; readonly sizeBytes: number };
@@ -19,22 +20,16 @@ const WRITE_DURABLY =
   process.platform === 'linux' ? constants.O_WRONLY | constants.O_DSYNC : undefined;
 
 /** Larger writes go to another thread, so that this one can handle requests meanwhile. */
-const WRITE_NOW_MAX_BYTES = 16 * 1024;
+const WRITE_NOW_MAX_BYTES = 32 * 1024;
 /** If flushes take longer, they go to another thread too. */
 const QUICK_FLUSH_MS = 1;
-
-/**
- * A preallocated log has a hole behind its last entry. For a write into a hole the file system must also find blocks and
- * save where they are, which takes longer than the write itself. So one write fills this much of the hole with zeros.
- */
-const FILL_BYTES = 256 * 1024;
-/** Larger writes would gain less than it costs to write their blocks twice. */
-const FILLING_WRITE_MAX_BYTES = 32 * 1024;
 
 export class FileOverlay {
   readonly #handle: FileHandle;
   /** Opened for files that are flushed again and again. */
   #durableHandle: FileHandle | undefined;
+  /** Opened for such files if the writes go into a hole. */
+  #tail: LogTail | undefined;
   /** True if the operating system has nothing of this file that is not durable. */
   #isDurable = false;
   /** Average of the last flushes in this thread. It fades while there are none, so that the disk gets another try. */
@@ -47,9 +42,9 @@ export class FileOverlay {
   #hole: Hole | undefined;
   /** End of the last read, and what was read behind it: a recovery reads whole files in small steps. */
   #readEnd = 0;
-  #ahead: Block | undefined;
+  #ahead: FilePart | undefined;
   /** What comes behind `#ahead`. It is read while the core handles that. Undefined if the read failed. */
-  #next: Promise<Block | undefined> | undefined;
+  #next: Promise<FilePart | undefined> | undefined;
   /** Set by the first failed flush. Afterwards it is unknown what the kernel did with the changed pages. */
   failure: Error | undefined;
 
@@ -73,7 +68,7 @@ export class FileOverlay {
   writeAt(offset: number, bytes: Uint8Array): void {
     const last = this.#changes.at(-1);
     if (offset > this.#sizeBytes) {
-      this.#hole = { start: this.#sizeBytes, filledEnd: this.#sizeBytes, end: offset };
+      this.#hole = { start: this.#sizeBytes, end: offset };
     } else if (this.#hole !== undefined && offset < this.#hole.end) {
       this.#hole.start = Math.max(this.#hole.start, offset + bytes.length);
     }
@@ -136,7 +131,7 @@ export class FileOverlay {
     return block.bytes.subarray(offset - block.offset, end - block.offset);
   }
 
-  async #readBlock(offset: number, sizeBytes: number): Promise<Block> {
+  async #readBlock(offset: number, sizeBytes: number): Promise<FilePart> {
     const bytes = new Uint8Array(Math.min(sizeBytes, this.#sizeBytes - offset));
     await readFully(this.#handle, bytes, offset);
     return { offset, bytes };
@@ -149,72 +144,81 @@ export class FileOverlay {
 
   /** Makes all changes durable. `path` is the present name of the file. */
   async flush(path: string): Promise<void> {
-    const change = this.#changes[0];
-    const isOneWrite = this.#changes.length === 1 && change?.kind === 'write';
-    if (!this.#isDurable || !isOneWrite || WRITE_DURABLY === undefined) {
+    const write = this.#onlyWrite();
+    if (write === undefined || WRITE_DURABLY === undefined) {
       await this.writeOut();
       await this.#handle.datasync();
       this.#isDurable = true;
       return;
     }
-    this.#durableHandle ??= await open(path, WRITE_DURABLY);
+    const holeEnd = this.#holeEndAfter(write);
+    if (holeEnd === undefined) this.#durableHandle ??= await open(path, WRITE_DURABLY);
+    else {
+      this.#tail ??= await LogTail.open(path);
+      const before = write.offset % BLOCK_BYTES;
+      this.#tail.moveTo(await this.#readBlock(write.offset - before, before), holeEnd);
+    }
     const flushed = this.flushAgain();
     assert(flushed !== undefined, 'one write can be flushed again');
     await flushed;
   }
 
-  /** Does the same as `flush` if the changes are one write, and the file was flushed so before. Undefined otherwise. */
-  flushAgain(): Promise<void> | undefined {
+  /** The write, if it is the only thing of this file that is not durable. */
+  #onlyWrite(): Write | undefined {
     const [change] = this.#changes;
-    const fd = this.#durableHandle?.fd;
     const isOneWrite = this.#changes.length === 1 && change?.kind === 'write';
-    if (!this.#isDurable || !isOneWrite || fd === undefined) return undefined;
-    this.#takeChanges();
-    this.#flushMs *= 0.98;
-    const bytes = this.#fillsHole(change) ? this.#withZeros(change) : change.bytes;
-    return writeAll(fd, bytes, change.offset);
+    return this.#isDurable && isOneWrite ? change : undefined;
   }
 
-  /** True if this write is small, and the next one would go into a part of the hole that is not filled yet. */
-  #fillsHole({ offset, bytes }: Write): boolean {
+  /** The end of the hole that follows this write. Undefined unless the write is one for the tail. */
+  #holeEndAfter(write: Write): number | undefined {
     const hole = this.#hole;
-    const end = offset + bytes.length;
-    if (hole?.start !== end || bytes.length > FILLING_WRITE_MAX_BYTES) return false;
-    return end >= hole.filledEnd && end < hole.end;
+    if (hole?.start !== write.offset + write.bytes.length) return undefined;
+    return LogTail.fits(write, hole.end) ? hole.end : undefined;
   }
 
-  /** Returns the bytes of the write with zeros behind them, and notes that those fill the next part of the hole. */
-  #withZeros({ offset, bytes }: Write): Uint8Array {
-    const hole = this.#hole as Hole;
-    hole.filledEnd = Math.min(hole.start + FILL_BYTES, hole.end);
-    const filled = new Uint8Array(hole.filledEnd - offset);
-    filled.set(bytes);
-    return filled;
+  /** Undefined if `flush` must prepare a handle for this write first. */
+  #handleFor(write: Write): FileHandle | undefined {
+    if (this.#holeEndAfter(write) === undefined) return this.#durableHandle;
+    return this.#tail?.takes(write) ? this.#tail.handle : undefined;
+  }
+
+  /** Takes the only change, and returns what the handle has to write for it. */
+  #take(write: Write, handle: FileHandle): FilePart {
+    this.#takeChanges();
+    if (handle === this.#tail?.handle) return this.#tail.blocksOf(write);
+    this.#tail?.leave();
+    return write;
+  }
+
+  /** Does the same as `flush` if the changes are one write, and a handle is ready for it. Undefined otherwise. */
+  flushAgain(): Promise<void> | undefined {
+    const write = this.#onlyWrite();
+    const handle = write && this.#handleFor(write);
+    if (write === undefined || handle === undefined) return undefined;
+    this.#flushMs *= 0.98;
+    const { bytes, offset } = this.#take(write, handle);
+    return writeAll(handle.fd, bytes, offset);
   }
 
   /** True if the changes are one small write, and the disk has been quick. */
   get canFlushNow(): boolean {
-    const [change] = this.#changes;
-    return (
-      this.#isDurable &&
-      this.#durableHandle !== undefined &&
-      this.#flushMs < QUICK_FLUSH_MS &&
-      this.#changes.length === 1 &&
-      change?.kind === 'write' &&
-      change.bytes.length <= WRITE_NOW_MAX_BYTES &&
-      !this.#fillsHole(change)
-    );
+    const write = this.#onlyWrite();
+    if (write === undefined || write.bytes.length > WRITE_NOW_MAX_BYTES) return false;
+    const handle = this.#handleFor(write);
+    if (handle === undefined || this.#flushMs >= QUICK_FLUSH_MS) return false;
+    return handle !== this.#tail?.handle || !this.#tail.fills(write);
   }
 
   /** Does the same as `flush` in this thread. Returns the milliseconds that it took. */
   flushNow(): number {
-    const [change] = this.#takeChanges();
-    const fd = this.#durableHandle?.fd;
-    assert(change?.kind === 'write' && fd !== undefined, 'one write can be flushed now');
-    const { bytes, offset } = change;
+    const write = this.#onlyWrite();
+    const handle = write && this.#handleFor(write);
+    assert(write !== undefined && handle !== undefined, 'one write can be flushed now');
+    const { bytes, offset } = this.#take(write, handle);
     const startedMs = performance.now();
     for (let done = 0; done < bytes.length; ) {
-      done += writeSync(fd, bytes, done, bytes.length - done, offset + done);
+      done += writeSync(handle.fd, bytes, done, bytes.length - done, offset + done);
     }
     const tookMs = performance.now() - startedMs;
     this.#flushMs += (tookMs - this.#flushMs) / 8;
@@ -222,7 +226,8 @@ export class FileOverlay {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#handle.close(), this.#durableHandle?.close()]);
+    const handles = [this.#handle, this.#durableHandle, this.#tail?.handle];
+    await Promise.all(handles.map((handle) => handle?.close()));
   }
 
   #takeChanges(): readonly Change[] {
@@ -236,6 +241,7 @@ export class FileOverlay {
   async writeOut(): Promise<void> {
     const changes = this.#takeChanges();
     this.#isDurable = false;
+    this.#tail?.leave();
     for (let index = 0; index < changes.length; ) {
       const change = changes[index] as Change;
       if (change.kind === 'truncate') {
@@ -256,22 +262,15 @@ export class FileOverlay {
   }
 }
 
-/** A part of the file that has only zeros. Those before `filledEnd` were given to the operating system. */
+/** A part of the file that has only zeros. */
 interface Hole {
   start: number;
-  filledEnd: number;
   readonly end: number;
 }
 
 const READ_AHEAD_BYTES = 1024 * 1024;
 
-/** A part of the file. */
-interface Block {
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
-
-function hasBytes(block: Block | undefined, offset: number, end: number): block is Block {
+function hasBytes(block: FilePart | undefined, offset: number, end: number): block is FilePart {
   return block !== undefined && offset >= block.offset && end <= block.offset + block.bytes.length;
 }
 

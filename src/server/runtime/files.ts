@@ -66,12 +66,12 @@ export class Files {
   readonly #underWay = new Set<Promise<void>>();
   /** Files whose next operation is a flush that waits for the end of the turn. */
   readonly #flushable = new Set<string>();
-  readonly #spareTime: Pick<SpareTime, 'hasSome' | 'waited'>;
+  readonly #spareTime: Pick<SpareTime, 'hasSome' | 'flushed' | 'handedOver'>;
   #stopped = false;
 
   constructor(
     deliver: Deliver,
-    spareTime: Pick<SpareTime, 'hasSome' | 'waited'> = new SpareTime(),
+    spareTime: Pick<SpareTime, 'hasSome' | 'flushed' | 'handedOver'> = new SpareTime(),
   ) {
     this.#deliver = deliver;
     this.#spareTime = spareTime;
@@ -145,7 +145,7 @@ export class Files {
 
   #flushFile(file: FileOverlay): FileResult {
     try {
-      this.#spareTime.waited(file.flushNow());
+      this.#spareTime.flushed(file.flushNow());
       return { ok: true };
     } catch (error) {
       file.failure = error as Error;
@@ -211,8 +211,14 @@ export class Files {
     const { operation, request } = group[0] as Operation;
     const file = this.#open.get(path);
     if (group.length > 1 || request.kind !== 'flush' || file?.failure !== undefined) return;
-    return file?.flushAgain()?.then(
-      () => this.#complete(operation, { ok: true }),
+    const flushed = file?.flushAgain();
+    if (file === undefined || flushed === undefined) return;
+    const ended = this.#spareTime.handedOver();
+    return flushed.then(
+      () => {
+        ended();
+        this.#complete(operation, { ok: true });
+      },
       (error: Error) => {
         file.failure = error;
         this.#complete(operation, failureOf(error));

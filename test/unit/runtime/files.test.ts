@@ -27,7 +27,8 @@ const spareTime = {
   get hasSome(): boolean {
     return hasSpareTime;
   },
-  waited: (): void => {},
+  flushed: (): void => {},
+  handedOver: () => (): void => {},
 };
 
 beforeEach(() => {
@@ -64,6 +65,19 @@ async function perform(...requests: readonly FileRequest[]): Promise<FileResult[
 }
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+/** The flags with which this process has opened a file. Only on Linux. */
+function flagsOfHandles(path: string): number[] {
+  return readdirSync('/proc/self/fd').flatMap((fd) => {
+    try {
+      if (readlinkSync(`/proc/self/fd/${fd}`) !== path) return [];
+      const text = readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8');
+      return [Number.parseInt(/flags:\s*(\d+)/.exec(text)?.[1] ?? '', 8)];
+    } catch {
+      return [];
+    }
+  });
+}
 
 describe('files of the runtime', () => {
   test('the operating system sees appended bytes at the flush, not before', async () => {
@@ -190,30 +204,35 @@ describe('files of the runtime', () => {
 
   test('zeros that fill a hole never replace content, and never make the file longer', async () => {
     const anyChange = fc.record({
-      kind: fc.constantFrom('next', 'next', 'next', 'anywhere', 'truncate'),
+      kind: fc.constantFrom('next', 'next', 'next', 'next', 'back', 'anywhere', 'truncate'),
       offset: fc.nat(700_000),
-      sizeBytes: fc.constantFrom(1, 5000, 30_000, 250_000),
+      sizeBytes: fc.constantFrom(1, 4095, 4096, 5000, 30_000, 250_000),
     });
     const beforeContent = [
       { kind: 'anywhere', offset: 300_000, sizeBytes: 250_000 },
       { kind: 'anywhere', offset: 290_000, sizeBytes: 1 },
     ] as const;
+    const intoLastBlock = (['next', 'back', 'next'] as const).map((kind) => ({
+      kind,
+      offset: 10,
+      sizeBytes: 5,
+    }));
     let count = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(anyChange, { maxLength: 12, size: 'max' }), async (changes) => {
         let plain = Buffer.alloc(600_000).fill('x', 0, 1).fill('x', 599_999);
         const path = await preallocated(`log.${count++}`, plain.length);
         let position = 1;
-        for (const { kind, offset, sizeBytes } of changes) {
+        for (const [index, { kind, offset, sizeBytes }] of changes.entries()) {
           if (kind === 'truncate') {
             plain = Buffer.concat([plain], offset);
             await perform({ kind, path, sizeBytes: offset }, { kind: 'flush', path });
             continue;
           }
-          const at = kind === 'next' ? position : offset;
+          const at = { next: position, back: Math.max(0, position - 6), anywhere: offset }[kind];
           if (kind === 'next') position += sizeBytes;
           plain = Buffer.concat([plain], Math.max(plain.length, at + sizeBytes));
-          const written = plain.subarray(at, at + sizeBytes).fill('y');
+          const written = plain.subarray(at, at + sizeBytes).fill(index + 1);
           await perform(
             { kind: 'write-at', path, offset: at, bytes: Uint8Array.from(written) },
             { kind: 'flush', path },
@@ -221,7 +240,7 @@ describe('files of the runtime', () => {
           expect(readFileSync(path).equals(plain)).toBe(true);
         }
       }),
-      { numRuns: 60, endOnFailure: true, examples: [[[...beforeContent]]] },
+      { numRuns: 60, endOnFailure: true, examples: [[[...beforeContent]], [intoLastBlock]] },
     );
   });
 
@@ -233,14 +252,48 @@ describe('files of the runtime', () => {
       const writeLater = vi.spyOn(fs, 'write');
       syncBuiltinESMExports();
       try {
-        for (let offset = 1; offset < 300_000; offset += 10_000) {
+        for (let offset = 1; offset < 600_000; offset += 10_000) {
           const entry = new Uint8Array(10_000);
           await perform({ kind: 'write-at', path, offset, bytes: entry }, { kind: 'flush', path });
         }
-        const calls: unknown[][] = [...write.mock.calls, ...writeLater.mock.calls];
-        expect(calls.filter((call) => call[3] === 10_000)).toHaveLength(29);
-        const later: unknown[][] = writeLater.mock.calls;
-        expect(later.filter((call) => call[3] === 10_000 + 256 * 1024)).toHaveLength(1);
+        const later = writeLater.mock.calls.map((call: unknown[]) => call[3] as number);
+        const sizes = [...later, ...write.mock.calls.map((call: unknown[]) => call[3] as number)];
+        expect(sizes.filter((size) => size === 12_288 || size === 16_384)).toHaveLength(59);
+        // From the block of the first write that passes 512 kB, to the last whole block of the hole.
+        expect(later.filter((size) => size > 16_384)).toEqual([999_424 - 516_096]);
+      } finally {
+        vi.restoreAllMocks();
+        syncBuiltinESMExports();
+      }
+    },
+  );
+
+  test.skipIf(process.platform !== 'linux').each(['nothing', 'open', 'read'])(
+    'writes into a hole are durable, and pass by the page cache unless %s fails',
+    async (failing) => {
+      const { open } = fs.promises;
+      let isDirect = false;
+      vi.spyOn(fs.promises, 'open').mockImplementation(async (path, flags, mode) => {
+        if ((Number(flags) & constants.O_DIRECT) === 0) return open(path, flags, mode);
+        const refusal = new Error('EINVAL: invalid argument');
+        if (failing === 'open') throw refusal;
+        const handle = await open(path, flags, mode);
+        if (failing === 'read') vi.spyOn(handle, 'read').mockRejectedValue(refusal);
+        else isDirect = true;
+        return handle;
+      });
+      syncBuiltinESMExports();
+      try {
+        const path = await preallocated('log.1', 100_000);
+        await perform(
+          { kind: 'write-at', path, offset: 1, bytes: bytes('yz') },
+          { kind: 'flush', path },
+        );
+        expect(readFileSync(path, 'utf8').slice(0, 4)).toBe('xyz\0');
+        const wanted = constants.O_RDWR | constants.O_DSYNC | (isDirect ? constants.O_DIRECT : 0);
+        const mask = constants.O_RDWR | constants.O_DSYNC | constants.O_DIRECT;
+        const flags = flagsOfHandles(path).map((flag) => flag & mask);
+        expect(flags.filter((flag) => flag > constants.O_DSYNC)).toEqual([wanted]);
       } finally {
         vi.restoreAllMocks();
         syncBuiltinESMExports();
@@ -264,21 +317,13 @@ describe('files of the runtime', () => {
     'a file that is flushed again is written through a handle that makes writes durable',
     async () => {
       const path = join(directory, 'log.1');
-      const flags = (): number[] =>
-        readdirSync('/proc/self/fd').flatMap((fd) => {
-          try {
-            if (readlinkSync(`/proc/self/fd/${fd}`) !== path) return [];
-            const text = readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8');
-            return [Number.parseInt(/flags:\s*(\d+)/.exec(text)?.[1] ?? '', 8)];
-          } catch {
-            return [];
-          }
-        });
       await perform({ kind: 'create', path });
       for (const text of ['a', 'b']) {
         await perform({ kind: 'append', path, bytes: bytes(text) }, { kind: 'flush', path });
       }
-      expect(flags().filter((flag) => (flag & constants.O_DSYNC) !== 0)).toHaveLength(1);
+      expect(flagsOfHandles(path).filter((flag) => (flag & constants.O_DSYNC) !== 0)).toHaveLength(
+        1,
+      );
       expect(readFileSync(path, 'utf8')).toBe('ab');
     },
   );
