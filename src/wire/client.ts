@@ -27,10 +27,7 @@ import {
   vector,
 } from './jute.ts';
 
-/**
- * Xids with a meaning of their own; the client numbers ordinary requests from 1. Tokens of SASL have 0, so that servers do
- * not count them as requests.
- */
+/** Xids with a meaning of their own. Requests are numbered from 1, so servers do not count a token of SASL as one. */
 export const Xid = { notification: -1, ping: -2, auth: -4, setWatches: -8, sasl: 0 } as const;
 
 export const Id = tuned(record('Id', { scheme: ustring, id: ustring }), {
@@ -364,13 +361,14 @@ export type ReconfigRequest = Infer<typeof ReconfigRequest>;
 export const SaslToken = record('SaslToken', { token: buffer });
 export const AuthPacket = record('AuthPacket', { type: int, scheme: ustring, auth: buffer });
 
-export const PathResponse = record('PathResponse', { path: ustring });
+export const PathResponse = tuned(record('PathResponse', { path: ustring }), {
+  read: (reader) => ({ path: ustring.read(reader) }),
+  write: (writer, value) => writer.ustring(value.path),
+});
 export const Create2Response = record('Create2Response', { path: ustring, stat: Stat });
 export const StatResponse = tuned(record('StatResponse', { stat: Stat }), {
   read: (reader) => ({ stat: Stat.read(reader) }),
-  write: (writer, value) => {
-    Stat.write(writer, value.stat);
-  },
+  write: (writer, value) => Stat.write(writer, value.stat),
 });
 export const GetDataResponse = tuned(record('GetDataResponse', { data: buffer, stat: Stat }), {
   read: (reader) => ({ data: reader.buffer(), stat: Stat.read(reader) }),

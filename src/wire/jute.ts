@@ -314,6 +314,11 @@ export class JuteWriter {
     return this.#pieces !== undefined && this.#pieces.length > 0;
   }
 
+  /** Makes room for so many more bytes at once. */
+  reserve(sizeBytes: number): void {
+    this.#end = this.#grow(sizeBytes);
+  }
+
   #grow(sizeBytes: number): number {
     if (this.#end + sizeBytes > this.#scratch.bytes.length) this.#move(sizeBytes);
     const at = this.#end;

@@ -175,7 +175,10 @@ class Chunker {
 
   /** Returns everything that was written. */
   *drain(): Generator<Uint8Array, void> {
+    const { isFull } = this;
     const bytes = this.writer.finish();
+    // A writer that grows step by step would copy each chunk twice.
+    if (isFull) this.writer.reserve(SNAPSHOT_CHUNK_SIZE_BYTES);
     for (let at = 0; at < bytes.length; at += SNAPSHOT_CHUNK_SIZE_BYTES) {
       const chunk = bytes.subarray(at, at + SNAPSHOT_CHUNK_SIZE_BYTES);
       this.checksum = adler32(chunk, this.checksum);

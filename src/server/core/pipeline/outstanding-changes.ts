@@ -13,6 +13,7 @@
 import type { Acl } from '../../../wire/client.ts';
 import type { NodeSums } from '../../../wire/txn.ts';
 import type { Database } from '../database.ts';
+import { SessionMap } from '../session/session-map.ts';
 import type { FutureStat } from '../tree/future-stat.ts';
 import { DigestSum, nodeDigest, pathSumOf } from '../tree/node-digest.ts';
 import { nodeKey } from '../tree/path.ts';
@@ -59,7 +60,7 @@ export class OutstandingChanges {
   #replaced: Array<ChangeRecord | undefined> = [];
   readonly #digest = new DigestSum();
   /** By the owner of ephemeral nodes: the number of records with such a node. */
-  readonly #owners = new Map<bigint, number>();
+  readonly #owners = new SessionMap<{ count: number }>();
 
   constructor(database: Database) {
     this.#database = database;
@@ -176,9 +177,10 @@ export class OutstandingChanges {
 
   #countOwner({ owner }: ChangeRecord, change: 1 | -1): void {
     if (owner === undefined) return;
-    const count = (this.#owners.get(owner) ?? 0) + change;
-    if (count === 0) this.#owners.delete(owner);
-    else this.#owners.set(owner, count);
+    const owned = this.#owners.get(owner);
+    if (owned === undefined) this.#owners.set(owner, { count: change });
+    else if (owned.count + change === 0) this.#owners.delete(owner);
+    else owned.count += change;
   }
 
   /** Ephemerals of a session in the future tree. */

@@ -3,13 +3,14 @@
  * would take a twentieth of the time of a creation.
  * Upstream: DataTree.ephemerals.
  */
+import { SessionMap } from '../session/session-map.ts';
 import { NO_ROW, OLDER_EPHEMERAL, YOUNGER_EPHEMERAL } from './node-row.ts';
 import type { NodeTable } from './node-table.ts';
 
 export class Ephemerals {
   readonly #table: NodeTable;
   /** The rows at both ends of the list of each session that owns a node. */
-  readonly #lists = new Map<bigint, { oldest: number; youngest: number }>();
+  readonly #lists = new SessionMap<{ oldest: number; youngest: number }>();
   #count = 0;
 
   constructor(table: NodeTable) {
