@@ -281,7 +281,7 @@ export class Files {
       }
       case 'rename': {
         // Windows does not replace a file that is open.
-        await this.#forget(request.to);
+        if (request.to !== path) await this.#forget(request.to);
         await rename(path, request.to);
         const file = this.#open.get(path);
         this.#open.delete(path);

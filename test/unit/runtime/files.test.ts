@@ -383,6 +383,17 @@ describe('files of the runtime', () => {
     expect(answers.at(-1)).toMatchObject({ ok: true, bytes: bytes('new') });
   });
 
+  test('a file keeps its changes if it is renamed to its own name', async () => {
+    const path = join(directory, 'log.1');
+    await perform(
+      { kind: 'create', path },
+      { kind: 'append', path, bytes: bytes('abc') },
+      { kind: 'rename', path, to: path },
+      { kind: 'flush', path },
+    );
+    expect(readFileSync(path, 'utf8')).toBe('abc');
+  });
+
   test('a rename waits for what was asked of the new name before', async () => {
     const path = join(directory, 'tmp');
     const to = join(directory, 'currentEpoch');
