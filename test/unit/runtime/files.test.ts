@@ -207,23 +207,26 @@ describe('files of the runtime', () => {
       kind: fc.constantFrom('next', 'next', 'next', 'next', 'back', 'anywhere', 'truncate'),
       offset: fc.nat(700_000),
       sizeBytes: fc.constantFrom(1, 4095, 4096, 5000, 30_000, 250_000),
+      isRepeated: fc.constantFrom(false, false, false, true),
     });
     const beforeContent = [
-      { kind: 'anywhere', offset: 300_000, sizeBytes: 250_000 },
-      { kind: 'anywhere', offset: 290_000, sizeBytes: 1 },
+      { kind: 'anywhere', offset: 300_000, sizeBytes: 250_000, isRepeated: false },
+      { kind: 'anywhere', offset: 290_000, sizeBytes: 1, isRepeated: false },
     ] as const;
-    const intoLastBlock = (['next', 'back', 'next'] as const).map((kind) => ({
-      kind,
-      offset: 10,
-      sizeBytes: 5,
-    }));
+    const intoLastBlock = (isRepeated: boolean) =>
+      (['next', 'back', 'next'] as const).map((kind) => ({
+        kind,
+        offset: 0,
+        sizeBytes: 5,
+        isRepeated: isRepeated && kind === 'back',
+      }));
     let count = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(anyChange, { maxLength: 12, size: 'max' }), async (changes) => {
         let plain = Buffer.alloc(600_000).fill('x', 0, 1).fill('x', 599_999);
         const path = await preallocated(`log.${count++}`, plain.length);
         let position = 1;
-        for (const [index, { kind, offset, sizeBytes }] of changes.entries()) {
+        for (const [index, { kind, offset, sizeBytes, isRepeated }] of changes.entries()) {
           if (kind === 'truncate') {
             plain = Buffer.concat([plain], offset);
             await perform({ kind, path, sizeBytes: offset }, { kind: 'flush', path });
@@ -233,14 +236,22 @@ describe('files of the runtime', () => {
           if (kind === 'next') position += sizeBytes;
           plain = Buffer.concat([plain], Math.max(plain.length, at + sizeBytes));
           const written = plain.subarray(at, at + sizeBytes).fill(index + 1);
-          await perform(
-            { kind: 'write-at', path, offset: at, bytes: Uint8Array.from(written) },
-            { kind: 'flush', path },
-          );
+          const write = {
+            kind: 'write-at',
+            path,
+            offset: at,
+            bytes: Uint8Array.from(written),
+          } as const;
+          // Two writes take another way to the disk than one.
+          await perform(...(isRepeated ? [write, write] : [write]), { kind: 'flush', path });
           expect(readFileSync(path).equals(plain)).toBe(true);
         }
       }),
-      { numRuns: 60, endOnFailure: true, examples: [[[...beforeContent]], [intoLastBlock]] },
+      {
+        numRuns: 60,
+        endOnFailure: true,
+        examples: [[[...beforeContent]], [intoLastBlock(false)], [intoLastBlock(true)]],
+      },
     );
   });
 
