@@ -227,7 +227,7 @@ export class FileOverlay {
 
   async close(): Promise<void> {
     const handles = [this.#handle, this.#durableHandle, this.#tail?.handle];
-    await Promise.all(handles.map((handle) => handle?.close()));
+    await Promise.all(handles.flatMap((handle) => handle?.close() ?? []));
   }
 
   #takeChanges(): readonly Change[] {

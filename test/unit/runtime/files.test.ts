@@ -206,7 +206,7 @@ describe('files of the runtime', () => {
     const anyChange = fc.record({
       kind: fc.constantFrom('next', 'next', 'next', 'next', 'back', 'anywhere', 'truncate'),
       offset: fc.nat(700_000),
-      sizeBytes: fc.constantFrom(1, 4095, 4096, 5000, 30_000, 250_000),
+      sizeBytes: fc.constantFrom<number>(1, 4095, 4096, 5000, 30_000, 250_000),
       isRepeated: fc.constantFrom(false, false, false, true),
     });
     const beforeContent = [
