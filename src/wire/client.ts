@@ -27,7 +27,7 @@ import {
   vector,
 } from './jute.ts';
 
-/** Xids with a meaning of their own. Requests are numbered from 1, so servers do not count a token of SASL as one. */
+/** Xids with a meaning of their own. Requests are numbered from 1. Tokens of SASL have 0, so that servers do not count them. */
 export const Xid = { notification: -1, ping: -2, auth: -4, setWatches: -8, sasl: 0 } as const;
 
 export const Id = tuned(record('Id', { scheme: ustring, id: ustring }), {

@@ -1,7 +1,7 @@
 /**
  * Writes durably into the hole behind the last entry of a preallocated log. Only for Linux.
  *
- * The writes pass by the page cache (O_DIRECT), which takes a tenth off a small flush and a third off a large one. They must
+ * The writes bypass the page cache (O_DIRECT), which takes a tenth off a small flush and a third off a large one. They must
  * begin and end at the border of a block, in the file and in memory. So a write repeats the bytes that its first block has
  * already, and ends with zeros. The page cache would write the same blocks.
  *
@@ -80,6 +80,7 @@ export class LogTail {
     this.#filledEnd = 0;
   }
 
+  /** True if this write begins where the last one has ended, and stays within the hole. */
   takes(write: FilePart): boolean {
     return write.offset === this.#end && LogTail.fits(write, this.#holeEnd);
   }

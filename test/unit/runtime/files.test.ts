@@ -22,18 +22,21 @@ let files: Files;
 let results: FileResult[];
 let order: number[];
 let hasSpareTime: boolean;
+/** The thread of each flush that was reported to `spareTime`. */
+let flushThreads: Array<'this' | 'other'>;
 
 const spareTime = {
   get hasSome(): boolean {
     return hasSpareTime;
   },
-  flushed: (): void => {},
-  handedOver: () => (): void => {},
+  flushed: (): void => void flushThreads.push('this'),
+  handedOver: () => (): void => void flushThreads.push('other'),
 };
 
 beforeEach(() => {
   hasSpareTime = true;
   directory = mkdtempSync(join(tmpdir(), 'umpire-files-'));
+  flushThreads = [];
   results = [];
   order = [];
   files = new Files((take) => {
@@ -180,6 +183,7 @@ describe('files of the runtime', () => {
     hasSpareTime = true;
     expect(files.endTurn()).toBe(false);
     await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe('abcd'), 10_000);
+    await vi.waitFor(() => expect(flushThreads).toEqual(['this', 'other']), 10_000);
   });
 
   /** Returns a file that was flushed before, and has a hole from its second byte up to its last one. */
@@ -280,7 +284,7 @@ describe('files of the runtime', () => {
   );
 
   test.skipIf(process.platform !== 'linux').each(['nothing', 'open', 'read'])(
-    'writes into a hole are durable, and pass by the page cache unless %s fails',
+    'writes into a hole are durable, and bypass the page cache unless %s fails',
     async (failing) => {
       const { open } = fs.promises;
       let isDirect = false;
