@@ -5,7 +5,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
-import type { Plugin } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { isBuilt, projectRoot } from './installation.ts';
 
 /** `find` must occur exactly once in `file`, a path below the project's root with `/`. */
@@ -22,6 +22,27 @@ export interface BundleOptions {
   /** Default: a new file in the system's temporary directory. */
   readonly outputFile?: string;
 }
+
+/** CommonJS packages inside an ES module need a `require` for Node's own modules. */
+const REQUIRE =
+  "import { createRequire as createRequireOfBundle } from 'node:module';" +
+  'const require = createRequireOfBundle(import.meta.url);';
+
+const asModule = { format: 'esm', banner: { js: REQUIRE } } satisfies BuildOptions;
+
+/**
+ * V8 assumes that a function at the top of a module may be replaced, and checks this before each call. In a block it does not,
+ * so a request needs 3 % fewer instructions. A block can have no imports, so esbuild has to write calls of `require`.
+ */
+const inOneBlock = {
+  format: 'cjs',
+  define: { 'import.meta.url': 'urlOfBundle' },
+  banner: { js: `${REQUIRE}const urlOfBundle = import.meta.url;{` },
+  footer: { js: '}' },
+} satisfies BuildOptions;
+
+/** Programs that are built in one block. They export nothing, and have no `await` outside of functions. */
+const BLOCK_PROGRAMS = ['src/server/main.ts', 'bench/server/run.ts'];
 
 /**
  * Returns the path of a file that `node` runs without node_modules. From sources it is bundled now. The built
@@ -45,17 +66,11 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
     bundle: true,
     platform: 'node',
     target: 'node20',
-    format: 'esm',
     sourcemap: 'inline',
     sourcesContent: false,
     write: false,
     logLevel: 'silent',
-    // CommonJS packages inside an ES module need a `require` for Node's own modules.
-    banner: {
-      js:
-        "import { createRequire as createRequireOfBundle } from 'node:module';" +
-        'const require = createRequireOfBundle(import.meta.url);',
-    },
+    ...(BLOCK_PROGRAMS.includes(entryPoint) ? inOneBlock : asModule),
     plugins: patches.length === 0 ? [] : [patchPlugin(patches, applied)],
   });
   for (const patch of patches) {
