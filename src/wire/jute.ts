@@ -299,6 +299,8 @@ export class JuteWriter {
   #start = 0;
   /** … to here. */
   #end = 0;
+  /** The length of the scratch. A number is faster to read than the length of an array. */
+  #limit = 0;
   /** Undefined if everything is copied into one array. */
   readonly #pieces: Uint8Array[] | undefined;
 
@@ -320,9 +322,9 @@ export class JuteWriter {
   }
 
   #grow(sizeBytes: number): number {
-    if (this.#end + sizeBytes > this.#scratch.bytes.length) this.#move(sizeBytes);
+    if (this.#end + sizeBytes > this.#limit) this.#move(sizeBytes);
     const at = this.#end;
-    this.#end += sizeBytes;
+    this.#end = at + sizeBytes;
     return at;
   }
 
@@ -338,6 +340,7 @@ export class JuteWriter {
     if (before !== noScratch) returnScratch(before);
     this.#start = start;
     this.#end = start + sizeBytes;
+    this.#limit = this.#scratch.bytes.length;
   }
 
   // Grow first, in a separate statement, because growing replaces the view that is written to.
@@ -453,6 +456,7 @@ export class JuteWriter {
     this.#scratch = noScratch;
     this.#start = 0;
     this.#end = 0;
+    this.#limit = 0;
     return result;
   }
   /** The same in pieces: own copies, and between any two of them a large buffer that was written. */

@@ -63,12 +63,14 @@ export type SubTxn = Exclude<TxnOf<OpRow>, CreateSession> & {
   readonly sums?: NodeSums;
 };
 
-/** Two CRC-32 of the node that a transaction writes. */
+/** The parts of the digest of the node that a transaction writes. */
 export interface NodeSums {
-  /** Of its path. */
+  /** CRC-32 of its path. */
   readonly pathSum: number;
-  /** Of its path and its data. */
+  /** CRC-32 of its path and its data. */
   readonly content: number;
+  /** What its stat adds to that. */
+  readonly stat: { readonly sum: number };
 }
 
 export type TxnBody =

@@ -39,6 +39,8 @@ const change = fc.record({
   zxid: long,
   timeMs: long,
   version: fc.integer(),
+  /** The server that decides a write passes the sum of the new stat to the row. */
+  isSumKnown: fc.boolean(),
 });
 
 test('a row and a future stat have the digest of their bytes after every change', () => {
@@ -61,11 +63,11 @@ test('a row and a future stat have the digest of their bytes after every change'
         expect(copy.renewDigest()).toBe(plain);
       };
       compare();
-      for (const { kind, zxid, timeMs, version } of changes) {
+      for (const { kind, zxid, timeMs, version, isSumKnown } of changes) {
         const stamp = stampOf(zxid, timeMs);
         if (kind === 'data') {
-          node.setModified(zxid, timeMs, version);
           future = afterSetData(future, stamp, version);
+          node.setModified(zxid, timeMs, version, isSumKnown ? future.sum : undefined);
         } else if (kind === 'children') {
           node.pzxid = zxid;
           node.cversion = version;

@@ -210,7 +210,7 @@ export class DataTree {
     this.#dataSizeBytes += addedBytes;
     node.setData(data, change.sums?.content);
     this.quotas.changed(path, addedBytes);
-    node.setModified(change.zxid, change.timeMs, change.version);
+    node.setModified(change.zxid, change.timeMs, change.version, change.sums?.stat.sum);
     this.#redigest(node);
     return 0;
   }

@@ -10,6 +10,7 @@ import { ZOOKEEPER_PATH } from './path.ts';
 import { crc32WithStat } from './stat-sum.ts';
 
 const OUTSIDE = `${ZOOKEEPER_PATH}/`;
+const OUTSIDE_SECOND = OUTSIDE.charCodeAt(1);
 
 /** The same path is often asked for again: a parent that gets many children, or a node that was missing and is created. */
 let lastPath = '';
@@ -31,7 +32,7 @@ export function contentDigest(pathSum: number, data: Uint8Array | null): number 
 
 /** One character rules out most paths, and is faster to compare. */
 const isOutside = (path: string): boolean =>
-  path.length > 1 && path.charCodeAt(1) === OUTSIDE.charCodeAt(1) && path.startsWith(OUTSIDE);
+  path.length > 1 && path.charCodeAt(1) === OUTSIDE_SECOND && path.startsWith(OUTSIDE);
 
 /** What a node adds to the digest of the tree, as a signed int; 0 for what lies below /zookeeper. See `stat-sum.ts`. */
 export function nodeDigest(path: string, content: number, statSum: number): number {

@@ -191,12 +191,20 @@ export class Znode {
     changeInt(this.#page.integers, this.#at, Place.aversion, aversion);
   }
 
-  /** What a write of the data changes. */
-  setModified(zxid: bigint, timeMs: bigint, version: number): void {
+  /** What a write of the data changes. `sum` is that of the new stat, if it is known. */
+  setModified(zxid: bigint, timeMs: bigint, version: number, sum?: number): void {
     const { integers } = this.#page;
-    changeLong(integers, this.#at, Place.mzxid, zxid);
-    changeLong(integers, this.#at, Place.mtime, timeMs);
-    changeInt(integers, this.#at, Place.version, version);
+    const at = this.#at;
+    if (sum === undefined) {
+      changeLong(integers, at, Place.mzxid, zxid);
+      changeLong(integers, at, Place.mtime, timeMs);
+      changeInt(integers, at, Place.version, version);
+      return;
+    }
+    setLong(integers, at + MZXID, zxid);
+    setLong(integers, at + MTIME, timeMs);
+    integers[at + VERSION] = version;
+    integers[at + STAT_SUM] = sum;
   }
 
   setStat(stat: PersistedStat): void {
