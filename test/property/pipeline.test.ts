@@ -227,8 +227,11 @@ function expectApplied(applied: Applied, expected: Expected, database: Database)
 }
 
 /** Runs the steps on both; `between` looks at the server after every step. */
-function runBoth(all: readonly Step[], between: (pipeline: Pipeline) => void = () => {}) {
-  const pipeline = new Pipeline();
+function runBoth(
+  all: readonly Step[],
+  between: (pipeline: Pipeline) => void = () => {},
+  pipeline = new Pipeline(),
+) {
   const model = new Model();
   const expected: Expected[] = [];
   let committed = 0;
@@ -260,34 +263,37 @@ function runBoth(all: readonly Step[], between: (pipeline: Pipeline) => void = (
 }
 
 describe('the pipeline', () => {
-  it('answers like a server that does one request at a time', () => {
-    const seen = new Set<number>();
-    fc.assert(
-      fc.property(steps, (all) => {
-        const { pipeline, model } = runBoth(all);
-        const { tree } = pipeline.database;
-        const paths = [...tree.nodes()].map((node) => (node.path === '' ? '/' : node.path));
-        expect(paths.sort()).toEqual([...model.tree.nodes.keys()].sort());
-        for (const node of tree.nodes()) {
-          const plain = model.tree.nodes.get(node.path === '' ? '/' : node.path);
-          expect(wireStat(node)).toEqual(wireStatOf(model.tree.stat(node.path) as NodeStat));
-          expect(new TextDecoder().decode(node.data ?? EMPTY)).toBe(plain?.data);
-          if (!node.path.startsWith('/zookeeper') && node.path !== '') {
-            expect(tree.acl(node)).toEqual(aclOf(plain?.perms ?? 0));
+  it.each(['leader', 'learner'] as const)(
+    'a %s answers like a server that does one request at a time',
+    (role) => {
+      const seen = new Set<number>();
+      fc.assert(
+        fc.property(steps, (all) => {
+          const { pipeline, model } = runBoth(all, undefined, new Pipeline(role));
+          const { tree } = pipeline.database;
+          const paths = [...tree.nodes()].map((node) => (node.path === '' ? '/' : node.path));
+          expect(paths.sort()).toEqual([...model.tree.nodes.keys()].sort());
+          for (const node of tree.nodes()) {
+            const plain = model.tree.nodes.get(node.path === '' ? '/' : node.path);
+            expect(wireStat(node)).toEqual(wireStatOf(model.tree.stat(node.path) as NodeStat));
+            expect(new TextDecoder().decode(node.data ?? EMPTY)).toBe(plain?.data);
+            if (!node.path.startsWith('/zookeeper') && node.path !== '') {
+              expect(tree.acl(node)).toEqual(aclOf(plain?.perms ?? 0));
+            }
           }
-        }
-        expect(pipeline.prep.outstandingCount).toBe(0);
-        for (const bytes of pipeline.log) {
-          const { txn } = decodeTxn(bytes);
-          if (txn.type === OpCode.error) seen.add(txn.body.err);
-        }
-      }),
-      { numRuns: 400 },
-    );
-    // The operations are varied enough to meet every kind of refusal.
-    for (const err of [-6, -8, -101, -102, -103, -108, -110, -111, -112])
-      expect(seen).toContain(err);
-  });
+          expect(pipeline.prep.outstandingCount).toBe(0);
+          for (const bytes of pipeline.log) {
+            const { txn } = decodeTxn(bytes);
+            if (txn.type === OpCode.error) seen.add(txn.body.err);
+          }
+        }),
+        { numRuns: 400 },
+      );
+      // The operations are varied enough to meet every kind of refusal.
+      for (const err of [-6, -8, -101, -102, -103, -108, -110, -111, -112])
+        expect(seen).toContain(err);
+    },
+  );
 
   it('leaves no trace of a multi that fails', () => {
     fc.assert(

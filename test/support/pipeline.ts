@@ -37,6 +37,9 @@ export function request(type: number, body: Uint8Array, options: RequestOptions 
   return { origin, sessionId: session, cxid: 1, type, body, authinfo };
 }
 
+/** A learner applies what it decodes. A leader applies what it has decided, and uses the checksums of that decision. */
+type AppliesAs = 'leader' | 'learner';
+
 export class Pipeline {
   readonly database = new Database();
   readonly prep: Prep;
@@ -46,8 +49,10 @@ export class Pipeline {
   session: 'ok' | 'expired' | 'moved' = 'ok';
   /** Sessions whose closing has been decided, as a tracker would know them. */
   readonly #closed = new Set<bigint>();
+  readonly #appliesAs: AppliesAs;
 
-  constructor() {
+  constructor(appliesAs: AppliesAs = 'learner') {
+    this.#appliesAs = appliesAs;
     this.prep = new Prep(this.database, (sessionId) =>
       this.#closed.has(sessionId) ? 'expired' : this.session,
     );
@@ -61,7 +66,7 @@ export class Pipeline {
       this.lastZxid = zxid;
       const bytes = encodeTxn(prepared.txn);
       this.log.push(bytes);
-      this.#pending.push(decodeTxn(bytes));
+      this.#pending.push(this.#appliesAs === 'leader' ? prepared.txn : decodeTxn(bytes));
       if (type === OpCode.closeSession) this.#closed.add(prepared.txn.header.clientId);
     }
     return prepared;
