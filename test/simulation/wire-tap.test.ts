@@ -147,15 +147,15 @@ describe('the wire tap in simulation', () => {
         find: 'this.#proposed(packet, (decided) => this.#log(decided));',
         replacement: `this.#proposed(packet, (decided) => {
           this.#log(decided);
-          const entry = this.#pending.at(-1);
-          if (entry !== undefined) entry.isCommitted = true;
+          this.#pending.commit(decided.zxid);
           this.#applyCommitted();
         });`,
       },
       {
         file: 'src/server/core/follower.ts',
-        find: '    if (entry?.decided.zxid !== zxid) {',
-        replacement: '    if (entry === undefined) return;\n    if (entry.decided.zxid !== zxid) {',
+        find: 'const entry = this.#pending.commit(zxid);',
+        replacement:
+          'const entry = this.#pending.commit(zxid);\n    if (entry === undefined) return;',
       },
     );
     const found = firstOf(/^acknowledged-without-quorum$/, seeds(3, [], 3), make);

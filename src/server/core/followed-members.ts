@@ -59,10 +59,10 @@ export class FollowedMembers {
    * The leader has sent UPTODATE, so its members are committed, unless their own transaction is among those that still wait
    * for their commit.
    */
-  activateAnnounced(pending: ReadonlyArray<{ readonly decided: DecidedTxn }>): void {
+  activateAnnounced(pending: readonly DecidedTxn[]): void {
     const members = this.#announced;
     if (members === undefined) return;
-    if (pending.every(({ decided }) => decided.zxid !== members.version)) this.#change(members);
+    if (pending.every(({ zxid }) => zxid !== members.version)) this.#change(members);
   }
 
   /** A change is committed. `successor` is the server that leads from then on. */

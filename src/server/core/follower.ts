@@ -38,6 +38,7 @@ import { chooseMaster, ObserverMaster } from './observer-master.ts';
 import { PacketConnection } from './packet-connection.ts';
 import type { Request } from './pipeline/request.ts';
 import { isWellFormed } from './pipeline/well-formed.ts';
+import { type ReceivedProposal, ReceivedProposals } from './proposal.ts';
 import { ReceivedSnapshot } from './received-snapshot.ts';
 import type { DecidedTxn, Replica } from './replica.ts';
 import type { Role } from './role.ts';
@@ -49,13 +50,6 @@ const DIAL_ATTEMPTS = 100;
 const DIAL_PAUSE_MS = 10;
 
 type Phase = 'connecting' | 'discovery' | 'synchronization' | 'snapshot' | 'waiting' | 'broadcast';
-
-interface QueuedProposal {
-  readonly decided: DecidedTxn;
-  isCommitted: boolean;
-  /** Set by the commit of a change of the members: the server that leads from then on. */
-  successor?: number;
-}
 
 export class Follower implements Role, ServingRole {
   readonly mode: 'follower' | 'observer';
@@ -72,7 +66,7 @@ export class Follower implements Role, ServingRole {
    * Received proposals that are not applied yet. Before NEWLEADER they are part of the leader's history,
    * later they are new transactions.
    */
-  readonly #pending: QueuedProposal[] = [];
+  readonly #pending = new ReceivedProposals();
   /**
    * Transactions that are logged but not yet acknowledged, in order. A commit may arrive before this
    * server's own disk has the transaction.
@@ -120,7 +114,7 @@ export class Follower implements Role, ServingRole {
     if (this.#phase !== 'broadcast') return undefined;
     // A change of the members is logged after it is saved. If the role ends before, this server never had it.
     const { lastLogged } = this.#replica.storage;
-    return this.#pending.map(({ decided }) => decided).filter(({ zxid }) => zxid <= lastLogged);
+    return this.#pending.all().filter(({ zxid }) => zxid <= lastLogged);
   }
 
   start(): void {
@@ -411,7 +405,7 @@ export class Follower implements Role, ServingRole {
     }
     this.#lastQueued = zxid;
     this.#context.trace('ProposalReceived', { zxid });
-    this.#pending.push({ decided: { zxid, txn: decodeTxn(bytes), bytes }, isCommitted: false });
+    this.#pending.push({ zxid, txn: decodeTxn(bytes), bytes });
   }
 
   /**
@@ -422,7 +416,7 @@ export class Follower implements Role, ServingRole {
     const { type, data } = packet;
     const isChange = type === PacketType.informAndActivate && data !== null;
     this.#queue(isChange ? { ...packet, data: data.subarray(8) } : packet);
-    const entry = this.#pending.at(-1);
+    const entry = this.#pending.newest;
     if (this.#isEnded || entry === undefined) return;
     this.#markCommitted(entry.decided.zxid);
     if (isChange) entry.successor = Number(new JuteReader(data).long());
@@ -441,15 +435,14 @@ export class Follower implements Role, ServingRole {
     entry.successor = Number(new JuteReader(packet.data ?? new Uint8Array(0)).long());
   }
 
-  #markCommitted(zxid: Zxid): QueuedProposal | undefined {
+  #markCommitted(zxid: Zxid): ReceivedProposal | undefined {
     this.#context.metrics.counts.learnerCommitReceivedCount++;
-    const entry = this.#pending.find(({ isCommitted }) => !isCommitted);
-    if (entry?.decided.zxid !== zxid) {
+    const entry = this.#pending.commit(zxid);
+    if (entry === undefined) {
       this.#end(`COMMIT of ${formatHex(zxid)} matches no proposal`);
       return undefined;
     }
     this.#context.trace('CommitReceived', { zxid });
-    entry.isCommitted = true;
     return entry;
   }
 
@@ -469,8 +462,8 @@ export class Follower implements Role, ServingRole {
   #takeHistory(zxid: Zxid, done: () => void): void {
     const { storage } = this.#replica;
     let last: Zxid | undefined;
-    while (this.#pending[0]?.isCommitted === true) {
-      const { decided } = this.#pending.shift() as QueuedProposal;
+    while (this.#pending.hasCommitted) {
+      const { decided } = this.#pending.takeCommitted();
       storage.append(decided.zxid, decided.bytes);
       this.#replica.apply(decided);
       last = decided.zxid;
@@ -521,7 +514,7 @@ export class Follower implements Role, ServingRole {
   }
 
   #activate(): void {
-    this.#members.activateAnnounced(this.#pending);
+    this.#members.activateAnnounced(this.#pending.all());
     if (this.#isEnded) return;
     if (this.#membership.isChangeable) this.#replica.showMembers(this.#membership.active);
     this.#send({ type: PacketType.ack, zxid: zxidOf(this.#epoch, 0) });
@@ -544,11 +537,7 @@ export class Follower implements Role, ServingRole {
       );
     }
     // Proposals that are left over from the synchronization are logged and acknowledged like new ones.
-    const queued = this.#pending.splice(0);
-    for (const entry of queued) {
-      this.#pending.push(entry);
-      this.#log(entry.decided);
-    }
+    for (const decided of this.#pending.all()) this.#log(decided);
     this.#applyCommitted();
   }
 
@@ -563,8 +552,8 @@ export class Follower implements Role, ServingRole {
 
   /** A reply may let a client send a request that the leader does not take, which ends the role. */
   #applyCommitted(): void {
-    while (!this.#isEnded && this.#pending[0]?.isCommitted === true) {
-      const { decided, successor } = this.#pending.shift() as QueuedProposal;
+    while (!this.#isEnded && this.#pending.hasCommitted) {
+      const { decided, successor } = this.#pending.takeCommitted();
       this.#replica.apply(decided);
       this.#observerMaster?.inform(decided, successor);
       if (successor !== undefined) this.#members.commit(decided.txn, successor);
@@ -623,7 +612,7 @@ export class Follower implements Role, ServingRole {
   /** Queues a new proposal. Proposed members are saved before the transaction can be logged, and so acknowledged. */
   #proposed(packet: QuorumPacket, action: (decided: DecidedTxn) => void): void {
     this.#queue(packet);
-    const decided = this.#pending.at(-1)?.decided;
+    const decided = this.#pending.newest?.decided;
     if (this.#isEnded || decided === undefined) return;
     const save = (saved: () => void): void => this.#members.propose(decided.txn, saved);
     if (this.#members.isChange(decided.txn)) this.#blockUntilSaved(save, () => action(decided));

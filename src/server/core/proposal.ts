@@ -1,5 +1,9 @@
-/** A transaction that the leader has proposed and not committed yet. Upstream: Leader.Proposal. */
+/**
+ * Transactions between their proposal and their commit, as a leader and as a learner keeps them.
+ * Upstream: Leader.Proposal, FollowerZooKeeperServer.pendingTxns.
+ */
 import { assert } from '../../base/assert.ts';
+import { Queue } from '../../base/queue.ts';
 import type { Zxid } from '../../base/zxid.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 import type { DecidedTxn } from './replica.ts';
@@ -11,20 +15,15 @@ export interface Proposal {
   readonly syncs: LearnerHandler[];
 }
 
-/**
- * Proposals with consecutive zxids, oldest first. A map with bigints as keys is slow, and `shift` of an array copies all other
- * entries once there are more than about 10,000.
- */
+/** The proposals of a leader. They have consecutive zxids. A map with bigints as keys would be slow. */
 export class Proposals {
-  #queue: Proposal[] = [];
-  /** Proposals before this index are removed; cut off now and then. */
-  #head = 0;
+  readonly #queue = new Queue<Proposal>();
 
   get oldest(): Proposal | undefined {
-    return this.#queue.at(this.#head);
+    return this.#queue.at(0);
   }
   get newest(): Proposal | undefined {
-    return this.#queue.at(-1);
+    return this.#queue.at(this.#queue.length - 1);
   }
 
   push(proposal: Proposal): void {
@@ -32,23 +31,63 @@ export class Proposals {
   }
 
   removeOldest(): void {
-    this.#head++;
-    if (2 * this.#head < this.#queue.length) return;
-    this.#queue = this.#queue.slice(this.#head);
-    this.#head = 0;
+    this.#queue.shift();
   }
 
   get(zxid: Zxid): Proposal | undefined {
     const first = this.oldest?.decided.zxid;
     if (first === undefined || zxid < first) return undefined;
-    const proposal = this.#queue.at(this.#head + (zxid === first ? 0 : Number(zxid - first)));
+    const proposal = this.#queue.at(zxid === first ? 0 : Number(zxid - first));
     if (proposal === undefined) return undefined;
     assert(proposal.decided.zxid === zxid, 'proposals have consecutive zxids', { zxid, first });
     return proposal;
   }
 
-  /** A copy of the list. */
+  /** A copy of the list, oldest first. */
   all(): readonly Proposal[] {
-    return this.#queue.slice(this.#head);
+    return this.#queue.all();
+  }
+}
+
+export interface ReceivedProposal {
+  readonly decided: DecidedTxn;
+  /** Set by the commit of a change of the members: the server that leads from then on. */
+  successor?: number;
+}
+
+/** The proposals that a learner has received and not applied yet. The oldest ones may be committed. */
+export class ReceivedProposals {
+  readonly #queue = new Queue<ReceivedProposal>();
+  #committedCount = 0;
+
+  get newest(): ReceivedProposal | undefined {
+    return this.#queue.at(this.#queue.length - 1);
+  }
+  get hasCommitted(): boolean {
+    return this.#committedCount > 0;
+  }
+
+  push(decided: DecidedTxn): void {
+    this.#queue.push({ decided });
+  }
+
+  /** Commits the oldest proposal that is not committed, and returns it. Undefined, and no change, unless it has this zxid. */
+  commit(zxid: Zxid): ReceivedProposal | undefined {
+    const proposal = this.#queue.at(this.#committedCount);
+    if (proposal?.decided.zxid !== zxid) return undefined;
+    this.#committedCount++;
+    return proposal;
+  }
+
+  /** Removes the oldest proposal, which must be committed. */
+  takeCommitted(): ReceivedProposal {
+    assert(this.hasCommitted, 'only a committed proposal is applied');
+    this.#committedCount--;
+    return this.#queue.shift() as ReceivedProposal;
+  }
+
+  /** Their transactions, oldest first. */
+  all(): DecidedTxn[] {
+    return this.#queue.all().map(({ decided }) => decided);
   }
 }

@@ -1,0 +1,36 @@
+/** First in, first out. `shift` of an array copies all other entries if it has few of them, or more than about 10,000. */
+export class Queue<T> {
+  /** Entries before `#head` are removed, and undefined. They are cut off now and then. */
+  #entries: Array<T | undefined> = [];
+  #head = 0;
+
+  get length(): number {
+    return this.#entries.length - this.#head;
+  }
+
+  /** The oldest entry has the index 0. Undefined if there is no entry with this index. */
+  at(index: number): T | undefined {
+    return index >= 0 && index < this.length ? this.#entries[this.#head + index] : undefined;
+  }
+
+  push(entry: T): void {
+    this.#entries.push(entry);
+  }
+
+  /** Removes the oldest entry and returns it. Undefined if the queue is empty. */
+  shift(): T | undefined {
+    if (this.length === 0) return undefined;
+    const entry = this.#entries[this.#head];
+    this.#entries[this.#head++] = undefined;
+    if (this.#head >= this.length) {
+      this.#entries = this.#entries.slice(this.#head);
+      this.#head = 0;
+    }
+    return entry;
+  }
+
+  /** A copy of the entries, oldest first. */
+  all(): T[] {
+    return this.#entries.slice(this.#head) as T[];
+  }
+}
