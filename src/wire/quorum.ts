@@ -6,6 +6,7 @@
  * After a SNAP packet a raw snapshot stream follows, then the ustring "BenWasHere". Upstream:
  * QuorumPacket, Leader (constants), LearnerInfo.
  */
+import { longOf } from '../base/long.ts';
 import { Id } from './client.ts';
 import {
   type BufferMemory,
@@ -119,6 +120,9 @@ export function tryReadPacket(
   if (at + 4 > bytes.length) return undefined;
   at += 4 + lengthAt(bytes, at, maxSizeBytes);
   if (at + 4 > bytes.length) return undefined;
+  if (buffers === 'view' && intAt(bytes, at) === -1) {
+    return { packet: packetWithoutIdentities(bytes, offset, at), next: at + 4 };
+  }
   const count = lengthAt(bytes, at, maxSizeBytes);
   at += 4;
   for (let index = 0; index < 2 * count; index++) {
@@ -131,6 +135,18 @@ export function tryReadPacket(
   if (at > bytes.length) return undefined;
   const reader = new JuteReader(bytes, offset, maxSizeBytes, buffers);
   return { packet: QuorumPacket.read(reader), next: reader.offset };
+}
+
+/** What `QuorumPacket` reads if the authinfo at `dataEnd` is null, as it is in most packets. The length of the data must be valid. */
+function packetWithoutIdentities(bytes: Uint8Array, start: number, dataEnd: number): QuorumPacket {
+  const dataStart = start + 16;
+  const isNull = dataEnd === dataStart && intAt(bytes, start + 12) === -1;
+  return {
+    type: intAt(bytes, start),
+    zxid: longOf(intAt(bytes, start + 4), intAt(bytes, start + 8)),
+    data: isNull ? null : bytes.subarray(dataStart, dataEnd),
+    authinfo: null,
+  };
 }
 
 function lengthAt(bytes: Uint8Array, at: number, maxSizeBytes: number): number {

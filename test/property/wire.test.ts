@@ -78,6 +78,7 @@ const decoders: ReadonlyArray<readonly [string, (bytes: Uint8Array) => unknown]>
   ['notification', decodeNotification],
   ['initial message', (bytes) => tryReadInitialMessage(bytes, 0)],
   ['packet', (bytes) => quorum.tryReadPacket(bytes, 0)],
+  ['packet as a view', (bytes) => quorum.tryReadPacket(bytes, 0, 'view')],
   ['touches', quorum.decodeTouches],
   ['forwarded request', quorum.decodeForwarded],
   ['reply', (bytes) => client.readReply(bytes)],
@@ -444,6 +445,7 @@ describe('streams', () => {
           queue.push(chunk);
           for (;;) {
             const read = quorum.tryReadPacket(queue.bytes, queue.offset);
+            expect(quorum.tryReadPacket(queue.bytes, queue.offset, 'view')).toEqual(read);
             if (read === undefined) break;
             received.push(read.packet);
             queue.consume(read.next - queue.offset);
