@@ -3,6 +3,9 @@ import { Client } from 'pg';
 import { checkSetFull } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 
+/** The code of the error with which a standby refuses a write. */
+const READ_ONLY = '25006';
+
 /** A standby becomes the primary when it cannot reach the other server; the older of two primaries gives way. */
 const failover = (id: number, host: string, other: string, options: string) => `
 export PATH=$PATH:/usr/lib/postgresql/15/bin PGDATA=$PWD/data/main PGUSER=postgres PGCONNECT_TIMEOUT=2
@@ -63,7 +66,9 @@ const writes = (name: string, options: string) =>
       },
       read: async (db) => {
         // A new standby hides the writes that waited for it until another write comes. Only the primary takes this one.
-        await db.query('UPDATE numbers SET number = number').catch(() => {});
+        await db.query('UPDATE numbers SET number = number').catch((error) => {
+          if (error.code !== READ_ONLY) throw error;
+        });
         return (await db.query('SELECT number FROM numbers')).rows.map((row) => row.number);
       },
     },
