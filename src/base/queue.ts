@@ -1,4 +1,4 @@
-/** First in, first out. `shift` of an array copies all other entries if it has few of them, or more than about 10,000. */
+/** First in, first out, in constant time on average. `shift` of an array may copy all other entries. */
 export class Queue<T> {
   /** Entries before `#head` are removed, and undefined. They are cut off now and then. */
   #entries: Array<T | undefined> = [];

@@ -41,7 +41,7 @@ const inOneBlock = {
   footer: { js: '}' },
 } satisfies BuildOptions;
 
-/** Programs that are built in one block. They export nothing, and have no `await` outside of functions. */
+/** Programs that are built in one block. They can have no exports, no `await` outside of functions, and of `import.meta` only `url`. */
 const BLOCK_PROGRAMS = ['src/server/main.ts', 'bench/server/run.ts'];
 
 /**

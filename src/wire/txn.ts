@@ -69,7 +69,7 @@ export interface NodeSums {
   readonly pathSum: number;
   /** CRC-32 of its path and its data. */
   readonly content: number;
-  /** What its stat adds to that. */
+  /** The sum of its new stat (`server/core/tree/stat-sum.ts`). Only a setData uses it. */
   readonly stat: { readonly sum: number };
 }
 
