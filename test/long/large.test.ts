@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { measureNodes } from '../../bench/large/nodes.ts';
 import { measureSessions } from '../../bench/large/sessions.ts';
 import { bundleServer, type SourcePatch } from '../../src/harness/bundle.ts';
+import { largeBugs } from '../support/large-bugs.ts';
 
 const quiet = (): void => undefined;
 
@@ -22,22 +23,12 @@ describe('sessions that lose their leader', () => {
   });
 
   test('are missed if a new leader refuses one of them', async () => {
-    const lost = await lostSessions({
-      file: 'src/server/core/primary.ts',
-      find: 'const isValid = this.touch(sessionId, timeoutMs);',
-      replacement: `
-        globalThis.asked = (globalThis.asked ?? 0) + 1;
-        const isValid = globalThis.asked !== 50 && this.touch(sessionId, timeoutMs);`,
-    });
+    const lost = await lostSessions(largeBugs.sessionRefused);
     expect(lost.sessions).toBe(1);
   });
 
   test('are missed if their watches are not set again', async () => {
-    const lost = await lostSessions({
-      file: 'src/server/core/watch/catch-up.ts',
-      find: "else watches.add(connection, 'data', path);\n  }\n  for (const path of restored.existWatches)",
-      replacement: '}\n  for (const path of restored.existWatches)',
-    });
+    const lost = await lostSessions(largeBugs.watchesForgotten);
     expect(lost.watches).toBe(20);
   });
 });
@@ -48,11 +39,7 @@ describe('nodes', () => {
   });
 
   test('are missed if a snapshot loses one of them', async () => {
-    const lost = await lostNodes({
-      file: 'src/server/core/database.ts',
-      find: 'encodedNode: (path, data, view, at) =>',
-      replacement: "encodedNode: (path, data, view, at) => path.endsWith('/node-77') ||",
-    });
+    const lost = await lostNodes(largeBugs.nodeNotLoaded);
     expect(lost['nodes at the observer']).toBe(1);
   });
 });

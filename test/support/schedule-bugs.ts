@@ -43,27 +43,27 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
   zk4643EpochBeforeLog: [
     {
       file: FOLLOWER,
-      find: `      this.#whenFlushed(last, () => {
-        storage.saveCurrentEpoch(this.#epoch, () => {
-          if (this.#isEnded) return;
-          this.#context.trace('CurrentEpochSaved', { epoch: this.#epoch });
-`,
-      replacement: `      storage.flush();
+      find: `    this.#whenFlushed(last, () => {
       storage.saveCurrentEpoch(this.#epoch, () => {
+        if (this.#isEnded) return;
         this.#context.trace('CurrentEpochSaved', { epoch: this.#epoch });
-        this.#whenFlushed(last, () => {
-          if (this.#isEnded) return;
+`,
+      replacement: `    storage.flush();
+    storage.saveCurrentEpoch(this.#epoch, () => {
+      this.#context.trace('CurrentEpochSaved', { epoch: this.#epoch });
+      this.#whenFlushed(last, () => {
+        if (this.#isEnded) return;
 `,
     },
   ],
   zk4785DiffNotLogged: [
     {
       file: FOLLOWER,
-      find: `        storage.append(decided.zxid, decided.bytes);
-        this.#replica.apply(decided);
-        last = decided.zxid;
+      find: `      storage.append(decided.zxid, decided.bytes);
+      this.#replica.apply(decided);
+      last = decided.zxid;
 `,
-      replacement: '        this.#replica.apply(decided);\n',
+      replacement: '      this.#replica.apply(decided);\n',
     },
   ],
   zk4394CommitForgotten: [
@@ -125,8 +125,8 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
     },
     {
       file: LEADER,
-      find: '    this.#replica.log(decided);\n',
-      replacement: '    this.#replica.log(decided);\n    this.#commitReady();\n',
+      find: 'this.#replica.log(decided);\n',
+      replacement: 'this.#replica.log(decided);\n    this.#commitReady();\n',
     },
   ],
 };
