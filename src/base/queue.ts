@@ -1,6 +1,6 @@
 /** First in, first out, in constant time on average. `shift` of an array may copy all other entries. */
 export class Queue<T> {
-  /** Entries before `#head` are removed, and undefined. They are cut off now and then. */
+  /** The places before `#head` are empty. `shift` cuts them off when they are half of the array. */
   #entries: Array<T | undefined> = [];
   #head = 0;
 
@@ -8,7 +8,7 @@ export class Queue<T> {
     return this.#entries.length - this.#head;
   }
 
-  /** The oldest entry has the index 0. Undefined if there is no entry with this index. */
+  /** Returns the entry at `index`, where 0 is the oldest one. Returns undefined if the queue has no such entry. */
   at(index: number): T | undefined {
     return index >= 0 && index < this.length ? this.#entries[this.#head + index] : undefined;
   }
@@ -17,7 +17,7 @@ export class Queue<T> {
     this.#entries.push(entry);
   }
 
-  /** Removes the oldest entry and returns it. Undefined if the queue is empty. */
+  /** Removes the oldest entry and returns it. Returns undefined if the queue is empty. */
   shift(): T | undefined {
     if (this.length === 0) return undefined;
     const entry = this.#entries[this.#head];

@@ -137,14 +137,12 @@ export function tryReadPacket(
   return { packet: QuorumPacket.read(reader), next: reader.offset };
 }
 
-/** What `QuorumPacket` reads if the authinfo at `dataEnd` is null, as it is in most packets. The length of the data must be valid. */
+/** Reads a packet whose authinfo is null, as most are. The caller has checked the length of the data, which ends at `dataEnd`. */
 function packetWithoutIdentities(bytes: Uint8Array, start: number, dataEnd: number): QuorumPacket {
-  const dataStart = start + 16;
-  const isNull = dataEnd === dataStart && intAt(bytes, start + 12) === -1;
   return {
     type: intAt(bytes, start),
     zxid: longOf(intAt(bytes, start + 4), intAt(bytes, start + 8)),
-    data: isNull ? null : bytes.subarray(dataStart, dataEnd),
+    data: intAt(bytes, start + 12) === -1 ? null : bytes.subarray(start + 16, dataEnd),
     authinfo: null,
   };
 }

@@ -71,7 +71,7 @@ export class ReceivedProposals {
     this.#queue.push({ decided });
   }
 
-  /** Commits the oldest proposal that is not committed, and returns it. Undefined, and no change, unless it has this zxid. */
+  /** Commits and returns the oldest proposal that is not committed. If its zxid differs, changes nothing and returns undefined. */
   commit(zxid: Zxid): ReceivedProposal | undefined {
     const proposal = this.#queue.at(this.#committedCount);
     if (proposal?.decided.zxid !== zxid) return undefined;
@@ -86,7 +86,7 @@ export class ReceivedProposals {
     return this.#queue.shift() as ReceivedProposal;
   }
 
-  /** Their transactions, oldest first. */
+  /** Returns the transactions of all proposals, oldest first. */
   all(): DecidedTxn[] {
     return this.#queue.all().map(({ decided }) => decided);
   }
