@@ -12,7 +12,8 @@
  * heartbeats have a queue of their own. Otherwise a leader whose clients ask for much at once is silent for
  * seconds, and loses its followers.
  *
- * A batch ends with the event `turn-ended`, if the core waits for it. If the event loop has time to spare, small
+ * A batch ends with the event `turn-ended`, if the core waits for it. While new connections come, this event waits for a later
+ * batch. If the event loop has time to spare, small
  * flushes come last. They are then done in this thread, and their completions are handled at once. After a batch the driver
  * may poll for the next request (`polling.ts`).
  *
@@ -22,6 +23,7 @@
  * If there is a trace file, all effects wait. Trace lines of a step reach the operating system before any other
  * effect of that step. So if a message or a flush is visible, its trace line survives a `kill -9`.
  */
+import { performance } from 'node:perf_hooks';
 import { AssertionError, assert, unreachable } from '../../base/assert.ts';
 import type { Clocks, Core, Effects } from '../../base/core.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -52,6 +54,8 @@ export interface DriverOptions extends SocketOptions, TimerOptions {
 /** Exit code of a broken invariant (EX_SOFTWARE). */
 export const CRASH_EXIT_CODE = 70;
 const BATCH_BUDGET_MS = 10;
+/** A turn goes on for at most so long because connections come. */
+const ACCEPTING_MAX_MS = 2;
 const REMEMBERED_EVENTS = 32;
 
 /** A crash dump lists the last events by type and subject. The subject is a connection, a timer or a file operation. */
@@ -72,6 +76,9 @@ export class Driver {
   #scheduled: NodeJS.Immediate | undefined;
   #isStepping = false;
   #isTurnAwaited = false;
+  /** Since when the core waits for the end of the turn. */
+  #awaitedMs = 0;
+  #acceptedCount = 0;
   #ended = false;
   readonly #clocks: { -readonly [K in keyof Clocks]: Clocks[K] } = { now: -1, wallMs: 0 };
   readonly #commands = new Map<number, (answer: CommandAnswer) => void>();
@@ -149,12 +156,23 @@ export class Driver {
     this.#handle(this.#urgent);
     this.#handle(this.#queue);
     if (this.#ended) return;
-    if (this.#isTurnAwaited) {
+    const goesOn = this.#mayAcceptMore() && this.#clocks.now - this.#awaitedMs < ACCEPTING_MAX_MS;
+    if (this.#isTurnAwaited && !goesOn) {
       this.#isTurnAwaited = false;
       this.#step({ type: 'turn-ended' });
       if (this.#ended) return;
     }
     this.#sockets.flush();
+  }
+
+  /**
+   * Whether more connections may wait to be accepted. Node.js accepts only one each time that it polls. If the turn ended after
+   * each of them, each new session would need a flush of its own.
+   */
+  #mayAcceptMore(): boolean {
+    const before = this.#acceptedCount;
+    this.#acceptedCount = this.#sockets.acceptedCount;
+    return this.#acceptedCount > before;
   }
 
   /** Returns the monotonic time. To read a clock takes longer than many a step, so the wall clock is read once in a millisecond. */
@@ -257,6 +275,7 @@ export class Driver {
         this.#files.request(effect.operation, effect.request);
         break;
       case 'await-turn':
+        if (!this.#isTurnAwaited) this.#awaitedMs = this.#clocks.now;
         this.#isTurnAwaited = true;
         break;
       case 'command-answered':

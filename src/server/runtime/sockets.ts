@@ -115,6 +115,11 @@ export class Sockets {
     this.#urgent = options.urgent ?? new Set();
   }
 
+  /** Connections that were accepted so far. */
+  get acceptedCount(): number {
+    return (this.#nextAcceptedId - 1) / 2;
+  }
+
   listen(listener: string, host: string, port: number): void {
     assert(!this.#listeners.has(listener), 'a listener is opened once', { listener });
     const server = createServer({ allowHalfOpen: true, noDelay: true });

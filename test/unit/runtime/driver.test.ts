@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -172,6 +173,36 @@ describe('driver', () => {
     while (core.of('turn-ended').length === 0) await pass(1);
     const types = core.events.map(({ type }) => type);
     expect(types).toEqual(['started', 'timer-fired', 'timer-fired', 'turn-ended']);
+  });
+
+  /** Eight connections wait at once, and the core awaits a turn for each. Returns how many it had at the end of the first turn. */
+  async function acceptedInFirstTurn(port: number, msPerConnection: number): Promise<number> {
+    let now = 0;
+    const { core, driver } = open({ clock: { now: () => now, wallMs: () => now } });
+    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port });
+    driver.start(1, 'seed');
+    while (core.of('listening').length + core.of('listen-failed').length === 0) await pass(1);
+    core.react = ({ type }, effects) => {
+      if (type !== 'connection-accepted') return;
+      effects.push({ type: 'await-turn' });
+      now += msPerConnection;
+    };
+    // This thread is blocked until the other process has made all connections.
+    const connectAll = `for (let n = 0; n < 8; n++) net.connect(${port}, '127.0.0.1').unref()`;
+    execFileSync(process.execPath, ['-e', connectAll]);
+    while (core.of('connection-accepted').length < 8) await pass(1);
+    while (core.of('turn-ended').length === 0) await pass(1);
+    const types = core.events.map(({ type }) => type);
+    const first = types.slice(0, types.indexOf('turn-ended'));
+    return first.filter((type) => type === 'connection-accepted').length;
+  }
+
+  test('connections that wait together come in one turn', async () => {
+    expect(await acceptedInFirstTurn(21_971, 0)).toBe(8);
+  });
+
+  test('a turn ends after two milliseconds, although more connections wait', async () => {
+    expect(await acceptedInFirstTurn(21_972, 1)).toBe(2);
   });
 
   test('trace lines are in the file before any other effect of their step', async () => {
