@@ -3,6 +3,8 @@
  * the digest of a znode. Both are incremental: pass the value so far to continue it. Upstream:
  * java.util.zip.Adler32 and CRC32.
  */
+import { setBytes } from '../base/slab.ts';
+
 export const ADLER32_EMPTY = 1;
 
 const encoder = new TextEncoder();
@@ -22,7 +24,7 @@ const ADLER_BLOCK_WORDS = 22;
 function copyWords(bytes: Uint8Array, start: number, stop: number): number {
   const end = Math.min(start + copy.length, stop);
   // A part of an array is slow to make.
-  copy.set(end - start === bytes.length ? bytes : bytes.subarray(start, end));
+  setBytes(copy, end - start === bytes.length ? bytes : bytes.subarray(start, end), 0);
   return (end - start) >>> 2;
 }
 

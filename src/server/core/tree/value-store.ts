@@ -10,6 +10,7 @@
  *   entry := int owner, -1 if it is not used · int length · bytes, up to a multiple of 8
  */
 import { assert } from '../../../base/assert.ts';
+import { setBytes } from '../../../base/slab.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 /** A tree with little data begins with less. */
@@ -89,7 +90,7 @@ export class ValueStore {
     const at = (place & PLACE_IN_CHUNK) << STEP_BITS;
     if (view === undefined || entryBytes(length) !== entryBytes(value.length)) return false;
     view.setInt32(at + 4, value.length);
-    bytes.set(value, at + HEADER_BYTES);
+    setBytes(bytes, value, at + HEADER_BYTES);
     return true;
   }
 
@@ -98,7 +99,7 @@ export class ValueStore {
     const view = chunk.view as DataView;
     view.setInt32(at, owner);
     view.setInt32(at + 4, value.length);
-    chunk.bytes.set(value, at + HEADER_BYTES);
+    setBytes(chunk.bytes, value, at + HEADER_BYTES);
     chunk.endBytes += entryBytes(value.length);
     return ((this.#current << CHUNK_BITS) | (at >>> STEP_BITS)) >>> 0;
   }
