@@ -362,14 +362,6 @@ export class JuteWriter {
       view.setInt32(at + 4 * index, values[index] as number);
     }
   }
-  /** Writes the ints that `source` has at these places, counted from `start`. */
-  pickInts(source: Int32Array, start: number, places: Int32Array): void {
-    const at = this.#grow(4 * places.length);
-    const { view } = this.#scratch;
-    for (let index = 0; index < places.length; index++) {
-      view.setInt32(at + 4 * index, source[start + (places[index] as number)] as number);
-    }
-  }
   long(value: bigint): void {
     const at = this.#grow(8);
     setLong(this.#scratch.view, at, value);

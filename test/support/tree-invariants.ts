@@ -72,7 +72,7 @@ export function brokenInvariants(tree: DataTree): string[] {
   return problems;
 }
 
-function digestOf({ path, data, stat }: Znode): number {
+export function digestOf({ path, data, stat }: Znode): number {
   const bytes = Buffer.alloc(60);
   [stat.czxid, stat.mzxid, stat.pzxid, stat.ctime, stat.mtime].forEach((value, index) => {
     bytes.writeBigInt64BE(value, index * 8);

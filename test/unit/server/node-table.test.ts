@@ -3,6 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { PersistedStat } from '../../../src/server/core/snapshot-port.ts';
+import { pzxidOf } from '../../../src/server/core/tree/future-stat.ts';
 import type { Znode } from '../../../src/server/core/tree/node-row.ts';
 import { NodeTable } from '../../../src/server/core/tree/node-table.ts';
 import { childName, parentPath } from '../../../src/server/core/tree/path.ts';
@@ -15,6 +17,8 @@ import {
 } from '../../../src/server/core/tree/znode.ts';
 import { GetChildren2Response, GetChildrenResponse, Stat } from '../../../src/wire/client.ts';
 import { encode, JuteWriter } from '../../../src/wire/jute.ts';
+import { NodeEntry } from '../../../src/wire/snapshot.ts';
+import { digestOf } from '../../support/tree-invariants.ts';
 
 interface PlainNode {
   readonly data: Uint8Array;
@@ -247,4 +251,76 @@ test('a long list of children is encoded once for all clients that ask for it', 
   expect(isListOf(names.slice(1))).toBe(true);
   add('/list/last', table.get('/list'));
   expect(isListOf([...names.slice(1), 'last'])).toBe(true);
+});
+
+const anyLong = fc.oneof(fc.constant(0n), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n));
+const anyInt = fc.oneof(fc.constant(0), fc.integer());
+const anyStat = fc.record(
+  {
+    czxid: anyLong,
+    mzxid: anyLong,
+    ctime: anyLong,
+    mtime: anyLong,
+    version: anyInt,
+    cversion: anyInt,
+    aversion: anyInt,
+    ephemeralOwner: anyLong,
+    pzxid: anyLong,
+  },
+  { noNullPrototype: true },
+);
+
+/** Checks each way to read a node against the plain values. */
+function expectNode(node: Znode, aclKey: bigint, stat: PersistedStat): void {
+  const { path, data, dataLength } = node;
+  expect(node.stat).toEqual(stat);
+  expect(node.aclKey).toBe(aclKey);
+  expect(pzxidOf(node.futureStat)).toBe(stat.pzxid);
+  expect(node.renewDigest() >>> 0).toBe(digestOf(node));
+  const written = new JuteWriter();
+  node.writeEntry(written);
+  node.writeStat(written);
+  const plainly = new JuteWriter();
+  NodeEntry.write(plainly, { path, data, aclKey, stat });
+  Stat.write(plainly, wireStat({ stat, dataLength, childCount: 0 }));
+  expect(written.finish()).toEqual(plainly.finish());
+}
+
+test('a row keeps any stat, from a transaction or a snapshot, and leaves nothing to other nodes', () => {
+  fc.assert(
+    fc.property(anyLong, anyStat, anyStat, fc.boolean(), (aclKey, stat, later, isEncoded) => {
+      const table = new NodeTable();
+      const added = { path: '/a', data: Uint8Array.of(1), aclKey, stat };
+      const entry = encode(NodeEntry, added).slice();
+      const node = isEncoded
+        ? table.addEncoded('/a', added.data, new DataView(entry.buffer), 11, undefined)
+        : table.add(added, undefined);
+      expectNode(node, aclKey, stat);
+      node.setModified(later.mzxid, later.mtime, later.version);
+      node.pzxid = later.pzxid;
+      node.cversion = later.cversion;
+      node.aversion = later.aversion;
+      const { czxid, ctime, ephemeralOwner } = stat;
+      expectNode(node, aclKey, { ...later, czxid, ctime, ephemeralOwner });
+      table.remove(node);
+      const leaf = { ...added, aclKey: 1n, stat: createdStat(1n, 2n, 0n) };
+      for (const where of [table, new NodeTable()]) {
+        expectNode(where.add(leaf, undefined), 1n, leaf.stat);
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test('nodes that never had a child, an owner or a new ACL need less memory', () => {
+  const count = 100_000;
+  const bytesPerNode = (owner: bigint): number => {
+    const before = arrayBytes();
+    const table = new NodeTable();
+    const node = { data: null, aclKey: 1n, stat: createdStat(1n, 1n, owner) };
+    for (let index = 0; index < count; index++)
+      table.add({ path: `/${index}`, ...node }, undefined);
+    return (arrayBytes() - before) / table.size;
+  };
+  expect(bytesPerNode(7n) - bytesPerNode(0n)).toBeGreaterThan(40);
 });

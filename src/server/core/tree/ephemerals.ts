@@ -28,11 +28,11 @@ export class Ephemerals {
   add(session: bigint, row: number): void {
     const table = this.#table;
     const list = this.#lists.get(session);
-    table.setInteger(row, OLDER_EPHEMERAL, list?.youngest ?? NO_ROW);
-    table.setInteger(row, YOUNGER_EPHEMERAL, NO_ROW);
+    table.setExtra(row, OLDER_EPHEMERAL, list?.youngest ?? NO_ROW);
+    table.setExtra(row, YOUNGER_EPHEMERAL, NO_ROW);
     if (list === undefined) this.#lists.set(session, { oldest: row, youngest: row });
     else {
-      table.setInteger(list.youngest, YOUNGER_EPHEMERAL, row);
+      table.setExtra(list.youngest, YOUNGER_EPHEMERAL, row);
       list.youngest = row;
     }
     this.#count++;
@@ -43,12 +43,12 @@ export class Ephemerals {
     const table = this.#table;
     const list = this.#lists.get(session);
     if (list === undefined) return;
-    const older = table.integer(row, OLDER_EPHEMERAL);
-    const younger = table.integer(row, YOUNGER_EPHEMERAL);
+    const older = table.extra(row, OLDER_EPHEMERAL);
+    const younger = table.extra(row, YOUNGER_EPHEMERAL);
     if (older === NO_ROW) list.oldest = younger;
-    else table.setInteger(older, YOUNGER_EPHEMERAL, younger);
+    else table.setExtra(older, YOUNGER_EPHEMERAL, younger);
     if (younger === NO_ROW) list.youngest = older;
-    else table.setInteger(younger, OLDER_EPHEMERAL, older);
+    else table.setExtra(younger, OLDER_EPHEMERAL, older);
     if (list.oldest === NO_ROW) this.#lists.delete(session);
     this.#count--;
   }
@@ -56,7 +56,7 @@ export class Ephemerals {
   pathsOf(session: bigint): string[] {
     const paths: string[] = [];
     let row = this.#lists.get(session)?.oldest ?? NO_ROW;
-    for (; row !== NO_ROW; row = this.#table.integer(row, YOUNGER_EPHEMERAL)) {
+    for (; row !== NO_ROW; row = this.#table.extra(row, YOUNGER_EPHEMERAL)) {
       paths.push(this.#table.pathAt(row) as string);
     }
     return paths;

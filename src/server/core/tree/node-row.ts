@@ -8,7 +8,7 @@ import type { JuteWriter } from '../../../wire/jute.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
 import type { FutureStat } from './future-stat.ts';
 import { contentDigest, nodeDigest } from './node-digest.ts';
-import { Place, STAT_INTS, sumOfChange, sumOfInt, sumOfStat } from './stat-sum.ts';
+import { Place, STAT_INTS, sumOfInt, sumOfLong, sumOfStat } from './stat-sum.ts';
 import { NO_PLACE, type ValueStore } from './value-store.ts';
 import { shownOwner } from './znode.ts';
 
@@ -34,35 +34,47 @@ const STAT_SUM = 3;
 export const DATA = 4;
 /** The length of the data. The store has it too, but a read there often misses the cache of the processor. */
 export const DATA_LENGTH = 5;
-export const CHILD_COUNT = 6;
-const ACL_KEY = 7;
-/** The stat, in the order of the digest. */
-const STAT = 9;
-const CZXID = STAT + Place.czxid;
-const MZXID = STAT + Place.mzxid;
-const PZXID = STAT + Place.pzxid;
-const CTIME = STAT + Place.ctime;
-const MTIME = STAT + Place.mtime;
-const VERSION = STAT + Place.version;
-const CVERSION = STAT + Place.cversion;
-const AVERSION = STAT + Place.aversion;
-const OWNER = STAT + Place.owner;
+/** The low half of the key of the ACL. */
+const ACL_KEY = 6;
+const CZXID = 7;
+const MZXID = 9;
+const CTIME = 11;
+const MTIME = 13;
+const VERSION = 15;
 /** Other nodes are named by their rows. */
-export const PARENT = STAT + STAT_INTS;
-export const FIRST_CHILD = PARENT + 1;
-export const LAST_CHILD = PARENT + 2;
-export const OLDER_SIBLING = PARENT + 3;
-export const YOUNGER_SIBLING = PARENT + 4;
-/** Only of an ephemeral node: the neighbours among those of its session (`ephemerals.ts`). */
-export const OLDER_EPHEMERAL = PARENT + 5;
-export const YOUNGER_EPHEMERAL = PARENT + 6;
-export const INTEGERS = PARENT + 7;
+export const PARENT = 16;
+export const OLDER_SIBLING = 17;
+export const YOUNGER_SIBLING = 18;
+export const INTEGERS = 19;
 
-/** The places of the ints that follow the data of a node in a snapshot. */
+/**
+ * Places of the extras of a row. These integers are zero for most nodes of a large tree, which never had a child, an owner or a
+ * new ACL. A page of such nodes has no memory for them.
+ */
+export const CHILD_COUNT = 0;
+const CVERSION = 1;
+const AVERSION = 2;
+const OWNER = 3;
+/** The exclusive or of pzxid and czxid. */
+const PZXID_CHANGE = 5;
+const ACL_KEY_HIGH = 7;
+/** Only of a node that has children. */
+export const FIRST_CHILD = 8;
+export const LAST_CHILD = 9;
+/** Only of an ephemeral node: the neighbours among those of its session (`ephemerals.ts`). */
+export const OLDER_EPHEMERAL = 10;
+export const YOUNGER_EPHEMERAL = 11;
+export const EXTRAS = 12;
+/** Nothing is written to this array. */
+const noExtras = new Int32Array(PAGE_ROWS * EXTRAS);
+
+/** The stat of the node that is being added, in the order of the digest. */
+const newStat = new Int32Array(STAT_INTS);
+/** Its places, in the order of a snapshot. */
 const SNAPSHOT_PLACES = Int32Array.from([
-  ...[ACL_KEY, CZXID, MZXID, CTIME, MTIME].flatMap((place) => [place, place + 1]),
-  ...[VERSION, CVERSION, AVERSION],
-  ...[OWNER, PZXID].flatMap((place) => [place, place + 1]),
+  ...[Place.czxid, Place.mzxid, Place.ctime, Place.mtime].flatMap((place) => [place, place + 1]),
+  ...[Place.version, Place.cversion, Place.aversion],
+  ...[Place.owner, Place.pzxid].flatMap((place) => [place, place + 1]),
 ]);
 
 /** The usual keys of ACLs. A request needs the key several times, and a bigint is slow to make. */
@@ -70,6 +82,8 @@ const smallKeys = Array.from({ length: 64 }, (_, key) => BigInt(key));
 
 export class Page {
   integers: Int32Array;
+  /** Only `setExtra` may change them. */
+  extras: Int32Array = noExtras;
   /** Undefined where the row is free. */
   readonly paths: Array<string | undefined>;
   /** Its rows that can be used again, counted from its first one. */
@@ -82,26 +96,50 @@ export class Page {
     this.values = values;
   }
 
+  /** `at` is an index of `extras`. */
+  setExtra(at: number, value: number): void {
+    if (this.extras === noExtras) {
+      if (value === 0) return;
+      this.extras = new Int32Array(this.paths.length * EXTRAS);
+    }
+    this.extras[at] = value;
+  }
+
+  /** Sets the extras of a row to zero. `index` is counted from the first row of this page. */
+  clearExtras(index: number): void {
+    const { extras } = this;
+    if (extras === noExtras) return;
+    for (let place = 0; place < EXTRAS; place++) extras[index * EXTRAS + place] = 0;
+  }
+
   /** Doubles the rows. */
   grow(): void {
-    const { integers, paths } = this;
-    this.integers = new Int32Array(2 * integers.length);
-    this.integers.set(integers);
+    const { paths } = this;
+    this.integers = doubled(this.integers);
+    if (this.extras !== noExtras) this.extras = doubled(this.extras);
     for (let rows = paths.length; rows > 0; rows--) paths.push(undefined);
   }
+}
+
+function doubled(ints: Int32Array): Int32Array {
+  const larger = new Int32Array(2 * ints.length);
+  larger.set(ints);
+  return larger;
 }
 
 /** One node. It shows the present state until the node is removed. */
 export class Znode {
   readonly row: number;
   readonly #page: Page;
-  /** Where its integers begin. */
+  /** Where its integers and its extras begin. */
   readonly #at: number;
+  readonly #extraAt: number;
 
   constructor(page: Page, row: number) {
     this.row = row;
     this.#page = page;
     this.#at = (row & (PAGE_ROWS - 1)) * INTEGERS;
+    this.#extraAt = (row & (PAGE_ROWS - 1)) * EXTRAS;
   }
 
   /** "" for the root. */
@@ -132,7 +170,7 @@ export class Znode {
     return this.#page.integers[this.#at + DATA_LENGTH] as number;
   }
   get childCount(): number {
-    return this.#page.integers[this.#at + CHILD_COUNT] as number;
+    return this.#page.extras[this.#extraAt + CHILD_COUNT] as number;
   }
   /** What this node adds to the digest of the tree; see `nodeDigest`. */
   get digest(): number {
@@ -156,87 +194,149 @@ export class Znode {
   }
 
   get aclKey(): bigint {
-    const { integers } = this.#page;
-    const high = integers[this.#at + ACL_KEY] as number;
-    const low = integers[this.#at + ACL_KEY + 1] as number;
+    const high = this.#page.extras[this.#extraAt + ACL_KEY_HIGH] as number;
+    const low = this.#page.integers[this.#at + ACL_KEY] as number;
     return (high === 0 && low >= 0 ? smallKeys[low] : undefined) ?? longOf(high, low);
   }
   set aclKey(key: bigint) {
-    setLong(this.#page.integers, this.#at + ACL_KEY, key);
+    const { high, low } = halvesOf(key);
+    this.#setAclKey(high, low);
+  }
+  #setAclKey(high: number, low: number): void {
+    this.#page.setExtra(this.#extraAt + ACL_KEY_HIGH, high);
+    this.#page.integers[this.#at + ACL_KEY] = low;
   }
   get mzxid(): bigint {
     return longAt(this.#page.integers, this.#at + MZXID);
   }
   get ephemeralOwner(): bigint {
-    return this.hasOwner ? longAt(this.#page.integers, this.#at + OWNER) : 0n;
+    return this.hasOwner ? longAt(this.#page.extras, this.#extraAt + OWNER) : 0n;
   }
   /** Also true for containers and nodes with a TTL. */
   get hasOwner(): boolean {
-    const { integers } = this.#page;
-    return integers[this.#at + OWNER] !== 0 || integers[this.#at + OWNER + 1] !== 0;
+    const { extras } = this.#page;
+    return extras[this.#extraAt + OWNER] !== 0 || extras[this.#extraAt + OWNER + 1] !== 0;
   }
   get pzxid(): bigint {
-    return longAt(this.#page.integers, this.#at + PZXID);
+    return longOf(this.#pzxidHalf(0), this.#pzxidHalf(1));
   }
   set pzxid(zxid: bigint) {
-    changeLong(this.#page.integers, this.#at, Place.pzxid, zxid);
+    const { high, low } = halvesOf(zxid);
+    this.#changeExtra(PZXID_CHANGE, Place.pzxid, this.#pzxidHalf(0) ^ high);
+    this.#changeExtra(PZXID_CHANGE + 1, Place.pzxid + 1, this.#pzxidHalf(1) ^ low);
+  }
+  /** 0 is the high half. */
+  #pzxidHalf(half: 0 | 1): number {
+    const { integers, extras } = this.#page;
+    const change = extras[this.#extraAt + PZXID_CHANGE + half] as number;
+    return (integers[this.#at + CZXID + half] as number) ^ change;
   }
   get cversion(): number {
-    return this.#page.integers[this.#at + CVERSION] as number;
+    return this.#page.extras[this.#extraAt + CVERSION] as number;
   }
   set cversion(cversion: number) {
-    changeInt(this.#page.integers, this.#at, Place.cversion, cversion);
+    this.#changeExtra(CVERSION, Place.cversion, this.cversion ^ cversion);
+  }
+  get aversion(): number {
+    return this.#page.extras[this.#extraAt + AVERSION] as number;
   }
   set aversion(aversion: number) {
-    changeInt(this.#page.integers, this.#at, Place.aversion, aversion);
+    this.#changeExtra(AVERSION, Place.aversion, this.aversion ^ aversion);
+  }
+
+  /** Flips these bits of an extra, and changes the sum of the stat, in which it has this place. */
+  #changeExtra(extra: number, place: number, bits: number): void {
+    if (bits === 0) return;
+    const page = this.#page;
+    const at = this.#extraAt + extra;
+    page.setExtra(at, (page.extras[at] as number) ^ bits);
+    (page.integers[this.#at + STAT_SUM] as number) ^= sumOfInt(place, bits);
   }
 
   /** What a write of the data changes. `sum` is that of the new stat, if it is known. */
   setModified(zxid: bigint, timeMs: bigint, version: number, sum?: number): void {
     const { integers } = this.#page;
     const at = this.#at;
-    if (sum === undefined) {
-      changeLong(integers, at, Place.mzxid, zxid);
-      changeLong(integers, at, Place.mtime, timeMs);
-      changeInt(integers, at, Place.version, version);
-      return;
-    }
+    integers[at + STAT_SUM] =
+      sum ??
+      (integers[at + STAT_SUM] as number) ^
+        sumOfNewLong(integers, at + MZXID, Place.mzxid, zxid) ^
+        sumOfNewLong(integers, at + MTIME, Place.mtime, timeMs) ^
+        sumOfInt(Place.version, (integers[at + VERSION] as number) ^ version);
     setLong(integers, at + MZXID, zxid);
     setLong(integers, at + MTIME, timeMs);
     integers[at + VERSION] = version;
-    integers[at + STAT_SUM] = sum;
   }
 
+  /** Only for a new node. */
   setStat(stat: PersistedStat): void {
-    const { integers } = this.#page;
-    const at = this.#at;
-    setLong(integers, at + CZXID, stat.czxid);
-    setLong(integers, at + MZXID, stat.mzxid);
-    setLong(integers, at + PZXID, stat.pzxid);
-    setLong(integers, at + CTIME, stat.ctime);
-    setLong(integers, at + MTIME, stat.mtime);
-    integers[at + VERSION] = stat.version;
-    integers[at + CVERSION] = stat.cversion;
-    integers[at + AVERSION] = stat.aversion;
-    setLong(integers, at + OWNER, stat.ephemeralOwner);
-    integers[at + STAT_SUM] = sumOfStat(integers, at + STAT);
+    setLong(newStat, Place.czxid, stat.czxid);
+    setLong(newStat, Place.mzxid, stat.mzxid);
+    setLong(newStat, Place.pzxid, stat.pzxid);
+    setLong(newStat, Place.ctime, stat.ctime);
+    setLong(newStat, Place.mtime, stat.mtime);
+    newStat[Place.version] = stat.version;
+    newStat[Place.cversion] = stat.cversion;
+    newStat[Place.aversion] = stat.aversion;
+    setLong(newStat, Place.owner, stat.ephemeralOwner);
+    this.#takeNewStat();
   }
 
-  /** Copies the key of the ACL and the stat from a snapshot, where they begin at byte `start`. */
+  /** Only for a new node. Copies the key of the ACL and the stat from a snapshot, where they begin at byte `start`. */
   setEncoded(view: DataView, start: number): void {
-    const { integers } = this.#page;
-    const at = this.#at;
-    for (let index = 0; index < SNAPSHOT_PLACES.length; index++) {
-      integers[at + (SNAPSHOT_PLACES[index] as number)] = view.getInt32(start + 4 * index);
+    this.#setAclKey(view.getInt32(start), view.getInt32(start + 4));
+    for (let index = 0; index < STAT_INTS; index++) {
+      newStat[SNAPSHOT_PLACES[index] as number] = view.getInt32(start + 8 + 4 * index);
     }
-    integers[at + STAT_SUM] = sumOfStat(integers, at + STAT);
+    this.#takeNewStat();
+  }
+
+  #takeNewStat(): void {
+    const page = this.#page;
+    const { integers } = page;
+    const at = this.#at;
+    const extraAt = this.#extraAt;
+    for (let half = 0; half < 2; half++) {
+      const czxid = newStat[Place.czxid + half] as number;
+      integers[at + CZXID + half] = czxid;
+      integers[at + MZXID + half] = newStat[Place.mzxid + half] as number;
+      integers[at + CTIME + half] = newStat[Place.ctime + half] as number;
+      integers[at + MTIME + half] = newStat[Place.mtime + half] as number;
+      page.setExtra(extraAt + OWNER + half, newStat[Place.owner + half] as number);
+      page.setExtra(extraAt + PZXID_CHANGE + half, (newStat[Place.pzxid + half] as number) ^ czxid);
+    }
+    integers[at + VERSION] = newStat[Place.version] as number;
+    page.setExtra(extraAt + CVERSION, newStat[Place.cversion] as number);
+    page.setExtra(extraAt + AVERSION, newStat[Place.aversion] as number);
+    integers[at + STAT_SUM] = sumOfStat(newStat);
   }
 
   /** Writes the node as `NodeEntry` does: path, data, key of the ACL and stat. */
   writeEntry(writer: JuteWriter): void {
+    const { integers, extras } = this.#page;
+    const at = this.#at;
+    const extraAt = this.#extraAt;
     writer.ustring(this.path);
     writer.buffer(this.data);
-    writer.pickInts(this.#page.integers, this.#at, SNAPSHOT_PLACES);
+    writer.ints([
+      extras[extraAt + ACL_KEY_HIGH],
+      integers[at + ACL_KEY],
+      integers[at + CZXID],
+      integers[at + CZXID + 1],
+      integers[at + MZXID],
+      integers[at + MZXID + 1],
+      integers[at + CTIME],
+      integers[at + CTIME + 1],
+      integers[at + MTIME],
+      integers[at + MTIME + 1],
+      integers[at + VERSION],
+      extras[extraAt + CVERSION],
+      extras[extraAt + AVERSION],
+      extras[extraAt + OWNER],
+      extras[extraAt + OWNER + 1],
+      this.#pzxidHalf(0),
+      this.#pzxidHalf(1),
+    ] as number[]);
   }
 
   /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
@@ -246,9 +346,10 @@ export class Znode {
 
   /** What `wireStat` returns, several times as fast. Later changes do not reach it. */
   get statInts(): StatInts {
-    const { integers } = this.#page;
+    const { integers, extras } = this.#page;
     const at = this.#at;
-    const childCount = integers[at + CHILD_COUNT] as number;
+    const extraAt = this.#extraAt;
+    const childCount = extras[extraAt + CHILD_COUNT] as number;
     const isShown = this.hasOwner && shownOwner(this.ephemeralOwner) !== 0n;
     return new StatInts([
       integers[at + CZXID],
@@ -260,14 +361,14 @@ export class Znode {
       integers[at + MTIME],
       integers[at + MTIME + 1],
       integers[at + VERSION],
-      (2 * (integers[at + CVERSION] as number) - childCount) | 0,
-      integers[at + AVERSION],
-      isShown ? integers[at + OWNER] : 0,
-      isShown ? integers[at + OWNER + 1] : 0,
+      (2 * (extras[extraAt + CVERSION] as number) - childCount) | 0,
+      extras[extraAt + AVERSION],
+      isShown ? extras[extraAt + OWNER] : 0,
+      isShown ? extras[extraAt + OWNER + 1] : 0,
       integers[at + DATA_LENGTH],
       childCount,
-      integers[at + PZXID],
-      integers[at + PZXID + 1],
+      this.#pzxidHalf(0),
+      this.#pzxidHalf(1),
     ] as number[]);
   }
 
@@ -281,11 +382,11 @@ export class Znode {
       mzxidLow: integers[at + MZXID + 1] as number,
       mtimeHigh: integers[at + MTIME] as number,
       mtimeLow: integers[at + MTIME + 1] as number,
-      pzxidHigh: integers[at + PZXID] as number,
-      pzxidLow: integers[at + PZXID + 1] as number,
+      pzxidHigh: this.#pzxidHalf(0),
+      pzxidLow: this.#pzxidHalf(1),
       version: integers[at + VERSION] as number,
-      cversion: integers[at + CVERSION] as number,
-      aversion: integers[at + AVERSION] as number,
+      cversion: this.cversion,
+      aversion: this.aversion,
       ephemeralOwner: this.ephemeralOwner,
     };
   }
@@ -300,10 +401,10 @@ export class Znode {
       ctime: longAt(integers, at + CTIME),
       mtime: longAt(integers, at + MTIME),
       version: integers[at + VERSION] as number,
-      cversion: integers[at + CVERSION] as number,
-      aversion: integers[at + AVERSION] as number,
-      ephemeralOwner: longAt(integers, at + OWNER),
-      pzxid: longAt(integers, at + PZXID),
+      cversion: this.cversion,
+      aversion: this.aversion,
+      ephemeralOwner: this.ephemeralOwner,
+      pzxid: this.pzxid,
     };
   }
 }
@@ -318,17 +419,8 @@ function setLong(integers: Int32Array, at: number, long: bigint): void {
   integers[at + 1] = low;
 }
 
-/** Changes the field with this place in the stat of the row that begins at `start`, and the sum of that stat. */
-function changeInt(integers: Int32Array, start: number, place: number, int: number): void {
-  const at = start + STAT + place;
-  (integers[start + STAT_SUM] as number) ^= sumOfInt(place, (integers[at] as number) ^ int);
-  integers[at] = int;
-}
-
-function changeLong(integers: Int32Array, start: number, place: number, long: bigint): void {
-  const at = start + STAT + place;
+/** What it changes in the sum of a stat if `long` replaces the one at `at`, which has this place in the stat. */
+function sumOfNewLong(integers: Int32Array, at: number, place: number, long: bigint): number {
   const { high, low } = halvesOf(long);
-  (integers[start + STAT_SUM] as number) ^= sumOfChange(integers, start + STAT, place, high, low);
-  integers[at] = high;
-  integers[at + 1] = low;
+  return sumOfLong(place, (integers[at] as number) ^ high, (integers[at + 1] as number) ^ low);
 }

@@ -19,6 +19,7 @@ import {
   DATA,
   DATA_LENGTH,
   DIGEST,
+  EXTRAS,
   FIRST_CHILD,
   HASH,
   INTEGERS,
@@ -188,16 +189,14 @@ export class NodeTable {
     const page = this.#pages[row >>> PAGE_BITS] as Page;
     const index = row & (PAGE_ROWS - 1);
     page.paths[index] = path;
+    page.clearExtras(index);
     const { integers } = page;
     const first = index * INTEGERS;
     integers[first + HASH] = hash;
     integers[first + DIGEST] = 0;
     integers[first + PARENT] = parent?.row ?? NO_ROW;
-    integers[first + FIRST_CHILD] = NO_ROW;
-    integers[first + LAST_CHILD] = NO_ROW;
     integers[first + OLDER_SIBLING] = NO_ROW;
     integers[first + YOUNGER_SIBLING] = NO_ROW;
-    integers[first + CHILD_COUNT] = 0;
     integers[first + DATA] = data === null ? NO_PLACE : this.#values.add(row, data);
     integers[first + DATA_LENGTH] = data?.length ?? 0;
     integers[first + CONTENT] = content;
@@ -211,12 +210,13 @@ export class NodeTable {
 
   #addChild(parent: number, row: number): void {
     this.#longList.changed(parent);
-    const older = this.integer(parent, LAST_CHILD);
+    const count = this.extra(parent, CHILD_COUNT);
+    const older = count === 0 ? NO_ROW : this.extra(parent, LAST_CHILD);
     this.setInteger(row, OLDER_SIBLING, older);
-    if (older === NO_ROW) this.setInteger(parent, FIRST_CHILD, row);
+    if (older === NO_ROW) this.setExtra(parent, FIRST_CHILD, row);
     else this.setInteger(older, YOUNGER_SIBLING, row);
-    this.setInteger(parent, LAST_CHILD, row);
-    this.setInteger(parent, CHILD_COUNT, this.integer(parent, CHILD_COUNT) + 1);
+    this.setExtra(parent, LAST_CHILD, row);
+    this.setExtra(parent, CHILD_COUNT, count + 1);
   }
 
   /** Removes a node without children. */
@@ -235,11 +235,11 @@ export class NodeTable {
     this.#longList.changed(parent);
     const older = this.integer(row, OLDER_SIBLING);
     const younger = this.integer(row, YOUNGER_SIBLING);
-    if (older === NO_ROW) this.setInteger(parent, FIRST_CHILD, younger);
+    if (older === NO_ROW) this.setExtra(parent, FIRST_CHILD, younger);
     else this.setInteger(older, YOUNGER_SIBLING, younger);
-    if (younger === NO_ROW) this.setInteger(parent, LAST_CHILD, older);
+    if (younger === NO_ROW) this.setExtra(parent, LAST_CHILD, older);
     else this.setInteger(younger, OLDER_SIBLING, older);
-    this.setInteger(parent, CHILD_COUNT, this.integer(parent, CHILD_COUNT) - 1);
+    this.setExtra(parent, CHILD_COUNT, this.extra(parent, CHILD_COUNT) - 1);
   }
 
   #release(row: number): void {
@@ -275,9 +275,13 @@ export class NodeTable {
     return parent === NO_ROW ? undefined : this.at(parent);
   }
 
+  #firstChild(row: number): number {
+    return this.extra(row, CHILD_COUNT) === 0 ? NO_ROW : this.extra(row, FIRST_CHILD);
+  }
+
   /** The children in the order of their creation. */
   *children({ row }: Znode): Generator<Znode, void> {
-    let child = this.integer(row, FIRST_CHILD);
+    let child = this.#firstChild(row);
     while (child !== NO_ROW) {
       const younger = this.integer(child, YOUNGER_SIBLING);
       yield this.at(child) as Znode;
@@ -290,10 +294,10 @@ export class NodeTable {
     let count = 0;
     const parents = [row];
     for (let parent = parents.pop(); parent !== undefined; parent = parents.pop()) {
-      let child = this.integer(parent, FIRST_CHILD);
+      let child = this.#firstChild(parent);
       while (child !== NO_ROW) {
         count++;
-        if (this.integer(child, FIRST_CHILD) !== NO_ROW) parents.push(child);
+        if (this.extra(child, CHILD_COUNT) > 0) parents.push(child);
         child = this.integer(child, YOUNGER_SIBLING);
       }
     }
@@ -309,7 +313,7 @@ export class NodeTable {
   #writeNames({ row, childCount, path }: Znode, writer: JuteWriter): void {
     const start = path.length + 1;
     writer.int(childCount);
-    let child = this.integer(row, FIRST_CHILD);
+    let child = this.#firstChild(row);
     for (let count = 0; count < childCount; count++) {
       const page = this.#pages[child >>> PAGE_BITS] as Page;
       const index = child & (PAGE_ROWS - 1);
@@ -327,6 +331,17 @@ export class NodeTable {
   setInteger(row: number, place: number, value: number): void {
     const { integers } = this.#pages[row >>> PAGE_BITS] as Page;
     integers[(row & (PAGE_ROWS - 1)) * INTEGERS + place] = value;
+  }
+
+  /** One of the extras of a row that is not free. */
+  extra(row: number, place: number): number {
+    const { extras } = this.#pages[row >>> PAGE_BITS] as Page;
+    return extras[(row & (PAGE_ROWS - 1)) * EXTRAS + place] as number;
+  }
+
+  setExtra(row: number, place: number, value: number): void {
+    const page = this.#pages[row >>> PAGE_BITS] as Page;
+    page.setExtra((row & (PAGE_ROWS - 1)) * EXTRAS + place, value);
   }
 
   #takeRow(): number {

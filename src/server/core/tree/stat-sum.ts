@@ -77,34 +77,28 @@ export function sumOfCreated(
   );
 }
 
-/** The sum of a stat whose ints begin at `start`: that of a new node, and what has changed since. Often nothing has. */
-export function sumOfStat(ints: Int32Array, start: number): number {
-  const zxidHigh = ints[start + Place.czxid] as number;
-  const zxidLow = ints[start + Place.czxid + 1] as number;
-  const timeHigh = ints[start + Place.ctime] as number;
-  const timeLow = ints[start + Place.ctime + 1] as number;
+/** The sum of the stat with these ints: that of a new node, and what has changed since. Often nothing has. */
+export function sumOfStat(ints: Int32Array): number {
+  const zxidHigh = ints[Place.czxid] as number;
+  const zxidLow = ints[Place.czxid + 1] as number;
+  const timeHigh = ints[Place.ctime] as number;
+  const timeLow = ints[Place.ctime + 1] as number;
   let sum =
     sumOfCreated(zxidHigh, zxidLow, timeHigh, timeLow) ^
-    sumOfChange(ints, start, Place.mzxid, zxidHigh, zxidLow) ^
-    sumOfChange(ints, start, Place.pzxid, zxidHigh, zxidLow) ^
-    sumOfChange(ints, start, Place.mtime, timeHigh, timeLow);
+    sumOfChange(ints, Place.mzxid, zxidHigh, zxidLow) ^
+    sumOfChange(ints, Place.pzxid, zxidHigh, zxidLow) ^
+    sumOfChange(ints, Place.mtime, timeHigh, timeLow);
   for (let place = Place.version; place < STAT_INTS; place++) {
-    const int = ints[start + place] as number;
+    const int = ints[place] as number;
     if (int !== 0) sum ^= sumOfInt(place, int);
   }
   return sum;
 }
 
 /** What it changes in the sum that the long at this place is not the given one. */
-export function sumOfChange(
-  ints: Int32Array,
-  start: number,
-  place: number,
-  high: number,
-  low: number,
-): number {
-  const highChange = (ints[start + place] as number) ^ high;
-  const lowChange = (ints[start + place + 1] as number) ^ low;
+function sumOfChange(ints: Int32Array, place: number, high: number, low: number): number {
+  const highChange = (ints[place] as number) ^ high;
+  const lowChange = (ints[place + 1] as number) ^ low;
   return (highChange | lowChange) === 0 ? 0 : sumOfLong(place, highChange, lowChange);
 }
 
