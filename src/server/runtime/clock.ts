@@ -3,8 +3,6 @@
  * are stored. Both are integers. Monotonic time is CLOCK_MONOTONIC, so that setting the wall clock (or a
  * faked one, `FAKETIME_DONT_FAKE_MONOTONIC=1`) never moves a timeout.
  */
-import { performance } from 'node:perf_hooks';
-
 export interface Clock {
   now(): number;
   wallMs(): number;

@@ -13,9 +13,8 @@
  * seconds, and loses its followers.
  *
  * A batch ends with the event `turn-ended`, if the core waits for it. While new connections come, this event waits for a later
- * batch. If the event loop has time to spare, small
- * flushes come last. They are then done in this thread, and their completions are handled at once. After a batch the driver
- * may poll for the next request (`polling.ts`).
+ * batch. If the event loop has time to spare, small flushes come last. They are then done in this thread, and their completions
+ * are handled at once. After a batch the driver may poll for the next request (`polling.ts`).
  *
  * Effects on files need not wait for the end of their step. Files are ordered only among themselves, so the
  * disk can write the next transactions while the step answers the ones before.
@@ -23,7 +22,6 @@
  * If there is a trace file, all effects wait. Trace lines of a step reach the operating system before any other
  * effect of that step. So if a message or a flush is visible, its trace line survives a `kill -9`.
  */
-import { performance } from 'node:perf_hooks';
 import { AssertionError, assert, unreachable } from '../../base/assert.ts';
 import type { Clocks, Core, Effects } from '../../base/core.ts';
 import { messageOf } from '../../base/thrown.ts';
