@@ -105,13 +105,6 @@ export class Page {
     this.extras[at] = value;
   }
 
-  /** Sets the extras of a row to zero. `index` is counted from the first row of this page. */
-  clearExtras(index: number): void {
-    const { extras } = this;
-    if (extras === noExtras) return;
-    for (let place = 0; place < EXTRAS; place++) extras[index * EXTRAS + place] = 0;
-  }
-
   /** Doubles the rows. */
   grow(): void {
     const { paths } = this;

@@ -189,7 +189,6 @@ export class NodeTable {
     const page = this.#pages[row >>> PAGE_BITS] as Page;
     const index = row & (PAGE_ROWS - 1);
     page.paths[index] = path;
-    page.clearExtras(index);
     const { integers } = page;
     const first = index * INTEGERS;
     integers[first + HASH] = hash;
@@ -219,7 +218,7 @@ export class NodeTable {
     this.setExtra(parent, CHILD_COUNT, count + 1);
   }
 
-  /** Removes a node without children. */
+  /** Removes a node without children. So the next node in its row begins with a count of zero. */
   remove({ row }: Znode): void {
     this.#recent = undefined;
     if (this.#recentParent?.row === row) this.#recentParent = undefined;
