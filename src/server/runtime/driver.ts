@@ -52,7 +52,7 @@ export interface DriverOptions extends SocketOptions, TimerOptions {
 /** Exit code of a broken invariant (EX_SOFTWARE). */
 export const CRASH_EXIT_CODE = 70;
 const BATCH_BUDGET_MS = 10;
-/** A turn goes on for at most so long because connections come. */
+/** While new connections come, the end of a turn waits for at most so long. */
 const ACCEPTING_MAX_MS = 2;
 const REMEMBERED_EVENTS = 32;
 
@@ -76,7 +76,6 @@ export class Driver {
   #isTurnAwaited = false;
   /** Since when the core waits for the end of the turn. */
   #awaitedMs = 0;
-  #acceptedCount = 0;
   #ended = false;
   readonly #clocks: { -readonly [K in keyof Clocks]: Clocks[K] } = { now: -1, wallMs: 0 };
   readonly #commands = new Map<number, (answer: CommandAnswer) => void>();
@@ -154,23 +153,15 @@ export class Driver {
     this.#handle(this.#urgent);
     this.#handle(this.#queue);
     if (this.#ended) return;
-    const goesOn = this.#mayAcceptMore() && this.#clocks.now - this.#awaitedMs < ACCEPTING_MAX_MS;
-    if (this.#isTurnAwaited && !goesOn) {
+    // Node.js accepts one connection for each poll. If each of them ended a turn, each new session would need its own flush.
+    const isEarly = this.#clocks.now - this.#awaitedMs < ACCEPTING_MAX_MS;
+    const hasAccepted = this.#sockets.takeAcceptedCount() > 0;
+    if (this.#isTurnAwaited && !(hasAccepted && isEarly)) {
       this.#isTurnAwaited = false;
       this.#step({ type: 'turn-ended' });
       if (this.#ended) return;
     }
     this.#sockets.flush();
-  }
-
-  /**
-   * Whether more connections may wait to be accepted. Node.js accepts only one each time that it polls. If the turn ended after
-   * each of them, each new session would need a flush of its own.
-   */
-  #mayAcceptMore(): boolean {
-    const before = this.#acceptedCount;
-    this.#acceptedCount = this.#sockets.acceptedCount;
-    return this.#acceptedCount > before;
   }
 
   /** Returns the monotonic time. To read a clock takes longer than many a step, so the wall clock is read once in a millisecond. */

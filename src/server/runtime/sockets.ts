@@ -106,6 +106,7 @@ export class Sockets {
   #dirty: Connection[] = [];
   /** Accepted connections have odd ids; the core gives even ones to its dials. */
   #nextAcceptedId = 1;
+  #acceptedCount = 0;
 
   constructor(deliver: Deliver, options: SocketOptions) {
     this.#deliver = deliver;
@@ -115,9 +116,11 @@ export class Sockets {
     this.#urgent = options.urgent ?? new Set();
   }
 
-  /** Connections that were accepted so far. */
-  get acceptedCount(): number {
-    return (this.#nextAcceptedId - 1) / 2;
+  /** Returns how many connections were accepted since the last call. */
+  takeAcceptedCount(): number {
+    const count = this.#acceptedCount;
+    this.#acceptedCount = 0;
+    return count;
   }
 
   listen(listener: string, host: string, port: number): void {
@@ -287,6 +290,7 @@ export class Sockets {
   #accept(listener: string, source: Socket | TcpHandle, subject?: string): void {
     const id = this.#nextAcceptedId as ConnectionId;
     this.#nextAcceptedId += 2;
+    this.#acceptedCount++;
     const remote = formatRemote(source);
     const isUrgent = this.#urgent.has(listener);
     const connection = this.#add(id, { isEstablished: true, isUrgent });

@@ -48,8 +48,8 @@ export const YOUNGER_SIBLING = 18;
 export const INTEGERS = 19;
 
 /**
- * Places of the extras of a row. These integers are zero for most nodes of a large tree, which never had a child, an owner or a
- * new ACL. A page of such nodes has no memory for them.
+ * Places of the extras of a row. They are all zero for a node that never had a child, an owner or a `setACL`. Most nodes of a
+ * large tree are like that. A page that has only such nodes needs no memory for extras.
  */
 export const CHILD_COUNT = 0;
 const CVERSION = 1;
@@ -65,12 +65,12 @@ export const LAST_CHILD = 9;
 export const OLDER_EPHEMERAL = 10;
 export const YOUNGER_EPHEMERAL = 11;
 export const EXTRAS = 12;
-/** Nothing is written to this array. */
+/** The extras of each page that has none of its own. Nothing is written to this array. */
 const noExtras = new Int32Array(PAGE_ROWS * EXTRAS);
 
 /** The stat of the node that is being added, in the order of the digest. */
 const newStat = new Int32Array(STAT_INTS);
-/** Its places, in the order of a snapshot. */
+/** The places of `newStat`, in the order in which a snapshot has the ints. */
 const SNAPSHOT_PLACES = Int32Array.from([
   ...[Place.czxid, Place.mzxid, Place.ctime, Place.mtime].flatMap((place) => [place, place + 1]),
   ...[Place.version, Place.cversion, Place.aversion],
@@ -284,6 +284,7 @@ export class Znode {
     this.#takeNewStat();
   }
 
+  /** Copies `newStat` into this row. */
   #takeNewStat(): void {
     const page = this.#page;
     const { integers } = page;
