@@ -101,9 +101,12 @@ export class ServerRig {
       case 'send':
         this.#clients.get(effect.connection)?.taken(effect.bytes);
         return;
-      case 'close':
-        (this.#clients.get(effect.connection) as RigClient).isClosed = true;
+      case 'close': {
+        const client = this.#clients.get(effect.connection) as RigClient;
+        client.isClosed = true;
+        client.isClosedAtOnce = effect.isInputOver === true;
         return;
+      }
       case 'halt':
         throw new Error(effect.reason);
       default:
@@ -156,6 +159,8 @@ export class RigClient {
   #xid = 0;
   sessionId = 0n;
   isClosed = false;
+  /** The server does not wait until this client closes its side. */
+  isClosedAtOnce = false;
   /** While it is not, sent replies stay in the server's hands. */
   isReading = true;
 
