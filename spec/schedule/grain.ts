@@ -11,7 +11,7 @@ import { assert } from '../../src/base/assert.ts';
 import { type Action, initialStates, type Params, type Spec } from '../kernel/model.ts';
 import { enabledSteps, falseGuards, Stepper } from '../kernel/step.ts';
 import { record } from '../kernel/value.ts';
-import { type Sid, type State, sidsOf } from '../models/zab/system-state.ts';
+import { change, end, type Sid, type State, sidsOf } from '../models/zab/system-state.ts';
 
 /** The write that one server's log has under way. */
 export interface Writing {
@@ -88,11 +88,21 @@ function turnOf(
     ...one,
     ...(guards === undefined ? {} : { when: guards }),
     next: (before, params) => {
-      const step = name === 'TxnFlushed' ? flushGroup : one.next;
       const after = finish(step(before, params)) as TurnState;
       return { ...after, writing: writingAfter(before, name, after) };
     },
   };
+  function step(before: TurnState, params: Params): State {
+    const { i, j } = params as { readonly i: Sid; readonly j: Sid };
+    if (name === 'TxnFlushed') return flushGroup(before, params);
+    if (name === 'FollowerInfoReceived' && hearsNewerEpoch(before, i, j)) {
+      return end(before, i, 'recovering');
+    }
+    const after = one.next(before, params);
+    if (name !== 'Crash' && name !== 'RoleEnded') return after;
+    // In the model, a role may end with a log that is partly cut. In a schedule, the disk cuts it in one step or not at all.
+    return change(after, i, { flushed: before.servers[i].flushed });
+  }
   function flushGroup(before: TurnState, params: Params): TurnState {
     const { i } = params as { readonly i: Sid };
     const { upTo } = before.writing[i];
@@ -100,6 +110,13 @@ function turnOf(
     while (s.servers[i].flushed < upTo) s = action.next(s, params);
     return s as TurnState;
   }
+}
+
+/** Our leader ends its role at once if a learner has accepted a newer epoch. The model may do so at any time. */
+function hearsNewerEpoch(s: State, i: Sid, j: Sid): boolean {
+  const { epoch, phase } = s.servers[i];
+  const [message] = s.messages[j][i];
+  return phase !== 'discovery' && message?.type === 'FOLLOWERINFO' && message.epoch > epoch;
 }
 
 /** Of the log that is not flushed, the first group may be partly on disk. Later groups were not written. */
