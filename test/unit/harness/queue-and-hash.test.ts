@@ -17,6 +17,13 @@ describe('the event queue', () => {
     expect(queue.nowUs).toBe(20);
   });
 
+  test('keeps its time an integer, because a history has no other times', () => {
+    const queue = new EventQueue();
+    queue.after(1000 / 3, () => undefined);
+    queue.take();
+    expect(queue.nowUs).toBe(334);
+  });
+
   test('orders ten thousand random entries as a stable sort does', () => {
     const queue = new EventQueue();
     const prng = prngStream('1', 'queue');

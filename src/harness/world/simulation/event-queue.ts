@@ -39,9 +39,9 @@ export class EventQueue {
     return this.#heap.size;
   }
 
-  /** A time in the past means now. */
+  /** A time in the past means now. A time between two microseconds means the later one. */
   at(timeUs: number, action: () => void): Scheduled {
-    const entry = new Entry(Math.max(timeUs, this.#nowUs), this.#sequence++, action);
+    const entry = new Entry(Math.max(Math.ceil(timeUs), this.#nowUs), this.#sequence++, action);
     this.#heap.push(entry);
     return entry;
   }
