@@ -35,7 +35,7 @@ function operationsAsked(
   try {
     return pairOperations(recording.history).filter(isAsked);
   } catch (error) {
-    // The workload's own checks report a history that breaks its rules.
+    // The judge ends such a run with an error.
     if (error instanceof HistoryError) return [];
     throw error;
   }

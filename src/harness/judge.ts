@@ -4,6 +4,7 @@ import type { Checker } from '../checker/checker.ts';
 import { checkSafely } from '../checker/compose.ts';
 import { type Finding, violationsIn } from '../checker/findings.ts';
 import type { HistoryEntry } from '../checker/history.ts';
+import { HistoryError, pairOperations } from '../checker/pairing.ts';
 import { sentenceCase } from '../checker/report.ts';
 import { type CheckResult, verdicts } from '../checker/verdict.ts';
 import { checkAnswers } from './answers.ts';
@@ -96,7 +97,7 @@ export function judge(
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;
   const exits = exit === undefined ? [] : [exit.message];
-  const problems = [...recorded.problems, ...exits, ...mistakes];
+  const problems = [...recorded.problems, ...exits, ...mistakes, ...brokenRules(recorded)];
   const recording = { ...recorded, faults, problems };
   const { history, events, sessions, wires, files } = recording;
   const seen: Evidence = {
@@ -147,6 +148,17 @@ export function judge(
     evidence,
     checkMs,
   };
+}
+
+/** The harness writes the history. If that breaks its own rules, the checks that need pairs of entries see nothing. */
+function brokenRules({ history }: Recording): readonly string[] {
+  try {
+    pairOperations(history);
+    return [];
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    return [`the harness recorded a broken history (${error.message}); please report it`];
+  }
 }
 
 const hasBrokenProgram = ({ error }: HistoryEntry): boolean => error === PROGRAM_FAILED;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generator.ts';
+import { judge } from '../../src/harness/judge.ts';
 import { faultKinds } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan.ts';
 import { type RunOutcome, runSimulated, type SimulatedSettings } from '../../src/harness/run.ts';
@@ -33,6 +34,15 @@ function run(plan: Plan, changed: Partial<SimulatedSettings> = {}): RunOutcome {
 }
 
 const explain = ({ result }: RunOutcome): string => [result.verdict, ...result.reasons].join('\n');
+
+test.each(['register', 'tree'])('a broken history is an error of the harness: %s', (name) => {
+  const plan = planOf(name, ['none']);
+  const { recording } = run(plan);
+  const history = recording.history.map((entry) => ({ ...entry, time: entry.time + 0.5 }));
+  const { verdict, sentence } = judge(plan, workloadOf(plan), { ...recording, history }, () => 0);
+  expect(verdict).toBe('harness-error');
+  expect(sentence).toContain('a broken history (history entry 0: its time is not an integer)');
+});
 
 describe('the unpatched server passes', () => {
   test.each([...workloads.keys()])('%s without faults, and everything was looked at', (name) => {
