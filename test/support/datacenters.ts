@@ -1,11 +1,9 @@
 /**
  * Two data centres whose link is cut, for good or again and again: plans, and what they owe. A client that
- * is answered says which server served it, and a write that was invoked and acknowledged within one cut
+ * is answered says which server served it, and a write that was sent and acknowledged within one cut
  * was committed by one side alone.
  */
 
-import type { HistoryEntry } from '../../src/checker/history.ts';
-import { pairOperations } from '../../src/checker/pairing.ts';
 import { generatePlan } from '../../src/harness/generator.ts';
 import type { Plan, PlanOperation } from '../../src/harness/plan.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/run.ts';
@@ -13,6 +11,7 @@ import type { Workload } from '../../src/harness/workload.ts';
 import { defaultConfig } from '../../src/server/core/config.ts';
 import { electionBoundMs } from '../../src/server/core/election/fast-leader-election.ts';
 import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
+import type { JournalRecord } from '../../src/systems/zookeeper/contract/journal.ts';
 import { workloads } from '../../workloads/index.ts';
 
 /** Milliseconds after the start of the workload. */
@@ -111,30 +110,52 @@ export function linkStretches({ recording }: RunOutcome): {
   return { cut, open };
 }
 
-/** What needs no quorum, or not for every answer of it. */
-const reads = new Set(['read', 'plain-read', 'leader', 'watch', 'store', 'load']);
+/** A request of a client, from its sending to its answer. Without an answer it lasts for ever. */
+export interface Call extends Stretch {
+  /** A write that is refused needs a quorum too. */
+  readonly isWrite: boolean;
+  /** The server that was asked. */
+  readonly node: number | undefined;
+}
 
-/**
- * By stretch: completions of writes that were invoked and acknowledged within it. Who gave up waiting for a
- * lock has written twice: into its queue, and out of it.
- */
+const writeOps: readonly string[] = ['create', 'delete', 'setData', 'multi', 'close'];
+
+/** Reads the journal of the sessions, because an operation of a workload may send any requests, or none. */
+function callsOf({ recording }: RunOutcome): readonly Call[] {
+  const calls: Call[] = [];
+  const nodes = new Map<string, number | undefined>();
+  const open = new Map<string, { until: number }>();
+  for (const record of recording.sessions as readonly JournalRecord[]) {
+    const { client, time } = record;
+    if (record.type === 'connecting') nodes.set(client, record.node);
+    if (record.type === 'request') {
+      const isWrite = writeOps.includes(record.request.op);
+      const call = { from: time, until: Infinity, isWrite, node: nodes.get(client) };
+      calls.push(call);
+      open.set(`${client} ${record.xid}`, call);
+    } else if (record.type === 'reply') {
+      const call = open.get(`${client} ${record.xid}`);
+      if (call !== undefined) call.until = time;
+    }
+  }
+  return calls;
+}
+
+/** By stretch: the writes that were sent and answered within it. */
 export function writesWithin(
-  { recording }: RunOutcome,
+  outcome: RunOutcome,
   stretches: readonly Stretch[],
-): readonly (readonly HistoryEntry[])[] {
-  const writes = pairOperations(recording.history).filter(
-    ({ f, completion }) =>
-      !reads.has(f) && (completion?.type === 'ok' || completion?.error === 'LockTimeout'),
-  );
+): readonly (readonly Call[])[] {
+  const writes = callsOf(outcome).filter(({ isWrite }) => isWrite);
   return stretches.map(({ from, until }) =>
-    writes.flatMap(({ invoke, completion }) => {
-      const isWithin = invoke.time >= from && (completion?.time ?? Infinity) <= until;
-      return isWithin && completion !== undefined ? [completion] : [];
-    }),
+    writes.filter((write) => write.from >= from && write.until <= until),
   );
 }
 
-/** Stretches with every link open that were long enough to owe service, and had no acknowledged write. */
+/**
+ * Stretches with every link open that were long enough to owe service, and in which no write was sent that got an answer.
+ * If no client sent a write, then the answer to any other request is enough.
+ */
 export function unservedRests(outcome: RunOutcome): {
   readonly owed: number;
   readonly unserved: readonly Stretch[];
@@ -143,7 +164,11 @@ export function unservedRests(outcome: RunOutcome): {
   const rests = linkStretches(outcome)
     .open.filter(({ from, until }) => until - from >= boundNs)
     .map(({ from }) => ({ from, until: from + boundNs }));
-  const served = writesWithin(outcome, rests);
-  const unserved = rests.filter((_, place) => served[place]?.length === 0);
+  const calls = callsOf(outcome);
+  const unserved = rests.filter((rest) => {
+    const sent = calls.filter(({ from }) => from >= rest.from && from <= rest.until);
+    const writes = sent.filter(({ isWrite }) => isWrite);
+    return (writes.length > 0 ? writes : sent).every(({ until }) => until === Infinity);
+  });
   return { owed: rests.length, unserved };
 }
