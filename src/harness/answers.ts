@@ -1,7 +1,7 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
 import type { Operation } from '../checker/history.ts';
-import { HistoryError, pairOperations } from '../checker/pairing.ts';
+import { pairOperations } from '../checker/pairing.ts';
 import { formatTime } from '../checker/report.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { CANCELLED } from './client-runner.ts';
@@ -32,13 +32,7 @@ function operationsAsked(
   const isAsked = ({ f, completion }: Operation): boolean =>
     !f.startsWith('final-') &&
     ![...idleErrors, PROGRAM_FAILED, CANCELLED].includes(completion?.error ?? '');
-  try {
-    return pairOperations(recording.history).filter(isAsked);
-  } catch (error) {
-    // The judge ends such a run with an error.
-    if (error instanceof HistoryError) return [];
-    throw error;
-  }
+  return pairOperations(recording.history).filter(isAsked);
 }
 
 /**

@@ -97,7 +97,8 @@ export function judge(
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;
   const exits = exit === undefined ? [] : [exit.message];
-  const problems = [...recorded.problems, ...exits, ...mistakes, ...brokenRules(recorded)];
+  const broken = brokenRules(recorded);
+  const problems = [...recorded.problems, ...exits, ...mistakes, ...broken];
   const recording = { ...recorded, faults, problems };
   const { history, events, sessions, wires, files } = recording;
   const seen: Evidence = {
@@ -122,9 +123,9 @@ export function judge(
   };
   const about: Run = { plan, workload, recording };
   const isReached = recording.workloadNs[1] > 0;
-  // Where the description of the system or the workload is wrong, findings say nothing about the system.
+  // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
-    mistakes.length === 0 &&
+    mistakes.length + broken.length === 0 &&
     (system.mayBeMisdescribed !== true || (isReached && !recorded.history.some(hasBrokenProgram)));
   if (isSound && isReached) {
     run(system.causes, evidence);
@@ -133,7 +134,7 @@ export function judge(
     run(system.checkers, evidence);
   }
   if (isSound) run(lives, about);
-  const goals = goalsOf(workload, recording, evidence);
+  const goals = broken.length === 0 ? goalsOf(workload, recording, evidence) : [];
   const found = findings(recording, checks, goals);
   const [verdict, reasons] = decide(found);
   // What a run did not reach says nothing about a violation.
@@ -150,7 +151,7 @@ export function judge(
   };
 }
 
-/** The harness writes the history. If that breaks its own rules, the checks that need pairs of entries see nothing. */
+/** The harness writes the history. If that breaks its own rules, nothing can be judged. */
 function brokenRules({ history }: Recording): readonly string[] {
   try {
     pairOperations(history);

@@ -24,7 +24,7 @@ export function endingOf(
   hasBegun: boolean,
   errorOf: System['errorOf'],
 ): Ending {
-  if (outcome.ok) return outcome.value as OperationResult;
+  if (outcome.ok) return endingOfResult(outcome.value as OperationResult);
   const { error } = outcome;
   const known = errorOf(error);
   if (known !== undefined) {
@@ -33,6 +33,16 @@ export function endingOf(
     return { type, error: code, ...(reason === undefined ? {} : { reason }) };
   }
   return { type: 'info', error: PROGRAM_FAILED, problem: withPlace(error) };
+}
+
+/** Fields of a history entry that only the harness sets. */
+const RESERVED = ['index', 'process', 'f', 'key', 'time', 'client', 'op'];
+
+function endingOfResult(result: OperationResult): Ending {
+  const name = RESERVED.find((field) => field in result);
+  if (name === undefined) return result;
+  const problem = `its result has the field "${name}", which the history needs for itself. Rename it, or put it into "value".`;
+  return { type: 'info', error: PROGRAM_FAILED, problem };
 }
 
 /** The error, and the calls that led to it. Those of Node.js and of installed packages are left out. */

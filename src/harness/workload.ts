@@ -24,7 +24,10 @@ export interface OperationResult {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value?: unknown;
   readonly error?: string;
-  /** Further facts for the history entry, such as the revision at which it took effect. */
+  /**
+   * Further facts for the history entry, such as the revision at which it took effect. A fact named `index`, `process`, `f`, `key`,
+   * `time`, `client` or `op` ends the run with an error.
+   */
   readonly [fact: string]: unknown;
 }
 

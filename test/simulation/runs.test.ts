@@ -35,13 +35,32 @@ function run(plan: Plan, changed: Partial<SimulatedSettings> = {}): RunOutcome {
 
 const explain = ({ result }: RunOutcome): string => [result.verdict, ...result.reasons].join('\n');
 
-test.each(['register', 'tree'])('a broken history is an error of the harness: %s', (name) => {
-  const plan = planOf(name, ['none']);
-  const { recording } = run(plan);
-  const history = recording.history.map((entry) => ({ ...entry, time: entry.time + 0.5 }));
-  const { verdict, sentence } = judge(plan, workloadOf(plan), { ...recording, history }, () => 0);
+test.each(['register', 'tree', 'registration'])(
+  'a broken history is an error of the harness: %s',
+  (name) => {
+    const plan = planOf(name, ['none']);
+    const { recording } = run(plan);
+    const history = recording.history.map((entry) => ({ ...entry, time: entry.time + 0.5 }));
+    const judged = judge(plan, workloadOf(plan), { ...recording, history }, () => 0);
+    expect(judged).toMatchObject({ verdict: 'harness-error', checks: [] });
+    expect(judged.sentence).toContain(
+      'a broken history (history entry 0: its time is not an integer)',
+    );
+  },
+);
+
+test('a result must not replace a field of its history entry', () => {
+  const plan = planOf('register', ['none']);
+  const register = workloadOf(plan);
+  const workload: Workload = {
+    ...register,
+    *operation(op, context) {
+      return { ...(yield* register.operation(op, context)), index: 7 };
+    },
+  };
+  const { verdict, sentence } = runSimulated(plan, workload, settings).result;
   expect(verdict).toBe('harness-error');
-  expect(sentence).toContain('a broken history (history entry 0: its time is not an integer)');
+  expect(sentence).toContain('its result has the field "index"');
 });
 
 describe('the unpatched server passes', () => {
