@@ -35,6 +35,7 @@ test('a hundred seeds of ten minutes', () => {
   const problems: string[] = [];
   let cuts = 0;
   let rests = 0;
+  let restsWithWrites = 0;
   for (let index = 0; index < count; index++) {
     const workload = names[index % names.length] as string;
     const plan = dataCentresPlan({
@@ -54,8 +55,9 @@ test('a hundred seeds of ten minutes', () => {
     cuts += cut.length;
     const served = writesWithin(outcome, cut).flat();
     if (served.length > 0) add(`${served.length} writes while the link was cut`);
-    const { owed, unserved } = unservedRests(outcome);
+    const { owed, written, unserved } = unservedRests(outcome);
     rests += owed;
+    restsWithWrites += written;
     for (const { from } of unserved) add(`not served in the rest from ${from} ns on`);
     console.log(`${plan.seed} ${workload} ${result.verdict}: ${cut.length} cuts, ${owed} rests`);
   }
@@ -65,4 +67,5 @@ test('a hundred seeds of ten minutes', () => {
   expect(problems).toEqual([]);
   expect(cuts).toBeGreaterThan(50 * count);
   expect(rests).toBeGreaterThan(5 * count);
+  expect(restsWithWrites).toBeGreaterThan(0.9 * rests);
 });

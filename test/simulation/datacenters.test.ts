@@ -12,7 +12,7 @@ import {
 } from '../support/datacenters.ts';
 
 function run(options: Pick<DataCentres, 'seed' | 'workload' | 'second' | 'outages'>): RunOutcome {
-  return runDataCentres(dataCentresPlan({ first: 3, timeLimitMs: 30_000, calm: 4, ...options }));
+  return runDataCentres(dataCentresPlan({ first: 3, timeLimitMs: 35_000, calm: 4, ...options }));
 }
 
 const explain = ({ result }: RunOutcome): string => [result.verdict, ...result.reasons].join('\n');
@@ -54,6 +54,6 @@ describe('a link that flaps at the period of the session timeout', () => {
     expect(cut.length).toBeGreaterThan(2);
     expect(writesWithin(outcome, cut).flat()).toEqual([]);
     expect(servingBoundMs(outcome.plan)).toBeGreaterThan(5000);
-    expect(unservedRests(outcome).unserved).toEqual([]);
+    expect(unservedRests(outcome)).toEqual({ owed: 1, written: 1, unserved: [] });
   });
 });

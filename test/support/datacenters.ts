@@ -120,7 +120,10 @@ export interface Call extends Stretch {
 
 const writeOps: readonly string[] = ['create', 'delete', 'setData', 'multi', 'close'];
 
-/** Reads the journal of the sessions, because an operation of a workload may send any requests, or none. */
+/**
+ * Reads the journal of the sessions, because an operation of a workload may send any requests, or none. The journal lacks the
+ * requests below `/apart`, which only the workload `tree` sends.
+ */
 function callsOf({ recording }: RunOutcome): readonly Call[] {
   const calls: Call[] = [];
   const nodes = new Map<string, number | undefined>();
@@ -152,12 +155,16 @@ export function writesWithin(
   );
 }
 
+/** A request that is sent at the end of a rest may take so long. */
+const LAST_ANSWER_NS = 1e9;
+
 /**
- * Stretches with every link open that were long enough to owe service, and in which no write was sent that got an answer.
- * If no client sent a write, then the answer to any other request is enough.
+ * `owed` counts the stretches with every link open that were long enough to owe service. In `written` of them a write was
+ * answered in time. The others are `unserved`, unless no client sent a write and another request was answered in time.
  */
 export function unservedRests(outcome: RunOutcome): {
   readonly owed: number;
+  readonly written: number;
   readonly unserved: readonly Stretch[];
 } {
   const boundNs = servingBoundMs(outcome.plan) * 1e6;
@@ -165,10 +172,14 @@ export function unservedRests(outcome: RunOutcome): {
     .open.filter(({ from, until }) => until - from >= boundNs)
     .map(({ from }) => ({ from, until: from + boundNs }));
   const calls = callsOf(outcome);
-  const unserved = rests.filter((rest) => {
+  const unserved: Stretch[] = [];
+  let written = 0;
+  for (const rest of rests) {
     const sent = calls.filter(({ from }) => from >= rest.from && from <= rest.until);
     const writes = sent.filter(({ isWrite }) => isWrite);
-    return (writes.length > 0 ? writes : sent).every(({ until }) => until === Infinity);
-  });
-  return { owed: rests.length, unserved };
+    const isInTime = ({ until }: Call): boolean => until <= rest.until + LAST_ANSWER_NS;
+    if (writes.some(isInTime)) written++;
+    else if (writes.length > 0 || !sent.some(isInTime)) unserved.push(rest);
+  }
+  return { owed: rests.length, written, unserved };
 }
