@@ -11,6 +11,7 @@ import { interpret, type Recording } from '../../src/harness/interpreter.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { runSimulated } from '../../src/harness/run.ts';
 import { type RunRequest, swarmPlan } from '../../src/harness/runner/index.ts';
+import { voterCount } from '../../src/harness/voters.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
@@ -104,8 +105,10 @@ class WireTally {
 
   run(index: number): void {
     const plan = swarmPlan({ ...portfolio, seed: 'wires' }, [...workloads.values()], index);
-    const { commitLogCount, nodes } = ensembleOf(plan.cluster);
-    if (nodes === 1) return;
+    const { commitLogCount } = ensembleOf(plan.cluster);
+    // The model has no observers.
+    const voters = voterCount(plan.cluster);
+    if (voters === 1) return;
     const startMs = performance.now();
     const world = new SimulationWorld({ plan, system: zookeeper, isTapped: true });
     let recording: Recording | undefined;
@@ -116,7 +119,7 @@ class WireTally {
     const seen = observationsOf((recording?.wires as TapRecording | undefined)?.events ?? []);
     expect(failure).toBeUndefined();
     const ranMs = performance.now();
-    const scope = { servers: nodes, commitLogCount };
+    const scope = { servers: voters, commitLogCount };
     const { rejected, ...counts } = followWires(seen, scope);
     this.checkMs += performance.now() - ranMs;
     this.runMs += ranMs - startMs;
