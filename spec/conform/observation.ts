@@ -45,8 +45,8 @@ export interface Block {
   /** The transactions that it proposes, and those that it commits. */
   readonly proposed: ReadonlySet<string>;
   readonly committed: ReadonlySet<string>;
-  /** Transactions in a snapshot need no proposal. */
-  readonly covered: Zxid | undefined;
+  /** It goes on from this zxid, so the leader had committed everything up to it. */
+  readonly covered: Zxid;
 }
 
 /** One connection of a learner to its leader. */
@@ -166,13 +166,14 @@ export class WireRecord {
     if (head === undefined) return undefined;
     const named = (type: string) =>
       new Set(rest.filter(({ message }) => message === type).map(({ zxid }) => zxid));
+    const asked = list.find((one): one is Seen<'ACKEPOCH'> => one.message === 'ACKEPOCH');
     return {
       messages,
       endsAt: (end ?? (messages.at(-1) as BlockMessage)).n,
       isWhole: end !== undefined,
       proposed: named('PROPOSAL'),
       committed: named('COMMIT'),
-      covered: head.message === 'SNAP' ? this.zxid(head.zxid) : undefined,
+      covered: this.zxid(head.message === 'DIFF' ? (asked?.zxid ?? '0x0') : head.zxid),
     };
   }
 
@@ -215,12 +216,26 @@ export class WireRecord {
       if (this.wire(one.connection)?.epoch === epoch) counted.add(one.from);
       else left.push(one);
     }
-    for (const { connection, from } of left.reverse()) {
+    for (const { connection, from, n } of left.reverse()) {
       if (2 * counted.size > servers) return;
       const wire = this.wire(connection);
       if (counted.has(from) || wire === undefined || wire.epoch !== undefined) continue;
       counted.add(from);
       this.#wires.set(connection, { ...wire, epoch });
+      // The leader may have accepted this epoch, as if its answer had been seen.
+      const answer = {
+        message: 'LEADERINFO',
+        epoch,
+        n,
+        connection,
+        from: leader,
+        to: from,
+      } as const;
+      const shown = [...(this.#shown.get(leader) ?? []), answer];
+      this.#shown.set(
+        leader,
+        shown.sort((one, other) => one.n - other.n),
+      );
     }
   }
 }

@@ -261,7 +261,7 @@ function synchronizesBefore(
     const handler = w.server(i).handlers[j];
     if (handler == null || handler.isForwarding || block?.isWhole !== true) return true;
     const isAsking = handler.phase === 'syncing' || w.next(j, i) === 'ACKEPOCH';
-    const isCovered = block.covered !== undefined && compareZxids(zxid, block.covered) <= 0;
+    const isCovered = compareZxids(zxid, block.covered) <= 0;
     if (!isAsking || isCovered || block[part].has(name)) return true;
     // What is committed only later was synchronized later. What is under way then follows NEWLEADER.
     if (part === 'proposed' && hasMoreThan(w, block, lastApplied(w.server(i)))) return true;
@@ -271,7 +271,9 @@ function synchronizesBefore(
 
 const lastApplied = (leader: Server): Zxid => zxidAt(leader, leader.applied);
 
-function hasMoreThan(w: WireWalk, { committed }: Block, zxid: Zxid): boolean {
+function hasMoreThan(w: WireWalk, { committed, covered }: Block, zxid: Zxid): boolean {
+  // A counter of 0 names no transaction.
+  if (covered[1] !== 0 && compareZxids(covered, zxid) > 0) return true;
   return [...committed].some((name) => compareZxids(w.around.record.zxid(name), zxid) > 0);
 }
 

@@ -310,3 +310,46 @@ test('a transaction is the same from every sender', () => {
   const { rejected } = followWires([...all, { ...last, op: 'delete' } as Observation], scope);
   expect(rejected?.refusals[0]?.reason).toContain('the transaction 0x100000001 is delete');
 });
+
+test('a snapshot shows that its learner was synchronized after the commit of its last transaction', () => {
+  const waiting = `${established}
+    2 1>3 FOLLOWERINFO 0
+    2 3>1 LEADERINFO 1
+    2 1>3 ACKEPOCH 0 0
+    1 3>2 PROPOSAL 1.1
+    1 3>2 PROPOSAL 1.2
+    1 2>3 ACK 1.1`;
+  const snapshot = `
+    2 3>1 SNAP 1.1
+    2 3>1 NEWLEADER 1
+    2 3>1 PROPOSAL 1.2`;
+  expectExplained(`${waiting}\n 1 3>2 COMMIT 1.1${snapshot}`);
+  expect(reasonOf(`${waiting}${snapshot}`)).toContain('which the leader has not committed');
+});
+
+test('so does a DIFF from a transaction that the learner had logged before it came back', () => {
+  const back = `${established}
+    ${joining}
+    2 3>1 NEWLEADER 1
+    2 1>3 ACK 1.0
+    2 3>1 UPTODATE
+    1 3>2 PROPOSAL 1.1
+    2 3>1 PROPOSAL 1.1
+    3 1>3 FOLLOWERINFO 1
+    3 3>1 LEADERINFO 1
+    3 1>3 ACKEPOCH 1.1 -1
+    1 2>3 ACK 1.1`;
+  const difference = `
+    3 3>1 DIFF 1.1
+    3 3>1 NEWLEADER 1`;
+  expectExplained(`${back}\n 1 3>2 COMMIT 1.1${difference}`);
+  expect(reasonOf(`${back}${difference}`)).toContain('which the leader has not committed');
+});
+
+test('a leader may accept its epoch although no learner gets it', () => {
+  const ended = `
+    3 2>3 FOLLOWERINFO 2
+    3 3>2 LEADERINFO 3`;
+  expectExplained(`${established}\n 2 1>2 FOLLOWERINFO 0${ended}`);
+  expect(reasonOf(`${established}${ended}`)).toContain('acceptedEpoch is 2, not 1');
+});
