@@ -2,15 +2,18 @@
 import { prngStream } from '../src/base/prng.ts';
 import {
   type Acl,
+  type Host,
   OPEN_ACL,
   Permission,
   type Program,
   part,
   type Stat,
   toText,
+  ZkError,
+  ZooKeeper,
   zk,
 } from '../src/client/index.ts';
-import type { Actor, Ensemble, Script } from './ensemble.ts';
+import { type Actor, awaited, type Ensemble, type Script } from './ensemble.ts';
 import { type Experiment, real, simulated } from './experiment.ts';
 import type { Observations } from './observations.ts';
 
@@ -81,14 +84,41 @@ const MEGABYTE = 1024 * 1024;
 const LARGEST_PACKET = 0xfffff;
 const SET_DATA_BYTES = 8 + 4 + 4 + 4;
 
+/** By default a client refuses a large request itself. With this limit, the server has to decide. */
+const CLIENT_LIMIT_BYTES = 2 * MEGABYTE;
+
+/** Like `codeOf`, for a large request. In real worlds a second client with the higher limit sends it to the same server. */
+function* codeOfLarge(
+  ensemble: Ensemble,
+  client: Actor,
+  program: Program<unknown>,
+): Script<string> {
+  if (ensemble.world.name === 'simulation') return yield* codeOf(client, program);
+  const hosts = (yield* client.ask(zk.external('servers', null))) as readonly Host[];
+  const send = async (): Promise<string> => {
+    const sender = await ZooKeeper.connect(hosts, { maxRequestBytes: CLIENT_LIMIT_BYTES });
+    try {
+      await sender.run(program);
+      return 'ok';
+    } catch (error) {
+      if (error instanceof ZkError) return error.code;
+      throw error;
+    } finally {
+      await sender.close();
+    }
+  };
+  return yield* awaited(send());
+}
+
 function* sizeLimit(ensemble: Ensemble, see: Observations): Script<void> {
+  ensemble.world.serve('servers', (_, __, servers) => servers);
   const path = '/large';
   yield* ensemble.client().ask(zk.create(path));
   const fits = LARGEST_PACKET - SET_DATA_BYTES - path.length;
   for (const server of ensemble.nodes) {
     const client = ensemble.client([server]);
     const write = (sizeBytes: number) =>
-      codeOf(client, zk.setData(path, new Uint8Array(sizeBytes)));
+      codeOfLarge(ensemble, client, zk.setData(path, new Uint8Array(sizeBytes)));
     see.stated('a node takes 1 MB of data', (yield* write(MEGABYTE)) === 'ok');
     see.onlyIf('a packet of 0xfffff bytes is taken', (yield* write(fits)) === 'ok');
     const read = yield* client.ask(zk.getData(path));
@@ -241,6 +271,12 @@ const idOf = (scheme: string, id: string): readonly Acl[] => [
 const HOME = ['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
 const FOREIGN = '192.0.2.0/24';
 
+/** The reader's server may lag behind the writer's. Without `sync` it could answer NoNode. */
+function* freshData(path: string): Program<unknown> {
+  yield* zk.sync('/');
+  return yield* zk.getData(path);
+}
+
 function* schemes(ensemble: Ensemble, see: Observations): Script<void> {
   const owner = ensemble.client();
   const stranger = ensemble.client();
@@ -249,7 +285,7 @@ function* schemes(ensemble: Ensemble, see: Observations): Script<void> {
   yield* impostor.ask(zk.addAuth('digest', 'ann:guess'));
 
   yield* owner.ask(zk.create('/world', 'x', { acl: idOf('world', 'anyone') }));
-  see.stated('world: anyone may', (yield* codeOf(stranger, zk.getData('/world'))) === 'ok');
+  see.stated('world: anyone may', (yield* codeOf(stranger, freshData('/world'))) === 'ok');
 
   // `auth` stands for the creator's identity. The server stores that identity.
   yield* owner.ask(zk.create('/auth', 'x', { acl: idOf('auth', '') }));
@@ -266,18 +302,18 @@ function* schemes(ensemble: Ensemble, see: Observations): Script<void> {
     const second = ensemble.client();
     yield* second.ask(zk.addAuth('digest', 'ann:secret'));
     const name = path.slice(1);
-    see.stated(`${name}: the owner may`, (yield* codeOf(owner, zk.getData(path))) === 'ok');
+    see.stated(`${name}: the owner may`, (yield* codeOf(owner, freshData(path))) === 'ok');
     see.stated(
       `${name}: a client with the password may`,
       (yield* codeOf(second, zk.setData(path, 'y'))) === 'ok',
     );
     see.stated(
       `${name}: a wrong password may not`,
-      (yield* codeOf(impostor, zk.getData(path))) === 'NoAuth',
+      (yield* codeOf(impostor, freshData(path))) === 'NoAuth',
     );
     see.stated(
       `${name}: a stranger may not`,
-      (yield* codeOf(stranger, zk.getData(path))) === 'NoAuth',
+      (yield* codeOf(stranger, freshData(path))) === 'NoAuth',
     );
   }
 
@@ -286,9 +322,9 @@ function* schemes(ensemble: Ensemble, see: Observations): Script<void> {
   yield* owner.ask(zk.create('/away', 'x', { acl: idOf('ip', FOREIGN) }));
   see.stated(
     'ip: an address of the range may',
-    (yield* codeOf(stranger, zk.getData('/home'))) === 'ok',
+    (yield* codeOf(stranger, freshData('/home'))) === 'ok',
   );
-  see.stated('ip: another may not', (yield* codeOf(stranger, zk.getData('/away'))) === 'NoAuth');
+  see.stated('ip: another may not', (yield* codeOf(stranger, freshData('/away'))) === 'NoAuth');
 
   const unknown = yield* codeOf(owner, zk.create('/odd', 'x', { acl: idOf('nothing', 'x') }));
   see.stated('a scheme that there is not is refused', unknown === 'InvalidAcl');
@@ -305,13 +341,18 @@ export const dataModelExperiments: readonly Experiment[] = [
       title: 'a node may go before its children',
       file: PREP,
       find: `if (node.childCount > 0) return ErrorCode.NotEmpty;
-  recordDeletion(turn, path);
-  return { type: OpCode.delete, body`,
-      replace: `recordDeletion(turn, path);
-  return { type: OpCode.delete, body`,
+  recordDeletions(context, [path]);`,
+      replace: 'recordDeletions(context, [path]);',
     },
   },
-  { claim: 'D2', title: 'data around 1 MB', worlds: real, nodes: 3, script: sizeLimit },
+  {
+    claim: 'D2',
+    title: 'data around 1 MB',
+    worlds: real,
+    nodes: 3,
+    simulatedMaxRequestBytes: CLIENT_LIMIT_BYTES,
+    script: sizeLimit,
+  },
   {
     claim: 'D3',
     title: 'all servers are killed and started again',
@@ -368,8 +409,11 @@ export const dataModelExperiments: readonly Experiment[] = [
     without: {
       title: 'any password will do',
       file: 'src/server/core/pipeline/auth.ts',
-      find: 'matches: (id, aclId) => id === aclId,',
-      replace: 'matches: () => true,',
+      // The first line tells `digest` from `x509`, which matches ids in the same way.
+      find: `isValid: (id) => splitParts(id).length === 2,
+      matches: (id, aclId) => id === aclId,`,
+      replace: `isValid: (id) => splitParts(id).length === 2,
+      matches: () => true,`,
     },
   },
 ];

@@ -108,6 +108,12 @@ async function runForReal(
 
 type Fault = NonNullable<Experiment['without']>;
 
+export function patchesOfFault(fault: Fault): readonly SourcePatch[] {
+  return typeof fault === 'string'
+    ? patchesOf(zooEntries([fault]))
+    : [{ file: fault.file, find: fault.find, replacement: fault.replace }];
+}
+
 /** Runs the same script on a copy of the sources that contains the fault. */
 export async function isWorseWith(
   claim: string,
@@ -115,10 +121,7 @@ export async function isWorseWith(
   healthy: RecordedVerdict,
   seeds: readonly string[],
 ): Promise<boolean> {
-  const patches = (): readonly SourcePatch[] =>
-    typeof fault === 'string'
-      ? patchesOf(zooEntries([fault]))
-      : [{ file: fault.file, find: fault.find, replacement: fault.replace }];
+  const patches = () => patchesOfFault(fault);
   const name = typeof fault === 'string' ? fault : fault.title.replaceAll(/[^a-z]+/gi, '-');
   const entryPoint = 'experiments/index.ts';
   const file = await bundleOnce({ name: 'experiments', entryPoint, bugs: [name], patches });

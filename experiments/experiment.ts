@@ -38,6 +38,8 @@ export interface Experiment {
   readonly nodes: number;
   /** Settings that differ from the usual ones. */
   readonly cluster?: Readonly<Record<string, number>>;
+  /** The largest request that simulated clients send. Default: the largest that servers take. */
+  readonly simulatedMaxRequestBytes?: number;
   readonly script: (ensemble: Ensemble, see: Observations) => Script<void>;
   /** The script starts programs of its own, so it cannot run in simulation. */
   readonly startsPrograms?: true;
@@ -98,6 +100,15 @@ export function runExperiment(
   });
 }
 
+function simulatedZooKeeper({ simulatedMaxRequestBytes }: Experiment): typeof zookeeper {
+  if (simulatedMaxRequestBytes === undefined) return zookeeper;
+  const limit = { maxRequestBytes: simulatedMaxRequestBytes };
+  return {
+    ...zookeeper,
+    client: (options, ...rest) => zookeeper.client({ ...options, ...limit }, ...rest),
+  };
+}
+
 export function simulateExperiment(
   experiment: Experiment,
   seed: string,
@@ -107,7 +118,7 @@ export function simulateExperiment(
   const { system } = experiment;
   const tested =
     system === undefined
-      ? { system: zookeeper, makeServer, isTapped: true }
+      ? { system: simulatedZooKeeper(experiment), makeServer, isTapped: true }
       : { system: otherSystems[system] };
   const world = new SimulationWorld({ plan, ...tested });
   let ended: ExperimentEnding | undefined;

@@ -37,6 +37,15 @@ test('experiments with programs of their own come to what is expected', async ()
   for (const claim of claimed) expect(output).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
 });
 
+test('D2 sends its large requests to real servers too', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
+  const argv = ['evidence', 'D2', '--world', 'process', '--out', folder];
+  const { exitCode, output } = await runUmpire(process.cwd(), argv);
+  rmSync(folder, { recursive: true, force: true });
+  expect(exitCode, output).toBe(0);
+  expect(output).toMatch(/D2 +qualified +\d+ obs/);
+});
+
 describe('as expected of the claim, or better where a model knows worse', () => {
   test.each([...simulated, ...measurements].map(({ claim }) => claim))('%s', (claim) => {
     const expected = claims.find((one) => one.id === claim)?.expected ?? 'holds';

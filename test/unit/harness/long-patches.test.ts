@@ -2,12 +2,24 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { patchesOfFault } from '../../../experiments/evidence-trials.ts';
+import { experiments } from '../../../experiments/index.ts';
 import { applyPatches } from '../../../src/harness/bundle.ts';
 import { projectRoot } from '../../../src/harness/installation.ts';
 import { largeBugs } from '../../support/large-bugs.ts';
 import { serverBugs } from '../../support/schedule-bugs.ts';
 
-test.each(Object.entries({ ...serverBugs, ...largeBugs }))('%s fits the sources', (_, patches) => {
+const experimentFaults = Object.fromEntries(
+  experiments.flatMap(({ claim, without }) =>
+    without === undefined
+      ? []
+      : [[`the fault of experiment ${claim}`, patchesOfFault(without)] as const],
+  ),
+);
+const mistakes = { ...serverBugs, ...largeBugs, ...experimentFaults };
+
+// `applyPatches` throws unless the text occurs exactly once.
+test.each(Object.entries(mistakes))('%s fits the sources', (_, patches) => {
   for (const patch of [patches].flat()) {
     const source = readFileSync(join(projectRoot, patch.file), 'utf8');
     expect(applyPatches(source, [patch])).not.toBe(source);
