@@ -1,7 +1,8 @@
 /**
  * Checks reads of a node that a write without an answer may have changed. Such a read can only be checked for
  * four things: its zxids are consistent, each zxid has one content, a client wrote the value, and the session
- * does not go back in time.
+ * does not go back in time. A list of children must also be as long as its Stat says, and have no name from
+ * nowhere.
  */
 
 import type { Findings } from '../../../checker/report.ts';
@@ -9,6 +10,7 @@ import { callText, factsOf, wrongAnswer } from './finding-text.ts';
 import { parentOf } from './plain-tree.ts';
 import { type Call, type Calls, hex, type Sessions } from './sessions.ts';
 import { NO_STAT, type StatTable } from './stat-table.ts';
+import type { Timeline } from './timeline.ts';
 import type { TransactionOrder, Txn } from './transactions.ts';
 
 interface Content {
@@ -21,16 +23,23 @@ export class LooseReads {
   readonly #calls: Calls;
   readonly #stats: StatTable;
   readonly #order: TransactionOrder;
+  readonly #timeline: Timeline;
   readonly #findings: Findings;
   readonly #contents = new Map<string, Content>();
   readonly #newest = new Map<string, number>();
   #byZxid: Map<number, Txn> | undefined;
   #values: Map<string, Set<string | null>> | undefined;
 
-  constructor({ calls }: Sessions, order: TransactionOrder, findings: Findings) {
+  constructor(
+    { calls }: Sessions,
+    order: TransactionOrder,
+    timeline: Timeline,
+    findings: Findings,
+  ) {
     this.#calls = calls;
     this.#stats = calls.stats;
     this.#order = order;
+    this.#timeline = timeline;
     this.#findings = findings;
   }
 
@@ -64,6 +73,33 @@ export class LooseReads {
     if (data !== undefined && mzxid > 0 && !this.#wasWritten(path, data)) {
       this.#add(call, 'value-from-nowhere', `${JSON.stringify(data)} was not written`);
     }
+    this.#judgeChildren(call, path);
+  }
+
+  #judgeChildren(call: Call, path: string): void {
+    const { children, stat } = call;
+    if (children === undefined) return;
+    const count = this.#stats.numChildren(stat);
+    if (children.length !== count) {
+      const what = `it lists ${children.length} children, and its own Stat says ${count}`;
+      this.#add(call, 'state-that-never-was', what);
+    }
+    // The other names were judged with the list before.
+    const unknown = children.middle.find(
+      (name) => !this.#mayExist(path === '/' ? `/${name}` : `${path}/${name}`),
+    );
+    if (unknown !== undefined) {
+      this.#add(call, 'state-that-never-was', `it lists ${unknown}, which no client created`);
+    }
+  }
+
+  /** True if the replay knows the node, or a client asked to write it. */
+  #mayExist(path: string): boolean {
+    if (this.#timeline.find(path) !== undefined) return true;
+    this.#values ??= this.#writtenValues();
+    // A sequence number has ten characters, or eleven if it is far below zero.
+    const asked = [path, path.slice(0, -10), path.slice(0, -11)];
+    return asked.some((name) => this.#values?.has(name) === true);
   }
 
   #add(call: Call, kind: string, what: string): void {

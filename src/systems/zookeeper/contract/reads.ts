@@ -66,7 +66,7 @@ export class ReadJudge {
     this.#timeline = timeline;
     this.#stamps = stamps;
     this.#findings = findings;
-    this.#loose = new LooseReads(journal, order, findings.reads);
+    this.#loose = new LooseReads(journal, order, timeline, findings.reads);
   }
 
   /** `seen`: largest zxid that the session knew its servers had applied. */

@@ -3,6 +3,8 @@
  * breach for certain: what the contract allows (an old read of a session that has seen nothing newer, an
  * unanswered write) is not an anomaly.
  */
+import type { NodeStat } from '../../../../src/systems/zookeeper/contract/journal.ts';
+import { parentOf } from '../../../../src/systems/zookeeper/contract/plain-tree.ts';
 import { type Answered, type Forgery, pathOf } from './injection.ts';
 
 export interface ContractAnomaly {
@@ -21,14 +23,31 @@ const BREACH_OF_STATE = ['state-that-never-was', 'reply-differs', 'multi-not-ato
 function editReply(
   ops: readonly ('getData' | 'exists' | 'getChildren')[],
   edit: (forgery: Forgery, of: Answered) => boolean | undefined,
+  isPlace: (forgery: Forgery, of: Answered) => boolean = () => true,
 ): ContractAnomaly['inject'] {
   return (forgery) => {
-    const of = forgery.pick(forgery.reads(...ops).filter(({ reply }) => reply.stat !== undefined));
+    const of = forgery.pick(
+      forgery
+        .reads(...ops)
+        .filter((read) => read.reply.stat !== undefined && isPlace(forgery, read)),
+    );
     return of !== undefined && edit(forgery, of) !== false;
   };
 }
 
 const anyRead = ['getData', 'exists', 'getChildren'] as const;
+
+/**
+ * True if the journal alone fixes this field of the read's Stat. After a write without an answer, or an expiry
+ * that no client saw, only the servers' log does. The forged journals are judged without that log.
+ */
+function isFixed(forgery: Forgery, of: Answered, field: keyof NodeStat): boolean {
+  // The list in the same reply gives the number.
+  if (field === 'numChildren' && of.reply.children !== undefined) return true;
+  const isOfChildren = field === 'cversion' || field === 'numChildren' || field === 'pzxid';
+  if (isOfChildren) return !forgery.areChildrenInDoubt(pathOf(of), of.zxid);
+  return !forgery.isInDoubt(pathOf(of), of.zxid);
+}
 
 /** An earlier and a later read of one path with different contents, the later one's session knowing so. */
 function oldAndNew(
@@ -115,12 +134,16 @@ const reads: readonly ContractAnomaly[] = [
       name: `a read shows a wrong ${field}`,
       found: BREACH_OF_STATE,
       run: 'calm',
-      inject: editReply(anyRead, (forgery, of) => {
-        const stat = of.reply.stat;
-        if (stat === undefined) return false;
-        forgery.changeStat(of, { [field]: stat[field] + by });
-        return true;
-      }),
+      inject: editReply(
+        anyRead,
+        (forgery, of) => {
+          const stat = of.reply.stat;
+          if (stat === undefined) return false;
+          forgery.changeStat(of, { [field]: stat[field] + by });
+          return true;
+        },
+        (forgery, of) => isFixed(forgery, of, field),
+      ),
     }),
   ),
   ...(['ctime', 'mtime'] as const).map(
@@ -147,11 +170,15 @@ const reads: readonly ContractAnomaly[] = [
     name: 'a read shows another owner of an ephemeral',
     found: BREACH_OF_STATE,
     run: 'calm',
-    inject: editReply(['getData', 'exists'], (forgery, of) => {
-      if (of.reply.stat?.ephemeralOwner === '') return false;
-      forgery.changeStat(of, { ephemeralOwner: '0x123' });
-      return true;
-    }),
+    inject: editReply(
+      ['getData', 'exists'],
+      (forgery, of) => {
+        forgery.changeStat(of, { ephemeralOwner: '0x123' });
+        return true;
+      },
+      (forgery, of) =>
+        of.reply.stat?.ephemeralOwner !== '' && isFixed(forgery, of, 'ephemeralOwner'),
+    ),
   },
   {
     name: 'a child is missing from the list',
@@ -447,7 +474,9 @@ const sequences: readonly ContractAnomaly[] = [
       const of = forgery.pick(
         forgery
           .writes('create')
-          .filter(({ request }) => request.op === 'create' && request.flags >= 2),
+          .filter(({ request }) => request.op === 'create' && request.flags >= 2)
+          // Where the children are in doubt, the checker asks only that numbers grow. It does not bound a gap.
+          .filter((create) => !forgery.areChildrenInDoubt(parentOf(pathOf(create)), create.zxid)),
       );
       if (of === undefined) return false;
       const number = Number(pathOf(of).slice(-10)) + 1000;

@@ -124,6 +124,31 @@ describe('a write without an answer', () => {
   });
 });
 
+describe('a list of children after a create without an answer', () => {
+  function kindsFor(children: readonly string[], numChildren = children.length): string[] {
+    const script = new Script().connect('one', '0x1').connect('two', '0x2');
+    script.do('one', create('x'), 1, { path: '/a', stat: stat(1, 0) });
+    script.ask('one', { op: 'create', path: '/a/n-', data: '', flags: 2 });
+    const parent = { ...stat(1, 0), cversion: 1, pzxid: E + 2, numChildren };
+    const list = { op: 'getChildren', path: '/a', watch: false } as const;
+    return bad(judge(script.drop('one').do('two', list, 2, { children, stat: parent })));
+  }
+
+  test('may have the new child, with any number', () => {
+    expect(kindsFor(['n-0000000000'])).toEqual([]);
+    expect(kindsFor(['n--2147483648'])).toEqual([]);
+  });
+
+  test('is as long as its Stat says', () => {
+    expect(kindsFor([], 1)).toEqual(['state-that-never-was']);
+    expect(kindsFor(['n-0000000000'], 2)).toEqual(['state-that-never-was']);
+  });
+
+  test('has no name that no client asked for', () => {
+    expect(kindsFor(['ghost'])).toEqual(['state-that-never-was']);
+  });
+});
+
 test('an ephemeral goes with its session, also if only a read showed that it was created', () => {
   const script = new Script().connect('one', '0x1').connect('two', '0x2');
   script.ask('one', { op: 'create', path: '/a', data: 'x', flags: 1 });

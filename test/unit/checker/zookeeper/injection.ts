@@ -7,6 +7,7 @@ import type {
   JournalRequest,
   NodeStat,
 } from '../../../../src/systems/zookeeper/contract/journal.ts';
+import { parentOf } from '../../../../src/systems/zookeeper/contract/plain-tree.ts';
 
 type ReplyRecord = Extract<JournalRecord, { type: 'reply' }>;
 
@@ -20,7 +21,7 @@ export interface Answered {
   readonly request: JournalRequest;
   readonly zxid: number;
   readonly reply: JournalReply;
-  /** Largest zxid that its session had seen before. */
+  /** Largest zxid that its session had seen before. Pings do not count: clients do not remember their zxid. */
   readonly seen: number;
   /** Largest zxid that any client had received when the request was sent. */
   readonly floor: number;
@@ -33,6 +34,15 @@ export interface SeenEvent {
   readonly record: Extract<JournalRecord, { type: 'event' }>;
 }
 
+/** A change that the journal neither shows nor rules out. It has a zxid above `after`, if it happened. */
+interface Doubt {
+  /** Of a sequential create without an answer: the path without the number. */
+  readonly path: string;
+  readonly after: number;
+  /** The node may have come or gone. */
+  readonly changesParent: boolean;
+}
+
 export class Forgery {
   readonly records: JournalRecord[];
   readonly prng: Prng;
@@ -42,6 +52,7 @@ export class Forgery {
   readonly events: readonly SeenEvent[];
   /** Handshakes that resumed a session, with the place of their answer. */
   readonly resumed: readonly { readonly connecting: number; readonly connected: number }[];
+  readonly #doubts: readonly Doubt[];
 
   constructor(good: readonly JournalRecord[], prng: Prng) {
     this.records = [...good];
@@ -50,6 +61,21 @@ export class Forgery {
     this.answered = scan.answered;
     this.events = scan.events;
     this.resumed = scan.resumed;
+    this.#doubts = [...unansweredWrites(scan.unanswered), ...unseenEnds(scan.answered)];
+  }
+
+  /** True if the journal alone does not tell the state of the node at that zxid. */
+  isInDoubt(path: string, zxid: number): boolean {
+    return this.#doubts.some(
+      (doubt) => zxid > doubt.after && [path, path.slice(0, -10)].includes(doubt.path),
+    );
+  }
+
+  /** The same for its children, and for what counts their changes. */
+  areChildrenInDoubt(path: string, zxid: number): boolean {
+    const isOfChild = (doubt: Doubt): boolean =>
+      doubt.changesParent && zxid > doubt.after && parentOf(doubt.path) === path;
+    return this.isInDoubt(path, zxid) || this.#doubts.some(isOfChild);
   }
 
   /** One of them at random; undefined of none. */
@@ -85,9 +111,11 @@ export class Forgery {
     this.records.splice(after + 1, 0, { ...record, time });
   }
 
+  /** Not those of /zookeeper: the ensemble itself writes there, and no journal shows that. */
   reads(...ops: readonly JournalRequest['op'][]): Answered[] {
-    return this.answered.filter(({ request, reply }) => {
-      return ops.includes(request.op) && reply.error === undefined;
+    return this.answered.filter((read) => {
+      const isOfEnsemble = `${pathOf(read)}/`.startsWith('/zookeeper/');
+      return ops.includes(read.request.op) && read.reply.error === undefined && !isOfEnsemble;
     });
   }
 
@@ -109,6 +137,41 @@ export function pathOf({ request, reply }: Answered): string {
   return reply.path ?? ('path' in request ? request.path : '');
 }
 
+interface Asked {
+  readonly request: JournalRequest;
+  readonly floor: number;
+}
+
+function partsOf(request: JournalRequest): readonly JournalRequest[] {
+  return request.op === 'multi' ? request.operations : [request];
+}
+
+function unansweredWrites(unanswered: readonly Asked[]): Doubt[] {
+  return unanswered.flatMap(({ request, floor }) =>
+    partsOf(request).flatMap((part) => {
+      const changesParent = part.op === 'create' || part.op === 'delete';
+      const isWrite = changesParent || part.op === 'setData' || part.op === 'setAcl';
+      return isWrite ? [{ path: part.path, after: floor, changesParent }] : [];
+    }),
+  );
+}
+
+/** A session that was not closed may expire at any time after its last reply. Its ephemerals go with it. */
+function unseenEnds(answered: readonly Answered[]): Doubt[] {
+  const last = new Map(answered.map((of) => [of.session, of]));
+  return answered.flatMap(({ session, request, reply }) => {
+    const end = last.get(session) as Answered;
+    if (end.request.op === 'close' && end.reply.error === undefined) return [];
+    return partsOf(request).flatMap((part, index) => {
+      const { path } = reply.results?.[index] ?? reply;
+      const isEphemeral = part.op === 'create' && (part.flags === 1 || part.flags === 3);
+      return isEphemeral && path !== undefined
+        ? [{ path, after: end.zxid, changesParent: true }]
+        : [];
+    });
+  });
+}
+
 interface ClientScan {
   session: string;
   connection: number;
@@ -119,8 +182,9 @@ interface ClientScan {
 
 function scanJournal(
   records: readonly JournalRecord[],
-): Pick<Forgery, 'answered' | 'events' | 'resumed'> {
+): Pick<Forgery, 'answered' | 'events' | 'resumed'> & { readonly unanswered: readonly Asked[] } {
   const answered: Answered[] = [];
+  const unanswered = new Map<number, Asked>();
   const events: SeenEvent[] = [];
   const resumed: { connecting: number; connected: number }[] = [];
   const clients = new Map<string, ClientScan>();
@@ -151,6 +215,7 @@ function scanJournal(
         const waiting = state.open.get(record.xid) ?? [];
         waiting.push({ at, floor });
         state.open.set(record.xid, waiting);
+        unanswered.set(at, { request: record.request, floor });
         break;
       }
       case 'reply': {
@@ -167,8 +232,10 @@ function scanJournal(
           };
           const facts = { client, session, connection, request: request.request, zxid, reply };
           answered.push({ ...facts, ...places });
+          unanswered.delete(requestedAt.at);
         }
-        state.seen = Math.max(state.seen, record.zxid);
+        const isPing = request?.type === 'request' && request.request.op === 'ping';
+        if (!isPing) state.seen = Math.max(state.seen, record.zxid);
         floor = Math.max(floor, record.zxid);
         break;
       }
@@ -180,5 +247,5 @@ function scanJournal(
       default:
     }
   }
-  return { answered, events, resumed };
+  return { answered, events, resumed, unanswered: [...unanswered.values()] };
 }
