@@ -409,7 +409,7 @@ export const dataModelExperiments: readonly Experiment[] = [
     without: {
       title: 'any password will do',
       file: 'src/server/core/pipeline/auth.ts',
-      // The first line tells `digest` from `x509`, which matches ids in the same way.
+      // The scheme `x509` has the same line `matches`. With the line `isValid`, this text occurs only in the scheme `digest`.
       find: `isValid: (id) => splitParts(id).length === 2,
       matches: (id, aclId) => id === aclId,`,
       replace: `isValid: (id) => splitParts(id).length === 2,

@@ -45,7 +45,7 @@ export interface Block {
   /** The transactions that it proposes, and those that it commits. */
   readonly proposed: ReadonlySet<string>;
   readonly committed: ReadonlySet<string>;
-  /** It goes on from this zxid, so the leader had committed everything up to it. */
+  /** The block goes on from this zxid, so the leader had committed everything up to it. */
   readonly covered: Zxid;
 }
 

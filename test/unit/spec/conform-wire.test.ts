@@ -55,6 +55,15 @@ const committed = (connection: number, zxid: string): string => `
   ${connection} 2>3 ACK ${zxid}
   ${connection} 3>2 COMMIT ${zxid}`;
 
+/** Both learners follow, and are sent the first transaction. */
+const proposedToBoth = `${established}
+    ${joining}
+    2 3>1 NEWLEADER 1
+    2 1>3 ACK 1.0
+    2 3>1 UPTODATE
+    1 3>2 PROPOSAL 1.1
+    2 3>1 PROPOSAL 1.1`;
+
 /** Server 1 is sent a transaction that is not committed yet, and has not answered. */
 const unanswered = `${established}
     1 3>2 PROPOSAL 1.1
@@ -230,13 +239,7 @@ test('who has more than a leader that a quorum follows already is cut back to it
 });
 
 test('who is cut back behind what was committed is sent the rest again', () => {
-  const text = `${established}
-    ${joining}
-    2 3>1 NEWLEADER 1
-    2 1>3 ACK 1.0
-    2 3>1 UPTODATE
-    1 3>2 PROPOSAL 1.1
-    2 3>1 PROPOSAL 1.1
+  const text = `${proposedToBoth}
     1 2>3 ACK 1.1
     2 1>3 ACK 1.1
     1 3>2 COMMIT 1.1
@@ -327,14 +330,8 @@ test('a snapshot shows that its learner was synchronized after the commit of its
   expect(reasonOf(`${waiting}${snapshot}`)).toContain('which the leader has not committed');
 });
 
-test('so does a DIFF from a transaction that the learner had logged before it came back', () => {
-  const back = `${established}
-    ${joining}
-    2 3>1 NEWLEADER 1
-    2 1>3 ACK 1.0
-    2 3>1 UPTODATE
-    1 3>2 PROPOSAL 1.1
-    2 3>1 PROPOSAL 1.1
+test('a DIFF from a transaction shows that its learner was synchronized after that commit', () => {
+  const back = `${proposedToBoth}
     3 1>3 FOLLOWERINFO 1
     3 3>1 LEADERINFO 1
     3 1>3 ACKEPOCH 1.1 -1
