@@ -321,6 +321,14 @@ export class JuteWriter {
     this.#end = this.#grow(sizeBytes);
   }
 
+  /** Adds so many bytes, which the caller has to write into `view` before the next call. Returns where they begin there. */
+  claim(sizeBytes: number): number {
+    return this.#grow(sizeBytes);
+  }
+  get view(): DataView {
+    return this.#scratch.view;
+  }
+
   #grow(sizeBytes: number): number {
     if (this.#end + sizeBytes > this.#limit) this.#move(sizeBytes);
     const at = this.#end;

@@ -89,10 +89,12 @@ export interface Txn {
   readonly digest?: TxnDigest;
 }
 
-export function encodeTxn(txn: Txn): Uint8Array {
+/** `encodedBody` is for a caller that has the bytes of the record already. */
+export function encodeTxn(txn: Txn, encodedBody?: Uint8Array): Uint8Array {
   const writer = new JuteWriter();
   TxnHeader.write(writer, txn.header);
-  writeBody(writer, txn.txn);
+  if (encodedBody === undefined) writeBody(writer, txn.txn);
+  else writer.raw(encodedBody);
   if (txn.digest !== undefined) TxnDigest.write(writer, txn.digest);
   return writer.finish();
 }

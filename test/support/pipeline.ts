@@ -13,14 +13,15 @@ import {
   type Id,
   type MultiOperation,
   MultiRequest,
+  MultiResponse,
   OPEN_ACL,
   OpCode,
   PathRequest,
   SetAclRequest,
   SetDataRequest,
 } from '../../src/wire/client.ts';
-import { type Codec, encode } from '../../src/wire/jute.ts';
-import { decodeTxn, encodeTxn, type Txn } from '../../src/wire/txn.ts';
+import { type Codec, decode, encode } from '../../src/wire/jute.ts';
+import { decodeTxn, type Txn } from '../../src/wire/txn.ts';
 
 export const SESSION = 0x0100000000000001n;
 export const CONNECTION = 1 as ConnectionId;
@@ -64,7 +65,7 @@ export class Pipeline {
     const prepared = this.prep.prepare(request(type, body, options), zxid, 1000 + Number(zxid));
     if ('txn' in prepared) {
       this.lastZxid = zxid;
-      const bytes = encodeTxn(prepared.txn);
+      const { bytes } = prepared;
       this.log.push(bytes);
       this.#pending.push(this.#appliesAs === 'leader' ? prepared.txn : decodeTxn(bytes));
       if (type === OpCode.closeSession) this.#closed.add(prepared.txn.header.clientId);
@@ -82,7 +83,10 @@ export class Pipeline {
     if (txn === undefined) throw new Error('nothing is pending');
     const applied = this.database.apply(txn, { isAnswered: true, isWatched: true });
     this.prep.applied(applied.zxid);
-    return applied;
+    const { encodedResults } = applied;
+    return encodedResults === undefined
+      ? applied
+      : { ...applied, results: decode(MultiResponse, encodedResults) };
   }
 
   commitAll(): Applied[] {

@@ -122,7 +122,7 @@ export class Primary {
       this.tracker.setClosing(request.sessionId);
       if (request.origin.kind === 'internal') this.#reportExpiry(request.sessionId);
     }
-    return { zxid, txn, bytes: encodeTxn(txn) };
+    return { zxid, txn, bytes: 'bytes' in prepared ? prepared.bytes : encodeTxn(txn) };
   }
 
   /**

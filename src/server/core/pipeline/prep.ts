@@ -8,10 +8,17 @@ import type { Zxid } from '../../../base/zxid.ts';
 import { CreateSessionTxn, OpCode, ReconfigRequest } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { JUTE_MAX_BUFFER } from '../../../wire/jute.ts';
-import { DIGEST_VERSION, type SubTxn, type Txn, type TxnBody } from '../../../wire/txn.ts';
+import {
+  DIGEST_VERSION,
+  encodeTxn,
+  type SubTxn,
+  type Txn,
+  type TxnBody,
+} from '../../../wire/txn.ts';
 import type { Database } from '../database.ts';
 import type { QuotaCheck } from '../quota-check.ts';
 import { stampOf } from '../tree/future-stat.ts';
+import { decideDataMulti } from './data-multi.ts';
 import { type Decision, decide, type RequestContext, recordDeletions } from './decide.ts';
 import { type Operation, readMulti, readOperation, tryDecode } from './operation.ts';
 import { type FutureNode, OutstandingChanges } from './outstanding-changes.ts';
@@ -25,7 +32,8 @@ export type SessionCheck = (
 ) => 'ok' | 'expired' | 'moved' | 'local';
 
 export type Prepared =
-  | { readonly txn: Txn }
+  /** `bytes` is the transaction as it is logged and sent. */
+  | { readonly txn: Txn; readonly bytes: Uint8Array }
   /** The session has moved to another server: its old connection is closed, no zxid is taken. */
   | { readonly moved: true }
   /** The body doesn't parse: marshalling error, no zxid is taken. */
@@ -109,6 +117,13 @@ export class Prep {
         return refusal === ErrorCode.EphemeralOnLocalSession && !isOwner ? ErrorCode.Ok : refusal;
       },
     };
+    if (request.type === OpCode.multi) {
+      const multi = decideDataMulti(context, this.#database.tree, request.body);
+      if (multi !== undefined) {
+        return this.#complete(context, request, multi.body, multi.encoded);
+      }
+      this.#changes.rollback();
+    }
     const body = this.#decide(context, request);
     if (body === undefined) return { malformed: true };
     if (body === ErrorCode.SessionMoved) return { moved: true };
@@ -117,14 +132,19 @@ export class Prep {
       this.#closing.delete(request.sessionId);
       this.#closing.set(request.sessionId, zxid);
     }
-    return { txn: this.#complete(context, request, txn) };
+    return this.#complete(context, request, txn);
   }
 
-  #complete({ zxid, timeMs }: RequestContext, { sessionId, cxid }: Request, txn: TxnBody): Txn {
-    const header = { clientId: sessionId, cxid, zxid, time: timeMs, type: txn.type };
-    if (txn.type === OpCode.error) return { header, txn };
+  #complete(
+    { zxid, timeMs }: RequestContext,
+    { sessionId, cxid }: Request,
+    body: TxnBody,
+    encodedBody?: Uint8Array,
+  ): Prepared {
+    const header = { clientId: sessionId, cxid, zxid, time: timeMs, type: body.type };
     const digest = { version: DIGEST_VERSION, treeDigest: this.#changes.digest };
-    return { header, txn, digest };
+    const txn = body.type === OpCode.error ? { header, txn: body } : { header, txn: body, digest };
+    return { txn, bytes: encodeTxn(txn, encodedBody) };
   }
 
   /** Returns a transaction, an error code, or undefined if the body does not parse. */

@@ -32,8 +32,10 @@ export function writeReply(
   { type, body }: Pick<Request, 'type' | 'body'>,
   applied: Applied,
 ): Reply {
-  const { err, stat, results } = applied;
+  const { err, stat, results, encodedResults } = applied;
   // A failed multi is a successful request: its failure is in its results.
+  if (encodedResults !== undefined)
+    return { err: 0, write: (writer) => writer.raw(encodedResults) };
   if (type === OpCode.multi && results !== undefined) {
     return { err: 0, write: (writer) => MultiResponse.write(writer, withStats(body, results)) };
   }

@@ -12,6 +12,7 @@ import { type JuteWriter, MalformedError } from '../../../wire/jute.ts';
 import type { NodeSums } from '../../../wire/txn.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
 import { AclCache, OPEN_ACL_KEY } from './acl-cache.ts';
+import type { DataWrite } from './data-writes.ts';
 import { Ephemerals } from './ephemerals.ts';
 import { DigestSum } from './node-digest.ts';
 import type { Znode } from './node-row.ts';
@@ -80,6 +81,14 @@ export class DataTree {
   /** `pathSum` is CRC-32 of the key of the path, if it is known. */
   get(path: string, pathSum?: number): Znode | undefined {
     return this.#nodes.get(nodeKey(path), pathSum);
+  }
+  /** Undefined if the row is free. */
+  at(row: number): Znode | undefined {
+    return this.#nodes.at(row);
+  }
+  /** One of the nodes whose paths have this CRC-32. */
+  nodeWith(pathSum: number): Znode | undefined {
+    return this.#nodes.nodeWith(pathSum);
   }
   /** The path of one of the nodes whose paths have this CRC-32. */
   pathWith(pathSum: number): string | undefined {
@@ -213,6 +222,17 @@ export class DataTree {
     node.setModified(change.zxid, change.timeMs, change.version, change.sums?.stat.sum);
     this.#redigest(node);
     return 0;
+  }
+
+  /** Does the same as `setData`, with the numbers that this server found when it decided the write. */
+  write(node: Znode, { body: { path, data }, sums, digest }: DataWrite): void {
+    this.#beforeChange(node);
+    const addedBytes = data.length - node.dataLength;
+    this.#dataSizeBytes += addedBytes;
+    node.setData(data, sums.content);
+    this.quotas.changed(path, addedBytes);
+    this.digestSum.change(node.digest, digest);
+    node.setWritten(sums.stat, digest);
   }
 
   /** Replaces the data of a node that is outside of the digest, and leaves its stat as it is. */

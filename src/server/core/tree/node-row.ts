@@ -68,6 +68,8 @@ export const EXTRAS = 12;
 /** The extras of each page that has none of its own. Nothing is written to this array. */
 const noExtras = new Int32Array(PAGE_ROWS * EXTRAS);
 
+const WIRE_STAT_BYTES = 68;
+
 /** The stat of the node that is being added, in the order of the digest. */
 const newStat = new Int32Array(STAT_INTS);
 /** The places of `newStat`, in the order in which a snapshot has the ints. */
@@ -261,6 +263,19 @@ export class Znode {
     integers[at + VERSION] = version;
   }
 
+  /** The same, and the new digest, where all numbers are known. */
+  setWritten(stat: FutureStat, digest: number): void {
+    const { integers } = this.#page;
+    const at = this.#at;
+    integers[at + DIGEST] = digest;
+    integers[at + STAT_SUM] = stat.sum;
+    integers[at + MZXID] = stat.mzxidHigh;
+    integers[at + MZXID + 1] = stat.mzxidLow;
+    integers[at + MTIME] = stat.mtimeHigh;
+    integers[at + MTIME + 1] = stat.mtimeLow;
+    integers[at + VERSION] = stat.version;
+  }
+
   /** Only for a new node. */
   setStat(stat: PersistedStat): void {
     setLong(newStat, Place.czxid, stat.czxid);
@@ -335,7 +350,30 @@ export class Znode {
 
   /** Writes what `wireStat` returns. This is several times as fast as making that object and writing its fields. */
   writeStat(writer: JuteWriter): void {
-    writer.ints(this.statInts.ints);
+    const { integers, extras } = this.#page;
+    const at = this.#at;
+    const extraAt = this.#extraAt;
+    const to = writer.claim(WIRE_STAT_BYTES);
+    const { view } = writer;
+    const childCount = extras[extraAt + CHILD_COUNT] as number;
+    const isShown = this.hasOwner && shownOwner(this.ephemeralOwner) !== 0n;
+    view.setInt32(to, integers[at + CZXID] as number);
+    view.setInt32(to + 4, integers[at + CZXID + 1] as number);
+    view.setInt32(to + 8, integers[at + MZXID] as number);
+    view.setInt32(to + 12, integers[at + MZXID + 1] as number);
+    view.setInt32(to + 16, integers[at + CTIME] as number);
+    view.setInt32(to + 20, integers[at + CTIME + 1] as number);
+    view.setInt32(to + 24, integers[at + MTIME] as number);
+    view.setInt32(to + 28, integers[at + MTIME + 1] as number);
+    view.setInt32(to + 32, integers[at + VERSION] as number);
+    view.setInt32(to + 36, (2 * (extras[extraAt + CVERSION] as number) - childCount) | 0);
+    view.setInt32(to + 40, extras[extraAt + AVERSION] as number);
+    view.setInt32(to + 44, isShown ? (extras[extraAt + OWNER] as number) : 0);
+    view.setInt32(to + 48, isShown ? (extras[extraAt + OWNER + 1] as number) : 0);
+    view.setInt32(to + 52, integers[at + DATA_LENGTH] as number);
+    view.setInt32(to + 56, childCount);
+    view.setInt32(to + 60, this.#pzxidHalf(0));
+    view.setInt32(to + 64, this.#pzxidHalf(1));
   }
 
   /** What `wireStat` returns, several times as fast. Later changes do not reach it. */

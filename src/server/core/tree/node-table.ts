@@ -114,7 +114,12 @@ export class NodeTable {
     return row === NO_ROW ? undefined : this.pathAt(row);
   }
 
-  #find(path: string, hash: number): Znode | undefined {
+  /** That node itself. */
+  nodeWith(pathSum: number): Znode | undefined {
+    return this.#find(undefined, pathSum);
+  }
+
+  #find(path: string | undefined, hash: number): Znode | undefined {
     const row = this.#index.find(hash, path);
     return row === NO_ROW ? undefined : new Znode(this.#pages[row >>> PAGE_BITS] as Page, row);
   }
