@@ -325,6 +325,7 @@ export class JuteWriter {
   claim(sizeBytes: number): number {
     return this.#grow(sizeBytes);
   }
+  /** Read it after `claim`, which may replace it. */
   get view(): DataView {
     return this.#scratch.view;
   }

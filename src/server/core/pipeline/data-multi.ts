@@ -34,15 +34,18 @@ const TXN_HEAD_BYTES = 8;
 /** The request is copied to this place, so that its first record need not move. */
 const START = COUNT_BYTES + TXN_HEAD_BYTES - REQUEST_HEAD_BYTES;
 
-/** An engine checks much less when it reads a constant array. */
+/** All requests use the same array. An engine checks much less when it knows which array a function reads. */
 const work = new Uint8Array(32 * 1024);
 const view = new DataView(work.buffer);
 const { copyWithin } = Uint8Array.prototype;
 const { check, setData } = OpCode;
 
 /**
- * Returns undefined if the request is empty, large or malformed, has other parts or null data, or would fail. The same holds if it names
- * a node that has a quota, is not applied yet, or has a path that is not ASCII. The caller must then take back the changes.
+ * Returns undefined if it gives up. The caller must then take back the changes. It gives up
+ * - if the request is empty, large or malformed, has other parts or null data, or would fail;
+ * - if a part writes to a node that counts for a quota;
+ * - if the tree does not find a node at once: the root, a node whose creation is pending, or one of two with the same CRC-32;
+ * - if a path is not ASCII.
  */
 export function decideDataMulti(
   context: RequestContext,

@@ -33,9 +33,10 @@ export function writeReply(
   applied: Applied,
 ): Reply {
   const { err, stat, results, encodedResults } = applied;
-  // A failed multi is a successful request: its failure is in its results.
-  if (encodedResults !== undefined)
+  if (type === OpCode.multi && encodedResults !== undefined) {
     return { err: 0, write: (writer) => writer.raw(encodedResults) };
+  }
+  // A failed multi is a successful request: its failure is in its results.
   if (type === OpCode.multi && results !== undefined) {
     return { err: 0, write: (writer) => MultiResponse.write(writer, withStats(body, results)) };
   }

@@ -82,7 +82,7 @@ export class DataTree {
   get(path: string, pathSum?: number): Znode | undefined {
     return this.#nodes.get(nodeKey(path), pathSum);
   }
-  /** Undefined if the row is free. */
+  /** Undefined if the row is free. While a view is open, a node that was removed stays in its row. */
   at(row: number): Znode | undefined {
     return this.#nodes.at(row);
   }

@@ -114,7 +114,7 @@ export class NodeTable {
     return row === NO_ROW ? undefined : this.pathAt(row);
   }
 
-  /** That node itself. */
+  /** One of the nodes whose paths have this CRC-32. */
   nodeWith(pathSum: number): Znode | undefined {
     return this.#find(undefined, pathSum);
   }
