@@ -19,7 +19,7 @@ import {
 } from '../../src/wire/client.ts';
 import { ErrorCode } from '../../src/wire/error-code.ts';
 import { encode, JuteWriter } from '../../src/wire/jute.ts';
-import { limitsPath, statsPath } from '../../src/wire/quota.ts';
+import { limitsPath, parseQuota, statsPath } from '../../src/wire/quota.ts';
 import {
   createBody,
   deleteBody,
@@ -91,7 +91,9 @@ const step = fc.oneof(
 /** Applies the oldest pending transaction, and returns all that a client or a watcher could see of it. */
 function commit(pipeline: Pipeline, [type, body]: readonly [number, Uint8Array]): unknown {
   const applied = pipeline.commit();
-  const { err, write } = writeReply({ type, body }, applied);
+  // `Pipeline` decodes the encoded results for other tests. A server has only the bytes.
+  const results = applied.encodedResults === undefined ? applied.results : undefined;
+  const { err, write } = writeReply({ type, body }, { ...applied, results });
   const reply = new JuteWriter();
   write?.(reply);
   const { events, isDigestEqual } = applied;
@@ -183,4 +185,33 @@ test('bytes in Latin-1 do not name a node, even if they have the CRC-32 of its p
   const body = multiBody([multiCheck(path.replace('é', '?'), -1)]);
   body[body.indexOf('?'.charCodeAt(0))] = 'é'.charCodeAt(0);
   expect(pipeline.submit(OpCode.multi, body).err).toBe(ErrorCode.BadArguments);
+});
+
+test('a write counts for a quota that was still pending when the write was decided', () => {
+  const pipeline = filled('leader');
+  for (const path of ['/zookeeper/quota/a', limitsPath('/a'), statsPath('/a')]) {
+    pipeline.propose(OpCode.create, createBody(path));
+  }
+  const body = multiBody([write('/a', new Uint8Array(5))]);
+  expect(isShort(pipeline.propose(OpCode.multi, body))).toBe(true);
+  pipeline.commitAll();
+  expect(parseQuota(pipeline.database.tree.get(statsPath('/a'))?.data ?? null).bytes).toBe(5);
+});
+
+test('a node that is missing when the write is applied gives the reply of the plain way', () => {
+  const body = multiBody([write('/old', Uint8Array.of(7)), multiCheck('/a', -1)]);
+  const [tuned, plain] = [filled('leader'), filled('learner')].map((pipeline) => {
+    expect(isShort(pipeline.propose(OpCode.multi, body))).toBe(true);
+    pipeline.database.tree.delete('/old', pipeline.lastZxid);
+    return commit(pipeline, [OpCode.multi, body]);
+  });
+  expect(tuned).toEqual(plain);
+});
+
+test('a request of another type with the same xid does not get the results of the multi', () => {
+  const applied = filled('leader').multi([write('/a', Uint8Array.of(7))]);
+  expect(applied.encodedResults).toBeDefined();
+  expect(writeReply({ type: OpCode.setData, body: new Uint8Array(0) }, applied)).toEqual({
+    err: 0,
+  });
 });
