@@ -92,7 +92,7 @@ export class ReadJudge {
     if (known === undefined) {
       const text = this.#paths.at(path);
       const states = this.#timeline.find(text)?.states;
-      known = { isItsOwn: text.startsWith('/zookeeper'), states };
+      known = { isItsOwn: `${text}/`.startsWith('/zookeeper/'), states };
       this.#known[path] = known;
     }
     return known;

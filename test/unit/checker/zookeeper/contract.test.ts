@@ -124,6 +124,19 @@ describe('a write without an answer', () => {
   });
 });
 
+test("only the server's own nodes may have values that no client wrote", () => {
+  const kindsFor = (path: string): string[] => {
+    const script = new Script().connect('one', '0x1');
+    script.do('one', create('x'), 1, { path: '/a', stat: stat(1, 0) });
+    const read = { op: 'getData', path, watch: false } as const;
+    return bad(judge(script.do('one', read, 1, { data: 'y', stat: stat(1, 0) })));
+  };
+  expect(kindsFor('/zookeeper')).toEqual([]);
+  expect(kindsFor('/zookeeper/config')).toEqual([]);
+  expect(kindsFor('/other')).not.toEqual([]);
+  expect(kindsFor('/zookeeper-app')).toEqual(kindsFor('/other'));
+});
+
 describe('a list of children after a create without an answer', () => {
   function kindsFor(children: readonly string[], numChildren = children.length): string[] {
     const script = new Script().connect('one', '0x1').connect('two', '0x2');
