@@ -208,6 +208,21 @@ test('a node that is missing when the write is applied gives the reply of the pl
   expect(tuned).toEqual(plain);
 });
 
+test('a multi whose client is at another server changes the tree and fires its watches', () => {
+  const body = multiBody([
+    multiCheck('/a', -1),
+    write('/old', Uint8Array.of(7)),
+    write('/a', new Uint8Array(3)),
+  ]);
+  const [tuned, plain] = [filled('leader'), filled('learner')].map((pipeline) => {
+    expect(isShort(pipeline.propose(OpCode.multi, body))).toBe(true);
+    const { events, encodedResults } = pipeline.commit({ isAnswered: false, isWatched: true });
+    return { events, encodedResults, tree: snapshotText(pipeline.database) };
+  });
+  expect(plain?.events).toHaveLength(2);
+  expect(tuned).toEqual(plain);
+});
+
 test('a request of another type with the same xid does not get the results of the multi', () => {
   const applied = filled('leader').multi([write('/a', Uint8Array.of(7))]);
   expect(applied.encodedResults).toBeDefined();

@@ -78,10 +78,10 @@ export class Pipeline {
   }
 
   /** Applies the oldest pending transaction. */
-  commit(): Applied {
+  commit(audience = { isAnswered: true, isWatched: true }): Applied {
     const txn = this.#pending.shift();
     if (txn === undefined) throw new Error('nothing is pending');
-    const applied = this.database.apply(txn, { isAnswered: true, isWatched: true });
+    const applied = this.database.apply(txn, audience);
     this.prep.applied(applied.zxid);
     const { encodedResults } = applied;
     return encodedResults === undefined
