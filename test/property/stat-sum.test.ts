@@ -13,6 +13,7 @@ import {
   stampOf,
 } from '../../src/server/core/tree/future-stat.ts';
 import { nodeDigest } from '../../src/server/core/tree/node-digest.ts';
+import { PAGE_ROWS } from '../../src/server/core/tree/node-row.ts';
 import { NodeTable } from '../../src/server/core/tree/node-table.ts';
 import { createdStat } from '../../src/server/core/tree/znode.ts';
 
@@ -80,5 +81,28 @@ test('a row and a future stat have the digest of their bytes after every change'
       }
     }),
     { numRuns: 300 },
+  );
+});
+
+test('a created node is the same as one that is added with its stat, also in the row of a removed one', () => {
+  const creation = fc.record({ zxid: long, timeMs: long, owner: long, isChanged: fc.boolean() });
+  fc.assert(
+    fc.property(fc.array(creation), (creations) => {
+      const table = new NodeTable();
+      const root = { path: '', data: null, aclKey: 1n, stat: createdStat(0n, 0n, 0n) };
+      const data = Uint8Array.of(7);
+      // With a parent in the same page, the page has extras at once. So the parent fills a page of its own.
+      const parent = table.add(root, undefined);
+      for (let row = 1; row < PAGE_ROWS; row++) table.add({ ...root, path: `${row}` }, undefined);
+      for (const { zxid, timeMs, owner, isChanged } of creations) {
+        const node = table.addCreated(PATH, { data, zxid, timeMs, owner }, 1n, parent);
+        const stat = createdStat(zxid, timeMs, owner);
+        expect(node.stat).toEqual(stat);
+        expect(node.renewDigest()).toBe(plainDigest(data, stat));
+        if (isChanged) Object.assign(node, { pzxid: ~zxid, cversion: 3, aversion: 4 });
+        table.remove(node);
+      }
+    }),
+    { numRuns: 60 },
   );
 });

@@ -9,33 +9,26 @@ import { assert } from '../../../base/assert.ts';
 import { type Acl, Permission } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import { type JuteWriter, MalformedError } from '../../../wire/jute.ts';
-import type { NodeSums } from '../../../wire/txn.ts';
 import type { SnapshotNode } from '../snapshot-port.ts';
 import { AclCache, OPEN_ACL_KEY } from './acl-cache.ts';
 import type { DataWrite } from './data-writes.ts';
 import { Ephemerals } from './ephemerals.ts';
 import { DigestSum } from './node-digest.ts';
 import type { Znode } from './node-row.ts';
-import { type NewNode, NodeTable } from './node-table.ts';
+import { type CreatedNode, type NewNode, NodeTable } from './node-table.ts';
 import { CONFIG_PATH, nodeKey, parentPath, QUOTA_PATH, ROOT, ZOOKEEPER_PATH } from './path.ts';
 import { Quotas } from './quotas.ts';
 import { TreeView } from './tree-view.ts';
 import { SHARED_MAX_BYTES } from './value-store.ts';
-import { createdStat, ownerKind, raisedCversion, zeroStat } from './znode.ts';
+import { ownerKind, raisedCversion, zeroStat } from './znode.ts';
 
 const CONFIG_ACL: readonly Acl[] = [
   { perms: Permission.read, id: { scheme: 'world', id: 'anyone' } },
 ];
 
-export interface Creation {
-  readonly data: Uint8Array | null;
-  /** The server that decided the transaction has these sums. Others compute them. */
-  readonly sums?: NodeSums | undefined;
+export interface Creation extends CreatedNode {
   readonly acl: readonly Acl[];
-  readonly owner: bigint;
   readonly parentCversion: number;
-  readonly zxid: bigint;
-  readonly timeMs: bigint;
 }
 
 export type TreeError = 0 | typeof ErrorCode.NoNode | typeof ErrorCode.NodeExists;
@@ -162,17 +155,8 @@ export class DataTree {
       return ErrorCode.NodeExists;
     }
     if (parent === undefined) return ErrorCode.NoNode;
-    const { data, sums, acl, owner, zxid, timeMs } = creation;
-    this.#insert(
-      {
-        path,
-        data,
-        sums,
-        aclKey: this.#acls.intern(acl),
-        stat: createdStat(zxid, timeMs, owner),
-      },
-      parent,
-    );
+    const aclKey = this.#acls.intern(creation.acl);
+    this.#inserted(this.#nodes.addCreated(path, creation, aclKey, parent));
     return 0;
   }
 

@@ -8,7 +8,7 @@ import type { JuteWriter } from '../../../wire/jute.ts';
 import type { PersistedStat } from '../snapshot-port.ts';
 import type { FutureStat } from './future-stat.ts';
 import { contentDigest, nodeDigest } from './node-digest.ts';
-import { Place, STAT_INTS, sumOfInt, sumOfLong, sumOfStat } from './stat-sum.ts';
+import { Place, STAT_INTS, sumOfCreated, sumOfInt, sumOfLong, sumOfStat } from './stat-sum.ts';
 import { NO_PLACE, type ValueStore } from './value-store.ts';
 import { shownOwner } from './znode.ts';
 
@@ -288,6 +288,38 @@ export class Znode {
     newStat[Place.aversion] = stat.aversion;
     setLong(newStat, Place.owner, stat.ephemeralOwner);
     this.#takeNewStat();
+  }
+
+  /** Does the same as `setStat` with `createdStat` (`znode.ts`), in a third of the time. */
+  setCreated(zxid: bigint, timeMs: bigint, owner: bigint): void {
+    const page = this.#page;
+    const { integers } = page;
+    const at = this.#at;
+    const { high: zxidHigh, low: zxidLow } = halvesOf(zxid);
+    const { high: timeHigh, low: timeLow } = halvesOf(timeMs);
+    const { high: ownerHigh, low: ownerLow } = halvesOf(owner);
+    integers[at + CZXID] = zxidHigh;
+    integers[at + CZXID + 1] = zxidLow;
+    integers[at + MZXID] = zxidHigh;
+    integers[at + MZXID + 1] = zxidLow;
+    integers[at + CTIME] = timeHigh;
+    integers[at + CTIME + 1] = timeLow;
+    integers[at + MTIME] = timeHigh;
+    integers[at + MTIME + 1] = timeLow;
+    integers[at + VERSION] = 0;
+    integers[at + STAT_SUM] =
+      sumOfCreated(zxidHigh, zxidLow, timeHigh, timeLow) ^
+      sumOfLong(Place.owner, ownerHigh, ownerLow);
+    if (page.extras === noExtras && (ownerHigh | ownerLow) === 0) return;
+    const extraAt = this.#extraAt;
+    page.setExtra(extraAt + OWNER, ownerHigh);
+    page.setExtra(extraAt + OWNER + 1, ownerLow);
+    // The page has extras now. The row may have those of a removed node.
+    const { extras } = page;
+    extras[extraAt + CVERSION] = 0;
+    extras[extraAt + AVERSION] = 0;
+    extras[extraAt + PZXID_CHANGE] = 0;
+    extras[extraAt + PZXID_CHANGE + 1] = 0;
   }
 
   /** Only for a new node. Copies the key of the ACL and the stat from a snapshot, where they begin at byte `start`. */

@@ -45,10 +45,17 @@ const FIRST_ROWS = 128;
 export interface NewNode {
   readonly path: string;
   readonly data: Uint8Array | null;
-  /** The server that decided the transaction has these sums. Others compute them. */
-  readonly sums?: NodeSums | undefined;
   readonly aclKey: bigint;
   readonly stat: PersistedStat;
+}
+
+export interface CreatedNode {
+  readonly data: Uint8Array | null;
+  /** The server that decided the transaction has these sums. Others compute them. */
+  readonly sums?: NodeSums | undefined;
+  readonly owner: bigint;
+  readonly zxid: bigint;
+  readonly timeMs: bigint;
 }
 
 export class NodeTable {
@@ -162,9 +169,18 @@ export class NodeTable {
    * Adds a node as the youngest child of its parent. Its path must not have a node yet. While the table is loaded, only
    * `endLoad` checks that.
    */
-  add({ path, data, sums, aclKey, stat }: NewNode, parent: Znode | undefined): Znode {
-    const node = this.#addNode(path, data, parent, sums?.pathSum, sums?.content);
+  add({ path, data, aclKey, stat }: NewNode, parent: Znode | undefined): Znode {
+    const node = this.#addNode(path, data, parent);
     node.setStat(stat);
+    node.aclKey = aclKey;
+    return node;
+  }
+
+  /** The same for a node that a transaction creates. */
+  addCreated(path: string, created: CreatedNode, aclKey: bigint, parent: Znode): Znode {
+    const { data, sums, zxid, timeMs, owner } = created;
+    const node = this.#addNode(path, data, parent, sums?.pathSum, sums?.content);
+    node.setCreated(zxid, timeMs, owner);
     node.aclKey = aclKey;
     return node;
   }
