@@ -16,7 +16,7 @@ import type { LeadingEnsemble } from './pipeline/reconfig.ts';
 import type { Request } from './pipeline/request.ts';
 import { quotaCheck } from './quota-check.ts';
 import type { DecidedTxn, Replica } from './replica.ts';
-import { SessionTracker } from './session/session-tracker.ts';
+import { type SessionOwner, SessionTracker } from './session/session-tracker.ts';
 import { ownerKind } from './tree/znode.ts';
 
 /**
@@ -179,8 +179,7 @@ export class Primary {
    */
   revalidate(sessionId: bigint, timeoutMs: number, learner?: number): boolean {
     const isValid = this.touch(sessionId, timeoutMs);
-    if (isValid)
-      this.tracker.setOwner(sessionId, learner === undefined ? 'local' : `learner/${learner}`);
+    if (isValid) this.tracker.setOwner(sessionId, learner ?? 'local');
     this.#context.trace('SessionRevalidated', {
       session: sessionId,
       valid: isValid,
@@ -229,8 +228,8 @@ export class Primary {
  * Names the server through which a request came. A write that comes through another server than the owner
  * of its session is "moved".
  */
-function ownerOf(origin: Request['origin']): string {
-  return origin.kind === 'learner' ? `learner/${origin.sid}` : origin.kind;
+function ownerOf(origin: Request['origin']): SessionOwner {
+  return origin.kind === 'learner' ? origin.sid : origin.kind;
 }
 
 function movedTxn(request: Request, zxid: Zxid, wallMs: number): Txn {

@@ -114,11 +114,11 @@ describe('the session tracker', () => {
   it('knows through whom a session comes', () => {
     const tracker = new SessionTracker(1000);
     tracker.add(1n, 4000, 0);
-    expect(tracker.checkSession(1n, 'learner/2')).toBe('ok');
+    expect(tracker.checkSession(1n, 2)).toBe('ok');
     expect(tracker.checkSession(1n, 'local')).toBe('moved');
     tracker.setOwner(1n, 'local');
     expect(tracker.checkSession(1n, 'local')).toBe('ok');
-    expect(tracker.checkSession(1n, 'learner/2')).toBe('moved');
+    expect(tracker.checkSession(1n, 2)).toBe('moved');
     expect(tracker.checkSession(2n, 'local')).toBe('expired');
     expect(tracker.touch(2n, 4000, 0)).toBe(false);
   });
@@ -135,5 +135,10 @@ describe('the touch table', () => {
       { sessionId: 1n, timeoutMs: 5000 },
     ]);
     expect(table.take()).toEqual([]);
+    table.touch(2n, 6000);
+    table.touch(2n, 7000);
+    expect(table.take()).toEqual([{ sessionId: 2n, timeoutMs: 7000 }]);
+    table.touch(2n, 7000);
+    expect(table.take()).toEqual([{ sessionId: 2n, timeoutMs: 7000 }]);
   });
 });

@@ -10,9 +10,12 @@
  */
 import { SessionMap } from './session-map.ts';
 
+/** The server through which a session's requests come: the sid of a learner, or this server. */
+export type SessionOwner = number | 'local' | 'internal';
+
 interface Session {
   deadlineMs: number;
-  owner: string | undefined;
+  owner: SessionOwner | undefined;
   isClosing: boolean;
 }
 
@@ -123,7 +126,7 @@ export class SessionTracker {
   }
 
   /** Sets the server through which the client now comes: the session was created or revalidated there. */
-  setOwner(sessionId: bigint, owner: string): void {
+  setOwner(sessionId: bigint, owner: SessionOwner): void {
     const session = this.#sessions.get(sessionId);
     if (session !== undefined) session.owner = owner;
   }
@@ -133,7 +136,7 @@ export class SessionTracker {
    * left. They must not take effect: they are *moved*. If a session has no owner yet, the first request
    * sets it.
    */
-  checkSession(sessionId: bigint, owner: string): 'ok' | 'expired' | 'moved' {
+  checkSession(sessionId: bigint, owner: SessionOwner): 'ok' | 'expired' | 'moved' {
     const session = this.#sessions.get(sessionId);
     if (session === undefined || session.isClosing) return 'expired';
     session.owner ??= owner;

@@ -10,8 +10,13 @@ export interface SessionTouch {
 
 export class TouchTable {
   #touches = new Map<bigint, number>();
+  /** The next request is often of the same session. A map with bigints as keys is slow. */
+  #last: SessionTouch | undefined;
 
   touch(sessionId: bigint, timeoutMs: number): void {
+    const last = this.#last;
+    if (last !== undefined && last.sessionId === sessionId && last.timeoutMs === timeoutMs) return;
+    this.#last = { sessionId, timeoutMs };
     this.#touches.set(sessionId, timeoutMs);
   }
 
@@ -19,6 +24,7 @@ export class TouchTable {
   take(): SessionTouch[] {
     const touches = this.#touches;
     this.#touches = new Map();
+    this.#last = undefined;
     return Array.from(touches, ([sessionId, timeoutMs]) => ({ sessionId, timeoutMs }));
   }
 }
