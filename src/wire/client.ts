@@ -428,7 +428,7 @@ export const CreateTxn = tuned(
   }),
   {
     read: (reader) => ({
-      path: ustring.read(reader),
+      path: reader.newText(),
       data: reader.buffer(),
       acl: Acls.read(reader),
       isEphemeral: reader.bool(),

@@ -237,6 +237,13 @@ export class JuteReader {
     return readText(this.bytes, at, at + length);
   }
 
+  /** A ustring that is not null, and that was hardly read before. So it is not looked up among the recent texts. */
+  newText(): string {
+    const length = this.skipBuffer();
+    if (length === -1) this.fail('a null string is not allowed here');
+    return decodeText(this.bytes, this.offset - length, this.offset);
+  }
+
   /** Element count of a vector, -1 for null; other negative counts read as empty, as upstream. */
   count(): number {
     const count = this.int();
@@ -272,8 +279,8 @@ const SCRATCH_KEPT_BYTES = 2 * SCRATCH_BYTES;
 const ROOM_MIN_BYTES = 512;
 /** A larger result gets memory of its own, so that it keeps nothing else. */
 const RESULT_MAX_BYTES = 4096;
-/** One for each writer that is at work at the same time: one writes a transaction, another its parts. */
-const SPARE_SCRATCHES = 4;
+/** One for each writer that is at work at the same time: one writes a transaction, and others the packets for each learner. */
+const SPARE_SCRATCHES = 12;
 const spare: Scratch[] = [];
 
 function takeScratch(sizeBytes: number): Scratch {

@@ -6,7 +6,7 @@
  * After a SNAP packet a raw snapshot stream follows, then the ustring "BenWasHere". Upstream:
  * QuorumPacket, Leader (constants), LearnerInfo.
  */
-import { longOf } from '../base/long.ts';
+import { longOf, setLong } from '../base/long.ts';
 import { Id } from './client.ts';
 import {
   type BufferMemory,
@@ -14,6 +14,7 @@ import {
   type Infer,
   int,
   intAt,
+  intsOf,
   JUTE_MAX_BUFFER,
   JuteReader,
   JuteWriter,
@@ -21,7 +22,6 @@ import {
   MalformedError,
   nullableVector,
   record,
-  tuned,
 } from './jute.ts';
 
 export const PacketType = {
@@ -56,24 +56,15 @@ export function packetName(type: number): string {
 }
 
 const Authinfo = nullableVector(Id);
-export const QuorumPacket = tuned(
-  record('QuorumPacket', { type: int, zxid: long, data: buffer, authinfo: Authinfo }),
-  {
-    read: (reader) => ({
-      type: reader.int(),
-      zxid: reader.long(),
-      data: reader.buffer(),
-      authinfo: Authinfo.read(reader),
-    }),
-    write: (writer, { type, zxid, data, authinfo }) => {
-      writer.int(type);
-      writer.long(zxid);
-      writer.buffer(data);
-      Authinfo.write(writer, authinfo);
-    },
-  },
-);
+export const QuorumPacket = record('QuorumPacket', {
+  type: int,
+  zxid: long,
+  data: buffer,
+  authinfo: Authinfo,
+});
 export type QuorumPacket = Infer<typeof QuorumPacket>;
+/** Type, zxid and the length of the data. */
+const PACKET_HEAD_BYTES = 16;
 
 /** Body of FOLLOWERINFO and OBSERVERINFO. */
 export const LearnerInfo = record('LearnerInfo', {
@@ -85,19 +76,27 @@ export const LEARNER_PROTOCOL_VERSION = 0x10000;
 /** The signature behind a snapshot stream. */
 export const SNAPSHOT_SIGNATURE = 'BenWasHere';
 
-export function encodePacket(packet: {
-  readonly type: number;
-  readonly zxid: bigint;
-  readonly data?: Uint8Array | null;
-  readonly authinfo?: readonly Id[] | null;
-}): Uint8Array {
+/** A packet whose empty fields may be left out. */
+export type SentPacket = Pick<QuorumPacket, 'type' | 'zxid'> & Partial<QuorumPacket>;
+
+export function writePacket(writer: JuteWriter, packet: SentPacket): void {
+  const { type, zxid, data = null, authinfo = null } = packet;
+  const at = writer.claim(PACKET_HEAD_BYTES);
+  const { view } = writer;
+  view.setInt32(at, type);
+  setLong(view, at + 4, zxid);
+  if (data === null) view.setInt32(at + 12, -1);
+  else {
+    view.setInt32(at + 12, data.length);
+    writer.raw(data);
+  }
+  if (authinfo === null) writer.int(-1);
+  else Authinfo.write(writer, authinfo);
+}
+
+export function encodePacket(packet: SentPacket): Uint8Array {
   const writer = new JuteWriter();
-  QuorumPacket.write(writer, {
-    type: packet.type,
-    zxid: packet.zxid,
-    data: packet.data ?? null,
-    authinfo: packet.authinfo ?? null,
-  });
+  writePacket(writer, packet);
   return writer.finish();
 }
 
@@ -120,9 +119,6 @@ export function tryReadPacket(
   if (at + 4 > bytes.length) return undefined;
   at += 4 + lengthAt(bytes, at, maxSizeBytes);
   if (at + 4 > bytes.length) return undefined;
-  if (buffers === 'view' && intAt(bytes, at) === -1) {
-    return { packet: packetWithoutIdentities(bytes, offset, at), next: at + 4 };
-  }
   const count = lengthAt(bytes, at, maxSizeBytes);
   at += 4;
   for (let index = 0; index < 2 * count; index++) {
@@ -137,16 +133,6 @@ export function tryReadPacket(
   return { packet: QuorumPacket.read(reader), next: reader.offset };
 }
 
-/** Reads a packet whose authinfo is null, as most are. The caller has checked the length of the data, which ends at `dataEnd`. */
-function packetWithoutIdentities(bytes: Uint8Array, start: number, dataEnd: number): QuorumPacket {
-  return {
-    type: intAt(bytes, start),
-    zxid: longOf(intAt(bytes, start + 4), intAt(bytes, start + 8)),
-    data: intAt(bytes, start + 12) === -1 ? null : bytes.subarray(start + 16, dataEnd),
-    authinfo: null,
-  };
-}
-
 function lengthAt(bytes: Uint8Array, at: number, maxSizeBytes: number): number {
   const value = intAt(bytes, at);
   if (value < -1 || value > maxSizeBytes) {
@@ -156,6 +142,106 @@ function lengthAt(bytes: Uint8Array, at: number, maxSizeBytes: number): number {
     });
   }
   return Math.max(value, 0);
+}
+
+/** Identities that are longer than this are not remembered. */
+const KNOWN_IDENTITIES_MAX_BYTES = 256;
+const noBytes = new Uint8Array(0);
+
+/**
+ * Reads the whole packets of one chunk after the other, as `tryReadPacket` does with `view`. It is several times as fast for a
+ * packet that has no identities, or those of the packet before.
+ */
+export class PacketReader {
+  readonly #maxSizeBytes: number;
+  #bytes: Uint8Array = noBytes;
+  #memory: ArrayBufferLike = noBytes.buffer;
+  #view: DataView = new DataView(noBytes.buffer);
+  /** Where the chunk begins in `#memory`, and its length. Numbers are faster to read than the fields of an array. */
+  #start = 0;
+  #length = 0;
+  /** The first unread byte. */
+  #at = 0;
+  /** The last identities, their size and their bytes (see `intsOf`). */
+  #known: {
+    readonly authinfo: QuorumPacket['authinfo'];
+    readonly sizeBytes: number;
+    readonly ints: readonly number[];
+  } = { authinfo: [], sizeBytes: 4, ints: [0] };
+
+  constructor(maxSizeBytes = MAX_PACKET_SIZE_BYTES) {
+    this.#maxSizeBytes = maxSizeBytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.#at === this.#length;
+  }
+  get unread(): Uint8Array {
+    return this.#bytes.subarray(this.#at);
+  }
+
+  /** Replaces what is unread. The bytes of the chunk must not change anymore. */
+  begin(chunk: Uint8Array): void {
+    this.#bytes = chunk;
+    this.#memory = chunk.buffer;
+    this.#start = chunk.byteOffset;
+    this.#length = chunk.length;
+    this.#view = new DataView(this.#memory, this.#start, this.#length);
+    this.#at = 0;
+  }
+
+  skip(sizeBytes: number): void {
+    this.#at += sizeBytes;
+  }
+
+  /** Undefined if no whole packet is left. Throws MalformedError where more bytes cannot help. */
+  next(): QuorumPacket | undefined {
+    const view = this.#view;
+    const at = this.#at;
+    const dataAt = at + PACKET_HEAD_BYTES;
+    if (dataAt > this.#length) return undefined;
+    const dataLength = view.getInt32(at + 12);
+    if (dataLength < -1 || dataLength > this.#maxSizeBytes) return this.#nextOfAnyKind();
+    const dataEnd = dataAt + Math.max(dataLength, 0);
+    if (dataEnd + 4 > this.#length) return undefined;
+    const hasIdentities = view.getInt32(dataEnd) !== -1;
+    const end = dataEnd + (hasIdentities ? this.#known.sizeBytes : 4);
+    if (hasIdentities && (end - at > this.#maxSizeBytes || !this.#hasKnownAt(dataEnd))) {
+      return this.#nextOfAnyKind();
+    }
+    this.#at = end;
+    return {
+      type: view.getInt32(at),
+      zxid: longOf(view.getInt32(at + 4), view.getInt32(at + 8)),
+      data:
+        dataLength === -1 ? null : new Uint8Array(this.#memory, this.#start + dataAt, dataLength),
+      authinfo: hasIdentities ? this.#known.authinfo : null,
+    };
+  }
+
+  #hasKnownAt(at: number): boolean {
+    const { ints, sizeBytes } = this.#known;
+    if (at + sizeBytes > this.#length) return false;
+    for (let index = 0; index < ints.length; index++) {
+      const int = this.#view.getInt32(at + Math.min(4 * index, sizeBytes - 4));
+      if (int !== ints[index]) return false;
+    }
+    return true;
+  }
+
+  #nextOfAnyKind(): QuorumPacket | undefined {
+    const read = tryReadPacket(this.#bytes, this.#at, 'view', this.#maxSizeBytes);
+    if (read === undefined) return undefined;
+    const { packet, next } = read;
+    const dataEnd = this.#at + PACKET_HEAD_BYTES + (packet.data?.length ?? 0);
+    const sizeBytes = next - dataEnd;
+    if (sizeBytes <= KNOWN_IDENTITIES_MAX_BYTES) {
+      const ints = intsOf(this.#bytes.subarray(dataEnd, next));
+      this.#known = { authinfo: packet.authinfo, sizeBytes, ints };
+    }
+    this.#at = next;
+    return packet;
+  }
 }
 
 /** Body of the answer to a PING: the sessions whose clients have sent something since the last one. */

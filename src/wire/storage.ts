@@ -8,7 +8,7 @@
  * number as text. Upstream: FileTxnLog, FilePadding, QuorumPeer.writeLongToFile.
  */
 import { ByteQueue } from '../base/byte-queue.ts';
-import { copyBytes } from '../base/slab.ts';
+import { copyBytes, setBytes } from '../base/slab.ts';
 import { EPOCH_MAX, type Zxid, zxidFrom } from '../base/zxid.ts';
 import { ADLER32_EMPTY, adler32 } from './checksum.ts';
 
@@ -57,7 +57,7 @@ export function encodeLogEntry(payload: Uint8Array): Uint8Array {
 export function writeLogEntry(target: Uint8Array, at: number, payload: Uint8Array): number {
   writeInt(target, at + 4, adler32(payload));
   writeInt(target, at + 8, payload.length);
-  target.set(payload, at + ENTRY_HEAD_SIZE_BYTES);
+  setBytes(target, payload, at + ENTRY_HEAD_SIZE_BYTES);
   const end = at + logEntrySizeBytes(payload);
   target[end - 1] = END_OF_ENTRY;
   return end;

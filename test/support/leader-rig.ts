@@ -82,6 +82,7 @@ class RoleRig {
       cancelTimer: (timer) => this.#timers.delete(timer),
       file: (...operation) => this.#files.push(operation),
       afterTurn: (then) => then(),
+      afterStep: (then) => then(),
       trace: (act) => this.acts.push(act),
       log: ignored,
       halt: (code, reason) => expect.fail(`${code} ${reason}`),

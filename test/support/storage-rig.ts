@@ -190,6 +190,7 @@ export class StorageLife {
       unlisten: unused,
       setTimer: unused,
       cancelTimer: unused,
+      afterStep: (then) => then(),
       afterTurn: (then) => {
         if (this.afterTurn === undefined) then();
         else this.afterTurn.push(then);

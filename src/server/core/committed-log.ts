@@ -8,6 +8,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { type Halves, halvesOf } from '../../base/long.ts';
+import { setBytes } from '../../base/slab.ts';
 import { type Zxid, zxidOf } from '../../base/zxid.ts';
 
 export interface CommittedTxn {
@@ -86,7 +87,7 @@ class Block {
       larger.set(this.#bytes.subarray(0, this.#sizeBytes));
       this.#bytes = larger;
     }
-    this.#bytes.set(bytes, this.#sizeBytes);
+    setBytes(this.#bytes, bytes, this.#sizeBytes);
     this.#sizeBytes = end;
     this.#ends[this.count] = end;
     this.#epochs[this.count] = high;

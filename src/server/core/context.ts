@@ -46,6 +46,11 @@ export interface CoreContext {
    * that is cheaper in bulk waits for this.
    */
   afterTurn(then: () => void): void;
+  /**
+   * Calls `then` at the end of this step, or before the step closes a connection or halts the server. A world without turns calls
+   * it at once.
+   */
+  afterStep(then: () => void): void;
 
   trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>): void;
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>): void;

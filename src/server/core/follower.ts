@@ -27,6 +27,7 @@ import {
   PacketType,
   packetName,
   type QuorumPacket,
+  type SentPacket,
 } from '../../wire/quorum.ts';
 import { decodeTxn } from '../../wire/txn.ts';
 import type { ClientPort } from './client-port.ts';
@@ -201,7 +202,7 @@ export class Follower implements Role, ServingRole {
     this.#context.setTimer('follower/silence', nextMs, () => this.#watchSilence());
   }
 
-  #send(packet: Parameters<PacketConnection['send']>[0]): void {
+  #send(packet: SentPacket): void {
     if (this.#connection?.send(packet) === false) {
       this.#end('the leader does not take our packets: the queue to it is full');
     }
@@ -614,9 +615,13 @@ export class Follower implements Role, ServingRole {
     this.#queue(packet);
     const decided = this.#pending.newest?.decided;
     if (this.#isEnded || decided === undefined) return;
-    const save = (saved: () => void): void => this.#members.propose(decided.txn, saved);
-    if (this.#members.isChange(decided.txn)) this.#blockUntilSaved(save, () => action(decided));
+    if (this.#members.isChange(decided.txn)) this.#proposeChange(decided, action);
     else action(decided);
+  }
+
+  #proposeChange(decided: DecidedTxn, action: (decided: DecidedTxn) => void): void {
+    const save = (saved: () => void): void => this.#members.propose(decided.txn, saved);
+    this.#blockUntilSaved(save, () => action(decided));
   }
 
   /** Acknowledges the transactions that are now durable on this disk, one by one and in order. */

@@ -3,17 +3,12 @@
  * observers that follow it too.
  * Upstream: Learner, FollowerRequestProcessor, LearnerSessionTracker.
  */
-import {
-  encodeForwarded,
-  encodeTouches,
-  PacketType,
-  type QuorumPacket,
-} from '../../wire/quorum.ts';
+import { encodeForwarded, encodeTouches, PacketType, type SentPacket } from '../../wire/quorum.ts';
 import type { Request } from './pipeline/request.ts';
 import { Revalidations } from './session/revalidations.ts';
 import { TouchTable } from './session/touch-table.ts';
 
-type Send = (packet: Pick<QuorumPacket, 'type' | 'zxid'> & Partial<QuorumPacket>) => void;
+type Send = (packet: SentPacket) => void;
 
 export class LeaderRequests {
   readonly #send: Send;

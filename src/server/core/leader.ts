@@ -15,12 +15,12 @@ import { EPOCH_MAX, formatHex, type Zxid, zxidOf } from '../../base/zxid.ts';
 import { OpCode, opName } from '../../wire/client.ts';
 import { ErrorCode } from '../../wire/error-code.ts';
 import { encode, long } from '../../wire/jute.ts';
-import { encodePacket, PacketType } from '../../wire/quorum.ts';
+import { PacketType } from '../../wire/quorum.ts';
 import type { ClientPort } from './client-port.ts';
 import { peerListenHost } from './config.ts';
 import type { CoreContext } from './context.ts';
 import { isRestored } from './data-commands.ts';
-import { encodeProposal, type LeaderSide, LearnerHandler } from './learner-handler.ts';
+import { type LeaderSide, LearnerHandler, proposalOf } from './learner-handler.ts';
 import { LearnerSync, type SyncEnd } from './learner-sync.ts';
 import type { Membership } from './membership.ts';
 import { PacketConnection } from './packet-connection.ts';
@@ -429,7 +429,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     });
     this.#context.metrics.counts.proposalCount++;
     this.#measure(decided.bytes.length);
-    const packet = encodeProposal(decided);
+    const packet = proposalOf(decided);
     for (const handler of [...this.#forwarding]) handler.propose(decided.zxid, packet);
     // A learner that is closed here may have ended the role.
     if (!this.#isEnded) this.#replica.log(decided);
@@ -493,7 +493,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     }
     if (decided.txn.header.type === OpCode.reconfig) this.#commitChange(proposal);
     else {
-      const packet = encodePacket({ type: PacketType.commit, zxid: decided.zxid });
+      const packet = { type: PacketType.commit, zxid: decided.zxid };
       for (const handler of [...this.#forwarding]) handler.send(packet);
       for (const handler of this.#observers) handler.inform(decided.zxid, decided.bytes);
     }

@@ -24,7 +24,7 @@ import {
 import { encodeSnapshotStream } from '../../wire/storage.ts';
 import type { CommittedTxn } from './committed-log.ts';
 import type { CoreContext } from './context.ts';
-import type { PacketConnection } from './packet-connection.ts';
+import type { Outgoing, PacketConnection } from './packet-connection.ts';
 import type { Request } from './pipeline/request.ts';
 import type { SnapshotView } from './snapshot-port.ts';
 import type { SyncChoice } from './sync-choice.ts';
@@ -53,6 +53,7 @@ export interface LeaderSide {
 
 /** FOLLOWERINFO and OBSERVERINFO have 40 bytes. */
 const FIRST_PACKET_MAX_BYTES = 1024;
+const SHARED_PROPOSAL_MIN_BYTES = 512;
 
 type Phase = 'arriving' | 'epoch' | 'syncing' | 'acking' | 'live';
 
@@ -231,7 +232,7 @@ export class LearnerHandler {
     this.send({ type: PacketType.newLeader, zxid: zxidOf(this.#epoch, 0), data: sync.newLeader });
     // An observer gets them by INFORM, once they are committed.
     for (const { zxid, bytes } of this.isObserver ? [] : sync.outstanding) {
-      this.propose(zxid, encodeProposal({ zxid, bytes }));
+      this.propose(zxid, proposalOf({ zxid, bytes }));
     }
   }
 
@@ -308,8 +309,8 @@ export class LearnerHandler {
     this.#owingSinceMs = zxid >= this.#lastProposed ? undefined : this.#context.now();
   }
 
-  /** `packet` comes from `encodeProposal`. */
-  propose(zxid: Zxid, packet: Uint8Array): void {
+  /** `packet` comes from `proposalOf`. */
+  propose(zxid: Zxid, packet: Outgoing): void {
     this.#lastProposed = zxid;
     this.#owingSinceMs ??= this.#context.now();
     this.send(packet);
@@ -330,7 +331,7 @@ export class LearnerHandler {
     this.send({ type: PacketType.informAndActivate, zxid, data });
   }
 
-  send(packet: Parameters<PacketConnection['send']>[0]): void {
+  send(packet: Outgoing): void {
     if (this.isClosed || this.connection.send(packet)) return;
     this.close('the learner does not keep up: its queue is full');
   }
@@ -389,9 +390,10 @@ export class LearnerHandler {
   }
 }
 
-/** The same bytes can be sent to every learner. */
-export function encodeProposal({ zxid, bytes }: CommittedTxn): Uint8Array {
-  return encodePacket({ type: PacketType.proposal, zxid, data: bytes });
+/** The result can be sent to every learner. A large proposal is encoded here, so that all of them share its bytes. */
+export function proposalOf({ zxid, bytes }: CommittedTxn): Outgoing {
+  const packet = { type: PacketType.proposal, zxid, data: bytes };
+  return bytes.length < SHARED_PROPOSAL_MIN_BYTES ? packet : encodePacket(packet);
 }
 
 function* snapshotChunks(view: SnapshotView): Generator<Uint8Array, void> {
@@ -402,7 +404,7 @@ function* snapshotChunks(view: SnapshotView): Generator<Uint8Array, void> {
 /** Encodes committed transactions one at a time, because the history may be larger than any queue. */
 function* historyChunks(txns: readonly CommittedTxn[]): Generator<Uint8Array, void> {
   for (const { zxid, bytes } of txns) {
-    yield encodeProposal({ zxid, bytes });
+    yield encodePacket({ type: PacketType.proposal, zxid, data: bytes });
     yield encodePacket({ type: PacketType.commit, zxid });
   }
 }

@@ -6,22 +6,27 @@
 import { ByteQueue } from '../../base/byte-queue.ts';
 import type { ConnectionId } from '../../base/core.ts';
 import { plainArray } from '../../base/slab.ts';
+import { JuteWriter } from '../../wire/jute.ts';
 import {
-  encodePacket,
   PACKET_HEADERS_SIZE_BYTES,
+  PacketReader,
   type QuorumPacket,
+  type SentPacket,
   tryReadPacket,
+  writePacket,
 } from '../../wire/quorum.ts';
 import { maxRecordSizeBytes } from './config.ts';
 import type { CoreContext } from './context.ts';
 
-/** A packet, or its bytes if several learners get the same ones. */
-type Outgoing = Parameters<typeof encodePacket>[0] | Uint8Array;
+/** A packet, or the bytes of a large one that several learners get. */
+export type Outgoing = SentPacket | Uint8Array;
 
 const CREDIT_BYTES = 1 << 20;
+/** With more, a writer would often have to move what it has. */
+const GATHERED_MAX_BYTES = 12 * 1024;
 /**
- * Bound of the waiting packets, including those that wait behind a synchronization. Packets are encoded
- * once for all learners, or when they are sent. So all learners share the bytes of a waiting transaction.
+ * Bound of the waiting packets, including those that wait behind a synchronization. Large packets are
+ * encoded once for all learners, and small ones when they are sent. So all learners share the bytes of a waiting transaction.
  */
 const QUEUE_LIMIT_BYTES = 256 << 20;
 
@@ -38,9 +43,10 @@ export class PacketConnection {
   readonly #waiting: Outgoing[] = [];
   #waitingBytes = 0;
   #inFlightBytes = 0;
-  /** The last chunk while nothing else is unread, and where its unread bytes begin. */
-  #chunk: Uint8Array | undefined;
-  #chunkAt = 0;
+  /** Small packets that were sent in this step. They leave together at its end. */
+  readonly #gathered = new JuteWriter();
+  /** The last chunk while nothing else is unread. */
+  readonly #chunk: PacketReader;
   /** Unread bytes of several chunks. */
   readonly #queue = new ByteQueue();
   /** While it is under way, packets wait. */
@@ -50,12 +56,13 @@ export class PacketConnection {
     this.#context = context;
     this.id = id;
     this.#maxPacketSizeBytes = maxRecordSizeBytes(context.config) + PACKET_HEADERS_SIZE_BYTES;
+    this.#chunk = new PacketReader(this.#maxPacketSizeBytes);
   }
 
   /** Sends a packet or lets it wait. False if too much is waiting; the caller then closes the connection. */
   send(packet: Outgoing): boolean {
     if (!this.#isBusy() && this.#hasCredit()) {
-      this.#transmit(bytesOf(packet));
+      this.#transmit(packet);
       return true;
     }
     this.#waiting.push(packet);
@@ -69,7 +76,7 @@ export class PacketConnection {
    */
   sendFirst(packet: Outgoing): boolean {
     if (this.#synchronization !== undefined) return this.send(packet);
-    this.#transmit(bytesOf(packet));
+    this.#transmit(packet);
     return true;
   }
 
@@ -102,10 +109,24 @@ export class PacketConnection {
     return this.#synchronization !== undefined || this.#waiting.length > 0;
   }
 
-  #transmit(bytes: Uint8Array): void {
-    this.#inFlightBytes += bytes.length;
-    this.#context.send(this.id, bytes);
+  #transmit(packet: Outgoing): void {
+    if (packet instanceof Uint8Array) {
+      this.#sendGathered();
+      this.#inFlightBytes += packet.length;
+      this.#context.send(this.id, packet);
+      return;
+    }
+    const beforeBytes = this.#gathered.sizeBytes;
+    writePacket(this.#gathered, packet);
+    const { sizeBytes } = this.#gathered;
+    this.#inFlightBytes += sizeBytes - beforeBytes;
+    if (sizeBytes >= GATHERED_MAX_BYTES) this.#sendGathered();
+    else if (beforeBytes === 0) this.#context.afterStep(this.#sendGathered);
   }
+
+  readonly #sendGathered = (): void => {
+    if (this.#gathered.sizeBytes > 0) this.#context.send(this.id, this.#gathered.finish());
+  };
 
   #pump(): void {
     while (this.#synchronization !== undefined) {
@@ -123,25 +144,24 @@ export class PacketConnection {
     while (index < this.#waiting.length && this.#hasCredit()) {
       const packet = this.#waiting[index++] as Outgoing;
       this.#waitingBytes -= sizeOf(packet);
-      this.#transmit(bytesOf(packet));
+      this.#transmit(packet);
     }
     this.#waiting.splice(0, index);
   }
 
   /** The bytes of the chunk must not change anymore. */
   received(chunk: Uint8Array): void {
-    if (this.#chunk !== undefined || this.#queue.sizeBytes > 0) {
-      this.input.push(chunk);
-      return;
-    }
-    this.#chunk = plainArray(chunk);
-    this.#chunkAt = 0;
+    if (this.#chunk.isEmpty && this.#queue.sizeBytes === 0) this.#chunk.begin(plainArray(chunk));
+    else this.input.push(chunk);
   }
 
   /** Everything that is unread. */
   get input(): ByteQueue {
-    if (this.#chunk !== undefined) this.#queue.push(this.#chunk.subarray(this.#chunkAt));
-    this.#chunk = undefined;
+    if (!this.#chunk.isEmpty) {
+      const { unread } = this.#chunk;
+      this.#queue.push(unread);
+      this.#chunk.skip(unread.length);
+    }
     return this.#queue;
   }
 
@@ -150,28 +170,18 @@ export class PacketConnection {
    * by `input`.
    */
   consume(use: (bytes: Uint8Array) => number): void {
-    if (this.#chunk === undefined) {
+    if (this.#chunk.isEmpty) {
       const { bytes, offset } = this.#queue;
       this.#queue.consume(use(bytes.subarray(offset)));
-      return;
-    }
-    this.#chunkAt += use(this.#chunk.subarray(this.#chunkAt));
-    if (this.#chunkAt === this.#chunk.length) this.#chunk = undefined;
+    } else this.#chunk.skip(use(this.#chunk.unread));
   }
 
-  /** The next whole packet; throws MalformedError for bytes that cannot become one. */
+  /**
+   * The next whole packet; throws MalformedError for bytes that cannot become one. Most chunks consist of whole packets. Their
+   * data is a part of the chunk, not a copy.
+   */
   next(): QuorumPacket | undefined {
-    return this.#nextOfChunk() ?? this.#nextOfQueue();
-  }
-
-  /** Most chunks consist of whole packets. Their data is a part of the chunk, not a copy. */
-  #nextOfChunk(): QuorumPacket | undefined {
-    if (this.#chunk === undefined) return undefined;
-    const read = tryReadPacket(this.#chunk, this.#chunkAt, 'view', this.#maxPacketSizeBytes);
-    if (read === undefined) return undefined;
-    this.#chunkAt = read.next;
-    if (this.#chunkAt === this.#chunk.length) this.#chunk = undefined;
-    return read.packet;
+    return this.#chunk.next() ?? this.#nextOfQueue();
   }
 
   #nextOfQueue(): QuorumPacket | undefined {
@@ -189,8 +199,4 @@ function sizeOf(packet: Outgoing): number {
   return (
     PACKET_OVERHEAD_BYTES + ((packet instanceof Uint8Array ? packet : packet.data)?.length ?? 0)
   );
-}
-
-function bytesOf(packet: Outgoing): Uint8Array {
-  return packet instanceof Uint8Array ? packet : encodePacket(packet);
 }

@@ -42,6 +42,7 @@ export class ServerContext implements CoreContext {
   #nextTrace = 1;
   readonly #hasTurns: boolean;
   #afterTurn: Array<() => void> = [];
+  readonly #afterStep: Array<() => void> = [];
   isHalted = false;
 
   constructor(
@@ -65,6 +66,7 @@ export class ServerContext implements CoreContext {
   }
 
   leave(): void {
+    this.#finishStep();
     this.#effects = undefined;
   }
 
@@ -90,6 +92,7 @@ export class ServerContext implements CoreContext {
     this.#push({ type: 'send', connection, bytes });
   }
   close(connection: ConnectionId, isInputOver?: true): void {
+    this.#finishStep();
     this.#push(
       isInputOver ? { type: 'close', connection, isInputOver } : { type: 'close', connection },
     );
@@ -154,6 +157,14 @@ export class ServerContext implements CoreContext {
     for (const then of waiting) then();
   }
 
+  afterStep(then: () => void): void {
+    if (this.#hasTurns) this.#afterStep.push(then);
+    else then();
+  }
+  #finishStep(): void {
+    while (this.#afterStep.length > 0) this.#afterStep.shift()?.();
+  }
+
   trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>): void {
     if (!this.config.isTraced) return;
     const event = {
@@ -179,6 +190,7 @@ export class ServerContext implements CoreContext {
   }
 
   halt(code: number, reason: string): void {
+    this.#finishStep();
     this.#push({ type: 'halt', code, reason });
     this.isHalted = true;
   }

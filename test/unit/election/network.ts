@@ -136,6 +136,9 @@ export class TestNode implements CoreContext {
   file(): void {
     throw new Error('an election touches no file');
   }
+  afterStep(): void {
+    throw new Error('an election gathers no packets');
+  }
   afterTurn(): void {
     throw new Error('an election writes no log');
   }

@@ -66,6 +66,9 @@ export class RecordingContext implements CoreContext {
     fire?.();
   }
   file(): void {}
+  afterStep(): void {
+    throw new Error('an election gathers no packets');
+  }
   afterTurn(): void {
     throw new Error('an election writes no log');
   }
