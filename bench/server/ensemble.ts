@@ -32,7 +32,7 @@ export class Ensemble {
       listeners: new Map(),
       timers: new Map(),
       links: new Map(),
-      inputs: [{ type: 'started', incarnation: 1, seed: 'bench' }],
+      inputs: [{ type: 'started', incarnation: 1, seed: 'bench', hasTurns: true }],
       nextAccepted: 1,
     }));
     const isServing = (): boolean => this.#nodes.every(({ core }) => core.status().isServing);
@@ -110,6 +110,9 @@ export class Ensemble {
         node.inputs.push({ type: 'file-completed', operation, result: resultOf(request) });
         return;
       }
+      case 'await-turn':
+        node.inputs.push({ type: 'turn-ended' });
+        return;
       case 'listen':
         node.listeners.set(effect.port, effect.listener);
         node.inputs.push({ type: 'listening', listener: effect.listener });
