@@ -18,15 +18,15 @@ import {
 import { maxRecordSizeBytes } from './config.ts';
 import type { CoreContext } from './context.ts';
 
-/** A packet, or the bytes of a large one that several learners get. */
+/** A packet, or bytes that are encoded already: a large proposal, or a part of a synchronization. */
 export type Outgoing = SentPacket | Uint8Array;
 
 const CREDIT_BYTES = 1 << 20;
-/** With more, a writer would often have to move what it has. */
+/** Gathered packets leave at once from this size on. With more, their writer would often need new memory and copy them there. */
 const GATHERED_MAX_BYTES = 12 * 1024;
 /**
- * Bound of the waiting packets, including those that wait behind a synchronization. Large packets are
- * encoded once for all learners, and small ones when they are sent. So all learners share the bytes of a waiting transaction.
+ * Bound of the waiting packets, including those that wait behind a synchronization. Large proposals are
+ * encoded once for all learners, and other packets when they are sent. So all learners share the bytes of a waiting transaction.
  */
 const QUEUE_LIMIT_BYTES = 256 << 20;
 
