@@ -3,6 +3,9 @@
  * are stored. Both are integers. Monotonic time is CLOCK_MONOTONIC, so that setting the wall clock (or a
  * faked one, `FAKETIME_DONT_FAKE_MONOTONIC=1`) never moves a timeout.
  */
+// The global of that name is a getter, which takes longer than the clock itself.
+import { performance } from 'node:perf_hooks';
+
 export interface Clock {
   now(): number;
   wallMs(): number;

@@ -22,6 +22,7 @@
  * If there is a trace file, all effects wait. Trace lines of a step reach the operating system before any other
  * effect of that step. So if a message or a flush is visible, its trace line survives a `kill -9`.
  */
+import { performance } from 'node:perf_hooks';
 import { AssertionError, assert, unreachable } from '../../base/assert.ts';
 import type { Clocks, Core, Effects } from '../../base/core.ts';
 import { messageOf } from '../../base/thrown.ts';

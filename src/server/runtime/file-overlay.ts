@@ -6,6 +6,7 @@
  */
 import { constants, write, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { performance } from 'node:perf_hooks';
 import { assert } from '../../base/assert.ts';
 import { BLOCK_BYTES, type FilePart, LogTail } from './log-tail.ts';
 

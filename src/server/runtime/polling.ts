@@ -10,7 +10,7 @@ const QUICK_MS = 0.1;
 /** A quick request adds 1 to the credit, and any other work takes `MISS` away. Polling needs half of the most. */
 const CREDIT_MAX = 16;
 const MISS = 4;
-/** The most looks in a row. Fake timers in the tests of a user may stop the clock. */
+/** The most looks in a row. A faked clock may stand still. */
 const LOOKS_MAX = 500;
 
 export class Polling {
