@@ -15,7 +15,8 @@ import { GROUP_MAX_SIZE_BYTES } from '../core/storage/txn-log.ts';
 
 /** A multiple of the size of a sector on the usual disks. */
 export const BLOCK_BYTES = 4096;
-const FILL_BYTES = 512 * 1024;
+/** Other flushes on the same disk may have to wait for the zeros. With 512 kB they waited for a millisecond. */
+const FILL_BYTES = 128 * 1024;
 /** Larger writes would gain less than it costs to write their blocks twice. */
 const FILLING_WRITE_MAX_BYTES = 64 * 1024;
 

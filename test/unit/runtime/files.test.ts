@@ -262,20 +262,20 @@ describe('files of the runtime', () => {
   test.skipIf(process.platform !== 'linux')(
     'one of many small flushes fills the hole behind it, in another thread',
     async () => {
-      const path = await preallocated('log.1', 1_000_000);
+      const path = await preallocated('log.1', 250_000);
       const write = vi.spyOn(fs, 'writeSync');
       const writeLater = vi.spyOn(fs, 'write');
       syncBuiltinESMExports();
       try {
-        for (let offset = 1; offset < 600_000; offset += 10_000) {
+        for (let offset = 1; offset < 200_000; offset += 10_000) {
           const entry = new Uint8Array(10_000);
           await perform({ kind: 'write-at', path, offset, bytes: entry }, { kind: 'flush', path });
         }
         const later = writeLater.mock.calls.map((call: unknown[]) => call[3] as number);
         const sizes = [...later, ...write.mock.calls.map((call: unknown[]) => call[3] as number)];
-        expect(sizes.filter((size) => size === 12_288 || size === 16_384)).toHaveLength(59);
-        // From the block of the first write that passes 512 kB, to the last whole block of the hole.
-        expect(later.filter((size) => size > 16_384)).toEqual([999_424 - 516_096]);
+        expect(sizes.filter((size) => size === 12_288 || size === 16_384)).toHaveLength(19);
+        // From the block of the first write that passes 128 kB, to the last whole block of the hole.
+        expect(later.filter((size) => size > 16_384)).toEqual([249_856 - 126_976]);
       } finally {
         vi.restoreAllMocks();
         syncBuiltinESMExports();
