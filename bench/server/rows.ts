@@ -29,4 +29,8 @@ export const rows: readonly Row[] = [
     ...{ id: 'ensemble-write', title: 'write of 100 B, three servers', request: 'setData' },
     ...{ servers: 3, warmUp: 6000, counted: 480 },
   },
+  {
+    ...{ id: 'ensemble-multi', title: 'multi of 10, three servers', request: 'multi' },
+    ...{ servers: 3, warmUp: 2400, counted: 240 },
+  },
 ];

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { readMulti } from '../../src/server/core/pipeline/operation.ts';
 import type { Prepared } from '../../src/server/core/pipeline/prep.ts';
 import { writeReply } from '../../src/server/core/pipeline/reply.ts';
+import { isWellFormed } from '../../src/server/core/pipeline/well-formed.ts';
 import type { SnapshotView } from '../../src/server/core/snapshot-port.ts';
 import { DataMulti } from '../../src/server/core/tree/data-writes.ts';
 import { crc32 } from '../../src/wire/checksum.ts';
@@ -149,6 +150,7 @@ test('a request that is cut or changed is malformed in both ways, or gives the s
     expect(isShort(tuned.propose(OpCode.multi, body))).toBe(true);
     plain.propose(OpCode.multi, padded(body));
     const prepared = tuned.propose(OpCode.multi, bytes);
+    expect(isWellFormed({ type: OpCode.multi, body: bytes })).toBe(readMulti(bytes) !== undefined);
     if (readMulti(bytes) === undefined) expect(prepared).toEqual({ malformed: true });
     else plain.propose(OpCode.multi, padded(bytes));
     expect(tuned.log.at(-1)).toEqual(plain.log.at(-1));

@@ -38,7 +38,7 @@ export function request(type: number, body: Uint8Array, options: RequestOptions 
   return { origin, sessionId: session, cxid: 1, type, body, authinfo };
 }
 
-/** A learner applies what it decodes. A leader applies what it has decided, and uses the checksums of that decision. */
+/** A learner applies what it decodes, here always in the plain way. A leader applies what it has decided, and uses the checksums of that decision. */
 type AppliesAs = 'leader' | 'learner';
 
 export class Pipeline {

@@ -21,7 +21,8 @@ import type { SnapshotLoader, SnapshotView } from './snapshot-port.ts';
 import { DataTree } from './tree/data-tree.ts';
 import { applyDataMulti, DataMulti } from './tree/data-writes.ts';
 import { CONFIG_PATH } from './tree/path.ts';
-import { type Audience, applyBody, type PartResult } from './tree/txn-effect.ts';
+import { applyReceivedMulti, ReceivedMulti } from './tree/received-multi.ts';
+import { type Audience, applyBody, type Effect, type PartResult } from './tree/txn-effect.ts';
 import { ownerKind } from './tree/znode.ts';
 import type { WatchTrigger } from './watch/watch-trigger.ts';
 
@@ -96,10 +97,7 @@ export class Database {
     const { header } = txn;
     const zxid = zxidFrom(header.zxid);
     this.#see(header.clientId);
-    const effect =
-      txn.txn instanceof DataMulti
-        ? applyDataMulti(this.#tree, txn.txn, audience)
-        : applyBody(this.#tree, header, txn.txn, audience);
+    const effect = this.#effectOf(txn, audience);
     const created = this.#createSession(txn);
     const closed = this.#closeSession(txn);
     // Move the zxid once, after the last part of a multi: a snapshot between the parts must not claim to
@@ -121,6 +119,12 @@ export class Database {
       closedSession: closed,
       isDigestEqual: this.#compareDigest(txn),
     };
+  }
+
+  #effectOf({ header, txn }: Txn, audience: Audience): Effect {
+    if (txn instanceof DataMulti) return applyDataMulti(this.#tree, txn, audience);
+    if (txn instanceof ReceivedMulti) return applyReceivedMulti(this.#tree, header, txn, audience);
+    return applyBody(this.#tree, header, txn, audience);
   }
 
   #logDigest(zxid: Zxid): void {

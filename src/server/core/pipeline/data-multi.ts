@@ -13,9 +13,11 @@
 import { setBytes } from '../../../base/slab.ts';
 import { crc32OfView } from '../../../wire/checksum.ts';
 import { OpCode, Permission } from '../../../wire/client.ts';
+import { endOfBuffer, intAt } from '../../../wire/jute.ts';
 import type { DataTree } from '../tree/data-tree.ts';
 import { DataMulti, type DataPart } from '../tree/data-writes.ts';
 import { afterSetData } from '../tree/future-stat.ts';
+import { isPathAt, pathSums, view, work } from '../tree/multi-memory.ts';
 import { NO_ROW } from '../tree/node-row.ts';
 import { nextVersion } from '../tree/znode.ts';
 import { isPermitted } from './acl.ts';
@@ -34,9 +36,6 @@ const TXN_HEAD_BYTES = 8;
 /** The request is copied to this place, so that its first record need not move. */
 const START = COUNT_BYTES + TXN_HEAD_BYTES - REQUEST_HEAD_BYTES;
 
-/** All requests use the same array. An engine checks much less when it knows which array a function reads. */
-const work = new Uint8Array(32 * 1024);
-const view = new DataView(work.buffer);
 const { copyWithin } = Uint8Array.prototype;
 const { check, setData } = OpCode;
 
@@ -52,10 +51,10 @@ export function decideDataMulti(
   tree: DataTree,
   request: Uint8Array,
 ): DecidedMulti | undefined {
-  const end = START + request.length;
-  if (end > work.length) return undefined;
+  if (START + request.length > work.length) return undefined;
   setBytes(work, request, START);
-  if (!hasOnlyDataParts(end) || context.checkSession() !== 0) return undefined;
+  if (!hasOnlyDataParts(request) || context.checkSession() !== 0) return undefined;
+  tree.fetchAhead(pathSums, sumPaths());
   const { changes, zxid, stamp, authinfo } = context;
   const memory = request.buffer;
   const offset = request.byteOffset - START;
@@ -68,7 +67,7 @@ export function decideDataMulti(
     const dataAt = pathEnd + 4;
     const versionAt = type === check ? pathEnd : dataAt + view.getInt32(pathEnd);
 
-    const pathSum = crc32OfView(view, recordAt + 4, pathEnd, 0);
+    const pathSum = pathSums[parts.length] as number;
     const applied = tree.nodeWith(pathSum);
     if (applied === undefined) return undefined;
     const { path } = applied;
@@ -113,45 +112,26 @@ export function decideDataMulti(
   return { body: new DataMulti(parts), encoded: work.subarray(0, txnAt) };
 }
 
-/** Whether the copied request is complete before `end`, and has checks or writes of data, and nothing else. No buffer may be null. */
-function hasOnlyDataParts(end: number): boolean {
-  for (let at = START; at + REQUEST_HEAD_BYTES <= end; at += 4) {
-    if (work[at + 4] !== 0) return at > START;
-    const type = view.getInt32(at);
+/** Fills `pathSums` from the copied request. Returns the number of its parts. */
+function sumPaths(): number {
+  let count = 0;
+  for (let at = START; work[at + 4] === 0; count++) {
+    const pathAt = at + REQUEST_HEAD_BYTES + 4;
+    const pathEnd = pathAt + view.getInt32(pathAt - 4);
+    pathSums[count] = crc32OfView(view, pathAt, pathEnd, 0);
+    at = view.getInt32(at) === check ? pathEnd + 4 : pathEnd + 8 + view.getInt32(pathEnd);
+  }
+  return count;
+}
+
+/** Whether the body of a multi is complete, and has checks or writes of data, and nothing else. No buffer may be null. */
+export function hasOnlyDataParts(request: Uint8Array): boolean {
+  for (let at = 0; at + REQUEST_HEAD_BYTES <= request.length; at += 4) {
+    if (request[at + 4] !== 0) return at > 0;
+    const type = intAt(request, at);
     if (type !== setData && type !== check) return false;
-    at = endOfBuffer(at + REQUEST_HEAD_BYTES, end);
-    if (type === setData) at = endOfBuffer(at, end);
+    at = endOfBuffer(request, at + REQUEST_HEAD_BYTES);
+    if (type === setData) at = endOfBuffer(request, at);
   }
   return false;
-}
-
-/** Where the buffer or the ustring at `at` ends. Returns `end` if it is null, or does not fit before `end`. */
-function endOfBuffer(at: number, end: number): number {
-  const roomBytes = end - at - 4;
-  const length = roomBytes < 0 ? -1 : view.getInt32(at);
-  return length < 0 || length > roomBytes ? end : at + 4 + length;
-}
-
-function isPathAt(start: number, end: number, path: string): boolean {
-  const { length } = path;
-  // The tree keeps the root under the empty path, but a client must not name it so.
-  if (length !== end - start || length === 0) return false;
-  let bits = 0;
-  let index = 0;
-  // Four at once, because each turn of a loop checks again what kind of string it has.
-  for (; index + 4 <= length; index += 4) {
-    const first = path.charCodeAt(index);
-    const second = path.charCodeAt(index + 1);
-    const third = path.charCodeAt(index + 2);
-    const fourth = path.charCodeAt(index + 3);
-    bits |= first | second | third | fourth;
-    const four = (first << 24) | (second << 16) | (third << 8) | fourth;
-    if (four !== view.getInt32(start + index)) return false;
-  }
-  for (; index < length; index++) {
-    const unit = path.charCodeAt(index);
-    bits |= unit;
-    if (unit !== work[start + index]) return false;
-  }
-  return bits < 0x80;
 }
