@@ -51,7 +51,10 @@ export function decodeReceived(bytes: Uint8Array): Txn {
     : { header, txn, digest: TxnDigest.read(reader) };
 }
 
-/** Undefined if the transaction is no multi, is large or malformed, or has other parts, null data or bytes behind a record. */
+/**
+ * Returns where the last part ends. Returns undefined unless the transaction is a complete multi that fits into `work`. Each part
+ * must be a check or a write of data that is not null, and must end with its record.
+ */
 function endOfDataParts(bytes: Uint8Array): number | undefined {
   const { length } = bytes;
   if (length < FIRST_PART_AT || length > work.length) return undefined;
