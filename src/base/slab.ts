@@ -14,8 +14,8 @@ const SLAB_BYTES = 32 * 1024;
 let slab = new ArrayBuffer(0);
 let usedBytes = 0;
 
-/** An array of zeros. */
-function allocate(sizeBytes: number): Uint8Array {
+/** An array of zeros for a short time. It may share its buffer with others. */
+export function allocate(sizeBytes: number): Uint8Array {
   if (sizeBytes <= HEAP_MAX_BYTES || sizeBytes > SHARED_MAX_BYTES) return new Uint8Array(sizeBytes);
   if (usedBytes + sizeBytes > slab.byteLength) {
     slab = new ArrayBuffer(SLAB_BYTES);

@@ -65,7 +65,7 @@ export class Files {
   /** Operations that are under way in the operating system. */
   readonly #underWay = new Set<Promise<void>>();
   /** Files whose next operation is a flush that waits for the end of the turn. */
-  readonly #flushable = new Set<string>();
+  #flushable: string[] = [];
   readonly #spareTime: Pick<SpareTime, 'hasSome' | 'flushed' | 'handedOver'>;
   #stopped = false;
 
@@ -78,6 +78,13 @@ export class Files {
   }
 
   request(operation: FileOperationId, request: FileRequest): void {
+    const isFirst = !this.#stopped && !this.#queues.has(request.path);
+    const file = isFirst ? this.#open.get(request.path) : undefined;
+    // A change that waits for nothing needs no queue.
+    if (file !== undefined && this.#changeInMemory(file, request)) {
+      this.#complete(operation, { ok: true });
+      return;
+    }
     if (request.kind !== 'rename' || request.to === request.path) {
       this.#push(request.path, { operation, request });
       return;
@@ -109,7 +116,7 @@ export class Files {
         queue.length = 0;
       }
       for (const path of this.#flushable) this.#queues.delete(path);
-      this.#flushable.clear();
+      this.#flushable = [];
       for (const path of this.#open.keys()) if (!this.#queues.has(path)) this.#closeLast(path);
     }
     while (this.#underWay.size > 0) await Promise.all(this.#underWay);
@@ -126,10 +133,10 @@ export class Files {
    * completions were delivered.
    */
   endTurn(): boolean {
-    if (this.#flushable.size === 0) return false;
+    const paths = this.#flushable;
+    if (paths.length === 0) return false;
     const mayBlock = this.#spareTime.hasSome;
-    const paths = [...this.#flushable];
-    this.#flushable.clear();
+    this.#flushable = [];
     for (const path of paths) {
       if (!mayBlock) {
         this.#start(path);
@@ -168,7 +175,7 @@ export class Files {
       const file = this.#open.get(path);
       const isSmallFlush = head.request.kind === 'flush' && file?.canFlushNow === true;
       if (isSmallFlush && file.failure === undefined && this.#spareTime.hasSome) {
-        this.#flushable.add(path);
+        this.#flushable.push(path);
         return;
       }
       if (file === undefined || !this.#changeInMemory(file, head.request)) {

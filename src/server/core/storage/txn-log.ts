@@ -11,6 +11,7 @@
  */
 import { assert } from '../../../base/assert.ts';
 import type { FileRequest } from '../../../base/file.ts';
+import { allocate } from '../../../base/slab.ts';
 import { ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
 import {
   encodeLogEntry,
@@ -232,7 +233,7 @@ export class TxnLog {
     const first = this.#waiting[0];
     assert(first !== undefined, 'a group has bytes', { lastLogged: this.#lastLogged });
     if (taken === 0) return { bytes: takePart(first, GROUP_MAX_SIZE_BYTES), upTo: undefined };
-    const bytes = new Uint8Array(sizeBytes);
+    const bytes = allocate(sizeBytes);
     let at = 0;
     let upTo = first.zxid;
     for (const entry of this.#waiting.splice(0, taken)) {
