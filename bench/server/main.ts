@@ -2,7 +2,8 @@
  * Instructions that the core of a server needs for one request: `npx tsx bench/server/main.ts [--record]`.
  *
  * Valgrind counts them, so a busy machine changes nothing. Exit 1 if a figure is more than 10 % above the
- * recorded one. Where they cannot be counted, the reason is printed and the exit code is 0.
+ * recorded one, or if the count fails. Without Valgrind, or with another Node.js than the recorded one, the
+ * reason is printed and the exit code is 0. Exit 64 for a wrong argument.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +13,8 @@ import { bundleServer } from '../../src/harness/bundle.ts';
 import { INLINING_FLAGS } from '../../src/server/runtime/inlining.ts';
 import { rows, WINDOWS } from './rows.ts';
 
+const USAGE = `Usage: npx tsx bench/server/main.ts [--record]
+Counts the instructions of a request and compares them with recorded.json. --record saves them there.`;
 const ALLOWED_GROWTH = 0.1;
 const RECORDED = join(import.meta.dirname, 'recorded.json');
 /** One thread, the same decisions of the compiler in every run, and room enough that no garbage is collected while counting. */
@@ -38,7 +41,7 @@ function skip(reason: string): never {
   process.exit(0);
 }
 
-/** Returns the counts between the marks of `run.ts`, in their order. */
+/** Returns the counts between the marks of `run.ts`, in their order. Throws if that program fails. */
 async function count(): Promise<number[]> {
   const directory = mkdtempSync(join(tmpdir(), 'umpire-instructions-'));
   try {
@@ -57,7 +60,7 @@ async function count(): Promise<number[]> {
       [...options, process.execPath, ...V8_FLAGS, program],
       { encoding: 'utf8' },
     );
-    if (status !== 0) skip(`valgrind ended with ${status}:\n${stderr}`);
+    if (status !== 0) throw new Error(`The counted program ended with ${status}:\n${stderr}`);
     return readdirSync(directory)
       .flatMap((name) => {
         const part = /^count\.(\d+)$/.exec(name)?.[1];
@@ -72,6 +75,12 @@ async function count(): Promise<number[]> {
   }
 }
 
+const unknown = process.argv.slice(2).find((argument) => argument !== '--record');
+if (unknown !== undefined) {
+  const isHelp = unknown === '--help';
+  console.log(isHelp ? USAGE : `${unknown} is not an option.\n${USAGE}`);
+  process.exit(isHelp ? 0 : 64);
+}
 const recorded = JSON.parse(readFileSync(RECORDED, 'utf8')) as Recorded;
 const isRecording = process.argv.includes('--record');
 if (spawnSync('vgdb', ['--help']).error !== undefined) {
@@ -84,10 +93,14 @@ if (!isRecording && recorded.node !== process.version) {
 }
 const processor = cpus()[0]?.model.trim() ?? 'unknown';
 const isSameProcessor = recorded.processor === processor;
+console.log('Instructions for one request, and their growth. The count takes about two minutes.');
 const counts = await count();
 // Each window leaves two counts: what came before its first mark, and its operations.
 const operations = counts.filter((_, index) => index % 2 === 1);
-if (counts.length !== 2 * WINDOWS * rows.length) skip(`valgrind left ${counts.length} counts`);
+const expected = 2 * WINDOWS * rows.length;
+if (counts.length !== expected) {
+  throw new Error(`Valgrind left ${counts.length} counts instead of ${expected}.`);
+}
 const instructions: Record<string, number> = {};
 rows.forEach(({ id, title, counted }, index) => {
   const windows = operations.slice(index * WINDOWS, (index + 1) * WINDOWS);
@@ -98,7 +111,7 @@ rows.forEach(({ id, title, counted }, index) => {
   const isGrown = growth > ALLOWED_GROWTH && isSameProcessor;
   const share = Number.isNaN(growth)
     ? 'new'
-    : `${growth < 0 ? '−' : '+'}${Math.abs(growth * 100).toFixed(1)} %`;
+    : `${growth <= -0.0005 ? '−' : '+'}${Math.abs(growth * 100).toFixed(1)} %`;
   console.log(`${isGrown ? '✕' : '✓'} ${title.padEnd(30)} ${String(value).padStart(8)}  ${share}`);
   if (isGrown && !isRecording) process.exitCode = 1;
 });

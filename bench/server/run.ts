@@ -30,6 +30,14 @@ const MULTI_PARTS = 10;
 const isTimed = process.argv.includes('--times');
 const repetitions = Number(process.argv[3] ?? 1);
 const only = process.argv[4];
+const ids = rows.map(({ id }) => id);
+const isUnderstood = isTimed
+  ? Number.isInteger(repetitions) && repetitions > 0 && (only === undefined || ids.includes(only))
+  : process.argv.length === 2;
+if (!isUnderstood) {
+  console.error(`Usage: --times [REPETITIONS [ROW]], where ROW is one of: ${ids.join(', ')}`);
+  process.exit(64);
+}
 
 /** Valgrind counts only between the counted operations, because it needs ten times as long while it does. */
 function setCounting(state: 'on' | 'off'): void {
