@@ -16,11 +16,12 @@ import {
   onlyCampaignRunOptions,
 } from './campaign-runs.ts';
 import { conformanceSummary } from './conformance-text.ts';
+import { DEFAULT_STORE } from './defaults.ts';
 import { UsageError } from './errors.ts';
 import { printSummary, summarizeMany } from './outcome.ts';
 import { oneRunCommand, writePortfolioSummary } from './portfolio-summary.ts';
 import { commandWithOptions } from './run-request.ts';
-import { DEFAULT_STORE, type Shell, shownPath } from './shell.ts';
+import { type Shell, shownPath } from './shell.ts';
 import { conductWalks, walkPlan } from './walk-campaign.ts';
 
 export interface CampaignOptions extends CampaignRunOptions {

@@ -26,6 +26,7 @@ import {
   stateText,
   wordsOf,
 } from './client-text.ts';
+import { DEFAULT_ADDRESS } from './defaults.ts';
 import { CommandError, EnvironmentError, UsageError } from './errors.ts';
 import { readLogin } from './login-option.ts';
 import { readVersion, type Shell } from './shell.ts';
@@ -37,7 +38,6 @@ export interface ClientOptions extends TlsOptions {
   readonly login?: string;
 }
 
-export const DEFAULT_ADDRESS = '127.0.0.1:2181';
 /** A client that is suspended for less than this keeps its session. */
 const SESSION_TIMEOUT_MS = 30_000;
 /** How long a server may take to end the session when the client leaves. */

@@ -1,5 +1,6 @@
 /** Runs one command line and sets the exit code. All errors of the outside world are reported here. */
-import { ExitCode, HarnessError } from '../harness/index.ts';
+import { HarnessError } from '../harness/harness-error.ts';
+import { ExitCode } from '../harness/result.ts';
 import { CommandError, describeError, EnvironmentError } from './errors.ts';
 import { runProgram } from './program.ts';
 

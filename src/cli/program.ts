@@ -1,52 +1,41 @@
-/** The commands and their options, as commander wants them. */
+/** The commands and their options, as commander wants them. The code of a command is loaded on use. */
 import { Command, CommanderError } from 'commander';
 import { messageOf } from '../base/thrown.ts';
-import { ExitCode } from '../harness/index.ts';
-import { commandLine, helpLine } from '../harness/installation.ts';
-import { worldNames } from '../harness/runner/index.ts';
+import { commandLine, helpLine, readVersion } from '../harness/installation.ts';
+import { ExitCode } from '../harness/result.ts';
+import { worldNames } from '../harness/runner/testbed.ts';
 import { nearest } from './arguments.ts';
-import { type CampaignOptions, campaignCommand } from './campaign-command.ts';
-import { campaignRunOptions } from './campaign-runs.ts';
-import { type CheckCommandOptions, checkCommand } from './check-command.ts';
-import { type ClaimsOptions, claimsCommand } from './claims-command.ts';
-import { type ClientOptions, clientCommand, DEFAULT_ADDRESS } from './client-command.ts';
-import { operationsHelp } from './client-operations.ts';
-import { type CompareOptions, compareCommand } from './compare-command.ts';
-import { serverCheckCommand, serverPrintCommand } from './data-command.ts';
-import { doctorCommand } from './doctor-command.ts';
-import { UsageError } from './errors.ts';
-import { type EvidenceOptions, evidenceCommand } from './evidence-command.ts';
-import { type ImageCommandOptions, imageCommand } from './image-command.ts';
-import { initCommand } from './init-command.ts';
-import { type KillMatrixOptions, killMatrixCommand } from './kill-matrix-command.ts';
-import { listCommand } from './list-command.ts';
-import { loginOption } from './login-option.ts';
-import { maelstromCommand, maelstromWorkloadsCommand } from './maelstrom-command.ts';
-import { type MaelstromOptions, maelstromOptions } from './maelstrom-request.ts';
-import { mergeCommand } from './merge-command.ts';
-import { type ReplayOptions, replayCommand } from './replay-command.ts';
-import { runCommand } from './run-command.ts';
-import { type RunOptions, runOptions } from './run-request.ts';
-import { DEFAULT_PORT, type ServeOptions, serveCommand } from './serve-command.ts';
+import type { CampaignOptions } from './campaign-command.ts';
+import type { CheckCommandOptions } from './check-command.ts';
+import type { ClaimsOptions } from './claims-command.ts';
+import type { ClientOptions } from './client-command.ts';
+import type { CompareOptions } from './compare-command.ts';
 import {
+  DEFAULT_ADDRESS,
   DEFAULT_DIRECTORY,
-  type ServerStartOptions,
-  serverRestartCommand,
-  serverStartCommand,
-  serverStatusCommand,
-  serverStopCommand,
-} from './server-command.ts';
-import { DEFAULT_STORE, readVersion, Shell } from './shell.ts';
-import { type ShrinkOptions, shrinkCommand } from './shrink-command.ts';
-import { specCommand } from './spec-command.ts';
+  DEFAULT_PORT,
+  DEFAULT_STORE,
+  DEFAULT_SYSTEM_FILE,
+} from './defaults.ts';
+import { UsageError } from './errors.ts';
+import type { EvidenceOptions } from './evidence-command.ts';
+import type { ImageCommandOptions } from './image-command.ts';
+import type { KillMatrixOptions } from './kill-matrix-command.ts';
+import { addOnUse, loadAllOptions } from './lazy-options.ts';
+import type { MaelstromOptions } from './maelstrom-request.ts';
+import type { ReplayOptions } from './replay-command.ts';
+import type { RunOptions } from './run-request.ts';
+import type { ServeOptions } from './serve-command.ts';
+import type { ServerStartOptions } from './server-command.ts';
+import type { Shell } from './shell.ts';
+import type { ShrinkOptions } from './shrink-command.ts';
 import type { SpecOptions } from './spec-request.ts';
-import { type CleanOptions, cleanCommand, reportCommand } from './stored-commands.ts';
-import { DEFAULT_SYSTEM_FILE, type TestOptions, testCommand, testOptions } from './test-command.ts';
-import { tlsOptions } from './tls-options.ts';
-import { type ToleranceOptions, toleranceCommand } from './tolerance-command.ts';
-import { type WorkerCommandOptions, workerCommand } from './worker-command.ts';
-import { type ZooOptions, zooCommand } from './zoo-command.ts';
-import { type ZooShrinkOptions, zooShrinkCommand } from './zoo-shrink-command.ts';
+import type { CleanOptions } from './stored-commands.ts';
+import type { TestOptions } from './test-command.ts';
+import type { ToleranceOptions } from './tolerance-command.ts';
+import type { WorkerCommandOptions } from './worker-command.ts';
+import type { ZooOptions } from './zoo-command.ts';
+import type { ZooShrinkOptions } from './zoo-shrink-command.ts';
 
 interface OutputOptions {
   readonly out?: string;
@@ -76,12 +65,20 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
       exitCode = code;
     });
   const program = buildProgram(act);
+  // Commander answers `help COMMAND` without entering that command.
+  if (argv.slice(0, 2).includes('help')) await loadAllOptions(program);
   try {
     await program.parseAsync([...argv], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     // Commander throws for help and version too. These are not errors.
     if (error.exitCode === 0) return 0;
+    if (error.code === 'commander.help') {
+      // A group such as `server` was called without one of its commands.
+      const group = argv[0] === 'help' ? program : commandIn(program, argv)[1];
+      process.stderr.write(group.helpInformation());
+      return ExitCode.usage;
+    }
     throw usageErrorOf(error, program, argv);
   }
   return exitCode;
@@ -92,7 +89,7 @@ async function withShell(
   options: OutputOptions,
 ): Promise<number> {
   const { out = DEFAULT_STORE, json = false, quiet = false } = options;
-  const shell = new Shell({ out, json, quiet });
+  const shell = new (await import('./shell.ts')).Shell({ out, json, quiet });
   try {
     return await work(shell);
   } catch (error) {
@@ -143,13 +140,16 @@ export function buildProgram(act: Act): Command {
 
 function addRun(program: Command, act: Act): void {
   const command = output(program.command('run', { isDefault: true }));
-  for (const { flags, about } of Object.values(runOptions)) command.option(flags, about);
+  addOnUse(command, async () => {
+    const { runOptions } = await import('./run-request.ts');
+    for (const { flags, about } of Object.values(runOptions)) command.option(flags, about);
+  });
   command
     .description(
       'run workloads under faults; without options: self-check, simulation, real servers',
     )
     .action((options: RunOptions & OutputOptions) =>
-      act((shell) => runCommand(options, shell), options),
+      act(async (shell) => (await import('./run-command.ts')).runCommand(options, shell), options),
     );
 }
 
@@ -159,14 +159,20 @@ function addScale(program: Command, act: Act): void {
     'redis://…; default: the variable REDIS_URL, or this host',
   ] as const;
   const campaign = output(program.command('campaign'));
-  for (const [flags, about] of campaignRunOptions) campaign.option(flags, about);
+  addOnUse(campaign, async () => {
+    const { campaignRunOptions } = await import('./campaign-runs.ts');
+    for (const [flags, about] of campaignRunOptions) campaign.option(flags, about);
+  });
   campaign
     .description('share simulated runs among umpire worker processes on many machines')
     .option(...redis)
     .option('--id <name>', 'name of the campaign; goes on if it exists; default: random')
     .option('--batch <count>', 'how many runs a worker takes at once', '10')
     .action((options: CampaignOptions & OutputOptions) =>
-      act((shell) => campaignCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./campaign-command.ts')).campaignCommand(options, shell),
+        options,
+      ),
     );
   output(program.command('worker'))
     .description('do runs of campaigns, until Ctrl-C')
@@ -177,13 +183,19 @@ function addScale(program: Command, act: Act): void {
       '30s',
     )
     .action((options: WorkerCommandOptions & OutputOptions) =>
-      act((shell) => workerCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./worker-command.ts')).workerCommand(options, shell),
+        options,
+      ),
     );
   output(program.command('merge'))
     .description('one verdict and one report from the results of all shards of a job')
     .argument('<directories...>', 'where run --shard wrote its results, or above')
     .action((paths: string[], options: OutputOptions) =>
-      act((shell) => mergeCommand(paths, shell), options),
+      act(
+        async (shell) => (await import('./merge-command.ts')).mergeCommand(paths, shell),
+        options,
+      ),
     );
 }
 
@@ -192,17 +204,23 @@ function addOwnSystems(program: Command, act: Act): void {
     .description('write a file to start from, with a small server that it tests')
     .argument('[file]', 'where to write it', DEFAULT_SYSTEM_FILE)
     .action((file: string, options: OutputOptions) =>
-      act((shell) => initCommand(file, shell), options),
+      act(async (shell) => (await import('./init-command.ts')).initCommand(file, shell), options),
     );
   const command = output(program.command('test'));
-  for (const { flags, about } of Object.values(testOptions)) command.option(flags, about);
+  addOnUse(command, async () => {
+    const { testOptions } = await import('./test-command.ts');
+    for (const { flags, about } of Object.values(testOptions)) command.option(flags, about);
+  });
   command
     .description(
       'test your own system under faults, as a file describes it, or a cluster that runs already',
     )
     .argument('[file]', `TypeScript or JavaScript; default: ${DEFAULT_SYSTEM_FILE}`)
     .action((file: string | undefined, options: TestOptions & OutputOptions) =>
-      act((shell) => testCommand(file, options, shell), options),
+      act(
+        async (shell) => (await import('./test-command.ts')).testCommand(file, options, shell),
+        options,
+      ),
     );
 }
 
@@ -226,7 +244,10 @@ function addComparison(program: Command, act: Act): void {
       'length of each run; default: 15m simulated, 30s on real servers',
     )
     .action((options: CompareOptions & OutputOptions) =>
-      act((shell) => compareCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./compare-command.ts')).compareCommand(options, shell),
+        options,
+      ),
     );
 }
 
@@ -240,14 +261,20 @@ function addReplays(program: Command, act: Act): void {
       'how many times on real servers; default: 10 after a violation, else 1',
     )
     .action((run: string, options: ReplayOptions & OutputOptions) =>
-      act((shell) => replayCommand(run, options, shell), options),
+      act(
+        async (shell) => (await import('./replay-command.ts')).replayCommand(run, options, shell),
+        options,
+      ),
     );
   output(program.command('shrink'))
     .description('find the smallest plan that still fails in the same way')
     .argument('[run]', 'run directory or plan.json', LATEST)
     .option('--budget <duration>', 'time limit')
     .action((run: string, options: ShrinkOptions & OutputOptions) =>
-      act((shell) => shrinkCommand(run, options, shell), options),
+      act(
+        async (shell) => (await import('./shrink-command.ts')).shrinkCommand(run, options, shell),
+        options,
+      ),
     );
   output(program.command('tolerance'))
     .description('observe how many servers may fail, and compare with the model')
@@ -259,7 +286,10 @@ function addReplays(program: Command, act: Act): void {
     .option('--plans', 'write the patterns of crashes and partitions as plans instead')
     .option('--share <count>', 'how many of these plans run on real servers')
     .action((options: ToleranceOptions & OutputOptions) =>
-      act((shell) => toleranceCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./tolerance-command.ts')).toleranceCommand(options, shell),
+        options,
+      ),
     );
   const zoo = program
     .command('zoo')
@@ -277,14 +307,22 @@ function addReplays(program: Command, act: Act): void {
     .option('--nodes <count>', 'servers of each ensemble; default: drawn')
     .option('--resume', 'continue: keep what was found, and go on where the last search ended')
     .action((ids: string[], options: KillMatrixOptions & OutputOptions) =>
-      act((shell) => killMatrixCommand(ids, options, shell), options),
+      act(
+        async (shell) =>
+          (await import('./kill-matrix-command.ts')).killMatrixCommand(ids, options, shell),
+        options,
+      ),
     );
   output(zoo.command('shrink'))
     .description('shrink a plan that finds each bug, and print how small it gets, and how fast')
     .argument('[ids...]', 'ids of bugs; default: all that the kill matrix found')
     .option('--budget <duration>', 'time limit for each plan', '20s')
     .action((ids: string[], options: ZooShrinkOptions & OutputOptions) =>
-      act((shell) => zooShrinkCommand(ids, options, shell), options),
+      act(
+        async (shell) =>
+          (await import('./zoo-shrink-command.ts')).zooShrinkCommand(ids, options, shell),
+        options,
+      ),
     );
   output(zoo.command('run'))
     .description(
@@ -294,7 +332,10 @@ function addReplays(program: Command, act: Act): void {
     .option('--world <name>', worldNames.join(', '), 'simulation')
     .option('--times <count>', 'how many tries; on real servers')
     .action((ids: string[], options: ZooOptions & OutputOptions) =>
-      act((shell) => zooCommand(ids, options, shell), options),
+      act(
+        async (shell) => (await import('./zoo-command.ts')).zooCommand(ids, options, shell),
+        options,
+      ),
     );
 }
 
@@ -303,17 +344,29 @@ function addMaelstrom(program: Command, act: Act): void {
     .command('maelstrom')
     .description("test nodes that speak Maelstrom's protocol, in any language");
   const test = output(maelstrom.command('test'));
-  for (const { flags, about } of Object.values(maelstromOptions)) test.option(flags, about);
+  addOnUse(test, async () => {
+    const { maelstromOptions } = await import('./maelstrom-request.ts');
+    for (const { flags, about } of Object.values(maelstromOptions)) test.option(flags, about);
+  });
   test
     .description('run a workload against your node; arguments after -- go to the node')
     .option('--log-stderr', 'show what nodes write to their standard error')
     .argument('[args...]', 'arguments of the node')
     .action((args: string[], options: MaelstromOptions & OutputOptions) =>
-      act((shell) => maelstromCommand(args, options, shell), options),
+      act(
+        async (shell) =>
+          (await import('./maelstrom-command.ts')).maelstromCommand(args, options, shell),
+        options,
+      ),
     );
   output(maelstrom.command('workloads'))
     .description('list the requests that a node gets, and the replies that it owes')
-    .action((options: OutputOptions) => act(maelstromWorkloadsCommand, options));
+    .action((options: OutputOptions) =>
+      act(
+        async (shell) => (await import('./maelstrom-command.ts')).maelstromWorkloadsCommand(shell),
+        options,
+      ),
+    );
 }
 
 function addSpec(program: Command, act: Act): void {
@@ -331,7 +384,10 @@ function addSpec(program: Command, act: Act): void {
     .option('--max-states <count>', 'stop after this many states')
     .option('--explore', 'choose each step yourself')
     .action((name: string | undefined, options: SpecOptions & OutputOptions) =>
-      act((shell) => specCommand(name, options, shell), options),
+      act(
+        async (shell) => (await import('./spec-command.ts')).specCommand(name, options, shell),
+        options,
+      ),
     );
 }
 
@@ -345,7 +401,10 @@ function addClaims(program: Command, act: Act): void {
     .option('--update', 'save what the models answer now')
     .option('--verbose', 'print every check and every trace')
     .action((ids: string[], options: ClaimsOptions & OutputOptions) =>
-      act((shell) => claimsCommand(ids, options, shell), options),
+      act(
+        async (shell) => (await import('./claims-command.ts')).claimsCommand(ids, options, shell),
+        options,
+      ),
     );
   output(program.command('evidence'))
     .description('run the experiments behind the claims and save the results')
@@ -356,7 +415,11 @@ function addClaims(program: Command, act: Act): void {
     .option('--budget <duration>', 'time for more runs of each workload')
     .option('--evidence <directory>', 'where the results are saved; default: store/evidence')
     .action((ids: string[], options: EvidenceOptions & OutputOptions) =>
-      act((shell) => evidenceCommand(ids, options, shell), options),
+      act(
+        async (shell) =>
+          (await import('./evidence-command.ts')).evidenceCommand(ids, options, shell),
+        options,
+      ),
     );
 }
 
@@ -379,41 +442,58 @@ function addStored(program: Command, act: Act): void {
     .option('--engine <name>', 'auto, fast, jit, wgl or plain; with --index also all', 'auto')
     .option('--budget <duration>', 'processor time limit for one history', '60s')
     .action((path: string, options: CheckCommandOptions & OutputOptions) =>
-      act((shell) => checkCommand(path, options, shell), options),
+      act(
+        async (shell) => (await import('./check-command.ts')).checkCommand(path, options, shell),
+        options,
+      ),
     );
   output(program.command('report'))
     .description('write the report of a stored run again')
     .argument('[run]', 'run directory', LATEST)
     .action((run: string, options: OutputOptions) =>
-      act((shell) => reportCommand(run, shell), options),
+      act(
+        async (shell) => (await import('./stored-commands.ts')).reportCommand(run, shell),
+        options,
+      ),
     );
   output(program.command('serve'))
     .description('show stored runs in a browser, on this host only')
     .option('--port <number>', 'port on the loopback address; 0: any free one', DEFAULT_PORT)
     .action((options: ServeOptions & OutputOptions) =>
-      act((shell) => serveCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./serve-command.ts')).serveCommand(options, shell),
+        options,
+      ),
     );
   output(program.command('list'))
     .description('list workloads, faults, checkers, goals, known bugs and models')
     .argument('[topic]', 'workloads, nemeses, checkers, goals, zoo or models')
     .action((topic: string | undefined, options: OutputOptions) =>
-      act((shell) => listCommand(topic, shell), options),
+      act(async (shell) => (await import('./list-command.ts')).listCommand(topic, shell), options),
     );
   output(program.command('doctor'))
     .description('show which faults and worlds this host supports')
-    .action((options: OutputOptions) => act(doctorCommand, options));
+    .action((options: OutputOptions) =>
+      act(async (shell) => (await import('./doctor-command.ts')).doctorCommand(shell), options),
+    );
   output(program.command('image'))
     .description('build the missing container images')
     .option('--base <image>', 'an image that has node; host: pack one from this host')
     .action((options: ImageCommandOptions & OutputOptions) =>
-      act((shell) => imageCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./image-command.ts')).imageCommand(options, shell),
+        options,
+      ),
     );
   output(program.command('clean'))
     .description('remove stored runs, containers that dead runs left, and images')
     .option('--keep <count>', 'how many of the newest runs to keep')
     .option('--dry-run', 'print what would be removed')
     .action((options: CleanOptions & OutputOptions) =>
-      act((shell) => cleanCommand(options, shell), options),
+      act(
+        async (shell) => (await import('./stored-commands.ts')).cleanCommand(options, shell),
+        options,
+      ),
     );
 }
 
@@ -430,11 +510,20 @@ function addClient(program: Command, act: Act): void {
       '-r, --read-only',
       'accept a server without a leader, which answers reads with old data',
     )
-    .option('--json', 'print one line of JSON for each command')
-    .addHelpText('after', () => `\nCommands:\n${operationsHelp()}`);
-  for (const [flags, about] of [...tlsOptions, loginOption]) client.option(flags, about);
+    .option('--json', 'print one line of JSON for each command');
+  addOnUse(client, async () => {
+    const { operationsHelp } = await import('./client-operations.ts');
+    const { loginOption } = await import('./login-option.ts');
+    const { tlsOptions } = await import('./tls-options.ts');
+    for (const [flags, about] of [...tlsOptions, loginOption]) client.option(flags, about);
+    client.addHelpText('after', () => `\nCommands:\n${operationsHelp()}`);
+  });
   client.action((address: string, words: string[], options: ClientOptions & { json?: boolean }) =>
-    act((shell) => clientCommand(address, words, options, shell), options),
+    act(
+      async (shell) =>
+        (await import('./client-command.ts')).clientCommand(address, words, options, shell),
+      options,
+    ),
   );
 }
 
@@ -454,21 +543,27 @@ function addServer(program: Command, act: Act): void {
     .option('--observers <count>', 'how many more without a vote; default: 0')
     .option('--port <number>', 'port of the first new server for clients; default: 2181')
     .action((file: string, options: ServerStartOptions & OutputOptions) =>
-      act((shell) => serverStartCommand(file, options, shell), options),
+      act(
+        async (shell) =>
+          (await import('./server-command.ts')).serverStartCommand(file, options, shell),
+        options,
+      ),
     );
   const others = {
-    stop: { about: 'stop the servers; their data stays', run: serverStopCommand },
-    restart: { about: 'stop and start the servers', run: serverRestartCommand },
+    stop: { about: 'stop the servers; their data stays', run: 'serverStopCommand' },
+    restart: { about: 'stop and start the servers', run: 'serverRestartCommand' },
     status: {
       about: 'show the servers; exits with 1 if one does not serve',
-      run: serverStatusCommand,
+      run: 'serverStatusCommand',
     },
-  };
+  } as const;
   for (const [name, { about, run }] of Object.entries(others)) {
     output(server.command(name))
       .description(about)
       .argument(...path)
-      .action((file: string, options: OutputOptions) => act((shell) => run(file, shell), options));
+      .action((file: string, options: OutputOptions) =>
+        act(async (shell) => (await import('./server-command.ts'))[run](file, shell), options),
+      );
   }
   addServerData(server, act);
 }
@@ -484,13 +579,19 @@ function addServerData(server: Command, act: Act): void {
       DEFAULT_DIRECTORY,
     )
     .action((path: string, options: OutputOptions) =>
-      act((shell) => serverCheckCommand(path, shell), options),
+      act(
+        async (shell) => (await import('./data-command.ts')).serverCheckCommand(path, shell),
+        options,
+      ),
     );
   output(server.command('print'))
     .description('print a transaction log or a snapshot; data and ACLs are left out')
     .argument('<file>', 'a log or a snapshot of a directory version-2, or a backup')
     .action((file: string, options: OutputOptions) =>
-      act((shell) => serverPrintCommand(file, shell), options),
+      act(
+        async (shell) => (await import('./data-command.ts')).serverPrintCommand(file, shell),
+        options,
+      ),
     );
 }
 

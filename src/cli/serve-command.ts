@@ -8,8 +8,6 @@ export interface ServeOptions {
   readonly port: string;
 }
 
-export const DEFAULT_PORT = '7070';
-
 export async function serveCommand(options: ServeOptions, shell: Shell): Promise<number> {
   const port = parseCount(options.port, '--port', 0, 65_535);
   const root = resolve(shell.options.out);

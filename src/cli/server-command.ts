@@ -25,7 +25,6 @@ export interface ServerStartOptions {
   readonly port?: string;
 }
 
-export const DEFAULT_DIRECTORY = 'zookeeper';
 /** Each takes three ports of 100. */
 const SERVERS_MAX = 100;
 /** `status`: a server does not serve clients. */

@@ -1,17 +1,13 @@
 /** Shared by all commands: output, progress, the directory for results, Ctrl-C, and facts about this host. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { jsonText } from '../checker/index.ts';
+import { relative } from 'node:path';
+import { jsonText } from '../checker/history/values.ts';
 import { ExitCode } from '../harness/index.ts';
-import { isBuilt, projectRoot } from '../harness/installation.ts';
+import { isBuilt, projectRoot, readVersion } from '../harness/installation.ts';
 import { cores, type RunContext } from '../harness/runner/index.ts';
 import type { CommandEngine } from './engine.ts';
 import { makeProgress, type Progress } from './progress.ts';
 import { testbed } from './testbed.ts';
-
-/** Where runs are stored, below the working directory. */
-export const DEFAULT_STORE = 'store';
 
 /** The terminal sends Ctrl-C to all processes, and on a busy machine `tsx` passes it on once more. */
 const REPEATED_SIGNAL_MS = 500;
@@ -80,10 +76,7 @@ export function shownPath(path: string): string {
   return short === '' || short.startsWith('..') ? path : short;
 }
 
-export function readVersion(): string {
-  const manifest = readFileSync(join(projectRoot, 'package.json'), 'utf8');
-  return (JSON.parse(manifest) as { readonly version: string }).version;
-}
+export { readVersion };
 
 let commit: string | null | undefined;
 

@@ -20,13 +20,12 @@ import {
   parseRunning,
   runningTestbed,
 } from './connect.ts';
+import { DEFAULT_SYSTEM_FILE } from './defaults.ts';
 import { UsageError } from './errors.ts';
 import { printSummary, summarizeMany, summarizeRun } from './outcome.ts';
 import { againCommands, parseRunOptions, type RunOptions, runOptions } from './run-request.ts';
 import type { Shell } from './shell.ts';
 import { loadSystemFile, notSimulated, type SystemFile, testbedOf } from './system-file.ts';
-
-export const DEFAULT_SYSTEM_FILE = 'umpire.ts';
 
 /** The options of `run` that make sense for any system. */
 const { nodes, nemesis, timeLimit, concurrency, seed, budget } = runOptions;

@@ -2,6 +2,7 @@
  * Where this code runs from: a clone of the project, whose sources run as they are, or the built package, whose
  * modules lie side by side in `dist` (scripts/build.ts).
  */
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -11,6 +12,11 @@ export const isBuilt = basename(here) === 'dist';
 
 /** The folder of package.json. */
 export const projectRoot = isBuilt ? dirname(here) : join(here, '../..');
+
+export function readVersion(): string {
+  const manifest = readFileSync(join(projectRoot, 'package.json'), 'utf8');
+  return (JSON.parse(manifest) as { readonly version: string }).version;
+}
 
 /** Commands that have no script of their own in package.json. */
 const withoutScript: ReadonlySet<string> = new Set([
