@@ -1,6 +1,6 @@
 # Two images for tests from one base. `server` has Node and the bundled server, nothing else.
 # `tools` is what tests put beside it: the agent that owns a server's network namespace, with the
-# packet filter and the fake clock that faults are made of.
+# packet filter that partitions are made of.
 #
 # Plain syntax of the legacy builder. `umpire image` builds both; where the base can't be pulled it packs
 # one from the host, which has the tools in it already.
@@ -15,9 +15,7 @@ CMD ["zoo.cfg"]
 
 FROM ${BASE_IMAGE} AS tools
 RUN { command -v iptables && command -v tcpdump; } || { apt-get update \
-    && apt-get install -y --no-install-recommends iptables iproute2 libfaketime procps tcpdump \
+    && apt-get install -y --no-install-recommends iptables iproute2 procps tcpdump \
     && rm -rf /var/lib/apt/lists/*; }
-RUN mkdir -p /opt/umpire \
-    && { cp /usr/lib/*/faketime/libfaketime.so.1 /opt/umpire/ || echo "no libfaketime here"; }
 COPY agent.mjs /opt/umpire/agent.mjs
 ENTRYPOINT ["node", "/opt/umpire/agent.mjs"]

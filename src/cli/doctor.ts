@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
 import type { DockerHost } from '../harness/world/container/docker-host.ts';
 import { whyNoNamespaces } from '../harness/world/namespace/enter.ts';
+import { faketimeLibrary } from '../harness/world/process/clock-fault.ts';
 import { isNodeRecent, NODE_NEEDED } from './node-version.ts';
 
 export interface Finding {
@@ -111,23 +112,13 @@ function processSignals(): Finding {
   };
 }
 
-const faketimePaths = [
-  '/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1',
-  '/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1',
-  '/usr/lib/faketime/libfaketime.so.1',
-  '/usr/local/lib/faketime/libfaketime.so.1',
-  '/opt/homebrew/lib/faketime/libfaketime.1.dylib',
-];
-
 function faketime(): Finding {
-  const path = faketimePaths.find((candidate) => existsSync(candidate));
   return {
     name: 'libfaketime',
-    isFound: path !== undefined,
+    isFound: faketimeLibrary !== undefined,
     isNeeded: false,
-    what: path ?? 'not found',
-    purpose:
-      'process and namespace worlds: clock-bump and clock-strobe; the simulation has its own clocks',
+    what: faketimeLibrary ?? 'not found',
+    purpose: "clock faults of other programs; Umpire's own servers need only Node",
     remedy: 'apt-get install faketime',
   };
 }
@@ -180,7 +171,6 @@ function containerFindings(base: string, host: DockerHost): Finding[] {
   return [
     { ...finding('images', undefined, 'servers and their agents'), what: `made from ${base}` },
     finding('packet filter', missing.get('cut'), 'partitions'),
-    finding('container clock', missing.get('set-clock'), 'clock faults'),
     finding('tc netem', netemMissing, 'links that are slow'),
     finding('tcpdump', captureMissing, 'the tap on the wires between servers'),
   ];

@@ -160,6 +160,8 @@ export interface System {
   readonly awaitsProxies?: boolean;
   /** Why clocks of real nodes cannot be verified; absent if nodes report them in their events. */
   readonly clockMissing?: string;
+  /** Real nodes are Node.js programs that read the wall clock from `Date`, so clock faults need no libfaketime. */
+  readonly runsOnNode?: boolean;
   /** Asks a node for its wall clock, in milliseconds since 1970, where it reports no events. */
   clock?(node: NodeAddress): Promise<number>;
   /**

@@ -73,9 +73,7 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
     }
   });
 
-  test('a wall clock moves and comes back; the monotonic clock does not notice', async (context) => {
-    const why = sandbox.host.missing.get('set-clock');
-    if (why !== undefined) context.skip(why);
+  test('a wall clock moves and comes back; the monotonic clock does not notice', async () => {
     const rig = openRig(sandbox.host);
     try {
       await rig.start();

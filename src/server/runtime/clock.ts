@@ -1,7 +1,7 @@
 /**
  * The two clocks of a real server. `now` is monotonic and decides timeouts; `wallMs` only fills stamps that
- * are stored. Both are integers. Monotonic time is CLOCK_MONOTONIC, so that setting the wall clock (or a
- * faked one, `FAKETIME_DONT_FAKE_MONOTONIC=1`) never moves a timeout.
+ * are stored. Both are integers. Monotonic time is CLOCK_MONOTONIC, so that setting the wall clock
+ * never moves a timeout.
  */
 // The global of that name is a getter, which takes longer than the clock itself.
 import { performance } from 'node:perf_hooks';

@@ -101,6 +101,7 @@ export const zookeeper: AnsweringSystem = {
 export function umpireProcesses(serverFile: string): System {
   return {
     ...zookeeper,
+    runsOnNode: true,
     program(self, all, cluster) {
       const dialMap = dialMapOf(self, all);
       const hasProxies = Object.entries(dialMap).some(([address, dial]) => address !== dial);

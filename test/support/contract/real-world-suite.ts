@@ -1,7 +1,6 @@
 /** What every world of real servers must do: start, kill, pause and partition them, and move their clocks. */
 import { describe, expect, test } from 'vitest';
 import { zk } from '../../../src/client/core/zk.ts';
-import { faketimeLibrary } from '../../../src/harness/world/process/clock-fault.ts';
 import type { World } from '../../../src/harness/world/world.ts';
 import { rigSids, run, until, WorldRig } from '../world-rig.ts';
 
@@ -93,24 +92,21 @@ export function describeRealWorld(name: string, open: () => World): void {
       }
     });
 
-    test.skipIf(faketimeLibrary === undefined)(
-      'a wall clock moves and comes back; the monotonic clock does not notice',
-      async () => {
-        const rig = openRig();
-        try {
-          await rig.start();
-          await rig.inject({ action: 'set-clock', node: 2, offsetMs: -3500 });
-          const moved = await rig.probe({ probe: 'clock', node: 2 });
-          expect(Math.abs(moved.wallOffsetMs + 3500)).toBeLessThan(50);
-          expect(Math.abs(moved.monotonicDriftMs)).toBeLessThan(500);
-          await rig.inject({ action: 'set-clock', node: 2, offsetMs: 0 });
-          const healed = await rig.probe({ probe: 'clock', node: 2 });
-          expect(Math.abs(healed.wallOffsetMs)).toBeLessThan(50);
-        } finally {
-          await rig.stop();
-        }
-      },
-    );
+    test('a wall clock moves and comes back; the monotonic clock does not notice', async () => {
+      const rig = openRig();
+      try {
+        await rig.start();
+        await rig.inject({ action: 'set-clock', node: 2, offsetMs: -3500 });
+        const moved = await rig.probe({ probe: 'clock', node: 2 });
+        expect(Math.abs(moved.wallOffsetMs + 3500)).toBeLessThan(50);
+        expect(Math.abs(moved.monotonicDriftMs)).toBeLessThan(500);
+        await rig.inject({ action: 'set-clock', node: 2, offsetMs: 0 });
+        const healed = await rig.probe({ probe: 'clock', node: 2 });
+        expect(Math.abs(healed.wallOffsetMs)).toBeLessThan(50);
+      } finally {
+        await rig.stop();
+      }
+    });
 
     test('kill -9 of all servers loses nothing that was acknowledged', async () => {
       const rig = openRig();

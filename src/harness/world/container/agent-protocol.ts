@@ -2,6 +2,7 @@
  * The protocol between the harness and an agent: one JSON object per line. Requests go to the agent's standard
  * input, and messages come from its standard output.
  */
+import type { KernelClocks } from '../process/probes.ts';
 
 export type AgentTask =
   /** Drops, or accepts again, every packet that comes from an address. */
@@ -19,6 +20,8 @@ export type AgentTask =
   /** Captures the packets that the server of this namespace sends at these ports, until the second task. */
   | { readonly task: 'capture'; readonly ports: readonly number[] }
   | { readonly task: 'capture-end' }
+  /** Reads the true clocks. */
+  | { readonly task: 'clocks' }
   /** Tries out each kind of fault and reports which ones work in a container on this host. */
   | { readonly task: 'examine' };
 
@@ -33,6 +36,7 @@ export interface AgentAnswer {
   /** `reach`: the connect was answered, perhaps with a refusal. So packets pass both ways. */
   readonly isReached?: boolean;
   readonly ask?: { readonly outcome: AskOutcome; readonly text: string };
+  readonly clocks?: KernelClocks;
   readonly examined?: Examination;
 }
 
@@ -40,10 +44,7 @@ export interface AgentAnswer {
 export interface Examination {
   readonly filter?: string;
   readonly netem?: string;
-  readonly faketime?: string;
   readonly capture?: string;
-  /** Boot id of the kernel. If it is the harness's own kernel, their clocks can be compared. */
-  readonly bootId: string;
 }
 
 export type AgentMessage =
@@ -55,10 +56,8 @@ export type AgentMessage =
 
 /** UDP port of every agent; no system under test may use it. */
 export const HEARING_PORT = 7181;
-/** The directory of one server, in its own container and in its agent's. */
+/** The directory of one server, in its container. */
 export const MOUNT = '/umpire';
-export const FAKETIME_SOURCE = '/opt/umpire/libfaketime.so.1';
-export const FAKETIME_LIBRARY = `${MOUNT}/libfaketime.so.1`;
 /** How long a packet and its answer may take before the link counts as blocked. */
 export const LINK_SILENCE_MS = 800;
 /** How long a server may take to answer before it counts as silent. */

@@ -6,9 +6,8 @@
  * The agent reads commands from its standard input (agent-protocol.ts). It exits when the input ends, because
  * then the harness is gone. It also sends the probes, from the victim's side and independently of the filters.
  */
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import {
@@ -17,17 +16,13 @@ import {
   type AgentRequest,
   type AskOutcome,
   type Examination,
-  FAKETIME_LIBRARY,
-  FAKETIME_SOURCE,
   HEARING_PORT,
   LINK_SILENCE_MS,
-  MOUNT,
   SERVER_SILENCE_MS,
 } from './agent-protocol.ts';
 
 const DATAGRAMS = 3;
 const DATAGRAM_EVERY_MS = 100;
-const CLOCK_TEST_S = 3600;
 const LOOPBACK_SILENCE_MS = 300;
 /** Buffer of the kernel for packets that wait for tcpdump. */
 const CAPTURE_BUFFER_KIB = 16 * 1024;
@@ -163,40 +158,12 @@ async function examineCapture(): Promise<string | undefined> {
   return error === undefined ? undefined : `tcpdump: ${error}`;
 }
 
-function examineFaketime(): string | undefined {
-  if (!existsSync(FAKETIME_SOURCE)) return 'libfaketime is not in the image';
-  const before = Number(process.hrtime.bigint() / 1_000_000n);
-  const script =
-    'const mono = Number(process.hrtime.bigint() / 1_000_000n);' +
-    'process.stdout.write(JSON.stringify([Date.now(), mono]));';
-  const { stdout } = spawnSync(process.execPath, ['-e', script], {
-    encoding: 'utf8',
-    env: {
-      ...process.env,
-      LD_PRELOAD: FAKETIME_SOURCE,
-      FAKETIME: `+${CLOCK_TEST_S}`,
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-    },
-  });
-  try {
-    const [wallMs = 0, monotonicMs = 0] = JSON.parse(stdout) as number[];
-    const isMoved = Math.abs(wallMs - Date.now() - CLOCK_TEST_S * 1000) < 60_000;
-    const isSteady = monotonicMs >= before && monotonicMs - before < 60_000;
-    if (!isMoved) return 'libfaketime does not move the wall clock';
-    return isSteady ? undefined : 'libfaketime moves the monotonic clock';
-  } catch {
-    return 'node does not run with libfaketime';
-  }
-}
-
 async function examine(): Promise<Examination> {
   const [filterMissing, netem] = [await examineFilter(), await examineNetem()];
-  const [faketime, captureMissing] = [examineFaketime(), await examineCapture()];
+  const captureMissing = await examineCapture();
   return {
-    bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim(),
     ...(filterMissing === undefined ? {} : { filter: filterMissing }),
     ...(netem === undefined ? {} : { netem }),
-    ...(faketime === undefined ? {} : { faketime }),
     ...(captureMissing === undefined ? {} : { capture: captureMissing }),
   };
 }
@@ -220,6 +187,10 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
     case 'capture-end':
       await endCapture();
       return {};
+    case 'clocks': {
+      const monotonicMs = Number(process.hrtime.bigint() / 1_000_000n);
+      return { clocks: { monotonicMs, wallMs: Date.now() } };
+    }
     case 'examine':
       return { examined: await examine() };
   }
@@ -240,9 +211,4 @@ function serve(): void {
   process.on('SIGTERM', () => process.exit(0));
 }
 
-// Written to the directory that is shared with the server, because the server's image has no support for
-// faults.
-if (existsSync(FAKETIME_SOURCE) && existsSync(MOUNT)) {
-  copyFileSync(FAKETIME_SOURCE, FAKETIME_LIBRARY);
-}
 serve();

@@ -1,5 +1,6 @@
 /** The harness's side of one agent: starts its container, asks, and waits for answers. */
 import type Docker from 'dockerode';
+import type { KernelClocks } from '../process/probes.ts';
 import type {
   AgentAnswer,
   AgentMessage,
@@ -16,7 +17,6 @@ export interface AgentOptions {
   readonly labels: Readonly<Record<string, string>>;
   /** By name. */
   readonly network: string;
-  readonly binds?: readonly string[];
   readonly publishedPort?: number;
 }
 
@@ -39,7 +39,7 @@ export class ContainerAgent {
   }
 
   static async start(options: AgentOptions): Promise<ContainerAgent> {
-    const { docker, image, name, labels, network, binds = [], publishedPort } = options;
+    const { docker, image, name, labels, network, publishedPort } = options;
     const conversation = new Conversation(name);
     const started = await startPod(image, {
       name,
@@ -47,7 +47,7 @@ export class ContainerAgent {
       networkMode: network,
       ...(publishedPort === undefined ? {} : { publishedPort }),
       create: { OpenStdin: true, StdinOnce: true },
-      host: { CapAdd: ['NET_ADMIN'], Binds: [...binds] },
+      host: { CapAdd: ['NET_ADMIN'] },
       onCreated: async (id) => {
         const onLine = (line: string): void => conversation.read(line);
         const onErrorLine = (line: string): void => conversation.hear(line);
@@ -87,6 +87,12 @@ export class ContainerAgent {
 
   async endCapture(): Promise<void> {
     await this.#conversation.ask({ task: 'capture-end' });
+  }
+
+  async clocks(): Promise<KernelClocks> {
+    const { clocks } = await this.#conversation.ask({ task: 'clocks' });
+    if (clocks === undefined) throw new Error('an agent read no clocks');
+    return clocks;
   }
 
   async examine(): Promise<Examination> {

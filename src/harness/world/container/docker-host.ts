@@ -13,13 +13,12 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { AnsweringSystem, NodeAddress } from '../../system.ts';
 import type { Injection } from '../world.ts';
 import type { Examination } from './agent-protocol.ts';
-import { MOUNT } from './agent-protocol.ts';
 import { Capture } from './capture.ts';
 import { ContainerAgent } from './container-agent.ts';
 import { ContainerNetwork } from './container-network.ts';
 import type { ContainerHost, Launched, LaunchRequest } from './container-world.ts';
 import { type Engine, removeRun, sweep } from './docker.ts';
-import { OWNER_LABEL, ownerOf, RUN_LABEL, readBootId } from './labels.ts';
+import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
 
@@ -102,7 +101,7 @@ function missingOf(
   examination: Findings,
   clockMissing: string | undefined,
 ): Map<Injection['action'], string> {
-  const { filter, faketime, pause, bootId } = examination;
+  const { filter, pause } = examination;
   const missing = new Map<Injection['action'], string>([
     ['power-loss', 'a container cannot lose what the kernel holds for it'],
   ]);
@@ -113,12 +112,7 @@ function missingOf(
     for (const action of ['pause', 'resume'] as const)
       missing.set(action, `docker pause: ${pause}`);
   }
-  const isOtherKernel = bootId !== readBootId();
   if (clockMissing !== undefined) missing.set('set-clock', clockMissing);
-  else if (faketime !== undefined) missing.set('set-clock', faketime);
-  else if (isOtherKernel) {
-    missing.set('set-clock', 'containers run on another kernel, whose clocks cannot be compared');
-  }
   return missing;
 }
 
@@ -145,7 +139,7 @@ class Run {
   startAgent(
     name: string,
     network: string,
-    more: { readonly binds?: readonly string[]; readonly publishedPort?: number } = {},
+    more: { readonly publishedPort?: number } = {},
   ): Promise<ContainerAgent> {
     const { engine, toolsImage } = this.#options;
     return ContainerAgent.start({
@@ -172,7 +166,6 @@ class Run {
     const started = sids.map(async (sid) => {
       mkdirSync(directoryOf(sid), { recursive: true });
       return await this.startAgent(`${sid}-agent`, network, {
-        binds: [`${directoryOf(sid)}:${MOUNT}`],
         publishedPort: clientPort,
       });
     });
@@ -231,7 +224,7 @@ class Run {
       name: `umpire-${this.#id}-${sid}`,
       labels: this.#labels,
       program: server.program(own, peers, cluster),
-      hasFaketime: server.isTraced && hasClock,
+      hasFakeClock: server.isTraced && hasClock,
       onExit,
     });
   }

@@ -61,7 +61,7 @@ export const nodePackage: HostPackage = {
     'nft',
     'tcpdump',
   ],
-  trees: ['/usr/lib/*/xtables', '/usr/lib/*/faketime', '/usr/lib64/faketime'],
+  trees: ['/usr/lib/*/xtables'],
 };
 
 const SEARCHED = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];

@@ -11,7 +11,7 @@ export const OWNER_LABEL = 'umpire.owner';
 export const IMAGE_LABEL = 'umpire.image';
 
 /** Boot id of this kernel; a constant if it cannot be read. */
-export function readBootId(): string {
+function readBootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
   } catch {

@@ -7,17 +7,14 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import type { MakeNodeProgram, NodeProgram, TextQuestions } from '../../system.ts';
-import {
-  type ClockSetting,
-  clockEnvironment,
-  TRUE_CLOCK,
-  writeClock,
-} from '../process/clock-fault.ts';
+import type { ClockSetting, FakeClock } from '../process/clock-fault.ts';
+import { nodeClock } from '../process/node-clock.ts';
+import type { KernelClocks } from '../process/probes.ts';
 import type { ProcessState, RealServer } from '../process/real-world.ts';
 import { ServerLog } from '../process/server-log.ts';
 import { writeTexts } from '../process/server-process.ts';
 import type { Mode, ServerExit } from '../world.ts';
-import { FAKETIME_LIBRARY, MOUNT } from './agent-protocol.ts';
+import { MOUNT } from './agent-protocol.ts';
 import type { ContainerAgent } from './container-agent.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 
@@ -27,7 +24,7 @@ export interface ServerImage {
   readonly program: MakeNodeProgram;
   /** Further mounts, read-only: host path to container path. */
   readonly mounts: ReadonlyMap<string, string>;
-  /** It writes protocol events, by which its clocks can be read. */
+  /** It runs on Node.js and writes protocol events, so its wall clock can be moved and read. */
   readonly isTraced: boolean;
 }
 
@@ -44,13 +41,12 @@ export interface ServerContainerOptions {
   readonly labels: Readonly<Record<string, string>>;
   readonly program: NodeProgram;
   readonly questions: TextQuestions;
-  readonly hasFaketime: boolean;
+  readonly hasFakeClock: boolean;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
 
 type Done = (error?: string) => void;
 
-const CLOCK_FILE = 'clock-offset';
 /** From here on an exit code is 128 and a signal. */
 const SIGNAL_BASE = 128;
 
@@ -67,6 +63,7 @@ export class ServerContainer implements RealServer {
   readonly tracePath: string;
   readonly log: ServerLog;
   readonly #options: ServerContainerOptions;
+  readonly #clock: FakeClock | undefined;
   #id: string | undefined;
   #life: Life | undefined;
 
@@ -79,7 +76,7 @@ export class ServerContainer implements RealServer {
     this.log = new ServerLog(join(directory, 'server.log'));
     mkdirSync(this.dataDir, { recursive: true });
     writeTexts(directory, program);
-    writeClock(join(directory, CLOCK_FILE), TRUE_CLOCK);
+    this.#clock = options.hasFakeClock ? nodeClock(directory, MOUNT) : undefined;
   }
 
   get clientPort(): number {
@@ -119,7 +116,11 @@ export class ServerContainer implements RealServer {
   }
 
   setClock(setting: ClockSetting): void {
-    writeClock(join(this.#options.directory, CLOCK_FILE), setting);
+    this.#clock?.set(setting);
+  }
+
+  kernelClocks(): Promise<KernelClocks> {
+    return this.#options.agent.clocks();
   }
 
   /**
@@ -147,11 +148,9 @@ export class ServerContainer implements RealServer {
   }
 
   async #create(): Promise<void> {
-    const { server, program, name, labels, directory, agent, hasFaketime } = this.#options;
+    const { server, program, name, labels, directory, agent } = this.#options;
     const { uid = -1, gid = -1 } = { uid: process.getuid?.(), gid: process.getgid?.() };
-    const library = hasFaketime ? FAKETIME_LIBRARY : undefined;
-    const clock = library === undefined ? {} : clockEnvironment(`${MOUNT}/${CLOCK_FILE}`, library);
-    const environment = { ...program.environment, ...clock };
+    const environment = this.#clock?.environment(program.environment) ?? program.environment ?? {};
     await startPod(server.image, {
       name,
       labels,

@@ -32,8 +32,9 @@ export abstract class ChildWorld extends RealWorld {
   ) {
     super(options, isTappedWhole);
     this.options = options;
-    const { clockMissing } = options.system;
-    const noClock = clockMissing ?? (faketimeLibrary === undefined ? NO_FAKETIME : undefined);
+    const { clockMissing, runsOnNode = false } = options.system;
+    const canFake = runsOnNode || faketimeLibrary !== undefined;
+    const noClock = clockMissing ?? (canFake ? undefined : NO_FAKETIME);
     const reasons = {
       'power-loss': 'a process cannot lose what the kernel holds for it',
       ...(noClock === undefined ? {} : { 'set-clock': noClock }),

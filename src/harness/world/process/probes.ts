@@ -82,25 +82,26 @@ export interface ClockReading {
 
 type ClockResult = Extract<ProbeResult, { probe: 'clock' }>;
 
-export interface HarnessClocks {
-  monotonicMs(): number;
-  wallMs(): number;
+/** One reading of both true clocks of the kernel that a server runs on. */
+export interface KernelClocks {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
 }
 
 /**
- * Compares the clocks of a server with those of the harness, by two events of the server since its last start.
+ * Compares the clocks of a server with the true ones, by two events of the server since its last start.
  *
- * The wall offset is exact even if the event was read late, because both share the kernel's monotonic clock.
- * The drift is how much the difference between the two monotonic clocks has changed since the first event. Its error
- * is at most one polling interval.
+ * The wall offset is exact even if the event was read late, because the event has the kernel's monotonic clock.
+ * The drift is how much the difference between the monotonic clocks of server and harness has changed since the first
+ * event. Its error is at most one polling interval.
  */
 export function compareClocks(
   first: ClockReading,
   last: ClockReading,
-  harness: HarnessClocks,
+  kernel: KernelClocks,
 ): ClockResult {
   const { event } = last;
-  const wallThenMs = harness.wallMs() - (harness.monotonicMs() - event.now);
+  const wallThenMs = kernel.wallMs - (kernel.monotonicMs - event.now);
   const distanceMs = ({ event: { now }, readMonotonicMs }: ClockReading): number =>
     readMonotonicMs - now;
   return {

@@ -32,7 +32,7 @@ import type { ClockSetting } from './clock-fault.ts';
 import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
-import { askText, type ClockReading, compareClocks } from './probes.ts';
+import { askText, type ClockReading, compareClocks, type KernelClocks } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
 import type { ServerLog } from './server-log.ts';
 
@@ -65,6 +65,8 @@ export interface RealServer {
   pause(done: Done): void;
   resume(done: Done): void;
   setClock(setting: ClockSetting): void;
+  /** Absent if the server always shares the kernel of the harness. Containers may run in a virtual machine. */
+  kernelClocks?(): Promise<KernelClocks>;
   probeProcess(done: (state: ProcessState) => void): void;
   probeMode(done: (mode: Mode) => void): void;
 }
@@ -512,7 +514,6 @@ export abstract class RealWorld implements World {
     for (const listener of this.#listeners) listener(event);
   }
 
-  /** Waits for an event that is younger than the question: clocks are ticked once a tick. */
   #probeClock(peer: Peer, done: (result: ProbeResult) => void): void {
     const { clock } = this.#options.system;
     if (clock !== undefined) {
@@ -522,17 +523,26 @@ export abstract class RealWorld implements World {
       );
       return;
     }
+    const own = { monotonicMs: monotonicMs(), wallMs: Date.now() };
+    (peer.server.kernelClocks?.() ?? Promise.resolve(own)).then(
+      (kernel) => this.#readClock(peer, kernel, done),
+      () => done(clockResult(Number.NaN)),
+    );
+  }
+
+  /** Waits for an event that is younger than the reading `kernel`: clocks are ticked once a tick. */
+  #readClock(peer: Peer, kernel: KernelClocks, done: (result: ProbeResult) => void): void {
     const askedMs = monotonicMs();
     const waitMs = CLOCK_PROBE_TICKS * this.#options.cluster.tickTimeMs;
     const look = (): void => {
       const { firstReading: first, lastReading: last } = peer;
-      const isFresh = last !== undefined && last.event.now >= askedMs;
+      const isFresh = last !== undefined && last.event.now >= kernel.monotonicMs;
       if (!isFresh && monotonicMs() - askedMs < waitMs && !this.#isStopped) {
         setTimeout(look, TAIL_INTERVAL_MS);
       } else if (first === undefined || last === undefined || !isFresh) {
         // The probe saw no clock. No expectation accepts NaN.
         done(clockResult(Number.NaN));
-      } else done(compareClocks(first, last, { monotonicMs, wallMs: () => Date.now() }));
+      } else done(compareClocks(first, last, kernel));
     };
     setTimeout(look, TAIL_INTERVAL_MS);
   }

@@ -8,7 +8,8 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { NodeProgram, System } from '../../system.ts';
 import type { Mode, ServerExit } from '../world.ts';
-import { type ClockSetting, clockEnvironment, TRUE_CLOCK, writeClock } from './clock-fault.ts';
+import { type ClockSetting, type FakeClock, faketimeClock } from './clock-fault.ts';
+import { nodeClock } from './node-clock.ts';
 import { probeMode } from './probes.ts';
 import { bringTo, processState, processTree, type RunState } from './process-state.ts';
 import type { ProcessState, RealServer } from './real-world.ts';
@@ -57,6 +58,12 @@ function launcherFor({ refusesRoot = false }: NodeProgram): readonly string[] {
   return ['unshare', `--map-user=${ORDINARY_USER}`, `--map-group=${ORDINARY_USER}`, '--'];
 }
 
+function clockFor(system: System, directory: string): FakeClock | undefined {
+  // Not every program bears a preloaded library, and each reading of the clock takes longer with it.
+  if (system.clockMissing !== undefined) return undefined;
+  return system.runsOnNode === true ? nodeClock(directory) : faketimeClock(directory);
+}
+
 export class ServerProcess implements RealServer {
   readonly sid: number;
   readonly clientHost: string;
@@ -65,7 +72,7 @@ export class ServerProcess implements RealServer {
   readonly tracePath: string;
   readonly log: ServerLog;
   readonly #options: ServerProcessOptions;
-  readonly #clockFile: string;
+  readonly #clock: FakeClock | undefined;
   #child: ChildProcess | undefined;
   readonly #killed = new WeakSet<ChildProcess>();
 
@@ -77,11 +84,10 @@ export class ServerProcess implements RealServer {
     this.clientPort = options.clientPort;
     this.dataDir = join(directory, 'data');
     this.tracePath = join(directory, 'trace.ndjson');
-    this.#clockFile = join(directory, 'clock-offset');
     this.log = new ServerLog(join(directory, 'server.log'));
     mkdirSync(this.dataDir, { recursive: true });
     writeTexts(directory, options.program);
-    writeClock(this.#clockFile, TRUE_CLOCK);
+    this.#clock = clockFor(options.system, resolve(directory));
   }
 
   start(done: (error?: string) => void): void {
@@ -89,7 +95,7 @@ export class ServerProcess implements RealServer {
       done(`server ${this.sid} runs already`);
       return;
     }
-    const { directory, program, launcher = [], system, watchdog } = this.#options;
+    const { directory, program, launcher = [], watchdog } = this.#options;
     const [name = ''] = program.command;
     if (!isInstalled(name, directory)) {
       done(`the program ${name} is not installed, or not in the PATH`);
@@ -106,9 +112,7 @@ export class ServerProcess implements RealServer {
         NODE_OPTIONS: '',
         // Programs name temporary files by their process id, which servers of another run may have too.
         TMPDIR: directory,
-        // Not every program bears a preloaded library, and each reading of the clock takes longer with it.
-        ...(system.clockMissing === undefined ? clockEnvironment(this.#clockFile) : {}),
-        ...program.environment,
+        ...(this.#clock?.environment(program.environment) ?? program.environment),
       },
     });
     this.#child = child;
@@ -171,7 +175,7 @@ export class ServerProcess implements RealServer {
   }
 
   setClock(setting: ClockSetting): void {
-    writeClock(this.#clockFile, setting);
+    this.#clock?.set(setting);
   }
 
   probeProcess(done: (state: ProcessState) => void): void {

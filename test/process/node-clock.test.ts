@@ -1,0 +1,72 @@
+/** Clock faults of this project's servers on a host without libfaketime. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { zk } from '../../src/client/core/zk.ts';
+import { nodeClock } from '../../src/harness/world/process/node-clock.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
+import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
+import { openServerBundle } from '../support/process/server-bundle.ts';
+import { rigCluster, run, until, WorldRig } from '../support/world-rig.ts';
+
+vi.mock('node:fs', async (original) => {
+  const fs = await original<typeof import('node:fs')>();
+  return { ...fs, existsSync: (path: string) => !path.includes('faketime') && fs.existsSync(path) };
+});
+
+const DAY_MS = 86_400_000;
+const bundle = await openServerBundle();
+afterAll(() => bundle.remove());
+
+const daysAhead = (wallMs: number): number => Math.round((wallMs - Date.now()) / DAY_MS);
+
+test('every way to ask Date for the time is moved, and given dates are not', () => {
+  const directory = join(bundle.directory(), 'with a space');
+  mkdirSync(directory, { recursive: true });
+  const clock = nodeClock(directory);
+  clock.set({ offsetMs: 3 * DAY_MS, ratePerMille: 1000, ageMs: 0 });
+  const script = `JSON.stringify({
+    moved: [Date.now(), +new Date(), Date.parse(Date()), +new (class extends Date {})()],
+    kept: [+new Date(5), fs.statSync('.').mtime instanceof Date, process.noDeprecation],
+  })`;
+  const env = clock.environment({ NODE_OPTIONS: '--no-deprecation' });
+  const text = execFileSync(process.execPath, ['-p', script], { env, encoding: 'utf8' });
+  const { moved, kept } = JSON.parse(text) as { moved: number[]; kept: unknown[] };
+  expect(moved.map(daysAhead)).toEqual([3, 3, 3, 3]);
+  expect(kept).toEqual([5, true, true]);
+});
+
+test('offset and rate outlast a restart, reach the data, and heal', async () => {
+  const system = umpireProcesses(bundle.serverFile);
+  const cluster = { ...rigCluster, nodes: 1 };
+  const rig = new WorldRig(new ProcessWorld({ cluster, seed: '5eed', system }));
+  const awaitOffset = (isRight: (offsetMs: number) => boolean): Promise<void> =>
+    until('the probe sees the offset', async () =>
+      isRight((await rig.probe({ probe: 'clock', node: 1 })).wallOffsetMs),
+    );
+  try {
+    expect(await new Promise((started) => rig.world.start(started))).toBeUndefined();
+    await rig.inject({ action: 'set-clock', node: 1, offsetMs: -2 * DAY_MS, ratePerMille: 10_000 });
+    await awaitOffset((offsetMs) => offsetMs < -DAY_MS);
+    await rig.inject({ action: 'kill', node: 1 });
+    await rig.inject({ action: 'start', node: 1 });
+    await awaitOffset((offsetMs) => offsetMs < -DAY_MS);
+    const before = rig.events.find(({ wallMs }) => daysAhead(wallMs) === -2);
+    const after = rig.events.at(-1);
+    if (before === undefined || after === undefined) throw new Error('the server wrote no events');
+    expect((after.wallMs - before.wallMs) / (after.now - before.now) / 10).toBeCloseTo(1, 0);
+
+    const client = rig.client(1, [1]);
+    await run(client, zk.create('/a', new Uint8Array()));
+    const isPast = expect.toSatisfy((ctime: bigint) => daysAhead(Number(ctime)) === -2);
+    expect(await run(client, zk.getData('/a'))).toMatchObject({
+      value: { stat: { ctime: isPast } },
+    });
+
+    await rig.inject({ action: 'set-clock', node: 1, offsetMs: 0 });
+    await awaitOffset((offsetMs) => Math.abs(offsetMs) < 50);
+  } finally {
+    await rig.stop();
+  }
+});
