@@ -1,52 +1,60 @@
+/** One project for each kind of test. The scripts `test`, `test:real` and `long` of package.json choose among them. */
+import { randomInt } from 'node:crypto';
 import { defineConfig } from 'vitest/config';
 
-/** One project per kind of test; `npm test` runs them all but `long`. */
-const project = (name: string, testTimeout: number, folder = `test/${name}`) => ({
+const MINUTE = 60_000;
+
+// In CI a failure must come from the change, and not from chance.
+const seed = process.env.UMPIRE_TEST_SEED ?? String(process.env.CI ? 0x5eed : randomInt(2 ** 31));
+if (!/^-?\d+$/.test(seed)) throw new Error(`UMPIRE_TEST_SEED must be a whole number: "${seed}"`);
+process.env.UMPIRE_TEST_SEED = seed;
+console.error(`Property tests run with UMPIRE_TEST_SEED=${seed}`);
+
+// Node.js reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
+/** The time limits only end a test that hangs. They leave room for a busy host. */
+const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) => ({
   test: {
     name,
     include: [`${folder}/**/*.test.ts`],
-    testTimeout,
-    hookTimeout: testTimeout,
+    testTimeout: timeout,
+    hookTimeout: timeout,
+    expect: { poll: { timeout: MINUTE } },
     pool: 'forks' as const,
+    // Files share processes: with one for each file, half of the time would pass with loading modules.
+    isolate: false,
+    restoreMocks: true,
+    setupFiles: ['test/support/setup/seed.ts'],
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: ['--import', new URL('test/support/setup/loader.mjs', import.meta.url).href],
   },
 });
 
-/**
- * A busy host can starve tests that use sockets, processes or timers. They may run again, `retry` times.
- * `test/support/second-tries.ts` prints those that needed it.
- */
-const realTime = (name: string, testTimeout: number, retry = 2) => {
-  const { test } = project(name, testTimeout);
-  return { test: { ...test, retry } };
-};
-
-/** Unit tests share processes: with one for each file, half of the time would pass with loading modules. */
-const unit = () => {
-  const { test } = realTime('unit', 60_000, 1);
-  return { test: { ...test, isolate: false, restoreMocks: true } };
-};
+/** For tests that start the command line or a server as a process. */
+const withPrograms = (name: string, timeout?: number) => ({
+  test: { ...project(name, timeout).test, globalSetup: ['test/support/setup/global.mjs'] },
+});
 
 export default defineConfig({
   test: {
     // Vitest would leave one of two cores idle.
     maxWorkers: '100%',
-    reporters: ['default', './test/support/second-tries.ts'],
     projects: [
-      unit(),
-      project('property', 60_000),
-      project('golden', 30_000),
-      project('simulation', 180_000),
-      // Examples import the package by its name, as its users do.
-      { ...project('examples', 30_000, 'examples'), resolve: { tsconfigPaths: true } },
-      realTime('process', 120_000),
-      // Real systems, as examples/systems describes them.
-      realTime('systems', 300_000),
-      realTime('conformance', 180_000),
+      project('unit'),
+      project('property'),
+      project('golden'),
+      project('simulation'),
+      project('examples', 5 * MINUTE, 'examples'),
+      withPrograms('smoke'),
+      withPrograms('process'),
+      withPrograms('systems', 10 * MINUTE),
+      withPrograms('conformance'),
       // These tests need network namespaces of their own. test/process/namespaces.test.ts runs them there.
-      ...(process.env.UMPIRE_NAMESPACE === undefined ? [] : [project('namespace', 120_000)]),
-      realTime('container', 300_000),
-      realTime('browser', 120_000),
-      project('long', 10_800_000),
+      ...(process.env.UMPIRE_NAMESPACE === undefined ? [] : [project('namespace')]),
+      withPrograms('container', 10 * MINUTE),
+      project('browser'),
+      withPrograms('long', 180 * MINUTE),
     ],
   },
 });

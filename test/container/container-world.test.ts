@@ -8,6 +8,7 @@ import type { DockerHost } from '../../src/harness/world/container/docker-host.t
 import { OWNER_LABEL, RUN_LABEL } from '../../src/harness/world/container/labels.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { engineMissing, namesOf, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { typeScriptArguments } from '../support/programs.ts';
 import { rigCluster, rigSids, run, until, WorldRig } from '../support/world-rig.ts';
 
 const openRig = (host: DockerHost): WorldRig<ContainerWorld> =>
@@ -91,7 +92,7 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
 
   test('nothing outlives a harness that is killed, not even a paused server', async () => {
     const script = join(import.meta.dirname, '../support/container/orphan-harness.ts');
-    const harness = spawn(process.execPath, ['--import', 'tsx', script], {
+    const harness = spawn(process.execPath, [...typeScriptArguments, script], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const line = await new Promise<string>((read) => {

@@ -1,4 +1,5 @@
 /** Campaigns on Redis: what kill -9 leaves of a campaign is enough to go on. */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { closeRedis, openRedis } from '../../src/harness/campaign/redis.ts';
 import { assist, conduct, portfolioRuns } from '../../src/harness/campaign/simulate.ts';
 import { contextFor, runMany, simulationTestbed } from '../../src/harness/runner/index.ts';
 import { openIn, request, startRedis } from '../support/campaign.ts';
+import { typeScriptArguments } from '../support/programs.ts';
 import { timeless } from '../support/timeless.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-campaign-'));
@@ -33,7 +35,7 @@ test.skipIf(!hasRedis)(
     /** Resolves to the signal that ended it. */
     const killed = async (role: string): Promise<unknown> => {
       const program = 'test/support/process/campaign-party.ts';
-      const argv = ['--import', 'tsx', program, role, server.url, engineFile, store];
+      const argv = [...typeScriptArguments, program, role, server.url, engineFile, store];
       const child = spawn(process.execPath, argv, { stdio: 'inherit' });
       started.push(child);
       const [, signal] = await once(child, 'exit');

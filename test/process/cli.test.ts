@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { commandLineArguments } from '../support/programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-cli-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -14,7 +15,7 @@ interface Finished {
 }
 
 function start(...argv: string[]): { child: ChildProcess; finished: Promise<Finished> } {
-  const command = ['--import', 'tsx', 'src/cli/main.ts', ...argv, '--out', folder];
+  const command = [...commandLineArguments, ...argv, '--out', folder];
   const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   let errors = '';

@@ -1,8 +1,9 @@
 /** `umpire client` with many commands: from a pipe, and from a terminal that `script` makes. */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createServer, type EmbeddedServer } from '../../src/server/index.ts';
+import { commandLineArguments } from '../support/programs.ts';
 
 let server: EmbeddedServer;
 beforeAll(async () => {
@@ -10,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-const main = ['--import', import.meta.resolve('tsx'), resolve('src/cli/main.ts'), 'client'];
+const main = [...commandLineArguments, 'client'];
 
 class Console {
   readonly #child: ChildProcess;

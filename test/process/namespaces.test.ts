@@ -2,6 +2,7 @@
  * The namespace world. Its tests (test/namespace) run inside of network namespaces, which they are given here: as the
  * present user, and where that is root also as an ordinary one.
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/harness/bundle.ts';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
+import { typeScriptArguments } from '../support/programs.ts';
 import { until } from '../support/world-rig.ts';
 
 const obstacle = whyNoNamespaces();
@@ -49,7 +51,7 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
     '%s can run the tests of the namespace world',
     async (_, prefix) => {
       const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'namespace'];
-      const inside = ['--import', 'tsx', 'test/support/process/run-in-namespaces.ts'];
+      const inside = [...typeScriptArguments, 'test/support/process/run-in-namespaces.ts'];
       const [command = '', ...args] = [
         ...prefix,
         process.execPath,

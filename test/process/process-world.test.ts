@@ -5,6 +5,7 @@ import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { describeRealWorld } from '../support/contract/real-world-suite.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
+import { typeScriptArguments } from '../support/programs.ts';
 import { rigCluster, until } from '../support/world-rig.ts';
 
 let bundle: ServerBundle;
@@ -23,7 +24,7 @@ test('nothing outlives a harness that is killed, not even a stopped server', asy
   const script = join(import.meta.dirname, '../support/process/orphan-harness.ts');
   const harness = spawn(
     process.execPath,
-    ['--import', 'tsx', script, bundle.serverFile, directory],
+    [...typeScriptArguments, script, bundle.serverFile, directory],
     {
       stdio: ['ignore', 'pipe', 'inherit'],
     },

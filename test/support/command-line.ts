@@ -1,6 +1,8 @@
-/** Runs `umpire` from the sources, as a user does. */
+/** Runs `umpire` as a process, as a user does. */
+
 import { spawn } from 'node:child_process';
-import { resolve } from 'node:path';
+import { decided } from './decided.ts';
+import { commandLineArguments } from './programs.ts';
 
 export interface Finished {
   readonly exitCode: number | null;
@@ -9,7 +11,7 @@ export interface Finished {
 }
 
 export function runUmpire(folder: string, argv: readonly string[]): Promise<Finished> {
-  const command = ['--import', import.meta.resolve('tsx'), resolve('src/cli/main.ts'), ...argv];
+  const command = [...commandLineArguments, ...argv];
   const child = spawn(process.execPath, command, {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -24,3 +26,10 @@ export function runUmpire(folder: string, argv: readonly string[]): Promise<Fini
     child.on('close', (exitCode) => finished({ exitCode, output }));
   });
 }
+
+/** Repeats a run whose verdict is `unknown`, which is exit code 2. */
+export const runDecided = (folder: string, argv: readonly string[]): Promise<Finished> =>
+  decided(
+    () => runUmpire(folder, argv),
+    ({ exitCode }) => exitCode === 2,
+  );

@@ -1,4 +1,5 @@
 /** Runs `process/ensembles.ts` and checks that it leaves nothing behind. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -6,13 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect } from 'vitest';
+import { typeScriptArguments } from './programs.ts';
 
 /** Returns the median time to start, in milliseconds. */
 export async function startAndCloseEnsembles(times: number): Promise<number> {
   const temporary = mkdtempSync(join(tmpdir(), 'umpire-ensembles-'));
   try {
     const program = join(import.meta.dirname, 'process/ensembles.ts');
-    const child = spawn(process.execPath, ['--import', 'tsx', program, `${times}`], {
+    const child = spawn(process.execPath, [...typeScriptArguments, program, `${times}`], {
       env: { ...process.env, TMPDIR: temporary },
       stdio: ['ignore', 'pipe', 'inherit'],
     });

@@ -1,8 +1,11 @@
 /** The real systems of examples/systems: what each needs on this machine, and the verdict that it must get. */
+
 import { spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
+import { decidedResult } from './decided.ts';
+import { commandLineArguments } from './programs.ts';
 
 export interface ExampleSystem {
   /** In examples/systems, without its ending. */
@@ -117,15 +120,9 @@ export interface ExampleRun {
   readonly seconds: number;
 }
 
-const MAX_TRIES = 3;
-
 /** Runs the example again where the host was too busy for a verdict. `store`: a folder for the reports. */
 export async function runExample(example: ExampleSystem, store: string): Promise<ExampleRun> {
-  for (let turn = 1; ; turn++) {
-    const run = await runOnce(example, store);
-    if (run.verdict !== 'unknown' || turn === MAX_TRIES) return run;
-    console.warn(`${nameOf(example)}: ${run.sentence}`);
-  }
+  return await decidedResult(() => runOnce(example, store));
 }
 
 /** `umpire test`, as a user runs it. */
@@ -137,7 +134,7 @@ async function runOnce(
   const path = `examples/systems/${file}.ts`;
   const verb = command === undefined ? ['test', path] : [command, '--systems', path];
   const argv = [...verb, '--workload', workload, '--out', store, '--json', '--quiet'];
-  const child = spawn(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', ...argv], {
+  const child = spawn(process.execPath, [...commandLineArguments, ...argv], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let output = '';

@@ -2,11 +2,13 @@
  * Starts this project's servers as child processes, from the sources or from a bundle. Each has a directory of its own;
  * `stop` ends that process and nothing else.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fourLetterWord } from './apache.ts';
+import { serverArguments } from './programs.ts';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
 
@@ -57,12 +59,11 @@ export function startUmpireWith(
   },
 ): UmpireServer {
   const { dir, clientPort, dataDir, program } = options;
-  const sources = ['--import', 'tsx', join(root, 'src/server/main.ts')];
   const logFile = join(dir, 'server.log');
   const log = openSync(logFile, 'a');
   const child: ChildProcess = spawn(
     process.execPath,
-    [...(program === undefined ? sources : [program]), configFile],
+    [...(program === undefined ? serverArguments : [program]), configFile],
     { cwd: root, stdio: ['ignore', log, log] },
   );
   closeSync(log);
