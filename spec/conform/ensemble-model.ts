@@ -15,6 +15,8 @@ export type ActionName = keyof SystemActions;
 export interface EnsembleScope {
   readonly servers: number;
   readonly commitLogCount: number;
+  /** The leader sends its outstanding proposals before NEWLEADER, as upstream does. Default: after it. */
+  readonly isNewLeaderLast?: boolean;
 }
 
 /** Names of servers have one digit. */
@@ -52,7 +54,7 @@ export class EnsembleModel {
   }
 }
 
-function actionsOf({ servers, commitLogCount }: EnsembleScope) {
+function actionsOf({ servers, commitLogCount, isNewLeaderLast = false }: EnsembleScope) {
   const unbounded = Number.POSITIVE_INFINITY;
   const actions: object = systemActions({
     servers,
@@ -65,7 +67,26 @@ function actionsOf({ servers, commitLogCount }: EnsembleScope) {
     window: commitLogCount,
     election: 'any',
   });
-  return actions as Readonly<Record<string, Action<State>>>;
+  const byName = actions as Readonly<Record<string, Action<State>>>;
+  if (!isNewLeaderLast) return byName;
+  return { ...byName, SyncChosen: withNewLeaderLast(byName.SyncChosen as Action<State>) };
+}
+
+/** Moves NEWLEADER to the end of the messages that the step sends. */
+function withNewLeaderLast(syncChosen: Action<State>): Action<State> {
+  const next = (before: State, params: Params): State => {
+    const { i, j } = params as { readonly i: Sid; readonly j: Sid };
+    const after = syncChosen.next(before, params);
+    const waiting = before.messages[i][j];
+    const sent = after.messages[i][j].slice(waiting.length);
+    const queue = [
+      ...waiting,
+      ...sent.filter(({ type }) => type !== 'NEWLEADER'),
+      ...sent.filter(({ type }) => type === 'NEWLEADER'),
+    ];
+    return { ...after, messages: { ...after.messages, [i]: { ...after.messages[i], [j]: queue } } };
+  };
+  return { ...syncChosen, next };
 }
 
 /** Steps as arrows of a message chart. */

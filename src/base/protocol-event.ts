@@ -8,8 +8,10 @@
  * AckReceived(zxid, from), ProposalCommitted(zxid) → CommitReceived(zxid), EpochProposed(epoch) →
  * AcceptedEpochSaved(epoch), NewLeaderAcked(epoch) → LeaderEstablished(epoch) → LearnerActivated(epoch).
  * Within one connection what was sent first is received first.
+ *
+ * In version 2 a leader sends its outstanding proposals after NEWLEADER. In version 1 they may also come before it.
  */
-export const PROTOCOL_EVENT_VERSION = 1;
+export const PROTOCOL_EVENT_VERSION = 2;
 
 export type SyncMode = 'DIFF' | 'TRUNC' | 'SNAP';
 export type RoleName = 'looking' | 'leading' | 'following' | 'observing' | 'standalone' | 'stopped';

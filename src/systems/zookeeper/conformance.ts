@@ -36,7 +36,7 @@ export function checkConformance({ events, plan }: Evidence): readonly CheckResu
   // In the model the members never change.
   if (plan.cluster.changesMembers !== undefined) return [checkMembers({ events })];
   const hasObservers = voterCount(plan.cluster) < plan.cluster.nodes;
-  return [ofEvents(hasObservers ? ofVoters(events, scope.servers) : events, scope)];
+  return [ofAnyVersion(hasObservers ? ofVoters(events, scope.servers) : events, scope)];
 }
 
 /** Returns no result if the wires between the servers were not recorded. */
@@ -79,6 +79,18 @@ function withoutObservers(events: readonly TimedEvent[], voters: number): readon
 /** The learner that an event of a leader names; 0 if it names none. */
 function learnerIn(args: Readonly<Record<string, unknown>>): number {
   return Number(args.from ?? args.learner ?? args.via ?? 0);
+}
+
+/**
+ * Events of version 1 do not say on which side of NEWLEADER their leaders send outstanding proposals. One of the two orders
+ * must explain the whole run. If neither does, the one that explains more events shows the mistake.
+ */
+function ofAnyVersion(events: Evidence['events'], scope: EnsembleScope): CheckResult {
+  const usual = ofEvents(events, scope);
+  const isVersion1 = [...events.values()].every(([first]) => (first?.v ?? 1) === 1);
+  if (usual.verdict !== 'violation' || !isVersion1) return usual;
+  const other = ofEvents(events, { ...scope, isNewLeaderLast: true });
+  return other.verdict === 'pass' || other.looked > usual.looked ? other : usual;
 }
 
 function ofEvents(events: Evidence['events'], scope: EnsembleScope): CheckResult {
