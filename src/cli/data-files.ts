@@ -109,6 +109,9 @@ function printLog(path: string, print: (line: string) => void): void {
       return true;
     }),
   );
+  if (end.newerVersion !== undefined) {
+    throw new Error(`it is a log of the unknown version ${end.newerVersion}`);
+  }
   print(`${entryCount} transactions; the file ends at ${end.position}: ${end.reason}`);
 }
 

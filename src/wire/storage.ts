@@ -102,6 +102,8 @@ export interface LogEnd {
   readonly position: number;
   /** The end of the entry that could not be read, according to its length field; `position` if it has none. */
   readonly claimedEnd: number;
+  /** Of `bad-header`: the version of a log that is newer than `LOG_VERSION`. */
+  readonly newerVersion?: number;
 }
 
 /**
@@ -160,8 +162,12 @@ export class LogReader {
     }
     const { bytes, offset } = this.#queue;
     const view = this.#viewOf(bytes);
-    if (view.getInt32(offset) !== LOG_MAGIC || view.getInt32(offset + 4) !== LOG_VERSION) {
+    const version = view.getInt32(offset + 4);
+    if (view.getInt32(offset) !== LOG_MAGIC || version < LOG_VERSION)
       return this.#stop('bad-header');
+    if (version > LOG_VERSION) {
+      this.#end = { ...this.#stop('bad-header'), newerVersion: version };
+      return this.#end;
     }
     this.#advance(LOG_HEADER_SIZE_BYTES);
     return 'ok';

@@ -51,10 +51,14 @@ export function bindError(reason: string): StartupError {
  */
 export function dataError(code: number, reason: string): StartupError | undefined {
   if (code === ServerExitCode.dataDirectory) {
+    const isOtherVersion = /is a log of version \d|version \d+ is unknown/.test(reason);
     return new StartupError('DATA_DAMAGED', code, {
       what: 'the data cannot be read back, and was left as it is',
       why: reason.replace(/^recovery failed: /, ''),
       whatToDo:
+        (isOtherVersion
+          ? 'if a newer release wrote the file, start that release. If not, the file is damaged. '
+          : '') +
         '`umpire server check PATH/zoo.cfg` examines every file. If the other servers of the ensemble serve, move ' +
         'version-2 of this server away and start it: it gets everything from the leader. Otherwise restore a backup',
     });

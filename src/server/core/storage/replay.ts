@@ -18,6 +18,7 @@ import {
 import { MalformedError } from '../../../wire/jute.ts';
 import {
   LOG_HEADER_SIZE_BYTES,
+  LOG_VERSION,
   type LogEnd,
   type LogEntry,
   LogReader,
@@ -150,12 +151,16 @@ class Replay {
     const candidates = this.#catalog.snapshots.filter(
       ({ zxid }) => this.#upTo === undefined || zxid <= this.#upTo,
     );
+    const problems: string[] = [];
     for (const file of candidates.reverse()) {
       const problem = yield* this.#loadSnapshot(file);
       if (problem === undefined) return file;
       this.#context.log('warn', 'snapshot skipped', { file: file.path, problem });
+      problems.push(`${file.name}: ${problem}`);
     }
-    if (candidates.length > 0) throw new Refusal('there are snapshots, and none of them loads');
+    if (candidates.length > 0) {
+      throw new Refusal(`there are snapshots, and none of them loads (${problems[0]})`);
+    }
     return undefined;
   }
 
@@ -278,6 +283,11 @@ class Replay {
       end.reason === 'bad-record' ||
       (end.reason === 'bad-checksum' && !isNewest) ||
       (end.reason === 'bad-header' && sizeBytes > LOG_HEADER_SIZE_BYTES);
+    if (isDamage && end.newerVersion !== undefined) {
+      throw new Refusal(
+        `${file.path} is a log of version ${end.newerVersion}, and this server reads version ${LOG_VERSION}`,
+      );
+    }
     if (isDamage) throw new Refusal(`${file.path} is damaged at ${end.position}: ${end.reason}`);
     if (end.reason === 'end-of-file' || end.reason === 'zeros') return;
     this.#context.log('warn', 'a log file ends early', {
