@@ -34,6 +34,7 @@ import {
   verdictJson,
 } from '../checker/index.ts';
 import { commandLine } from '../harness/installation.ts';
+import { followLatest } from '../harness/latest-run.ts';
 import type { CheckPageInput } from '../report/check/input.ts';
 import { renderCheckPage } from '../report/check/page.ts';
 import { parseDuration, unknownName } from './arguments.ts';
@@ -62,10 +63,11 @@ const exitCodes = { linearizable: 0, 'non-linearizable': 1, unknown: 2 } as cons
 const DEFAULT_BUDGET = '60s';
 
 export function checkCommand(
-  path: string,
+  given: string,
   options: CheckCommandOptions,
   shell: Shell,
 ): Promise<number> | number {
+  const path = followLatest(given);
   if (options.index !== undefined) return checkIndex(options.index, options, shell);
   if (options.model !== undefined) return checkFile(path, options.model, options, shell);
   const isHistory = existsSync(path) && statSync(path).isFile() && !path.endsWith('plan.json');

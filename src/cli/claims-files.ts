@@ -1,11 +1,22 @@
 /** Files of the claims ledger: recorded evidence, and what the models answered. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { type ModelFindings, parseRecorded, type Recorded } from '../../spec/claims/index.ts';
 import { messageOf } from '../base/thrown.ts';
 import { commandLine, projectRoot } from '../harness/installation.ts';
+import { keepEarlier, RunDirectory } from '../harness/store.ts';
+import {
+  checkVersion,
+  isObject,
+  parseJson,
+  parseStored,
+  type StoredFormat,
+} from '../harness/stored-format.ts';
 import { EnvironmentError } from './errors.ts';
 import { shownPath } from './shell.ts';
+
+const EVIDENCE: StoredFormat = { name: 'evidence', version: 1 };
+const FINDINGS: StoredFormat = { name: 'a list of findings', version: 1 };
 
 /** The evidence that the project keeps. */
 const keptDirectory = join(projectRoot, 'evidence');
@@ -38,12 +49,18 @@ function readRecord(path: string, name: string): Recorded {
       why,
       next: `Remove it, and write it again with: ${commandLine('evidence')}`,
     });
-  let parsed: Recorded | string;
+  let value: unknown;
   try {
-    parsed = parseRecorded(JSON.parse(readFileSync(path, 'utf8')));
+    value = parseJson(readFileSync(path, 'utf8'));
   } catch (error) {
     throw broken(messageOf(error));
   }
+  if (isObject(value)) {
+    checkVersion(value, shownPath(path), EVIDENCE);
+    const { v: _, ...record } = value;
+    value = record;
+  }
+  const parsed = parseRecorded(value);
   if (typeof parsed === 'string') throw broken(parsed);
   if (name !== `${parsed.claim}.${parsed.world}.json`) {
     throw broken(`its name does not say ${parsed.claim} and ${parsed.world}`);
@@ -52,10 +69,11 @@ function readRecord(path: string, name: string): Recorded {
 }
 
 export function writeEvidence(directory: string, recorded: Recorded): string {
-  mkdirSync(directory, { recursive: true });
   const path = evidencePath(directory, recorded.claim, recorded.world);
-  writeFileSync(path, `${JSON.stringify(recorded, null, 2)}\n`);
-  return path;
+  // Git has the earlier records of the project.
+  if (resolve(directory) !== keptDirectory) keepEarlier(path);
+  const text = `${JSON.stringify({ v: EVIDENCE.version, ...recorded }, null, 2)}\n`;
+  return new RunDirectory(directory).write(basename(path), text);
 }
 
 /** What the models answered for one claim, so that it can be judged without running them. */
@@ -73,10 +91,13 @@ const savedPath = (claim: string): string => join(goldenDirectory, `${claim}.jso
 export function readFindings(claim: string): SavedFindings | undefined {
   const path = savedPath(claim);
   if (!existsSync(path)) return undefined;
-  return JSON.parse(readFileSync(path, 'utf8')) as SavedFindings;
+  return parseStored(readFileSync(path, 'utf8'), shownPath(path), FINDINGS);
 }
 
 export function writeFindings(claim: string, saved: SavedFindings): void {
   mkdirSync(goldenDirectory, { recursive: true });
-  writeFileSync(savedPath(claim), `${JSON.stringify(saved, null, 1)}\n`);
+  writeFileSync(
+    savedPath(claim),
+    `${JSON.stringify({ v: FINDINGS.version, ...saved }, null, 1)}\n`,
+  );
 }

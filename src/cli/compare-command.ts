@@ -25,6 +25,7 @@ import {
   type RunContext,
   worldNames,
 } from '../harness/runner/index.ts';
+import { umpireVersion } from '../harness/umpire-version.ts';
 import {
   type ComparedSystem,
   columnTitle,
@@ -135,6 +136,7 @@ export async function compareCommand(options: CompareOptions, shell: Shell): Pro
   writeComparison(directory.path, input);
   const stored = {
     v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
     name: `comparison of ${names}`,
     ...input,
     ...{

@@ -2,13 +2,15 @@
  * `umpire zoo`: plants each known bug in a copy of the sources, and looks for it with the plans of the default job. The
  * results make the kill matrix, `docs/kill-matrix.md`.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { workloads } from '../../workloads/index.ts';
 import { ExitCode, HarnessError, usualFaults } from '../harness/index.ts';
 import { commandLine, isBuilt, projectRoot } from '../harness/installation.ts';
 import { type BugSearch, cores, searchBug } from '../harness/runner/index.ts';
+import { keepEarlier, RunDirectory } from '../harness/store.ts';
+import { parseStored, type StoredFormat } from '../harness/stored-format.ts';
 import { readZoo } from '../systems/zookeeper/zoo.ts';
 import { parseCount, parseDuration, parseNames, parseSeed, unknownName } from './arguments.ts';
 import { handwrittenPart, type MatrixRow, matrixPage } from './kill-matrix-page.ts';
@@ -28,6 +30,7 @@ export interface KillMatrixOptions {
 /** The run without a bug. It must find nothing. */
 export const CONTROL = 'no-bug';
 const PAGE = 'docs/kill-matrix.md';
+const FORMAT: StoredFormat = { name: 'a kill matrix', version: 1 };
 const CONCURRENCY = 5;
 
 interface Stored {
@@ -105,8 +108,9 @@ export async function killMatrixCommand(
         cpuSeconds: cost.cpuSeconds + (user + system) / 1e6,
         runs: cost.runs + search.runs - (earlier?.runs ?? 0),
       };
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, `${JSON.stringify({ cost, rows }, null, 1)}\n`);
+      if (done === 1) keepEarlier(file);
+      const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
+      new RunDirectory(dirname(file)).write(basename(file), text);
       shell.progress.line(`${done}/${count} ${describeSearch(id, search)}`);
       if (ids.length > 0 && search.outcome !== 'missed')
         shell.progress.line(`  ${search.sentence}`);
@@ -146,7 +150,7 @@ export const defaultRequest = (seed: string) => ({
 export const matrixFile = (shell: Shell): string => resolve(shell.options.out, 'kill-matrix.json');
 
 export function readStored(file: string): Stored {
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Stored) : { rows: {} };
+  return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
 }
 
 function report({ rows, cost }: Stored, known: readonly string[], shell: Shell): number {

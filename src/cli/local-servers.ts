@@ -17,6 +17,8 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { HarnessError } from '../harness/harness-error.ts';
+import { parseStored, type StoredFormat } from '../harness/stored-format.ts';
 import { askSocket, askText } from '../harness/world/process/probes.ts';
 import { peerListenHost, type ServerConfig } from '../server/core/config.ts';
 import { ConfigEntries } from '../server/runtime/config-entries.ts';
@@ -69,6 +71,10 @@ export interface LocalStatus {
   readonly problem?: string;
 }
 
+/** Beside each zoo.cfg that `createServers` writes, and so outside of the data directory. */
+const LAYOUT_FILE = 'umpire-server.json';
+const LAYOUT: StoredFormat = { name: 'a server layout', version: 1 };
+
 const START_TIMEOUT_MS = 60_000;
 /** A server whose ensemble has members elsewhere may have to wait for these, so its start ends without a leader. */
 const LEADER_TIMEOUT_MS = 5000;
@@ -101,6 +107,8 @@ export function usable(server: LocalServer | UnusableServer): LocalServer {
 function readServer(file: string, directorySid?: number): LocalServer | UnusableServer {
   const configFile = resolve(file);
   try {
+    const layoutFile = join(dirname(configFile), LAYOUT_FILE);
+    if (existsSync(layoutFile)) parseStored(readFileSync(layoutFile, 'utf8'), layoutFile, LAYOUT);
     const { config, tls } = loadServerConfig(configFile);
     const { sid, dataDir } = config;
     const files = { configFile, ...filesIn(dataDir) };
@@ -110,17 +118,25 @@ function readServer(file: string, directorySid?: number): LocalServer | Unusable
     const isSecure = config.clientPort < 0 && tls.clients !== undefined;
     return { sid, ...files, config, ...(isSecure ? { tls: tls.clients.settings } : {}) };
   } catch (error) {
-    if (!(error instanceof StartupError)) throw error;
-    const { message, why, whatToDo } = error;
-    const problem = { code: 'bad-configuration', what: message, why, next: whatToDo };
+    const problem = problemOf(error);
     const dataDir = dataDirectoryOf(configFile);
     return {
       sid: directorySid ?? (Number.parseInt(readIfThere(join(dataDir, 'myid')), 10) || 1),
       configFile,
       ...filesIn(dataDir),
-      problem: new EnvironmentError(problem),
+      problem,
     };
   }
+}
+
+/** Throws the error again unless it is about the files of a server. */
+function problemOf(error: unknown): EnvironmentError {
+  if (error instanceof HarnessError) {
+    return new EnvironmentError({ code: error.code, what: error.message, next: error.advice });
+  }
+  if (!(error instanceof StartupError)) throw error;
+  const { message, why, whatToDo } = error;
+  return new EnvironmentError({ code: 'bad-configuration', what: message, why, next: whatToDo });
 }
 
 const filesIn = (dataDir: string): Pick<LocalProcess, 'pidFile' | 'logFile'> => ({
@@ -172,6 +188,10 @@ export function createServers(
       ...(count === 1 ? ['clientPortAddress=127.0.0.1', `clientPort=${port}`] : members),
     ];
     writeFileSync(join(directory, `server-${sid}`, 'zoo.cfg'), `${lines.join('\n')}\n`);
+    writeFileSync(
+      join(dirname(dataDir), LAYOUT_FILE),
+      `${JSON.stringify({ v: LAYOUT.version })}\n`,
+    );
     writeFileSync(join(dataDir, 'myid'), `${sid}\n`);
   }
   return findServers(directory);

@@ -2,6 +2,7 @@
 import { createRunDirectory, HarnessError } from '../harness/index.ts';
 import { judgePortfolio } from '../harness/runner/index.ts';
 import { conformanceSummary } from './conformance-text.ts';
+import { noteOtherVersion } from './other-version.ts';
 import { printSummary, summarizeMany } from './outcome.ts';
 import { writePortfolioSummary } from './portfolio-summary.ts';
 import { againCommands, parseRunOptions, type RunOptions } from './run-request.ts';
@@ -11,6 +12,11 @@ import type { Shell } from './shell.ts';
 export async function mergeCommand(paths: readonly string[], shell: Shell): Promise<number> {
   const shards = readShards(paths);
   const options = commonOptions(shards);
+  noteOtherVersion(
+    shell,
+    shards[0]?.umpireVersion,
+    'The runs keep their verdicts, but this version may ask for more runs.',
+  );
   for (const line of missingShards(shards)) shell.progress.line(line);
   const request = parseRunOptions(options);
   const runs = shards.flatMap((shard) => shard.runs);

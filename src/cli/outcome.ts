@@ -15,6 +15,7 @@ import { commandLine } from '../harness/installation.ts';
 import { operationsText } from '../harness/judge.ts';
 import { type FinishedRun, judgeMany, type ManyRuns } from '../harness/runner/index.ts';
 import { isDiskFull } from '../harness/temporary-folder.ts';
+import { umpireVersion } from '../harness/umpire-version.ts';
 import { type PortfolioReportInput, writePortfolioReports } from '../report/index.ts';
 import { maelstrom } from '../systems/maelstrom/system.ts';
 import { reportToGitHub } from './github.ts';
@@ -211,6 +212,7 @@ function saveMany(
   const listed = rows.map(({ result, link }) => ({ ...shortResult(result), link: link ?? null }));
   const stored = {
     v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
     ...rest,
     counts,
     selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),

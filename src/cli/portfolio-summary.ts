@@ -1,5 +1,6 @@
 /** `summary.json`: many simulated runs in a few numbers, small enough to be kept beside the sources. */
 import type { RunDirectory, RunResult } from '../harness/index.ts';
+import { RESULT_VERSION } from '../harness/result.ts';
 import type { ManyRuns } from '../harness/runner/index.ts';
 import { type CampaignRunOptions, campaignCommandLine } from './campaign-runs.ts';
 import { countsOf, type Summary } from './outcome.ts';
@@ -32,6 +33,7 @@ export function portfolioSummary(
   const { ok, fail, info, operations } = countsOf(results);
   const bad = portfolio.filter(({ result }) => !isGood(result));
   return {
+    v: RESULT_VERSION,
     date: new Date(startedMs).toISOString().slice(0, 10),
     verdict,
     sentence,

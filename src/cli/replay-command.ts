@@ -13,9 +13,9 @@ import {
   type Plan,
   RunDirectory,
   type RunResult,
-  readPlan,
   signatureOf,
 } from '../harness/index.ts';
+import { readPlanFile } from '../harness/plan-file.ts';
 import {
   carryOut,
   describeWorld,
@@ -28,6 +28,7 @@ import { maelstrom } from '../systems/maelstrom/system.ts';
 import { parseCount, unknownName } from './arguments.ts';
 import { UsageError } from './errors.ts';
 import { replayMaelstrom } from './maelstrom-command.ts';
+import { noteOtherVersion, workloadOf } from './other-version.ts';
 import { printSummary, summarizeRun } from './outcome.ts';
 import { replayLink } from './replay-link.ts';
 import type { Shell } from './shell.ts';
@@ -43,16 +44,24 @@ export interface ReplayOptions {
 /** Real servers repeat a violation in some runs only. */
 const TIMES_AFTER_VIOLATION = 10;
 
-/** A plan, and the result of its first run if it is known. */
-export function readReplayed(path: string): {
+export interface Replayed {
   readonly plan: Plan;
+  /** The result of its first run, if it is known. */
   readonly earlier: RunResult | undefined;
-} {
+  /** Says that other code stored the plan. Undefined if this code did. */
+  readonly otherVersion: string | undefined;
+}
+
+/** Reads a plan that will run again, and says at once if other code stored it. */
+export function readReplayed(path: string, shell: Shell): Replayed {
   const located = locateRun(path);
-  const plan = readPlan(located.plan);
+  const file = readPlanFile(located.plan);
   const { directory } = located;
   const isFinished = directory !== undefined && existsSync(join(directory, 'result.json'));
-  return { plan, earlier: isFinished ? new RunDirectory(directory).readResult() : undefined };
+  const earlier = isFinished ? new RunDirectory(directory).readResult() : undefined;
+  const { umpireVersion } = earlier ?? file;
+  const otherVersion = noteOtherVersion(shell, umpireVersion, 'The plan may run differently.');
+  return { plan: file.plan, earlier, otherVersion };
 }
 
 export async function replayCommand(
@@ -64,7 +73,8 @@ export async function replayCommand(
     throw unknownName(options.world, '--world', worldNames);
   }
   if (path.includes('#')) return await replayLink(path, shell);
-  const { plan, earlier } = readReplayed(path);
+  const replayed = readReplayed(path, shell);
+  const { plan, earlier } = replayed;
   if (plan.system === maelstrom.name)
     return await replayMaelstrom(path, plan, earlier, shell, options.world);
   const usual = plan.running === undefined ? 'simulation' : 'running';
@@ -72,11 +82,12 @@ export async function replayCommand(
   checkSystem(plan, world);
   if (world === 'namespace') await enterNamespaces();
   const context = await contextFor(plan, path, shell);
+  await workloadOf(plan, context.testbed);
   const name = `replay-${basename(resolve(path))}`;
   const directory = createRunDirectory(shell.options.out, name, Date.now());
   directory.writePlan(plan);
   return world === 'simulation'
-    ? await replayInSimulation(plan, earlier, directory, shell)
+    ? await replayInSimulation(replayed, directory, shell)
     : await replayOnRealServers(
         plan,
         world as RealWorldName,
@@ -99,14 +110,14 @@ function checkSystem({ system, file }: Plan, world: string): void {
 }
 
 async function replayInSimulation(
-  plan: Plan,
-  earlier: RunResult | undefined,
+  { plan, earlier, otherVersion }: Replayed,
   directory: RunDirectory,
   shell: Shell,
 ): Promise<number> {
   shell.progress.update(`replaying in simulation, seed ${plan.seed}`);
   const run = await carryOut(plan, 'simulation', shell);
-  const summary = summarizeRun(directory, run, shell.signal.aborted);
+  const saved = summarizeRun(directory, run, shell.signal.aborted);
+  const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || shell.signal.aborted) {
     return printSummary(shell, summary);
@@ -116,13 +127,17 @@ async function replayInSimulation(
     shell.progress.line(`REPLAYED bit by bit, trace ${traceHash}`);
     return printSummary(shell, summary);
   }
-  // Other sources may give another trace. The same sources must not.
-  const isSameSource = earlier.commit === run.result.commit;
-  const reason = isSameSource
+  // Other sources or an edited plan may give another trace. The same plan with the same sources must not.
+  const changes = [
+    ...(otherVersion === undefined ? [] : ['the sources']),
+    ...(earlier.planHash === run.result.planHash ? [] : ['the plan']),
+  ];
+  const isNondeterministic = changes.length === 0;
+  const reason = isNondeterministic
     ? 'one plan gave two traces with the same sources'
-    : `the sources changed from ${earlier.commit} to ${run.result.commit}`;
+    : `${changes.join(' and ')} changed`;
   shell.progress.line(`NOT the same trace: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
-  const exitCode = exitCodeOf(run.result.verdict, isSameSource);
+  const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);
   return printSummary(shell, { ...summary, exitCode, reasons: [...summary.reasons, reason] });
 }
 

@@ -1,5 +1,6 @@
 /** `umpire replay LINK`: plays a match of the playground again, and prints what happened and the umpire's verdict. */
 import { pathToFileURL } from 'node:url';
+import { isBuilt } from '../harness/installation.ts';
 import { bundleOnce } from '../harness/runner/bundles.ts';
 import { evidenceOf, ruled, sentenceOf } from '../playground/browser/texts.ts';
 import { Judge } from '../playground/judge.ts';
@@ -19,6 +20,13 @@ async function engineOf(bug: string | undefined): Promise<typeof Engine> {
   return (await import(pathToFileURL(file).href)) as typeof Engine;
 }
 
+/** Whether these sources make the page with this build. A package has no sources, so it cannot know. */
+async function isThisBuild(build: string): Promise<boolean> {
+  if (isBuilt) return false;
+  const { buildOf, bundleEngine } = await import('../playground/bundles.ts');
+  return buildOf(await bundleEngine()) === build;
+}
+
 export async function replayLink(link: string, shell: Shell): Promise<number> {
   const shared = parseLink(link);
   if (shared === undefined) {
@@ -32,6 +40,13 @@ export async function replayLink(link: string, shell: Shell): Promise<number> {
   const { Match } = await engineOf(bug);
   const match = new Match(options, acts);
   match.advance(untilUs);
+  const isSame = match.hash === hash;
+  const isNondeterministic = !isSame && (await isThisBuild(build));
+  if (!isSame && !isNondeterministic) {
+    shell.print(
+      `The link was made by another version of Umpire (build ${build}), so this match differs.`,
+    );
+  }
   const withBug = bug === undefined ? '' : `, with the bug ${bug}`;
   shell.print(`A match of ${options.nodes} servers, ${untilUs / 1e6} simulated seconds${withBug}`);
   for (const note of match.notes.between(0, untilUs)) {
@@ -46,11 +61,10 @@ export async function replayLink(link: string, shell: Shell): Promise<number> {
   for (const call of core) {
     shell.print(`${(call.startUs / 1e6).toFixed(6).padStart(11)}  ${evidenceOf(call, 'en')}`);
   }
-  const isSame = match.hash === hash;
   shell.print(
     isSame
       ? `\nReplayed bit by bit, trace ${hash}`
-      : `\nNOT the same match: trace ${hash} then, ${match.hash} now. The link was made by build ${build}, whose sources differ.`,
+      : `\nNOT the same match: trace ${hash} then, ${match.hash} now. The link was made by build ${build}, whose sources ${isNondeterministic ? 'are the same' : 'differ'}.`,
   );
   shell.printJson({
     verdict,
@@ -61,5 +75,5 @@ export async function replayLink(link: string, shell: Shell): Promise<number> {
     events: match.notes.between(0, untilUs),
   });
   const verdicts = { in: 'pass', out: 'violation', unsure: 'unknown' } as const;
-  return exitCodeOf(verdicts[verdict], !isSame);
+  return exitCodeOf(verdicts[verdict], isNondeterministic);
 }

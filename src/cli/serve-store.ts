@@ -3,7 +3,7 @@
  * it by a loopback name (a page elsewhere could otherwise have its own name resolve to here), only GET,
  * and only files of stored runs. Every page forbids itself to load anything from anywhere else.
  */
-import { createReadStream, realpathSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, realpathSync, statSync } from 'node:fs';
 import {
   createServer,
   type IncomingMessage,
@@ -14,6 +14,7 @@ import {
 import { extname, join, resolve, sep } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
 import { HarnessError, RunDirectory } from '../harness/index.ts';
+import { followLatest } from '../harness/latest-run.ts';
 import { html } from '../report/html.ts';
 import {
   type ComparedRun,
@@ -26,6 +27,7 @@ import {
   type StoreEntry,
 } from '../report/store-page/index.ts';
 import { EnvironmentError } from './errors.ts';
+import { readMetadata } from './stored-run.ts';
 
 export interface StoreServer {
   readonly url: string;
@@ -128,6 +130,8 @@ function compare(
 
 function readRun(root: string, { path }: StoreEntry): ComparedRun {
   const directory = new RunDirectory(join(root, path));
+  // The version of the recording is that of its history.
+  if (existsSync(directory.file('recording.json'))) readMetadata(directory);
   return { path, result: directory.readResult(), history: directory.readHistory() };
 }
 
@@ -149,7 +153,7 @@ function sendFile(root: string, encoded: string, response: ServerResponse): void
 function inside(root: string, encoded: string): string | undefined {
   try {
     const base = realpathSync(root);
-    const path = realpathSync(join(base, decodeURIComponent(encoded)));
+    const path = realpathSync(followLatest(join(base, decodeURIComponent(encoded))));
     return path.startsWith(base + sep) ? path : undefined;
   } catch {
     // Not there, or no path at all.

@@ -8,11 +8,14 @@ import {
   type RunDirectory,
   toJson,
 } from '../harness/index.ts';
+import { followLatest } from '../harness/latest-run.ts';
 import type { KeptRun, PortfolioRun } from '../harness/runner/index.ts';
+import type { StoredFormat } from '../harness/stored-format.ts';
+import { umpireVersion } from '../harness/umpire-version.ts';
 import type { RunOptions } from './run-request.ts';
 import { loadRun } from './stored-run.ts';
 
-const VERSION = 1;
+const FORMAT: StoredFormat = { name: 'a shard', version: 1 };
 const ABOUT = 'shard.json';
 const RUNS = 'runs.ndjson';
 
@@ -25,6 +28,7 @@ export interface ShardAbout {
 }
 
 export interface StoredShard extends ShardAbout {
+  readonly umpireVersion?: string | null;
   readonly path: string;
   readonly runs: readonly PortfolioRun[];
 }
@@ -36,12 +40,15 @@ export function writeShard(
 ): void {
   directory.write(RUNS, runs.map((run) => `${toJson(run)}\n`).join(''));
   // The last file: a directory that has it is complete.
-  directory.write(ABOUT, `${toJson({ v: VERSION, ...about }, 1)}\n`);
+  directory.write(
+    ABOUT,
+    `${toJson({ v: FORMAT.version, umpireVersion: umpireVersion(), ...about }, 1)}\n`,
+  );
 }
 
 /** The shards in these directories and below them. Links are not followed, so that `latest` does not count twice. */
 export function readShards(paths: readonly string[]): StoredShard[] {
-  const found = paths.flatMap((path) => {
+  const found = paths.map(followLatest).flatMap((path) => {
     const shards = statSync(path, { throwIfNoEntry: false })?.isDirectory()
       ? directoriesBelow(path)
       : [];
@@ -64,14 +71,7 @@ function directoriesBelow(path: string): string[] {
 
 function readShard(path: string): StoredShard {
   const file = join(path, ABOUT);
-  const about = parseStored<ShardAbout & { v: number }>(readFileSync(file, 'utf8'), file);
-  if (about.v !== VERSION) {
-    throw new HarnessError(
-      'unknown-version',
-      `${file} has version ${about.v}, and this Umpire reads version ${VERSION}`,
-      'merge shards with the Umpire that ran them',
-    );
-  }
+  const about = parseStored<ShardAbout>(readFileSync(file, 'utf8'), file, FORMAT);
   const runsFile = join(path, RUNS);
   const runs = parseStoredLines<PortfolioRun>(readFileSync(runsFile, 'utf8'), runsFile);
   return { ...about, path, runs };

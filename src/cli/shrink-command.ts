@@ -24,6 +24,7 @@ import { maelstrom } from '../systems/maelstrom/system.ts';
 import { parseDuration } from './arguments.ts';
 import { UsageError } from './errors.ts';
 import { maelstromContext, shrinkMaelstrom } from './maelstrom-command.ts';
+import { workloadOf } from './other-version.ts';
 import { printSummary, summarizeRun } from './outcome.ts';
 import { readReplayed } from './replay-command.ts';
 import { type Shell, shownPath } from './shell.ts';
@@ -48,7 +49,7 @@ export async function shrinkCommand(
   options: ShrinkOptions,
   shell: Shell,
 ): Promise<number> {
-  const { plan, earlier } = readReplayed(path);
+  const { plan, earlier } = readReplayed(path, shell);
   const isMaelstrom = plan.system === maelstrom.name;
   // Systems of this project fail in simulation too, where a run takes no time.
   const isOwn = plan.file === undefined && !isMaelstrom;
@@ -66,6 +67,7 @@ export async function shrinkCommand(
   const context = isMaelstrom
     ? await maelstromContext(plan, 'process', shell)
     : await contextFor(plan, path, shell);
+  await workloadOf(plan, context.testbed);
   const shrunk =
     world === 'simulation'
       ? await shrinkInSimulation(plan, budgetMs, shell)

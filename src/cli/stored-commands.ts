@@ -1,26 +1,37 @@
 /** Commands for stored runs: `check`, `report`, `clean`. */
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { judge, type Workload } from '../harness/index.ts';
+import { removeDanglingLatest } from '../harness/latest-run.ts';
+import { createDatedDirectory } from '../harness/store.ts';
+import { umpireVersion } from '../harness/umpire-version.ts';
 import { writeRunReports } from '../report/index.ts';
+import { withNodeNames } from '../systems/maelstrom/names.ts';
+import { maelstrom } from '../systems/maelstrom/system.ts';
 import { parseCount } from './arguments.ts';
 import { UsageError } from './errors.ts';
+import { judgeAgain } from './judge-again.ts';
+import { maelstromContext } from './maelstrom-command.ts';
+import { noteOtherVersion, workloadOf } from './other-version.ts';
 import { countsOf, printSummary, replayCommands } from './outcome.ts';
 import { type Shell, shownPath } from './shell.ts';
 import { loadRun, reportInput } from './stored-run.ts';
 import { contextFor } from './system-file.ts';
 import { exitCodeOf } from './verdicts.ts';
 
-/** Judges a recorded run again, with the checkers as they are now. */
+/** Judges a recorded run again, with the checkers as they are now. The new result goes to `checks/<time>` in its directory. */
 export async function checkStoredRun(path: string, shell: Shell): Promise<number> {
-  const { directory, plan, result, recording } = loadRun(path);
+  const run = loadRun(path);
+  const { directory, plan, result, recording } = run;
+  noteOtherVersion(shell, result.umpireVersion, 'The checkers may have changed.');
+  const isMaelstrom = plan.system === maelstrom.name;
   // Bugs of the zoo belong to the run; its checkers are the sound ones.
-  const { testbed } = await contextFor(plan, path, shell);
-  const engine = await testbed.importEngine([]);
-  const workload = engine.workloads.get(plan.workload) as Workload;
-  const judged = judge(plan, workload, recording, () => Date.now());
-  const { verdict, sentence, reasons, checks, goals, faults, checkMs } = judged;
-  const again = { ...result, verdict, sentence, reasons, checks, goals, faults, checkMs };
+  const { testbed } = isMaelstrom
+    ? await maelstromContext(plan, 'process', shell)
+    : await contextFor(plan, path, shell);
+  const { evidence: _, ...judged } = judgeAgain(run, await workloadOf(plan, testbed));
+  const renewed = { ...result, ...judged, checkedBy: umpireVersion() };
+  const again = isMaelstrom ? withNodeNames(renewed) : renewed;
+  const { verdict, sentence, reasons, checks } = again;
   const isSame = verdict === result.verdict;
   shell.progress.line(
     isSame ? `checked again: still ${verdict}` : `checked again: ${result.verdict} → ${verdict}`,
@@ -35,8 +46,9 @@ export async function checkStoredRun(path: string, shell: Shell): Promise<number
       for (const line of story) shell.print(`    ${line}`);
     }
   }
-  directory.writeResult(again);
-  const report = writeRunReports(directory.path, reportInput(plan, again, recording));
+  const checked = createDatedDirectory(directory.path, 'checks', Date.now());
+  const resultFile = checked.writeResult(again);
+  const report = writeRunReports(checked.path, reportInput(plan, again, recording));
   return printSummary(shell, {
     verdict,
     sentence,
@@ -46,7 +58,11 @@ export async function checkStoredRun(path: string, shell: Shell): Promise<number
     traceHash: result.traceHash,
     counts: countsOf([again]),
     exitCode: exitCodeOf(verdict),
-    paths: { directory: shownPath(directory.path), report: shownPath(report) },
+    paths: {
+      directory: shownPath(directory.path),
+      report: shownPath(report),
+      result: shownPath(resultFile),
+    },
     next: replayCommands(directory.path, plan, again),
   });
 }
@@ -139,7 +155,5 @@ function removeEmpty(root: string): void {
   for (const { path } of foldersIn(root)) {
     if (readdirSync(path).length === 0) rmSync(path, { recursive: true });
   }
-  const latest = join(root, 'latest');
-  const isDangling = lstatSync(latest, { throwIfNoEntry: false })?.isSymbolicLink() === true;
-  if (isDangling && !existsSync(latest)) rmSync(latest);
+  removeDanglingLatest(root);
 }

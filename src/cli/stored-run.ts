@@ -1,6 +1,7 @@
 /** Writes everything that a run recorded to its directory, and reads it back. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+import { PROTOCOL_EVENT_VERSION } from '../base/protocol-event.ts';
 import {
   HarnessError,
   type Plan,
@@ -12,10 +13,17 @@ import {
   toJson,
 } from '../harness/index.ts';
 import { commandLine } from '../harness/installation.ts';
+import { followLatest } from '../harness/latest-run.ts';
+import { RESULT_FORMAT } from '../harness/result.ts';
+import type { StoredFormat } from '../harness/stored-format.ts';
 import type { WireRecording } from '../harness/world/wire-tap/wire-tap.ts';
 import { type ReportInput, writeRunReports } from '../report/index.ts';
 import type { JournalRecord } from '../systems/zookeeper/contract/journal.ts';
 import { formatRecord, parseJournal } from '../systems/zookeeper/contract/journal-format.ts';
+
+/** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
+const RECORDING: StoredFormat = { name: 'a recording', version: 1 };
+const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
 
 /** The rest of a recording, besides history, events and the servers' files. */
 type RecordingMetadata = Omit<
@@ -45,7 +53,7 @@ export function saveRun(
   result: RunResult,
   recording: Recording,
 ): string {
-  directory.writePlan(plan);
+  directory.writePlan(plan, result.umpireVersion);
   directory.writeEvidence(recording);
   directory.writeSessions(
     (recording.sessions ?? []).map((record) => formatRecord(record as JournalRecord)),
@@ -55,7 +63,7 @@ export function saveRun(
   }
   const { history: _, sessions: __, events: ___, files: ____, logs, wires, ...rest } = recording;
   const stored: RecordingMetadata = { ...rest, logs: [...logs], ...saveTap(directory, wires) };
-  directory.write('recording.json', `${toJson(stored, 1)}\n`);
+  directory.write('recording.json', `${toJson({ v: RECORDING.version, ...stored }, 1)}\n`);
   directory.writeResult(result);
   return writeRunReports(directory.path, reportInput(plan, result, recording));
 }
@@ -71,10 +79,11 @@ function saveTap(
 }
 
 /**
- * `path`: a run directory, the directory of many runs (the only or the most important one is used), or a plan file.
+ * `given`: a run directory, the directory of many runs (the only or the most important one is used), or a plan file.
  * Throws HarnessError with what is missing.
  */
-export function locateRun(path: string): { readonly directory?: string; readonly plan: string } {
+export function locateRun(given: string): { readonly directory?: string; readonly plan: string } {
+  const path = followLatest(given);
   if (!existsSync(path)) {
     throw new HarnessError(
       'run-missing',
@@ -112,7 +121,11 @@ export function locateRun(path: string): { readonly directory?: string; readonly
 function portfolioFocus(path: string): string | undefined {
   const file = join(path, 'result.json');
   if (!existsSync(file)) return undefined;
-  const { focus } = parseStored<{ readonly focus?: unknown }>(readFileSync(file, 'utf8'), file);
+  const { focus } = parseStored<{ readonly focus?: unknown }>(
+    readFileSync(file, 'utf8'),
+    file,
+    RESULT_FORMAT,
+  );
   return typeof focus === 'string' && existsSync(join(path, focus)) ? focus : undefined;
 }
 
@@ -127,10 +140,13 @@ export function loadRun(path: string): StoredRun {
   }
   const directory = new RunDirectory(located.directory);
   const result = directory.readResult();
+  const plan = readPlan(located.plan);
   const { wires, ...rest } = readMetadata(directory);
   const sessions = directory.readSessions();
+  // The system of a user numbers the versions of its events itself.
+  const format = plan.file === undefined ? EVENTS : undefined;
   const events = new Map(
-    sidsIn(directory, 'events').map((sid) => [sid, directory.readEvents(sid)] as const),
+    sidsIn(directory, 'events').map((sid) => [sid, directory.readEvents(sid, format)] as const),
   );
   const recording: Recording = {
     ...rest,
@@ -143,10 +159,10 @@ export function loadRun(path: string): StoredRun {
       sidsIn(directory, 'servers').map((sid) => [sid, readFiles(directory, sid)] as const),
     ),
   };
-  return { directory, plan: readPlan(located.plan), result, recording };
+  return { directory, plan, result, recording };
 }
 
-function readMetadata(directory: RunDirectory): RecordingMetadata {
+export function readMetadata(directory: RunDirectory): RecordingMetadata {
   const file = directory.file('recording.json');
   if (!existsSync(file)) {
     throw new HarnessError(
@@ -155,7 +171,13 @@ function readMetadata(directory: RunDirectory): RecordingMetadata {
       'replay its plan.json instead',
     );
   }
-  return parseStored(readFileSync(file, 'utf8'), file);
+  const text = readFileSync(file, 'utf8');
+  const { v: _, ...metadata } = parseStored<RecordingMetadata & { v?: number }>(
+    text,
+    file,
+    RECORDING,
+  );
+  return metadata;
 }
 
 function sidsIn(directory: RunDirectory, folder: string): number[] {

@@ -16,6 +16,7 @@ import {
 } from '../harness/index.ts';
 import { commandLine } from '../harness/installation.ts';
 import type { ManyRuns } from '../harness/runner/index.ts';
+import { umpireVersion } from '../harness/umpire-version.ts';
 import { type ToleranceReportInput, writeToleranceReport } from '../report/tolerance/index.ts';
 import {
   LARGEST_SIZE,
@@ -73,6 +74,7 @@ export async function toleranceCommand(options: ToleranceOptions, shell: Shell):
   const { seen, judged } = await observeTolerance({ ...request, sizes }, shell);
   const input = {
     v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
     name: 'tolerance',
     ...judged,
     sizes: request.sizes,

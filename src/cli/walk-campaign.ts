@@ -11,6 +11,7 @@ import type { CampaignRedis } from '../harness/campaign/redis.ts';
 import type { Runner } from '../harness/campaign/worker.ts';
 import { ExitCode } from '../harness/index.ts';
 import { commandLine } from '../harness/installation.ts';
+import { RESULT_VERSION } from '../harness/result.ts';
 import { bundleOnce } from '../harness/runner/bundles.ts';
 import { WorkerPool, withoutResult } from '../harness/runner/index.ts';
 import { parseCount } from './arguments.ts';
@@ -151,7 +152,10 @@ export async function conductWalks(
   const steps = runs.reduce((sum, run) => sum + run.steps, 0);
   const depth = runs.reduce((most, run) => Math.max(most, run.depth), 0);
   const result = { verdict, model: model.name, runs: runs.length, walks, steps, depth };
-  directory.write('summary.json', `${JSON.stringify({ ...result, first }, undefined, 1)}\n`);
+  directory.write(
+    'summary.json',
+    `${JSON.stringify({ v: RESULT_VERSION, ...result, first }, undefined, 1)}\n`,
+  );
   shell.print(`${model.name}  ${walks} walks, ${steps} steps, ${depth} in the longest: ${verdict}`);
   for (const text of first?.violations ?? []) shell.print(text);
   for (const [, why] of lost) shell.print(why);

@@ -69,7 +69,8 @@ export {
   shrinkSlowly,
   signatureOf,
 } from './shrink.ts';
-export { createRunDirectory, parseStored, parseStoredLines, RunDirectory } from './store.ts';
+export { createRunDirectory, RunDirectory } from './store.ts';
+export { parseStored, parseStoredLines } from './stored-format.ts';
 export type {
   ClientCore,
   ClientObserver,

@@ -1,39 +1,66 @@
-/** Reads plans that come from files: checked completely, refused with one clear sentence. */
+/** Writes plans as files and reads them back: checked completely, refused with one clear sentence. */
 import { readFileSync } from 'node:fs';
 import { messageOf } from '../base/thrown.ts';
 import { HarnessError } from './harness-error.ts';
+import { followLatest } from './latest-run.ts';
 import { checkPlan, PLAN_VERSION, type Plan } from './plan.ts';
+import { toJson } from './plan-hash.ts';
+import { checkVersion, isObject, parseJson, type StoredFormat } from './stored-format.ts';
+import { isThisVersion } from './umpire-version.ts';
 
-/** Throws HarnessError if the text is not a plan of this version. */
+/** Version 2 of the file adds `umpireVersion`. The plan in it keeps `PLAN_VERSION`, and so its hash. */
+const FORMAT: StoredFormat = { name: 'a plan', version: 2, errorCode: 'plan-version' };
+
+export interface PlanFile {
+  readonly plan: Plan;
+  /** The code that ran the plan. Null: unknown. */
+  readonly umpireVersion: string | null;
+}
+
+export function formatPlan(plan: Plan, umpireVersion: string | null): string {
+  return `${toJson({ ...plan, v: FORMAT.version, umpireVersion }, 1)}\n`;
+}
+
+/** Throws HarnessError if the text is not a plan of a known version. */
 export function parsePlan(text: string, source: string): Plan {
+  return parsePlanFile(text, source).plan;
+}
+
+function parsePlanFile(text: string, source: string): PlanFile {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = parseJson(text);
   } catch (error) {
     const why = messageOf(error);
     throw new HarnessError('plan-foreign', `${source} is not JSON: ${why}`, 'name a plan.json');
   }
-  const version = (value as { v?: unknown } | null)?.v;
-  if (typeof version === 'number' && version !== PLAN_VERSION) {
-    throw new HarnessError(
-      'plan-version',
-      `${source} is a plan of version ${version}; this is version ${PLAN_VERSION}`,
-      'run it with the release that wrote it',
-    );
+  let umpireVersion: string | null = null;
+  if (isObject(value) && typeof value.v === 'number') {
+    checkVersion(value, source, FORMAT);
+    const { umpireVersion: stored, ...fields } = value;
+    if (typeof stored === 'string') umpireVersion = stored;
+    value = { ...fields, v: PLAN_VERSION };
   }
   const checked = checkPlan(value);
-  if ('plan' in checked) return checked.plan;
+  if ('plan' in checked) return { plan: checked.plan, umpireVersion };
+  const isOfOtherVersion = umpireVersion !== null && !isThisVersion(umpireVersion);
   throw new HarnessError(
     'plan-foreign',
     `${source} is not a plan: ${checked.problem}`,
-    'name the plan.json of a run directory',
+    isOfOtherVersion
+      ? `use Umpire ${umpireVersion}, which wrote it`
+      : 'name the plan.json of a run directory',
   );
 }
 
 export function readPlan(path: string): Plan {
+  return readPlanFile(path).plan;
+}
+
+export function readPlanFile(path: string): PlanFile {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readFileSync(followLatest(path), 'utf8');
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new HarnessError(
@@ -42,5 +69,5 @@ export function readPlan(path: string): Plan {
       'name a plan.json, or a directory that holds one',
     );
   }
-  return parsePlan(text, path);
+  return parsePlanFile(text, path);
 }

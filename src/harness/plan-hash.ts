@@ -4,7 +4,9 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Plan } from './plan.ts';
 
 export function planHash(plan: Plan): string {
-  return bytesToHex(sha1(utf8ToBytes(canonicalJson(plan))));
+  // The content of a plan.json has the hash of its plan, whichever version wrote the file.
+  const bare = { ...plan, v: 1, umpireVersion: undefined };
+  return bytesToHex(sha1(utf8ToBytes(canonicalJson(bare))));
 }
 
 /** JSON with sorted keys and without white space. Undefined members are left out. */

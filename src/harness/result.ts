@@ -1,8 +1,10 @@
 /** `result.json`: the result of a run, versioned. */
 import type { CheckResult, Verdict } from '../checker/verdict.ts';
 import type { Likelihood } from './likelihood.ts';
+import type { StoredFormat } from './stored-format.ts';
 
 export const RESULT_VERSION = 1;
+export const RESULT_FORMAT: StoredFormat = { name: 'a result', version: RESULT_VERSION };
 
 export type { Verdict };
 
@@ -50,6 +52,8 @@ export interface RunResult {
   readonly planHash: string;
   readonly traceHash: string | null;
   readonly commit: string | null;
+  /** The code that made the run; see `umpireVersion`. It is added when the result is stored. Null: unknown. */
+  readonly umpireVersion?: string | null;
   /** ISO date of the run; not part of any hash. */
   readonly date: string;
   readonly durationMs: number;

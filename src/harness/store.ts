@@ -3,31 +3,25 @@
  * points at the newest. Files appear whole or not at all, the plan first: a run that dies leaves what is
  * needed to run it again.
  */
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { join, relative, resolve } from 'node:path';
-import { messageOf } from '../base/thrown.ts';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Evidence, TimedEvent } from './evidence.ts';
 import { HarnessError } from './harness-error.ts';
+import { followLatest, pointLatest } from './latest-run.ts';
 import type { Plan } from './plan.ts';
-import { readPlan } from './plan-file.ts';
+import { formatPlan, readPlan } from './plan-file.ts';
 import { toJson } from './plan-hash.ts';
-import type { RunResult } from './result.ts';
+import { RESULT_FORMAT, type RunResult } from './result.ts';
+import { parseStored, parseStoredLines, type StoredFormat } from './stored-format.ts';
+import { umpireVersion } from './umpire-version.ts';
 import type { WireEvent } from './world/wire-tap/wire-tap.ts';
 
 export class RunDirectory {
   readonly path: string;
 
   constructor(path: string) {
-    this.path = path;
+    this.path = followLatest(path);
   }
 
   file(name: string): string {
@@ -46,8 +40,9 @@ export class RunDirectory {
     return target;
   }
 
-  writePlan(plan: Plan): string {
-    return this.write('plan.json', `${toJson(plan, 1)}\n`);
+  /** `version`: of the code that runs the plan. */
+  writePlan(plan: Plan, version: string | null = umpireVersion()): string {
+    return this.write('plan.json', formatPlan(plan, version));
   }
 
   writeEvidence(evidence: Pick<Evidence, 'history' | 'events'>): void {
@@ -72,7 +67,8 @@ export class RunDirectory {
   }
 
   writeResult(result: RunResult): string {
-    return this.write('result.json', `${toJson(result, 1)}\n`);
+    const { umpireVersion: version = umpireVersion() } = result;
+    return this.write('result.json', `${toJson({ ...result, umpireVersion: version }, 1)}\n`);
   }
 
   readPlan(): Plan {
@@ -80,7 +76,10 @@ export class RunDirectory {
   }
 
   readResult(): RunResult {
-    return parseStored(this.#read('result.json'), this.file('result.json'));
+    const text = this.#read('result.json');
+    const result = parseStored<RunResult>(text, this.file('result.json'), RESULT_FORMAT);
+    // A result without a version must not get that of this code if it is stored again.
+    return { ...result, umpireVersion: result.umpireVersion ?? null };
   }
 
   readHistory(): HistoryEntry[] {
@@ -93,12 +92,13 @@ export class RunDirectory {
     return this.#read('sessions.ndjson').split('\n');
   }
 
-  readEvents(sid: number): TimedEvent[] {
-    return this.#readLines(`events/${sid}.ndjson`);
+  /** `format`: of the system's events, to check their version. */
+  readEvents(sid: number, format?: StoredFormat): TimedEvent[] {
+    return this.#readLines(`events/${sid}.ndjson`, format);
   }
 
-  #readLines<T>(name: string): T[] {
-    return parseStoredLines(this.#read(name), this.file(name));
+  #readLines<T>(name: string, format?: StoredFormat): T[] {
+    return parseStoredLines(this.#read(name), this.file(name), format);
   }
 
   #read(name: string): string {
@@ -117,7 +117,16 @@ export class RunDirectory {
 
 /** Makes the directory of a new run and points `latest` at it. */
 export function createRunDirectory(root: string, name: string, startedMs: number): RunDirectory {
-  const stamp = new Date(startedMs).toISOString().replaceAll(':', '').replace('Z', '');
+  // Hash the code now, because it may be edited during a long job.
+  umpireVersion();
+  const directory = createDatedDirectory(root, name, startedMs);
+  guarded(root, () => pointLatest(resolve(root), directory.path));
+  return directory;
+}
+
+/** Makes the new directory `<root>/<name>/<time>`. */
+export function createDatedDirectory(root: string, name: string, timeMs: number): RunDirectory {
+  const stamp = new Date(timeMs).toISOString().replaceAll(':', '').replace('Z', '');
   const parent = join(resolve(root), fileName(name));
   const path = guarded(root, () => {
     mkdirSync(parent, { recursive: true });
@@ -132,18 +141,15 @@ export function createRunDirectory(root: string, name: string, startedMs: number
       }
     }
   });
-  pointLatest(resolve(root), path);
   return new RunDirectory(path);
 }
 
-function pointLatest(root: string, path: string): void {
-  const link = join(root, 'latest');
-  const temporary = `${link}.${process.pid}.tmp`;
-  guarded(root, () => {
-    rmSync(temporary, { force: true });
-    symlinkSync(relative(root, path), temporary, 'dir');
-    renameSync(temporary, link);
-  });
+/** Copies a file that is about to be replaced to `earlier/<time of the file>/` beside it, if it exists. */
+export function keepEarlier(file: string): void {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return;
+  const directory = createDatedDirectory(dirname(file), 'earlier', stats.mtimeMs);
+  directory.write(basename(file), readFileSync(file));
 }
 
 function guarded<T>(path: string, action: () => T): T {
@@ -166,26 +172,4 @@ function fileName(name: string): string {
 
 function lines(values: readonly unknown[]): string {
   return values.map((value) => `${toJson(value)}\n`).join('');
-}
-
-/** Throws HarnessError for a file that ends early, as after `kill -9` or on a full disk. */
-export function parseStored<T>(text: string, file: string): T {
-  try {
-    return JSON.parse(text) as T;
-  } catch (error) {
-    throw new HarnessError(
-      'damaged-file',
-      `${file} is damaged`,
-      'remove its directory, or run the command that wrote it again; a replay needs only plan.json',
-      messageOf(error),
-    );
-  }
-}
-
-/** One value in each line. */
-export function parseStoredLines<T>(text: string, file: string): T[] {
-  return text
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => parseStored<T>(line, file));
 }

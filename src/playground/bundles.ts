@@ -2,11 +2,17 @@
  * The programs that the page consists of, bundled for browsers. A bug of the zoo gives a second engine, compiled from
  * patched sources, so that the servers themselves have no switch for it.
  */
+import { createHash } from 'node:crypto';
 import { build } from 'esbuild';
 import { patchPlugin, type SourcePatch } from '../harness/bundle.ts';
 import { projectRoot } from '../harness/installation.ts';
 import { patchesOf, zooEntries } from '../systems/zookeeper/zoo.ts';
 import { ENGINE_NAME } from './page-parts.ts';
+
+/** Identifies the sources of the servers: another build may play another match. 8 hex digits. */
+export function buildOf(engine: string): string {
+  return createHash('sha256').update(engine).digest('hex').slice(0, 8);
+}
 
 /** `bug`: id of an entry of the zoo. */
 export function bundleEngine(bug?: string): Promise<string> {

@@ -1,19 +1,13 @@
 /** Builds the playground: one file that needs neither a server nor a network. */
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { projectRoot } from '../harness/installation.ts';
-import { bundle, bundleEngine } from './bundles.ts';
+import { buildOf, bundle, bundleEngine } from './bundles.ts';
 import { changeBetween, type EngineChanges, parts } from './page-parts.ts';
 import { scenes } from './scenes.ts';
 
 const folder = 'src/playground/browser';
-
-/** Identifies the sources of the servers: another build may play another match. 8 hex digits. */
-export function buildOf(engine: string): string {
-  return createHash('sha256').update(engine).digest('hex').slice(0, 8);
-}
 
 export async function buildPlayground(): Promise<string> {
   const read = (file: string): string => readFileSync(join(projectRoot, folder, file), 'utf8');

@@ -3,11 +3,12 @@ import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HarnessError } from '../harness-error.ts';
 import { toJson } from '../plan-hash.ts';
-import { createRunDirectory, parseStored, RunDirectory } from '../store.ts';
+import { createRunDirectory, RunDirectory } from '../store.ts';
+import { checkVersion, parseStored, type StoredFormat } from '../stored-format.ts';
 import { isDiskFull } from '../temporary-folder.ts';
 import type { Campaign, Numbered } from './campaign.ts';
 
-const VERSION = 1;
+const FORMAT: StoredFormat = { name: 'a campaign', version: 1 };
 const FOLDER = 'campaign';
 const ABOUT = 'campaign.json';
 const RUNS = 'runs.ndjson';
@@ -19,7 +20,7 @@ export interface CampaignFiles {
 
 export function createCampaign(store: string, campaign: Campaign): CampaignFiles {
   const directory = createRunDirectory(store, FOLDER, campaign.startedMs);
-  directory.write(ABOUT, `${toJson({ v: VERSION, ...campaign }, 1)}\n`);
+  directory.write(ABOUT, `${toJson({ v: FORMAT.version, ...campaign }, 1)}\n`);
   return { directory, campaign };
 }
 
@@ -30,14 +31,10 @@ export function findCampaign(store: string, id: string): CampaignFiles | undefin
     const directory = new RunDirectory(join(folder, name));
     const file = directory.file(ABOUT);
     if (!existsSync(file)) continue;
-    const campaign = parseStored<Campaign & { v: number }>(readFileSync(file, 'utf8'), file);
+    const campaign = parseStored<Campaign>(readFileSync(file, 'utf8'), file);
     if (campaign.id !== id) continue;
-    if (campaign.v === VERSION) return { directory, campaign };
-    throw new HarnessError(
-      'unknown-version',
-      `${file} has version ${campaign.v}, and this Umpire reads version ${VERSION}`,
-      'go on with the Umpire that started the campaign, or choose another --id',
-    );
+    checkVersion(campaign, file, FORMAT);
+    return { directory, campaign };
   }
   return undefined;
 }

@@ -4,7 +4,11 @@
  */
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '../../base/thrown.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { RESULT_FORMAT } from '../../harness/result.ts';
+import { parseStored } from '../../harness/stored-format.ts';
 
 export interface StoreEntry {
   /** Below the store, with `/`. */
@@ -89,8 +93,7 @@ export class Store {
     const version = `${mtime.getTime()} ${size}`;
     const known = this.#results.get(file);
     if (known?.version === version) return known.facts;
-    const result = file.endsWith('result.json') ? parse(readFileSync(file, 'utf8')) : undefined;
-    const facts = result === undefined ? unfinished(mtime) : factsOf(result);
+    const facts = file.endsWith('result.json') ? readFacts(file, mtime) : unfinished(mtime);
     this.#results.set(file, { version, facts });
     return facts;
   }
@@ -132,12 +135,17 @@ function unfinished(modified: Date): ResultFacts {
   };
 }
 
-function parse(json: string): Result | undefined {
+/** A result that is damaged or too new is listed with that reason, and never with its verdict. */
+function readFacts(file: string, modified: Date): ResultFacts {
   try {
-    const value: unknown = JSON.parse(json);
-    return typeof value === 'object' && value !== null ? (value as Result) : undefined;
-  } catch {
-    return undefined;
+    return factsOf(parseStored(readFileSync(file, 'utf8'), 'result.json', RESULT_FORMAT));
+  } catch (error) {
+    const isNewer = error instanceof HarnessError && error.code === 'unknown-version';
+    return {
+      ...unfinished(modified),
+      verdict: isNewer ? 'unknown' : undefined,
+      sentence: messageOf(error),
+    };
   }
 }
 
