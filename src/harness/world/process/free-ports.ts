@@ -8,14 +8,21 @@ import { createServer } from 'node:net';
 const FIRST_PORT = 15_000;
 const LAST_PORT = 32_000;
 
-/** Returns distinct free ports, chosen at random so that two parallel runs rarely collide. */
+/** Global, because each bundle with a planted bug has its own copy of this module. */
+const CURSOR: unique symbol = Symbol.for('umpire.port-cursor');
+const shared = globalThis as { [CURSOR]?: number };
+
+/**
+ * Returns distinct free ports. A process goes through the range in turn, so its worlds never get the port of a server
+ * that is down or not started yet. It begins at random, so that two processes rarely collide.
+ */
 export async function findFreePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   const range = LAST_PORT - FIRST_PORT;
-  let candidate = Math.trunc(Math.random() * range);
   for (let tries = 0; ports.length < count; tries++) {
     if (tries > range) throw new Error(`fewer than ${count} of the loopback ports are free`);
-    candidate = (candidate + 1) % range;
+    const candidate = ((shared[CURSOR] ?? Math.trunc(Math.random() * range)) + 1) % range;
+    shared[CURSOR] = candidate;
     if (await isFree(FIRST_PORT + candidate)) ports.push(FIRST_PORT + candidate);
   }
   return ports;
