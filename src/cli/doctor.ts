@@ -150,12 +150,12 @@ async function containers(): Promise<Finding[]> {
   if (typeof engine === 'string') return [found];
   try {
     const { openDockerHost } = await import('../systems/zookeeper/real-worlds.ts');
-    const { images, host } = await openDockerHost(engine, { zoo: [], system: 'umpire' }, () => {});
+    const { images, host } = await openDockerHost(engine, () => {});
     return [found, ...containerFindings(images.base, host)];
   } catch (error) {
     const what = messageOf(error);
     const purpose = 'container world: servers, and the tools of faults beside them';
-    return [found, { name: 'images', isFound: false, isNeeded: false, what, purpose }];
+    return [found, { name: 'containers', isFound: false, isNeeded: false, what, purpose }];
   }
 }
 
@@ -171,6 +171,7 @@ function containerFindings(base: string, host: DockerHost): Finding[] {
   return [
     { ...finding('images', undefined, 'servers and their agents'), what: `made from ${base}` },
     finding('packet filter', missing.get('cut'), 'partitions'),
+    finding('docker pause', missing.get('pause'), 'servers that are paused'),
     finding('tc netem', netemMissing, 'links that are slow'),
     finding('tcpdump', captureMissing, 'the tap on the wires between servers'),
   ];

@@ -4,7 +4,7 @@
  * used.
  */
 import { createHash } from 'node:crypto';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
@@ -12,8 +12,12 @@ import { messageOf } from '../../base/thrown.ts';
 import { bundleServer } from '../../harness/bundle.ts';
 import { HarnessError } from '../../harness/index.ts';
 import { projectRoot } from '../../harness/installation.ts';
+import { bundleOnce } from '../../harness/runner/bundles.ts';
+import { allEnded } from '../../harness/world/container/all-ended.ts';
 import { type Engine, removeImages } from '../../harness/world/container/docker.ts';
+import { followProgress } from '../../harness/world/container/engine-timeouts.ts';
 import {
+  canPackHost,
   hostBaseTag,
   nodePackage,
   packHostBase,
@@ -38,6 +42,9 @@ export interface Images {
 const AGENT = 'src/harness/world/container/agent.ts';
 const WATCHDOG = 'src/harness/world/container/watchdog-main.ts';
 const SERVER = 'src/server/main.ts';
+/** The name of each image's program in the Dockerfile. */
+const PROGRAMS = { server: 'main.mjs', tools: 'agent.mjs' } as const;
+type Target = keyof typeof PROGRAMS;
 const OLD_AFTER_MS = 60 * 60_000;
 
 /** Reads the base image's name from the Dockerfile, so that it is written only once. */
@@ -50,32 +57,39 @@ function defaultBase(dockerfile: string): string {
 export async function prepareImages({ docker }: Engine, options: ImageOptions): Promise<Images> {
   const { say = () => {} } = options;
   const dockerfile = readFileSync(join(projectRoot, 'docker/Dockerfile'), 'utf8');
-  const base = await findBase(docker, dockerfile, options, say);
-  const context = mkdtempSync(join(tmpdir(), 'umpire-image-'));
-  try {
-    copyFileSync(join(projectRoot, 'docker/Dockerfile'), join(context, 'Dockerfile'));
-    const bundles = { server: 'main.mjs', tools: 'agent.mjs' } as const;
-    await bundleServer({ entryPoint: SERVER, outputFile: join(context, bundles.server) });
-    await bundleServer({ entryPoint: AGENT, outputFile: join(context, bundles.tools) });
-    const { Id: baseId } = await docker.getImage(base).inspect();
-    const tags: Record<string, string> = {};
-    let hasBuilt = false;
-    for (const target of ['server', 'tools'] as const) {
-      const content = readFileSync(join(context, bundles[target]));
-      const hash = createHash('sha256').update(baseId).update(dockerfile).update(content);
-      const tag = `umpire-${target}:${hash.digest('hex').slice(0, 12)}`;
-      tags[target] = tag;
-      if (await exists(docker, tag)) continue;
-      say(`building ${tag} from ${base}`);
-      await build(docker, context, target, tag, base);
-      hasBuilt = true;
-    }
-    const images = { base, server: tags.server as string, tools: tags.tools as string };
-    if (hasBuilt) await removeOld(docker, Object.values(images));
-    return images;
-  } finally {
-    rmSync(context, { recursive: true, force: true });
+  const [base, serverFile, agentFile] = await allEnded([
+    findBase(docker, dockerfile, options, say),
+    bundleOnce({ name: 'server', entryPoint: SERVER }),
+    bundleOnce({ name: 'agent', entryPoint: AGENT }),
+  ]);
+  const { Id: baseId } = await docker.getImage(base).inspect();
+  let hasBuilt = false;
+  const prepare = async (target: Target, bundle: string): Promise<string> => {
+    const stage = stageOf(dockerfile, target);
+    const hash = createHash('sha256').update(baseId).update(stage).update(readFileSync(bundle));
+    const tag = `umpire-${target}:${hash.digest('hex').slice(0, 12)}`;
+    if (await exists(docker, tag)) return tag;
+    say(`building ${tag} from ${base}`);
+    await build(docker, { target, stage, bundle, tag, base });
+    hasBuilt = true;
+    return tag;
+  };
+  const [server, tools] = await allEnded([
+    prepare('server', serverFile),
+    prepare('tools', agentFile),
+  ]);
+  if (hasBuilt) {
+    await removeOld(docker, [base, server, tools]).catch((error: unknown) =>
+      say(`old images were not removed: ${messageOf(error)}`),
+    );
   }
+  return { base, server, tools };
+}
+
+/** The Dockerfile without its other stages. The legacy builder would build all that come before the target. */
+function stageOf(dockerfile: string, target: Target): string {
+  const [head, ...stages] = dockerfile.split(/^(?=FROM )/m);
+  return [head, ...stages.filter((stage) => stage.includes(` AS ${target}`))].join('');
 }
 
 /** Removes images of earlier sources, but not recent ones: another run that has just begun may need them. */
@@ -107,7 +121,9 @@ async function findBase(
   options: ImageOptions,
   say: (text: string) => void,
 ): Promise<string> {
-  const wanted = options.base ?? process.env.UMPIRE_BASE_IMAGE;
+  const usual = defaultBase(dockerfile);
+  const wanted =
+    options.base ?? process.env.UMPIRE_BASE_IMAGE ?? (canPackHost() ? undefined : usual);
   if (wanted !== undefined && wanted !== 'host') {
     if (await exists(docker, wanted)) return wanted;
     say(`pulling ${wanted}`);
@@ -116,10 +132,11 @@ async function findBase(
     throw new HarnessError(
       'base-image-missing',
       `the base image ${wanted} is not here and cannot be pulled: ${error}`,
-      'umpire image --base host packs one from this host',
+      canPackHost()
+        ? 'umpire image --base host packs one from this host'
+        : 'make the image available to the engine, or name another: umpire image --base NAME',
     );
   }
-  const usual = defaultBase(dockerfile);
   if (wanted === undefined && (await exists(docker, usual))) return usual;
   const packed = hostBaseTag(nodePackage);
   if (await exists(docker, packed)) return packed;
@@ -146,34 +163,39 @@ async function exists(docker: Docker, tag: string): Promise<boolean> {
 async function pull(docker: Docker, image: string): Promise<string | undefined> {
   try {
     const stream = (await docker.pull(image)) as NodeJS.ReadableStream;
-    await follow(docker, stream);
+    await followProgress(stream);
     return undefined;
   } catch (error) {
     return messageOf(error);
   }
 }
 
-async function build(
-  docker: Docker,
-  context: string,
-  target: string,
-  tag: string,
-  base: string,
-): Promise<void> {
-  const src = ['Dockerfile', 'main.mjs', 'agent.mjs'];
-  const stream = await docker.buildImage(
-    { context, src },
-    {
-      t: tag,
-      target,
-      buildargs: { BASE_IMAGE: base },
-      labels: { [IMAGE_LABEL]: target },
-      rm: true,
-      forcerm: true,
-    },
-  );
+interface Build {
+  readonly target: Target;
+  /** The text of the Dockerfile. */
+  readonly stage: string;
+  /** The path of the image's program. */
+  readonly bundle: string;
+  readonly tag: string;
+  readonly base: string;
+}
+
+async function build(docker: Docker, { target, stage, bundle, tag, base }: Build): Promise<void> {
+  const context = mkdtempSync(join(tmpdir(), 'umpire-image-'));
   try {
-    await follow(docker, stream);
+    writeFileSync(join(context, 'Dockerfile'), stage);
+    copyFileSync(bundle, join(context, PROGRAMS[target]));
+    const stream = await docker.buildImage(
+      { context, src: ['Dockerfile', PROGRAMS[target]] },
+      {
+        t: tag,
+        buildargs: { BASE_IMAGE: base },
+        labels: { [IMAGE_LABEL]: target },
+        rm: true,
+        forcerm: true,
+      },
+    );
+    await followProgress(stream);
   } catch (error) {
     const reason = messageOf(error);
     throw new HarnessError(
@@ -181,17 +203,7 @@ async function build(
       `the image ${tag} cannot be built from ${base}: ${reason}`,
       'see docker/Dockerfile; another base can be named with umpire image --base NAME',
     );
+  } finally {
+    rmSync(context, { recursive: true, force: true });
   }
-}
-
-/** The engine reports failures in the progress stream, not by the HTTP status. */
-function follow(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
-  return new Promise((ended, failed) => {
-    docker.modem.followProgress(stream, (error, output: readonly { error?: string }[]) => {
-      const failure = output?.find((line) => line.error !== undefined)?.error;
-      if (error) failed(error);
-      else if (failure !== undefined) failed(new Error(failure));
-      else ended();
-    });
-  });
 }

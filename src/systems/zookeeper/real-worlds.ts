@@ -1,8 +1,10 @@
 /** ZooKeeper's servers on this host: as processes, in network namespaces, and in containers. */
+import { messageOf } from '../../base/thrown.ts';
 import { HarnessError, type World } from '../../harness/index.ts';
 import { commandLine } from '../../harness/installation.ts';
 import { bundleOnce } from '../../harness/runner/bundles.ts';
 import type { RealWorldName, WorldPlan } from '../../harness/runner/index.ts';
+import { allEnded } from '../../harness/world/container/all-ended.ts';
 import type { ContainerHost } from '../../harness/world/container/container-world.ts';
 import type { Engine as DockerEngine } from '../../harness/world/container/docker.ts';
 import type { DockerHost } from '../../harness/world/container/docker-host.ts';
@@ -65,74 +67,84 @@ export async function makeRealWorld(
   );
 }
 
+/** Why processes are the better world here; undefined if containers can have all their faults. Never rejects. */
 export async function whyNoContainers(say: Say): Promise<string | undefined> {
   try {
-    await containerHost({ zoo: [], system: 'umpire' }, say);
-    return undefined;
+    const { missing } = (await openEngineOnce(say)).host;
+    return missing.get('cut') ?? missing.get('pause');
   } catch (error) {
-    if (error instanceof HarnessError) return error.why ?? error.message;
-    throw error;
+    return (error instanceof HarnessError ? error.why : undefined) ?? messageOf(error);
   }
 }
 
-const hosts = new Map<string, Promise<ContainerHost>>();
+interface OpenEngine {
+  readonly engine: DockerEngine;
+  readonly images: Images;
+  /** Runs this project's server without bugs. */
+  readonly host: DockerHost;
+}
 
-/** One for the whole process, so that the engine, the images and the possible faults are looked up once. */
-function containerHost(tested: UnderTest, say: Say): Promise<ContainerHost> {
-  const key = [tested.system, tested.jars, ...tested.zoo].join(',');
-  const opening = hosts.get(key) ?? openContainerHost(tested, say);
-  hosts.set(key, opening);
+let opening: Promise<OpenEngine> | undefined;
+/** By the folder of their jars. */
+const apacheImages = new Map<string | undefined, Promise<ServerImage>>();
+
+/** The engine, the images and the possible faults are looked up once for the whole process. */
+function openEngineOnce(say: Say): Promise<OpenEngine> {
+  opening ??= openEngine(say);
   return opening;
 }
 
 /** Loads Docker's packages only when they are needed. */
-async function openContainerHost(tested: UnderTest, say: Say): Promise<ContainerHost> {
+async function openEngine(say: Say): Promise<OpenEngine> {
   const { findEngine } = await import('../../harness/world/container/docker.ts');
   const found = await findEngine();
-  if (typeof found === 'string') {
-    throw new HarnessError(
-      'no-docker-engine',
+  const refusal = (code: string, remedy: string, why: string): HarnessError =>
+    new HarnessError(
+      code,
       'Servers cannot run in containers here.',
-      `Install or start Docker, or use --world process. See: ${commandLine('doctor')}`,
-      found,
+      `${remedy}, or use --world process. See: ${commandLine('doctor')}`,
+      why,
     );
+  if (typeof found === 'string')
+    throw refusal('no-docker-engine', 'Install or start Docker', found);
+  try {
+    return await openDockerHost(found, say);
+  } catch (error) {
+    if (error instanceof HarnessError) throw error;
+    const why = `the engine at ${found.host} fails: ${messageOf(error).trim()}`;
+    throw refusal('engine-fails', 'Repair the engine', why);
   }
-  const { host } = await openDockerHost(found, tested, say);
-  return host;
 }
 
-export async function openDockerHost(
-  found: DockerEngine,
-  { zoo, system, jars }: UnderTest,
-  say: Say,
-): Promise<{ readonly images: Images; readonly host: DockerHost }> {
+export async function openDockerHost(engine: DockerEngine, say: Say): Promise<OpenEngine> {
   const { prepareImages, umpireServer } = await import('./image.ts');
-  const { DockerHost } = await import('../../harness/world/container/docker-host.ts');
-  const images = await prepareImages(found, { say });
-  // A bug of the zoo has a bundle of its own, which replaces the image's bundle.
-  const patched = zoo.length === 0 ? undefined : await serverFile(zoo);
-  const own = umpireServer(images.server, patched);
-  const serverOf =
-    system === 'umpire' ? () => own : await withApache(found, { system, jars }, own, say);
+  const [images, watchdogFile, { DockerHost }] = await allEnded([
+    prepareImages(engine, { say }),
+    programFile('watchdog', WATCHDOG),
+    import('../../harness/world/container/docker-host.ts'),
+  ]);
   const host = await DockerHost.open({
-    engine: found,
+    engine,
     system: zookeeper,
     toolsImage: images.tools,
-    serverOf,
-    watchdogFile: await programFile('watchdog', WATCHDOG),
-    ...(system === 'umpire' ? {} : { clockMissing: APACHE_CLOCK_MISSING }),
+    serverOf: () => umpireServer(images.server),
+    watchdogFile,
   });
-  return { images, host };
+  return { engine, images, host };
 }
 
-/** In a mixed ensemble every second server is Apache's. */
-async function withApache(
-  { docker }: DockerEngine,
-  { system, jars }: Omit<UnderTest, 'zoo'>,
-  own: ServerImage,
-  say: Say,
-): Promise<(sid: number) => ServerImage> {
+async function containerHost({ zoo, system, jars }: UnderTest, say: Say): Promise<ContainerHost> {
+  const { engine, images, host } = await openEngineOnce(say);
+  const { umpireServer } = await import('./image.ts');
+  // A bug of the zoo has a bundle of its own, which replaces the image's bundle.
+  const own = umpireServer(images.server, zoo.length === 0 ? undefined : await serverFile(zoo));
+  if (system === 'umpire') return host.withServers({ serverOf: () => own });
   const { prepareApacheImage } = await import('./image-apache.ts');
-  const apache = await prepareApacheImage(docker, say, jars);
-  return (sid) => (isApache(system, sid) ? apache : own);
+  const preparing = apacheImages.get(jars) ?? prepareApacheImage(engine.docker, say, jars);
+  apacheImages.set(jars, preparing);
+  const apache = await preparing;
+  return host.withServers({
+    serverOf: (sid) => (isApache(system, sid) ? apache : own),
+    clockMissing: APACHE_CLOCK_MISSING,
+  });
 }

@@ -22,7 +22,7 @@ export type AgentTask =
   | { readonly task: 'capture-end' }
   /** Reads the true clocks. */
   | { readonly task: 'clocks' }
-  /** Tries out each kind of fault and reports which ones work in a container on this host. */
+  /** Reports which optional tools work in a container on this host. */
   | { readonly task: 'examine' };
 
 export type AgentRequest = AgentTask & { readonly id: number };
@@ -42,7 +42,6 @@ export interface AgentAnswer {
 
 /** For each unsupported feature the reason; absent if it is supported. */
 export interface Examination {
-  readonly filter?: string;
   readonly netem?: string;
   readonly capture?: string;
 }
@@ -54,8 +53,10 @@ export type AgentMessage =
   /** The next piece of a capture, in Base64. */
   | { readonly captured: string };
 
-/** UDP port of every agent; no system under test may use it. */
+/** UDP and TCP port of every agent; no system under test may use it. */
 export const HEARING_PORT = 7181;
+/** An agent's answer to a TCP connection. */
+export const GREETING = 'umpire agent';
 /** The directory of one server, in its container. */
 export const MOUNT = '/umpire';
 /** How long a packet and its answer may take before the link counts as blocked. */

@@ -16,6 +16,7 @@ import {
   type AgentRequest,
   type AskOutcome,
   type Examination,
+  GREETING,
   HEARING_PORT,
   LINK_SILENCE_MS,
   SERVER_SILENCE_MS,
@@ -23,7 +24,6 @@ import {
 
 const DATAGRAMS = 3;
 const DATAGRAM_EVERY_MS = 100;
-const LOOPBACK_SILENCE_MS = 300;
 /** Buffer of the kernel for packets that wait for tcpdump. */
 const CAPTURE_BUFFER_KIB = 16 * 1024;
 
@@ -59,9 +59,9 @@ function sendDatagrams(host: string, nonce: string): void {
 }
 
 /** True if packets pass there and back. A refusal proves this too. */
-function reach(host: string, port: number, timeoutMs = LINK_SILENCE_MS): Promise<boolean> {
+function reach(host: string, port: number): Promise<boolean> {
   return new Promise((ended) => {
-    const socket = connect({ host, port, timeout: timeoutMs });
+    const socket = connect({ host, port, timeout: LINK_SILENCE_MS });
     const end = (isReached: boolean): void => {
       socket.destroy();
       ended(isReached);
@@ -95,23 +95,6 @@ function ask(port: number, word: string): Promise<{ outcome: AskOutcome; text: s
       ended({ outcome, text });
     });
   });
-}
-
-/** A filter on loopback must stop a connect that works before and after. */
-async function examineFilter(): Promise<string | undefined> {
-  const server = createServer((socket) => socket.destroy());
-  await new Promise<void>((listening) => server.listen(HEARING_PORT, '127.0.0.1', listening));
-  try {
-    if (!(await reach('127.0.0.1', HEARING_PORT))) return 'loopback does not work';
-    const error = await filter('drop', '127.0.0.1');
-    if (error !== undefined) return `iptables: ${error}`;
-    const isStopped = !(await reach('127.0.0.1', HEARING_PORT, LOOPBACK_SILENCE_MS));
-    await filter('accept', '127.0.0.1');
-    if (!isStopped) return 'iptables takes rules that do nothing';
-    return (await reach('127.0.0.1', HEARING_PORT)) ? undefined : 'a filter cannot be removed';
-  } finally {
-    server.close();
-  }
 }
 
 async function examineNetem(): Promise<string | undefined> {
@@ -159,10 +142,8 @@ async function examineCapture(): Promise<string | undefined> {
 }
 
 async function examine(): Promise<Examination> {
-  const [filterMissing, netem] = [await examineFilter(), await examineNetem()];
-  const captureMissing = await examineCapture();
+  const [netem, captureMissing] = await Promise.all([examineNetem(), examineCapture()]);
   return {
-    ...(filterMissing === undefined ? {} : { filter: filterMissing }),
     ...(netem === undefined ? {} : { netem }),
     ...(captureMissing === undefined ? {} : { capture: captureMissing }),
   };
@@ -198,7 +179,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
 
 function serve(): void {
   hearing.on('message', (message) => say({ heard: message.toString() }));
-  hearing.bind(HEARING_PORT, () => say({ isReady: true }));
+  const greeter = createServer((socket) => socket.on('error', () => {}).end(GREETING));
+  hearing.bind(HEARING_PORT, () => greeter.listen(HEARING_PORT, () => say({ isReady: true })));
   const lines = createInterface({ input: process.stdin });
   lines.on('line', (line) => {
     const request = JSON.parse(line) as AgentRequest;

@@ -8,6 +8,7 @@ import type {
   AskOutcome,
   Examination,
 } from './agent-protocol.ts';
+import { awaitEngine } from './engine-timeouts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 
 export interface AgentOptions {
@@ -20,7 +21,6 @@ export interface AgentOptions {
   readonly publishedPort?: number;
 }
 
-const READY_TIMEOUT_MS = 30_000;
 const ANSWER_TIMEOUT_MS = 15_000;
 
 export class ContainerAgent {
@@ -41,22 +41,33 @@ export class ContainerAgent {
   static async start(options: AgentOptions): Promise<ContainerAgent> {
     const { docker, image, name, labels, network, publishedPort } = options;
     const conversation = new Conversation(name);
-    const started = await startPod(image, {
-      name,
-      labels,
-      networkMode: network,
-      ...(publishedPort === undefined ? {} : { publishedPort }),
-      create: { OpenStdin: true, StdinOnce: true },
-      host: { CapAdd: ['NET_ADMIN'] },
-      onCreated: async (id) => {
-        const onLine = (line: string): void => conversation.read(line);
-        const onErrorLine = (line: string): void => conversation.hear(line);
-        conversation.open(await attach(docker, id, { onLine, onErrorLine }, { hasInput: true }));
-      },
-    });
-    await conversation.ready;
-    const port = publishedPort === undefined ? 0 : started.getMappedPort(publishedPort);
-    return new ContainerAgent(started.getId(), started.getIpAddress(network), port, conversation);
+    try {
+      const started = await startPod(image, {
+        docker,
+        name,
+        labels,
+        networkMode: network,
+        ...(publishedPort === undefined ? {} : { publishedPort }),
+        create: { OpenStdin: true, StdinOnce: true },
+        // Podman does not grant NET_RAW by default. tcpdump and the legacy iptables need it.
+        host: { CapAdd: ['NET_ADMIN', 'NET_RAW'] },
+        onCreated: async (id) => {
+          const onLine = (line: string): void => conversation.read(line);
+          const onErrorLine = (line: string): void => conversation.hear(line);
+          conversation.open(await attach(docker, id, { onLine, onErrorLine }, { hasInput: true }));
+        },
+      });
+      await awaitEngine(`start ${name}`, conversation.ready);
+      const port = publishedPort === undefined ? 0 : started.getMappedPort(publishedPort);
+      return new ContainerAgent(started.getId(), started.getIpAddress(network), port, conversation);
+    } catch (error) {
+      conversation.close();
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#conversation.close();
   }
 
   /** The datagrams from other agents that have arrived here. */
@@ -119,18 +130,8 @@ class Conversation {
   constructor(name: string) {
     this.#name = name;
     this.ready = new Promise((ready, failed) => {
-      const timer = setTimeout(
-        () => failed(new Error(`${name} was not ready within ${READY_TIMEOUT_MS} ms`)),
-        READY_TIMEOUT_MS,
-      );
-      this.#becomeReady = () => {
-        clearTimeout(timer);
-        ready();
-      };
-      this.#fail = (error) => {
-        clearTimeout(timer);
-        failed(error);
-      };
+      this.#becomeReady = ready;
+      this.#fail = failed;
     });
     // The caller awaits `ready`. A start that fails earlier reports an error of its own.
     this.ready.catch(() => {});
@@ -141,8 +142,20 @@ class Conversation {
     void streams.ended.then(() => this.#end());
   }
 
+  close(): void {
+    this.#streams?.close();
+  }
+
   read(line: string): void {
-    const message = JSON.parse(line) as AgentMessage;
+    try {
+      this.#take(JSON.parse(line) as AgentMessage);
+    } catch {
+      // An engine writes its own complaints to the same stream.
+      this.hear(line);
+    }
+  }
+
+  #take(message: AgentMessage): void {
     if ('isReady' in message) this.#becomeReady();
     else if ('heard' in message) this.#hear(message.heard);
     else if ('captured' in message) this.onCaptured(Buffer.from(message.captured, 'base64'));

@@ -6,19 +6,21 @@
  * when the harness dies, and a cleanup at every start, which removes what dead runs left behind.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import type { AnsweringSystem, NodeAddress } from '../../system.ts';
 import type { Injection } from '../world.ts';
-import type { Examination } from './agent-protocol.ts';
+import { type Examination, HEARING_PORT } from './agent-protocol.ts';
+import { allEnded } from './all-ended.ts';
 import { Capture } from './capture.ts';
 import { ContainerAgent } from './container-agent.ts';
 import { ContainerNetwork } from './container-network.ts';
 import type { ContainerHost, Launched, LaunchRequest } from './container-world.ts';
 import { type Engine, removeRun, sweep } from './docker.ts';
+import { examineCut, examinePublishedPort } from './examine-network.ts';
 import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
+import { findMountAccess, type MountAccess, mountCandidates } from './mounts.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
 
@@ -35,8 +37,6 @@ export interface DockerHostOptions {
   readonly clockMissing?: string;
 }
 
-const REAPER_IMAGE = 'testcontainers/ryuk';
-
 export class DockerHost implements ContainerHost {
   readonly missing: ReadonlyMap<Injection['action'], string>;
   /** The reason why links cannot be delayed here; undefined if they can. */
@@ -44,48 +44,52 @@ export class DockerHost implements ContainerHost {
   /** The reason why the messages between peers cannot be recorded here; undefined if they can. */
   readonly captureMissing: string | undefined;
   readonly #options: DockerHostOptions;
+  readonly #findings: Findings;
 
   private constructor(options: DockerHostOptions, examination: Findings) {
     this.#options = options;
+    this.#findings = examination;
     this.missing = missingOf(examination, options.clockMissing);
     this.netemMissing = examination.netem;
     this.captureMissing = examination.capture;
   }
 
-  /** Cleans up after dead runs, and tests which faults work in a container of this host. */
+  /** Cleans up after dead runs, and tests which faults work here. Throws if no run could work. */
   static async open(options: DockerHostOptions): Promise<DockerHost> {
     const { docker, host } = options.engine;
     // testcontainers and the docker command look for an engine by themselves. Make both use this one.
     process.env.DOCKER_HOST = host;
-    await decideReaper(docker);
-    await sweep(docker);
+    // Ports are published on loopback. Inside a container, testcontainers would pull an image to look for a gateway.
+    process.env.TESTCONTAINERS_HOST_OVERRIDE ??= '127.0.0.1';
+    const [candidates] = await allEnded([
+      mountCandidates(docker),
+
+      sweep(docker),
+    ]);
     const run = new Run(options);
-    try {
-      const agent = await run.startAgent('examined', 'bridge');
-      const examination = await agent.examine();
-      const pause = await examinePause(docker.getContainer(agent.id));
-      return new DockerHost(options, { ...examination, ...(pause === undefined ? {} : { pause }) });
-    } finally {
-      await run.release();
-    }
+    const findings = await run.examine(candidates).catch((error: unknown) => run.abandon(error));
+    await run.release();
+    return new DockerHost(options, findings);
   }
 
-  async launch(request: LaunchRequest): Promise<Launched> {
+  /** The same engine with other servers. It is not examined again. */
+  withServers(servers: Pick<DockerHostOptions, 'serverOf' | 'clockMissing'>): DockerHost {
+    return new DockerHost({ ...this.#options, ...servers }, this.#findings);
+  }
+
+  launch(request: LaunchRequest): Promise<Launched> {
     const run = new Run(this.#options);
-    try {
-      return await run.launch(request, {
-        hasClock: !this.missing.has('set-clock'),
-        hasCapture: this.captureMissing === undefined,
-      });
-    } catch (error) {
-      await run.release();
-      throw error;
-    }
+    return run.launch(request, this.#findings).catch((error: unknown) => run.abandon(error));
   }
 }
 
-/** The findings of the agent, and whether the engine can freeze a container. */
-type Findings = Examination & { readonly pause?: string };
+interface Findings extends Examination {
+  readonly access: MountAccess;
+  /** Why links cannot be cut. */
+  readonly filter: string | undefined;
+  /** Why the engine cannot freeze a container. */
+  readonly pause: string | undefined;
+}
 
 async function examinePause(container: Docker.Container): Promise<string | undefined> {
   try {
@@ -116,18 +120,12 @@ function missingOf(
   return missing;
 }
 
-/** Use Ryuk, the reaper of testcontainers, only if its image is present. It is not pulled. */
-async function decideReaper(docker: Docker): Promise<void> {
-  if (process.env.TESTCONTAINERS_RYUK_DISABLED !== undefined) return;
-  const images = await docker.listImages({ filters: { reference: [REAPER_IMAGE] } });
-  if (images.length === 0) process.env.TESTCONTAINERS_RYUK_DISABLED = 'true';
-}
-
 class Run {
   readonly #options: DockerHostOptions;
   readonly #id = randomBytes(4).toString('hex');
   readonly #labels: Readonly<Record<string, string>>;
   readonly #watchdog: RunWatchdog;
+  readonly #attached: (ContainerAgent | ServerContainer)[] = [];
 
   constructor(options: DockerHostOptions) {
     this.#options = options;
@@ -136,51 +134,61 @@ class Run {
     this.#watchdog = new RunWatchdog(watchdogFile, engine.host, this.#id);
   }
 
-  startAgent(
-    name: string,
-    network: string,
-    more: { readonly publishedPort?: number } = {},
-  ): Promise<ContainerAgent> {
+  /** Does once what every run does: a network, a link that is cut, a published port, a mount and a pause. */
+  async examine(candidates: readonly MountAccess[]): Promise<Findings> {
     const { engine, toolsImage } = this.#options;
-    return ContainerAgent.start({
-      docker: engine.docker,
-      image: toolsImage,
-      name: `umpire-${this.#id}-${name}`,
-      labels: this.#labels,
-      network,
-      ...more,
-    });
+    const [first, second] = (await this.#startAgents([1, 2], HEARING_PORT)) as [
+      ContainerAgent,
+      ContainerAgent,
+    ];
+    const [access, filter, examination] = await allEnded([
+      findMountAccess(candidates, {
+        docker: engine.docker,
+        image: toolsImage,
+        name: `umpire-${this.#id}-mount`,
+        labels: this.#labels,
+        networkMode: `container:${first.id}`,
+      }),
+      examineCut(first, second),
+      first.examine(),
+      examinePublishedPort(first),
+    ]);
+    const pause = await examinePause(engine.docker.getContainer(first.id));
+    return { ...examination, access, filter, pause };
   }
 
-  async launch(
-    request: LaunchRequest,
-    { hasClock, hasCapture }: { readonly hasClock: boolean; readonly hasCapture: boolean },
-  ): Promise<Launched> {
+  /** Makes the network of this run, with an agent for each server. The engine chooses subnet and ports. */
+  async #startAgents(sids: readonly number[], publishedPort: number): Promise<ContainerAgent[]> {
+    const { engine, toolsImage } = this.#options;
+    const network = `umpire-${this.#id}`;
+    await engine.docker.createNetwork({ Name: network, Labels: this.#labels });
+    const started = sids.map(async (sid) => {
+      const agent = await ContainerAgent.start({
+        docker: engine.docker,
+        image: toolsImage,
+        name: `${network}-${sid}-agent`,
+        labels: this.#labels,
+        network,
+        publishedPort,
+      });
+      this.#attached.push(agent);
+      return agent;
+    });
+    return await allEnded(started);
+  }
+
+  async launch(request: LaunchRequest, findings: Findings): Promise<Launched> {
     const { cluster } = request;
     const { ports, linkProbe, decodeWire } = this.#options.system;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
     const sids = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
-    const network = `umpire-${this.#id}`;
-    await this.#options.engine.docker.createNetwork({ Name: network, Labels: this.#labels });
-    const directoryOf = (sid: number): string => join(request.directory, `server-${sid}`);
-    const started = sids.map(async (sid) => {
-      mkdirSync(directoryOf(sid), { recursive: true });
-      return await this.startAgent(`${sid}-agent`, network, {
-        publishedPort: clientPort,
-      });
-    });
-    // Wait for all of them, even if one fails: no container may start after the release.
-    const agents = new Map<number, ContainerAgent>();
-    for (const [index, result] of (await Promise.allSettled(started)).entries()) {
-      if (result.status === 'rejected') throw result.reason;
-      agents.set(sids[index] as number, result.value);
-    }
-    const servers = sids.map((sid) =>
-      this.#makeServer(sid, directoryOf(sid), agents, request, hasClock),
-    );
+    const started = await this.#startAgents(sids, clientPort);
+    const agents = new Map(started.map((agent, index) => [index + 1, agent]));
+    const servers = sids.map((sid) => this.#makeServer(sid, agents, request, findings.access));
+    this.#attached.push(...servers);
     const links = new Map(peerPorts.map(([name, port]) => [port, name] as const));
     const capture =
-      hasCapture && decodeWire !== undefined
+      findings.capture === undefined && decodeWire !== undefined
         ? await Capture.start(agents, links, decodeWire)
         : undefined;
     return {
@@ -194,18 +202,24 @@ class Run {
     try {
       await removeRun(this.#options.engine.docker, this.#id);
     } finally {
+      for (const container of this.#attached) container.close();
       this.#watchdog.close();
     }
   }
 
+  /** Releases the run and throws `cause`. If the release fails too, the watchdog tries again. */
+  async abandon(cause: unknown): Promise<never> {
+    await this.release().catch(() => undefined);
+    throw cause;
+  }
+
   #makeServer(
     sid: number,
-    directory: string,
     agents: ReadonlyMap<number, ContainerAgent>,
-    { cluster, onExit }: LaunchRequest,
-    hasClock: boolean,
+    { cluster, directory, onExit }: LaunchRequest,
+    access: MountAccess,
   ): ServerContainer {
-    const { engine, serverOf, system } = this.#options;
+    const { engine, serverOf, system, clockMissing } = this.#options;
     const { ports, questions } = system;
     const peers = [...agents].map(([node, { address: host }]): NodeAddress => {
       const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`] as const);
@@ -217,14 +231,15 @@ class Run {
       docker: engine.docker,
       questions,
       sid,
-      directory,
+      directory: join(directory, `server-${sid}`),
+      access,
       agent: agents.get(sid) as ContainerAgent,
       clientPort: Object.values(ports)[0] ?? 0,
       server,
       name: `umpire-${this.#id}-${sid}`,
       labels: this.#labels,
       program: server.program(own, peers, cluster),
-      hasFakeClock: server.isTraced && hasClock,
+      hasFakeClock: server.isTraced && clockMissing === undefined,
       onExit,
     });
   }

@@ -5,6 +5,7 @@ import type { ImageInfo } from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import { missingPackages } from '../../optional-packages.ts';
 import { addressOf, type EnginePlace, enginePlaces, hostOf } from './engine-address.ts';
+import { limitRequests } from './engine-timeouts.ts';
 import { IMAGE_LABEL, isOwnerAlive, OWNER_LABEL, RUN_LABEL } from './labels.ts';
 
 export interface Engine {
@@ -13,8 +14,6 @@ export interface Engine {
   readonly host: string;
   readonly version: string;
 }
-
-const PING_TIMEOUT_MS = 3000;
 
 /** The first engine that answers, or all addresses that were tried, each with its error. */
 export async function findEngine(
@@ -45,11 +44,12 @@ async function connect(named: string): Promise<Engine | string> {
   const address = addressOf(named);
   if (typeof address === 'string') return address;
   if ('socketPath' in address && !existsSync(address.socketPath)) return 'there is no such socket';
-  const { default: DockerClient } = await import('dockerode');
-  const docker = new DockerClient(address);
   try {
-    const asked = docker.version();
-    const { Version: version } = await Promise.race([asked, rejectAfter(PING_TIMEOUT_MS)]);
+    const { default: DockerClient } = await import('dockerode');
+    const docker = new DockerClient(address);
+    limitRequests(docker);
+    const { Version: version } = await docker.version();
+    if (typeof version !== 'string') return 'the program that answers there is not a Docker engine';
     return { docker, host: hostOf(address), version };
   } catch (error) {
     const { code = '' } = error as { readonly code?: string };
@@ -61,12 +61,6 @@ const connectProblems: ReadonlyMap<string, string> = new Map([
   ['ECONNREFUSED', 'nothing listens there'],
   ['EACCES', 'this user may not use it; members of the group docker may'],
 ]);
-
-function rejectAfter(timeoutMs: number): Promise<never> {
-  return new Promise((_, reject) => {
-    setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs).unref();
-  });
-}
 
 /** True if the object is gone already or is being removed. Some engines answer 500 if another client removes an image too. */
 function isGone(error: unknown): boolean {

@@ -67,6 +67,7 @@ function usualSockets({ XDG_RUNTIME_DIR: runtime }: Environment): readonly strin
     join(own, 'docker.sock'),
     join(homedir(), '.docker/run/docker.sock'),
     join(homedir(), '.docker/desktop/docker.sock'),
+    join(own, 'podman/podman.sock'),
   ];
 }
 

@@ -3,8 +3,9 @@
  * libraries that they need, and whole directories, laid out as a merged-/usr Linux and imported as one layer.
  * It contains the programs that are found. Only node and a shell are required.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import {
   chmodSync,
   copyFileSync,
@@ -23,6 +24,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../harness-error.ts';
+import { followProgress } from './engine-timeouts.ts';
 import { IMAGE_LABEL } from './labels.ts';
 
 export interface HostPackage {
@@ -43,7 +45,7 @@ export function homeOfJava(): string | undefined {
   return java === undefined ? undefined : dirname(dirname(realpathSync(java)));
 }
 
-/** Node, a shell, what the Dockerfile runs, and the tools of faults. */
+/** Node, a shell, what Dockerfiles and the trial of mounts run, and the tools of faults. */
 export const nodePackage: HostPackage = {
   name: 'node',
   needed: ['sh', 'cp', 'mkdir'],
@@ -86,11 +88,13 @@ interface Contents {
   readonly trees: readonly string[];
 }
 
+export const canPackHost = (): boolean => process.platform === 'linux';
+
 function contentsOf({ needed, wanted, trees }: HostPackage): Contents {
-  if (process.platform !== 'linux') {
+  if (!canPackHost()) {
     throw new HarnessError(
       'base-image-missing',
-      'the base image cannot be pulled, and only a Linux host can be packed into one',
+      'only a Linux host can be packed into a base image',
       'make the image available to the engine, or name another: umpire image --base NAME',
     );
   }
@@ -121,9 +125,9 @@ export function hostBaseTag(packed: HostPackage): string {
   return `umpire-base:${packed.name}-${hash.digest('hex').slice(0, 12)}`;
 }
 
-/** Paths of the shared libraries that a program or library needs on this host. */
-function librariesOf(path: string): string[] {
-  const { stdout } = spawnSync('ldd', [path], { encoding: 'utf8' });
+/** Paths of the shared libraries that programs or libraries need on this host. */
+function librariesOf(paths: readonly string[]): string[] {
+  const { stdout } = spawnSync('ldd', paths, { encoding: 'utf8' });
   return (stdout ?? '')
     .split('\n')
     .map((line) => /(?:=> )?(\/\S+) \(0x/.exec(line)?.[1])
@@ -144,10 +148,9 @@ function lay(root: string, { programs, trees }: Contents): void {
   chmodSync(join(root, 'tmp'), 0o1777);
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n');
   writeFileSync(join(root, 'etc/group'), 'root:x:0:\n');
-  const libraries = new Set<string>();
+  const linked = [...programs.values()];
   for (const [name, path] of programs) {
     copyFileSync(realpathSync(path), join(root, 'usr/bin', name));
-    for (const library of librariesOf(path)) libraries.add(library);
   }
   for (const tree of trees) {
     const target = join(root, homeOf(tree));
@@ -157,11 +160,9 @@ function lay(root: string, { programs, trees }: Contents): void {
       dereference: true,
       filter: (source) => existsSync(source),
     });
-    for (const file of linkedFilesIn(target)) {
-      for (const library of librariesOf(file)) libraries.add(library);
-    }
+    linked.push(...linkedFilesIn(target));
   }
-  for (const library of libraries) {
+  for (const library of new Set(librariesOf(linked))) {
     // A tree's own libraries are named by where they were laid.
     if (library.startsWith(root)) continue;
     const target = join(root, homeOf(library));
@@ -182,10 +183,12 @@ function linkedFilesIn(tree: string): string[] {
 export async function packHostBase(docker: Docker, packed: HostPackage): Promise<string> {
   const tag = hostBaseTag(packed);
   const root = mkdtempSync(join(tmpdir(), 'umpire-base-'));
+  let tar: ChildProcessWithoutNullStreams | undefined;
   try {
     lay(root, contentsOf(packed));
     const args = ['--create', '--numeric-owner', '--owner=0', '--group=0', '--mode=a+rX', '.'];
-    const tar = spawn('tar', args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+    tar = spawn('tar', args, { cwd: root });
+    await once(tar, 'spawn');
     const [repo = '', version = ''] = tag.split(':');
     const answer = await docker.importImage(tar.stdout, {
       repo,
@@ -196,11 +199,12 @@ export async function packHostBase(docker: Docker, packed: HostPackage): Promise
         ...(packed.changes ?? []),
       ],
     });
-    await new Promise<void>((ended, failed) => {
-      docker.modem.followProgress(answer, (error) => (error ? failed(error) : ended()));
-    });
+    await followProgress(answer);
     return tag;
   } finally {
+    // If the engine stopped reading, tar would wait for ever.
+    tar?.kill();
+    tar?.stdout.destroy();
     rmSync(root, { recursive: true, force: true });
   }
 }

@@ -4,13 +4,21 @@
  */
 
 import { createInterface } from 'node:readline';
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
-import { GenericContainer, type StartedTestContainer, type WaitStrategy } from 'testcontainers';
+import {
+  GenericContainer,
+  getContainerRuntimeClient,
+  type StartedTestContainer,
+  type WaitStrategy,
+} from 'testcontainers';
+import { awaitEngine } from './engine-timeouts.ts';
 
 export interface Streams {
   write(line: string): void;
+  /** Detaches without waiting for the engine. */
+  close(): void;
   /** The container's process has ended, or the engine has. */
   readonly ended: Promise<void>;
 }
@@ -55,6 +63,7 @@ export async function attach(
     write: (line) => {
       stream.write(`${line}\n`);
     },
+    close: () => void (stream as Duplex).destroy(),
     ended,
   };
 }
@@ -68,6 +77,7 @@ const noWait: WaitStrategy = {
 };
 
 export interface PodSettings {
+  readonly docker: Docker;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly create?: ContainerCreateOptions;
@@ -87,6 +97,8 @@ class Pod extends GenericContainer {
     const { name, labels, create, host, networkMode, publishedPort } = settings;
     this.#onCreated = settings.onCreated;
     this.withName(name).withLabels(labels).withNetworkMode(networkMode).withWaitStrategy(noWait);
+    // The run's watchdog cleans up. The reaper of testcontainers needs an image, and a lock that delays parallel starts.
+    this.withAutoCleanup(false);
     if (publishedPort !== undefined) this.withExposedPorts(publishedPort);
     Object.assign(this.createOpts, create);
     // The engine stores no log, because the harness reads the output while it is written.
@@ -102,6 +114,12 @@ class Pod extends GenericContainer {
   }
 }
 
-export function startPod(image: string, settings: PodSettings): Promise<StartedTestContainer> {
-  return new Pod(image, settings).start();
+export async function startPod(
+  image: string,
+  settings: PodSettings,
+): Promise<StartedTestContainer> {
+  const client = await awaitEngine('answer testcontainers', getContainerRuntimeClient());
+  // The connection of testcontainers has no time limits, and goes to another engine if this one failed once.
+  client.container.dockerode.modem = settings.docker.modem;
+  return await new Pod(image, settings).start();
 }

@@ -16,6 +16,8 @@ import { writeTexts } from '../process/server-process.ts';
 import type { Mode, ServerExit } from '../world.ts';
 import { MOUNT } from './agent-protocol.ts';
 import type { ContainerAgent } from './container-agent.ts';
+import { awaitEngine } from './engine-timeouts.ts';
+import { bindOf, type MountAccess } from './mounts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 
 /** The program that runs in the container. */
@@ -31,7 +33,7 @@ export interface ServerImage {
 export interface ServerContainerOptions {
   readonly docker: Docker;
   readonly sid: number;
-  /** Its own; exists. */
+  /** Its own; made here. */
   readonly directory: string;
   readonly agent: ContainerAgent;
   /** In the network namespace. */
@@ -41,6 +43,7 @@ export interface ServerContainerOptions {
   readonly labels: Readonly<Record<string, string>>;
   readonly program: NodeProgram;
   readonly questions: TextQuestions;
+  readonly access: MountAccess;
   readonly hasFakeClock: boolean;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
@@ -85,7 +88,7 @@ export class ServerContainer implements RealServer {
 
   start(done: Done): void {
     if (this.#life !== undefined) done(`server ${this.sid} runs already`);
-    else settle(this.#id === undefined ? this.#create() : this.#restart(this.#id), done);
+    else settle(this.#start(), done);
   }
 
   kill(done: Done): void {
@@ -102,9 +105,17 @@ export class ServerContainer implements RealServer {
       .catch(() => container.unpause().then(() => container.kill({ signal: 'SIGKILL' })))
       .catch(() => undefined);
     settle(
-      killed.then(() => life.streams.ended),
+      killed.then(() => awaitEngine(`kill server ${this.sid}`, life.streams.ended)),
       done,
     );
+  }
+
+  /** Stops following the container, whether it runs or not. */
+  close(): void {
+    if (this.#life === undefined) return;
+    this.#life.isKilled = true;
+    this.#life.streams.close();
+    this.#life = undefined;
   }
 
   pause(done: Done): void {
@@ -147,11 +158,21 @@ export class ServerContainer implements RealServer {
     return agent.ask(clientPort, questions.mode);
   }
 
+  async #start(): Promise<void> {
+    try {
+      await (this.#id === undefined ? this.#create() : this.#restart(this.#id));
+    } catch (error) {
+      // The streams of a container that never ran may never end.
+      this.close();
+      throw error;
+    }
+  }
+
   async #create(): Promise<void> {
-    const { server, program, name, labels, directory, agent } = this.#options;
-    const { uid = -1, gid = -1 } = { uid: process.getuid?.(), gid: process.getgid?.() };
+    const { docker, access, server, program, name, labels, directory, agent } = this.#options;
     const environment = this.#clock?.environment(program.environment) ?? program.environment ?? {};
     await startPod(server.image, {
+      docker,
       name,
       labels,
       networkMode: `container:${agent.id}`,
@@ -159,13 +180,12 @@ export class ServerContainer implements RealServer {
         Cmd: [...program.command],
         WorkingDir: MOUNT,
         Env: Object.entries(environment).map(([key, value]) => `${key}=${value}`),
-        // The files that the server writes belong to the user who runs the harness.
-        ...(uid >= 0 ? { User: `${uid}:${gid}` } : {}),
+        User: access.user,
       },
       host: {
         Binds: [
-          `${directory}:${MOUNT}`,
-          ...[...server.mounts].map(([from, to]) => `${from}:${to}:ro`),
+          bindOf(directory, MOUNT, 'rw', access),
+          ...[...server.mounts].map(([from, to]) => bindOf(from, to, 'ro', access)),
         ],
       },
       onCreated: async (id) => {

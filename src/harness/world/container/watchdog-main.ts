@@ -12,6 +12,8 @@ const [engine = '', label = ''] = process.argv.slice(2);
 const address = addressOf(engine) as EngineAddress;
 const ROUNDS = 20;
 const ROUND_EVERY_MS = 250;
+/** The watchdog does not wait for ever for an engine that hangs. The next run removes what is left. */
+const GIVE_UP_MS = 120_000;
 
 function call(method: 'GET' | 'DELETE', path: string): Promise<string> {
   return new Promise((answered, failed) => {
@@ -47,6 +49,7 @@ async function clean(): Promise<boolean> {
 
 /** A request of the dead harness may still be running. So stop only after two rounds found nothing. */
 async function cleanUp(): Promise<void> {
+  setTimeout(() => process.exit(1), GIVE_UP_MS);
   let quietRounds = 0;
   for (let round = 0; round < ROUNDS && quietRounds < 2; round++) {
     const isClean = await clean().catch(() => false);

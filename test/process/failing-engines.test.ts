@@ -1,0 +1,151 @@
+/** An unusual engine is used if a run can work in it. Any other gives a reason to use processes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { missingPackages } from '../../src/harness/optional-packages.ts';
+import type { WorldPlan } from '../../src/harness/runner/index.ts';
+import type { World } from '../../src/harness/world/world.ts';
+import { makeZooKeeperEngine } from '../../src/systems/zookeeper/engine.ts';
+import type * as RealWorlds from '../../src/systems/zookeeper/real-worlds.ts';
+import { MockEngine, type Quirks } from '../support/container/mock-engine.ts';
+import { rigCluster } from '../support/world-rig.ts';
+
+vi.mock('../../src/harness/optional-packages.ts', { spy: true });
+
+interface Host {
+  readonly engine: MockEngine;
+  readonly why: () => Promise<string | undefined>;
+  readonly makeWorld: (zoo?: readonly string[]) => Promise<World>;
+}
+
+let copies = 0;
+
+/** A Mac, so that no image is packed from this host, and an ordinary user. */
+async function hostWith(quirks: Quirks, timeoutMs = ''): Promise<Host> {
+  // The module remembers its engine, so each test gets a copy.
+  const path = `../../src/systems/zookeeper/real-worlds.ts?copy=${++copies}`;
+  const { whyNoContainers, makeRealWorld } = (await import(path)) as typeof RealWorlds;
+  // esbuild has to find its binary before the platform changes.
+  await import('esbuild').then(({ transform }) => transform(''));
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-mock-'));
+  const engine = new MockEngine(quirks);
+  await engine.listen(join(folder, 'engine.sock'));
+  vi.stubEnv('HOME', folder);
+  vi.stubEnv('DOCKER_HOST', `unix://${join(folder, 'engine.sock')}`);
+  vi.stubEnv('UMPIRE_BASE_IMAGE', undefined);
+  vi.stubEnv('UMPIRE_ENGINE_TIMEOUT_MS', timeoutMs);
+  vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  vi.spyOn(process, 'getuid').mockReturnValue(501);
+  vi.spyOn(process, 'getgid').mockReturnValue(20);
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    engine.close();
+    rmSync(folder, { recursive: true });
+  });
+  const plan: WorldPlan = { cluster: rigCluster, seed: '5eed', workload: 'register' };
+  return {
+    engine,
+    why: () => whyNoContainers(() => {}),
+    makeWorld: (zoo = []) =>
+      makeRealWorld('container', makeZooKeeperEngine(new Map()), { ...plan, zoo }, () => {}),
+  };
+}
+
+const start = (world: World): Promise<string | undefined> =>
+  new Promise((done) => world.start(done));
+const stop = (world: World): Promise<unknown> => new Promise((done) => world.stop(done));
+
+test('worlds that are made together share one pull, one build of each image and one trial', async () => {
+  const { engine, why, makeWorld } = await hostWith({ lacksImages: true });
+  const [reason, ...worlds] = await Promise.all([
+    why(),
+    makeWorld(),
+    makeWorld(['ack-before-flush']),
+  ]);
+  await Promise.all(worlds.map(stop));
+  expect(reason).toBeUndefined();
+  expect(engine.asked.filter((line) => /^POST \/(images|build|networks)/.test(line))).toEqual([
+    'POST /images/create',
+    'POST /build',
+    'POST /build',
+    'POST /networks/create',
+  ]);
+});
+
+test.each([
+  ['an ordinary engine', [], '501:20', 'rw'],
+  ['rootless Docker', ['name=seccomp,profile=builtin', 'name=rootless'], '0:0', 'rw'],
+  ['Podman under SELinux', ['name=rootless', 'name=selinux'], '0:0', 'rw,z'],
+  ['Podman that keeps ids', ['name=rootless'], '501:20', 'rw'],
+  ['an engine that maps ids without saying so', [], '0:0', 'rw'],
+])('servers can write their directories with %s', async (_, securityOptions, user, mode) => {
+  const mayWrite = (as = '', bind = ''): boolean => as === user && bind.endsWith(`:${mode}`);
+  const { engine, makeWorld } = await hostWith({ securityOptions, mayWrite });
+  const world = await makeWorld();
+  expect(await start(world)).toBeUndefined();
+  const servers = [...engine.containers.values()].filter(({ Image }) => Image?.includes('server'));
+  await stop(world);
+  expect(
+    servers.filter(({ User, HostConfig }) => mayWrite(User, HostConfig?.Binds?.[0])),
+  ).toHaveLength(3);
+});
+
+test.each<[string, Quirks, RegExp, string?]>([
+  ['is another program', { babbles: /version/ }, /is not a Docker engine/],
+  [
+    'has no base image',
+    { lacksImages: true, fails: /images.create/ },
+    /cannot be pulled.*out of order/,
+  ],
+  ['garbles a build', { lacksImages: true, babbles: /build/ }, /cannot be built/],
+  ['cannot describe itself', { fails: /info/ }, /engine.sock fails.*out of order/],
+  ['makes no network', { fails: /networks.create/ }, /out of order/],
+  ['starts only one container', { fails: /2-agent.start/ }, /out of order/],
+  ['cannot pause', { fails: /pause/ }, /^docker pause.*out of order/],
+  ['cannot cut a link', { links: 'always open' }, /^packet filter/],
+  ['lets no user write', { mayWrite: () => false }, /501:20: cp: Permission denied.*0:0: cp/],
+  ['isolates containers', { links: 'never open' }, /cannot reach each other/, '1200'],
+  ['publishes no port', { publishesNothing: true }, /published port/, '1200'],
+  ['never answers', { hangs: /version/ }, /did not answer GET .version/, '50'],
+  ['hangs in a start', { hangs: /start/ }, /did not answer POST .*start/, '600'],
+  ['hangs in an answer', { stopsHalfway: /version/ }, /did not answer GET .version/, '100'],
+  [
+    'hangs in a pull',
+    { lacksImages: true, stopsHalfway: /images.create/ },
+    /did not report progress/,
+    '250',
+  ],
+  ['has a time limit that is not a number', {}, /UMPIRE_ENGINE_TIMEOUT_MS must be/, '1m'],
+])(
+  'an engine that %s gives a reason and keeps no container',
+  async (_, quirks, reason, timeoutMs) => {
+    const { engine, why } = await hostWith(quirks, timeoutMs);
+    expect(await why()).toMatch(reason);
+    expect([...engine.containers.keys()]).toEqual([]);
+  },
+);
+
+test('missing packages are a reason', async () => {
+  const { why } = await hostWith({});
+  vi.mocked(missingPackages).mockReturnValueOnce(['dockerode@4']);
+  expect(await why()).toBe('packages are missing: npm install dockerode@4');
+});
+
+test('a user who insists on containers gets advice', async () => {
+  const { makeWorld } = await hostWith({ fails: /info/ });
+  await expect(makeWorld()).rejects.toMatchObject({
+    advice: expect.stringContaining('--world process'),
+    why: expect.stringContaining('out of order'),
+  });
+});
+
+test('a world whose server never ran reports that, and stops', async () => {
+  const { engine, makeWorld } = await hostWith({ fails: /umpire-\w+-2.(start|kill)/ });
+  const world = await makeWorld();
+  expect(await start(world)).toMatch(/out of order/);
+  await stop(world);
+  expect([...engine.containers.keys()]).toEqual([]);
+  expect(world.exits()).toEqual([]);
+});
