@@ -30,6 +30,7 @@ const NO_HOST = '02:00:00:00:00:00';
 const PROBE_PORT = 1;
 /** How long a packet and its answer may take before the link counts as blocked. */
 const LINK_SILENCE_MS = 500;
+const LINK_UP_TIMEOUT_MS = 30_000;
 
 export class NamespaceNetwork implements PeerNetwork {
   readonly #hub = new IpBatch('shared');
@@ -51,6 +52,7 @@ export class NamespaceNetwork implements PeerNetwork {
     const network = new NamespaceNetwork(nodes);
     try {
       await network.#build();
+      await network.#awaitLinks();
       return network;
     } catch (error) {
       await network.close();
@@ -84,7 +86,11 @@ export class NamespaceNetwork implements PeerNetwork {
   }
 
   probe(from: number, to: number, done: (state: LinkState) => void): void {
-    const socket = connect({ host: this.#probeAddress(from, to), port: PROBE_PORT });
+    this.#reach(this.#probeAddress(from, to), done);
+  }
+
+  #reach(host: string, done: (state: LinkState) => void): void {
+    const socket = connect({ host, port: PROBE_PORT });
     let isDone = false;
     const finish = (state: LinkState): void => {
       if (isDone) return;
@@ -150,6 +156,16 @@ export class NamespaceNetwork implements PeerNetwork {
         ]);
       }),
     );
+  }
+
+  /** The kernel brings a link up some time after `ip` has returned. Until then it drops packets, as a cut does. */
+  async #awaitLinks(): Promise<void> {
+    const giveUpMs = performance.now() + LINK_UP_TIMEOUT_MS;
+    for (const node of this.#nodes.keys()) {
+      while ((await new Promise((done) => this.#reach(this.addressOf(node), done))) !== 'open') {
+        if (performance.now() > giveUpMs) throw new Error(`the link of node ${node} stays down`);
+      }
+    }
   }
 
   /** Other worlds, also of other processes, may have networks in the same namespace. */
