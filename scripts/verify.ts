@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 /** The longest first. */
 const checks: readonly (readonly [name: string, command: string])[] = [
   ['lint', 'oxlint'],
-  ['types', 'node node_modules/typescript-7/bin/tsc -p .'],
+  ['types', 'node node_modules/typescript-7/bin/tsc -p tsconfig.sources.json'],
   ['dead code', 'knip'],
   [
     'pages',

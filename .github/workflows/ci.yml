@@ -1,5 +1,5 @@
 # The same check as on any machine: .ci/run. Results are kept as an artifact, failures are annotated with the
-# command that replays them, and the nightly run goes on with a fresh seed for half an hour.
+# command that replays them, and each night the harness runs for half an hour with a fresh seed, beside the long tests.
 name: ci
 on:
   push:
@@ -11,7 +11,7 @@ permissions:
   contents: read
 jobs:
   check:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 40
     strategy:
       fail-fast: false
@@ -19,11 +19,9 @@ jobs:
         node: [20, 24]
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: sudo -E env "PATH=$PATH" bash .ci/run
+      - name: Allow ordinary users to make user namespaces
+        run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/in-debian ${{ matrix.node }} .ci/run
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -31,8 +29,8 @@ jobs:
           path: store/ci
   nightly:
     if: github.event_name == 'schedule'
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -41,9 +39,19 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run jepsen -- --budget 30m
-      - run: npm run long
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: umpire-nightly
           path: store
+  long:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
+    steps:
+      - uses: actions/checkout@v4
+      - run: bash .ci/in-debian 24 .ci/long --shard ${{ matrix.shard }}/8

@@ -1,0 +1,50 @@
+/**
+ * The last lines of `.ci/run`: `ci-result.ts [--report STEP=FILE]… [--failed STEP]…`, with vitest's JSON reports.
+ * A skipped test counts as failed, unless `.ci/allowed-skips.json` gives a reason for its file.
+ */
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { JsonTestResults } from 'vitest/node';
+import { messageOf } from '../src/base/thrown.ts';
+
+const ALLOWED = '.ci/allowed-skips.json';
+const reasons = JSON.parse(readFileSync(ALLOWED, 'utf8')) as Record<string, string>;
+const list = { type: 'string', multiple: true } as const;
+const { values } = parseArgs({ options: { report: list, failed: list } });
+
+let passed = 0;
+const failures: string[] = [];
+const skips: string[] = [];
+
+function count({ testResults }: JsonTestResults): void {
+  if (testResults.length === 0) throw new Error('it has no tests');
+  for (const { name, assertionResults } of testResults) {
+    const file = relative('.', name);
+    for (const { status, fullName } of assertionResults) {
+      if (status === 'passed') passed++;
+      else if (status === 'failed') failures.push(`${file}: ${fullName}`);
+      else if (file in reasons) skips.push(`${file}: ${reasons[file]}`);
+      else failures.push(`${file}: ${fullName} did not run, and ${ALLOWED} gives no reason`);
+    }
+  }
+}
+
+const failedSteps = new Set(values.failed);
+for (const report of values.report ?? []) {
+  const [step = '', file = ''] = report.split(/=(.*)/);
+  const before = failures.length;
+  try {
+    count(JSON.parse(readFileSync(file, 'utf8')) as JsonTestResults);
+  } catch (error) {
+    failures.push(`the step "${step}" left no usable report: ${messageOf(error)}`);
+  }
+  // A step whose tests failed does not count once more.
+  if (failures.length > before) failedSteps.delete(step);
+}
+for (const step of failedSteps) failures.push(`the step "${step}"`);
+
+for (const skip of new Set(skips)) console.log(`skipped: ${skip}`);
+for (const failure of failures) console.log(`FAILED: ${failure}`);
+console.log(`${passed} passed, ${failures.length} failed, ${skips.length} skipped`);
+process.exitCode = failures.length > 0 ? 1 : 0;
