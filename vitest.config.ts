@@ -47,7 +47,8 @@ export default defineConfig({
       project('simulation'),
       project('examples', 5 * MINUTE, 'examples'),
       withPrograms('smoke'),
-      withPrograms('process'),
+      // Each file has a process of its own and goes through Vite, so only these tests can use `vi.mock`.
+      { test: { ...withPrograms('process').test, isolate: true, experimental: {}, execArgv: [] } },
       withPrograms('systems', 10 * MINUTE),
       withPrograms('conformance'),
       // These tests need network namespaces of their own. test/process/namespaces.test.ts runs them there.

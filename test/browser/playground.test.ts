@@ -1,4 +1,5 @@
 /** The playground in Chromium: the same matches as in Node.js, every scene to its answer, and what a visitor can do. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { modelScenes } from '../../src/playground/model-scenes.ts';
 import { buildPlayground } from '../../src/playground/page.ts';
 import { scenes } from '../../src/playground/scenes.ts';
 import { chromiumPath, explainSkip, launch } from './chromium.ts';
+import { threadTimer } from './thread-time.ts';
 
 explainSkip();
 
@@ -241,18 +243,7 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
   it('opens in 2 s, draws seven servers at 30 frames a second, and goes back a minute in 1 s', async () => {
     const context = await browser.newContext(looks[0]);
     const page = await context.newPage();
-    const session = await context.newCDPSession(page);
-    // The time that the page's thread needs, and not the time that passes: the machine may be busy.
-    await session.send('Performance.enable', { timeDomain: 'threadTicks' });
-    const spentMs = async (work: () => Promise<unknown>): Promise<number> => {
-      const total = async (): Promise<number> => {
-        const { metrics } = await session.send('Performance.getMetrics');
-        return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN);
-      };
-      const before = await total();
-      await work();
-      return (await total()) - before;
-    };
+    const spentMs = await threadTimer(page);
     const loading = async (): Promise<void> => {
       await page.goto(address);
       await page.waitForSelector('html[data-ready]');

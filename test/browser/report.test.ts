@@ -1,4 +1,5 @@
 /// <reference lib="dom" />
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import type { FaultRecord } from '../../src/harness/result.ts';
 import { renderReport } from '../../src/report/index.ts';
 import { sampleRun } from '../unit/report/sample-run.ts';
 import { chromiumPath, explainSkip, launch } from './chromium.ts';
+import { threadTimer } from './thread-time.ts';
 
 explainSkip();
 
@@ -23,17 +25,15 @@ const INK_SCRIPT = `(() => {
   return different / (data.length / 4);
 })()`;
 
-/** Ten steps of the wheel; milliseconds of each with its frame. */
+/** Ten steps of the wheel, each with its frame. */
 const ZOOM_SCRIPT = `(async () => {
   const canvas = document.getElementById('timeline-canvas');
-  const start = performance.now();
   for (let turn = 0; turn < 10; turn++) {
     const wheel = new WheelEvent('wheel', { deltaY: -120, cancelable: true, bubbles: true });
     Object.defineProperty(wheel, 'offsetX', { value: 700 });
     canvas.dispatchEvent(wheel);
     await new Promise((resolve) => requestAnimationFrame(resolve));
   }
-  return (performance.now() - start) / 10;
 })()`;
 
 /** Notes where each text of a canvas begins and ends. */
@@ -108,8 +108,7 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
       it(`draws ${operations} operations in ${scheme} without a request`, async () => {
         const address = url(operations);
         const page = await open(address, scheme);
-        await page.waitForTimeout(200);
-        expect(await ink(page)).toBeGreaterThan(0.02);
+        await expect.poll(() => ink(page)).toBeGreaterThan(0.02);
         expect(complaints).toEqual([]);
         expect(requests).toEqual([address]);
         await page.context().close();
@@ -143,15 +142,16 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
 
   it('stays quick with 100 000 operations: zoom, search, next anomaly', async () => {
     const page = await open(url(100_000));
-    await page.waitForTimeout(200);
+    await expect.poll(() => ink(page)).toBeGreaterThan(0);
     const caption = () => page.locator('#list-caption').textContent();
     await page.keyboard.press('f');
     await expect.poll(caption).toMatch(/of 100.000 operations/);
 
     const canvas = page.locator('#timeline-canvas');
     await canvas.hover({ position: { x: 700, y: 300 } });
-    const drawMs = await page.evaluate<number>(ZOOM_SCRIPT);
-    // Generous, for a loaded host without a GPU; a redraw of everything per operation takes seconds.
+    const spentMs = await threadTimer(page);
+    const drawMs = (await spentMs(() => page.evaluate(ZOOM_SCRIPT))) / 10;
+    // Generous, for a host without a GPU; a redraw of everything per operation takes seconds.
     expect(drawMs).toBeLessThan(500);
     await expect.poll(caption).not.toMatch(/of 100.000/);
 

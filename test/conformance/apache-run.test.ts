@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { type RunResult, whyNoNamespaces } from '../../src/harness/index.ts';
 import { apacheMissing } from '../support/apache.ts';
-import { runUmpire } from '../support/command-line.ts';
+import { runDecided } from '../support/command-line.ts';
 
 const missing = apacheMissing() ?? whyNoNamespaces()?.why;
 if (missing !== undefined) console.warn(`skipped: ${missing}`);
@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'umpire-apache-run-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const run = (...argv: readonly string[]) =>
-  runUmpire(folder, ['run', '--workload', 'register', '--time-limit', '3s', ...argv]);
+  runDecided(folder, ['run', '--workload', 'register', '--time-limit', '3s', ...argv]);
 
 test.skipIf(missing !== undefined)(
   'an unpacked distribution runs, and the result names its version',

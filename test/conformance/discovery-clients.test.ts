@@ -134,6 +134,6 @@ test.skipIf(!hasCurator)(
     const ports = (): number[] => orders.providers.map(({ port }) => port).sort();
     expect(ports()).toEqual([7001, 7002]);
     curator.send('');
-    await expect.poll(ports, { timeout: 20_000 }).toEqual([7001]);
+    await expect.poll(ports).toEqual([7001]);
   },
 );

@@ -1,9 +1,9 @@
 /**
  * Recorded histories with known verdicts (porcupine's etcd logs, knossos' registers). They keep their
- * licences and are not part of this repository: UMPIRE_HISTORIES names their directory, else the one
- * beside the repository is used, and without either the tests are skipped with the reason.
+ * licences and are not part of this repository: UMPIRE_HISTORIES names their directory.
+ * Without it the tests are skipped.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../src/checker/history.ts';
@@ -25,17 +25,16 @@ interface Entry {
   readonly expected: string;
 }
 
-const directory =
-  process.env.UMPIRE_HISTORIES ?? join(import.meta.dirname, '../../../shared/data/histories');
+const directory = process.env.UMPIRE_HISTORIES ?? '';
 const index = join(directory, 'index.json');
-const isPresent = existsSync(index);
+const isPresent = directory !== '';
 const models = ['register', 'cas-register', 'mutex'];
 const entries: readonly Entry[] = isPresent
   ? (JSON.parse(readFileSync(index, 'utf8')) as Entry[]).filter(({ model }) =>
       models.includes(model),
     )
   : [];
-if (!isPresent) console.log(`skipped: no ${index}; set UMPIRE_HISTORIES to the histories`);
+if (!isPresent) console.log('skipped: set UMPIRE_HISTORIES to the folder of the histories');
 
 function modelOf(entry: Entry): Model {
   const { init, failedCas, nilReads = 'value' } = entry;

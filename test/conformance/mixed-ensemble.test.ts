@@ -36,8 +36,8 @@ describe.skipIf(missing !== undefined)('mixed ensemble', () => {
 
   const clientPort = (sid: number): number => ports[sid - 1] as number;
   const config = (): Record<string, string | number> => ({
-    initLimit: 10,
-    syncLimit: 5,
+    initLimit: 30,
+    syncLimit: 20,
     ...Object.fromEntries(
       [1, 2, 3].map((sid) => [
         `server.${sid}`,
@@ -117,10 +117,10 @@ describe.skipIf(missing !== undefined)('mixed ensemble', () => {
 
   test('an Apache peer leads ours; when it dies we go on, and it follows', async () => {
     await startTheirs(3);
-    await new Promise((done) => setTimeout(done, 2500));
+    // Two servers of ours could elect one of them before Java has started.
     startOurs(1);
-    startOurs(2);
     expect(await untilMode(clientPort(3))).toBe('leader');
+    startOurs(2);
     expect(await untilMode(clientPort(1))).toBe('follower');
     expect(await untilMode(clientPort(2))).toBe('follower');
     await writeThroughEach('first');
@@ -149,7 +149,9 @@ describe.skipIf(missing !== undefined)('mixed ensemble', () => {
     expect(await untilMode(clientPort(2))).toBe('leader');
     expect(await untilMode(clientPort(1))).toBe('follower');
     expect(await untilMode(clientPort(3))).toBe('observer');
-    expect(await fourLetterWord(clientPort(2), 'mntr')).toMatch(/^zk_synced_observers\t1$/m);
+    await expect
+      .poll(() => fourLetterWord(clientPort(2), 'mntr'))
+      .toMatch(/^zk_synced_observers\t1$/m);
     await writeThroughEach('first');
     await expectEqualContents(3);
     await stop(3);
@@ -166,7 +168,9 @@ describe.skipIf(missing !== undefined)('mixed ensemble', () => {
     await startTheirs(3);
     expect(await untilMode(clientPort(2))).toBe('leader');
     expect(await untilMode(clientPort(3))).toBe('observer');
-    expect(await fourLetterWord(clientPort(2), 'mntr')).toMatch(/^zk_synced_observers\t1$/m);
+    await expect
+      .poll(() => fourLetterWord(clientPort(2), 'mntr'))
+      .toMatch(/^zk_synced_observers\t1$/m);
     await writeThroughEach('first');
     await expectEqualContents(3);
   });

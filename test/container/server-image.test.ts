@@ -36,9 +36,7 @@ test.skipIf(engineMissing !== undefined)(
       docker('run', '-d', '--name', name, '-e', 'ZOO_TICK_TIME=700', name);
       const format = '{{json .Config.Healthcheck.Test}}';
       const [, ...check] = JSON.parse(docker('inspect', '-f', format, name)) as string[];
-      await expect
-        .poll(() => spawnSync('docker', ['exec', name, ...check]).status, { timeout: 60_000 })
-        .toBe(0);
+      await expect.poll(() => spawnSync('docker', ['exec', name, ...check]).status).toBe(0);
       const seen = "[process.getuid(), fs.readFileSync('/conf/zoo.cfg', 'utf8')].join()";
       expect(docker('exec', name, 'node', '-p', seen)).toMatch(/^1000,[\s\S]*^tickTime=700$/m);
       docker('stop', '--time', '60', name);

@@ -2,14 +2,14 @@
  * A million small histories of transactions against the definitions of all isolation levels, a seed for each piece of
  * them. One kind alone is `-t lists`.
  *
- *   UMPIRE_HISTORIES   how many of all kinds together; default 1 000 000
+ *   UMPIRE_HISTORIES_PER_OBJECT   how many of all kinds together; default 1 000 000
  *   UMPIRE_SEED        other histories; default `long`
  */
 import { expect, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { compare, shapes } from '../unit/checker/transactions/disagreement.ts';
 
-const total = Number(process.env.UMPIRE_HISTORIES ?? 1_000_000);
+const total = Number(process.env.UMPIRE_HISTORIES_PER_OBJECT ?? 1_000_000);
 const seed = process.env.UMPIRE_SEED ?? 'long';
 const PIECE = 10_000;
 

@@ -129,10 +129,13 @@ describe('the network', () => {
       );
       await until('bytes come back', async () => echoed.length > 5);
       await change(network, 'cut', [[from, to]]);
-      await new Promise((passed) => setTimeout(passed, 200));
-      const before = echoed.length;
-      await new Promise((passed) => setTimeout(passed, 300));
-      expect(echoed.length).toBe(before);
+      // Lines from before the cut may still be on their way. An open link gives one every 10 ms.
+      let before = 0;
+      await until('no more bytes come back', async () => {
+        before = echoed.length;
+        await new Promise((passed) => setTimeout(passed, 1000));
+        return echoed.length === before;
+      });
       // The harness still reaches a node that is cut off.
       const host = network.addressOf(1);
       await new Promise<void>((reached) => connect({ host, port: 7000 }, reached).unref());

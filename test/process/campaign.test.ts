@@ -79,7 +79,7 @@ test.skipIf(!hasRedis)(
     leaving.abort();
     await assisting;
     // BullMQ's note that somebody looks for silent workers lives a few seconds longer.
-    await expect.poll(() => redis.client.keys('*'), { timeout: 20_000 }).toEqual([]);
+    await expect.poll(() => redis.client.keys('*')).toEqual([]);
     closeRedis(redis);
 
     expect(failed.size).toBe(0);

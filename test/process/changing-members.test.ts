@@ -89,7 +89,7 @@ test.skipIf(missing !== undefined)(
       expect(await leaderAfterWrite(1, '/d')).toEqual([third]);
       // All servers write the same files: the first list, and one for each change.
       const files = (): string[] => [1, 2, 3].map((sid) => dynamicFiles(join(dir, `${sid}`)));
-      await expect.poll(() => new Set(files()).size, { timeout: 20_000 }).toBe(1);
+      await expect.poll(() => new Set(files()).size).toBe(1);
       expect(files()[0]?.match(/^zoo\.cfg\.dynamic\.\d/gm)).toHaveLength(5);
     } finally {
       await Promise.all(running.map((server) => server.stop()));

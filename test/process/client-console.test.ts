@@ -35,7 +35,7 @@ class Console {
     this.#child.stdin?.end(text);
   }
   async shows(text: string): Promise<void> {
-    await expect.poll(() => this.output, { timeout: 60_000 }).toContain(text);
+    await expect.poll(() => this.output).toContain(text);
   }
 }
 

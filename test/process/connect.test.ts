@@ -17,7 +17,7 @@ import { programFile } from '../../src/systems/zookeeper/real-worlds.ts';
 import { claim } from '../../src/systems/zookeeper/running.ts';
 import { KEEPER_ENTRY } from '../../src/systems/zookeeper/test-keeper.ts';
 import { freePorts } from '../support/apache.ts';
-import { runUmpire } from '../support/command-line.ts';
+import { runDecided } from '../support/command-line.ts';
 import { untilMode } from '../support/umpire.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-connect-'));
@@ -77,7 +77,7 @@ afterAll(async () => {
 });
 
 const testFor = (connect: string, ...argv: readonly string[]) =>
-  runUmpire(folder, ['test', '--connect', connect, '--time-limit', '5s', ...argv]);
+  runDecided(folder, ['test', '--connect', connect, '--time-limit', '5s', ...argv]);
 
 const names = async (): Promise<readonly string[]> => (await client.getChildren('/')).children;
 

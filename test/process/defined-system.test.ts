@@ -2,6 +2,7 @@
  * A system that its owner describes with async functions. What is wrong with the description is never reported as a
  * violation, but as a mistake that says what to correct.
  */
+
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
@@ -25,6 +26,7 @@ import {
   type SystemDefinition,
   type Workload,
 } from '../../src/harness/index.ts';
+import { decidedResult } from '../support/decided.ts';
 
 const server = join(import.meta.dirname, '../../examples/key-value-store/kv-server.mjs');
 type KvNode = Node<'http'>;
@@ -92,7 +94,7 @@ function run(workload: Workload, changes: Partial<Plan> = {}): Promise<RunResult
 }
 
 test('passes, and its operations are recorded with the node that answered', async () => {
-  const result = await run(registerOn());
+  const result = await decidedResult(() => run(registerOn()));
   expect(result.reasons).toEqual([]);
   expect(result.verdict).toBe('pass');
   expect(result.notInjected['partition-one']).toContain('--world namespace');
@@ -191,13 +193,13 @@ describe.each([
       ...{ id: `f${index}`, at: 300 + 500 * index, kind, target: { nodes: [1] }, params: {} },
       heal: { after: 200 },
     }));
-    const result = await run(workloadOf(false), { faults });
+    const result = await decidedResult(() => run(workloadOf(false), { faults }));
     expect(result.reasons).toEqual([]);
     expect(result.verdict).toBe('pass');
   });
 
   test('is found to be broken', async () => {
-    const result = await run(workloadOf(true));
+    const result = await decidedResult(() => run(workloadOf(true)));
     expect(result.reasons.slice(0, 2).join('\n')).toMatch(sentence);
     expect(result.verdict).toBe('violation');
   });
@@ -306,7 +308,7 @@ describe('a mistake is a harness error that names it:', () => {
 
   test.each(Object.keys(cases))('%s', async (name) => {
     const [workload, sentence, changes] = cases[name] as (typeof cases)[string];
-    const { verdict, reasons } = await run(workload, changes);
+    const { verdict, reasons } = await decidedResult(() => run(workload, changes));
     expect(reasons.join('\n')).toMatch(sentence);
     expect(verdict).toBe('harness-error');
   });

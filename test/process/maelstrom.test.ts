@@ -1,4 +1,5 @@
 /** Nodes that speak Maelstrom's protocol, as processes. Each is a few lines of JavaScript. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { carryOut, contextFor, planRun, type RunResult } from '../../src/harness/index.ts';
 import { defaultParams } from '../../src/systems/maelstrom/params.ts';
 import { maelstromTestbed } from '../../src/systems/maelstrom/testbed.ts';
+import { decidedResult } from '../support/decided.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'umpire-nodes-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -44,7 +46,7 @@ async function testOf(bin: string, asked: Asked = {}): Promise<RunResult> {
     ...{ workloads: [workload], isNemesisOwed: true },
   };
   const plan = await planRun(request, workload, 'process', context);
-  return (await carryOut(plan, 'process', context)).result;
+  return await decidedResult(async () => (await carryOut(plan, 'process', context)).result);
 }
 
 const echo = "return { type: 'echo_ok', echo: body.echo }";

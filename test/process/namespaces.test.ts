@@ -73,6 +73,8 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
       }
       const code = await new Promise((ended) => child.once('close', ended));
       expect(code, output).toBe(0);
+      // CI allows no skip here, and sees only the report of the outer run.
+      if (process.env.CI) expect(output).not.toMatch(/\d+ skipped/);
     },
     INNER_TIMEOUT_MS,
   );
@@ -116,9 +118,7 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
       const others = Array.from({ length: 5 }, () => start(prefix));
       await Promise.all(
         others.map(async (started, index) => {
-          await new Promise((passed) =>
-            setTimeout(passed, 100 + 250 * index + Math.random() * 250),
-          );
+          await new Promise((passed) => setTimeout(passed, 100 + 300 * index));
           started.child.kill('SIGKILL');
           await isGone(started);
         }),

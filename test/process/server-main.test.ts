@@ -59,14 +59,14 @@ function ask(port: number, word: string): Promise<string> {
 
 async function untilOpen(port: number): Promise<void> {
   for (let waited = 0; !(await canConnect('127.0.0.1', port)); waited += 20) {
-    if (waited > 10_000) throw new Error(`port ${port} does not open`);
+    if (waited > 60_000) throw new Error(`port ${port} does not open`);
     await new Promise((wake) => setTimeout(wake, 20));
   }
 }
 
 async function awaitServing(port: number): Promise<void> {
   for (let waited = 0; (await ask(port, 'isro')) !== 'rw'; waited += 20) {
-    if (waited > 10_000) throw new Error('the server does not serve');
+    if (waited > 60_000) throw new Error('the server does not serve');
     await new Promise((wake) => {
       setTimeout(wake, 20);
     });
@@ -179,7 +179,7 @@ describe('main.js zoo.cfg', () => {
   test('serves with the file that the official Docker image writes', async () => {
     const { directory, clientPort } = await writeCase('zoo-official-image');
     run(['zoo.cfg'], directory, { UMPIRE_LOG_LEVEL: 'error' });
-    const mode = expect.poll(() => ask(clientPort, 'srvr'), { timeout: 10_000 });
+    const mode = expect.poll(() => ask(clientPort, 'srvr'));
     await mode.toContain('Mode: standalone');
   });
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Finished, runUmpire } from '../support/command-line.ts';
+import { type Finished, runDecided, runUmpire } from '../support/command-line.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-test-command-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -12,22 +12,7 @@ const file = join(folder, 'umpire.ts');
 const umpire = (...argv: readonly string[]): Promise<Finished> => runUmpire(folder, argv);
 
 /** Runs again where the host was too busy for a verdict. */
-const decided = (...argv: readonly string[]): Promise<Finished> =>
-  until((code) => code !== 2, argv);
-
-/** Runs again where the verdict is not a violation: a crash of real processes may come when no write is at risk. */
-const violated = (...argv: readonly string[]): Promise<Finished> =>
-  until((code) => code === 1, argv);
-
-async function until(
-  isWanted: (exitCode: number | null) => boolean,
-  argv: readonly string[],
-): Promise<Finished> {
-  let finished = await umpire(...argv);
-  for (let tries = 1; tries < 4 && !isWanted(finished.exitCode); tries++)
-    finished = await umpire(...argv);
-  return finished;
-}
+const decided = (...argv: readonly string[]): Promise<Finished> => runDecided(folder, argv);
 
 const short = ['--world', 'process', '--time-limit', '3s'];
 
@@ -50,7 +35,7 @@ test('its test passes', async () => {
 test('the bug that it offers is found; the stored run can be judged and replayed', async () => {
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace('hasBug = false', 'hasBug = true'));
-  const broken = await violated('test', ...short, '--nemesis', 'kill-all');
+  const broken = await decided('test', ...short, '--nemesis', 'kill-all');
   expect(broken.output).toContain('found by linearizability');
   expect(broken.exitCode).toBe(1);
   const checked = await umpire('check', 'store/latest');

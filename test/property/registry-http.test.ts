@@ -108,10 +108,10 @@ test("reads what Node's client sends, with a length or in chunks, however it is 
 test('takes a time that grows with the length, also for the smallest chunks', () => {
   const start = 'POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n';
   const bytes = Buffer.from(`${start}${'1\r\na\r\n'.repeat(200_000)}0\r\n\r\n`);
-  const startMs = performance.now();
+  const before = process.cpuUsage();
   expect(readAtOnce(bytes, [4096])?.body).toHaveLength(200_000);
   // It takes less than a second. It would take minutes if every piece made the reader begin again.
-  expect(performance.now() - startMs).toBeLessThan(15_000);
+  expect(process.cpuUsage(before).user / 1000).toBeLessThan(15_000);
 });
 
 test('refuses a line of a chunk that does not end', () => {

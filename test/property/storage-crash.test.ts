@@ -391,7 +391,7 @@ function isEqualBytes(a: Uint8Array | undefined, b: Uint8Array): boolean {
 /** Fixed, so that the goals are reached in each run of the suite; STORAGE_SEED looks elsewhere. */
 const seed = { seed: Number(process.env.STORAGE_SEED ?? 20) };
 
-describe('storage under crashes', { timeout: 180_000 }, () => {
+describe('storage under crashes', () => {
   it('loses nothing durable, invents nothing and always recovers', () => {
     fc.assert(
       fc.property(

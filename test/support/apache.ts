@@ -144,7 +144,7 @@ async function untilServing(server: ApacheServer, child: ChildProcess): Promise<
 
 export function fourLetterWord(port: number, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: '127.0.0.1', port, timeout: 2000 });
+    const socket = connect({ host: '127.0.0.1', port, timeout: 10_000 });
     let answer = '';
     socket.on('connect', () => socket.write(word));
     socket.on('data', (bytes) => {

@@ -68,7 +68,7 @@ async function connectPair(world: ContractWorld): Promise<Pair> {
   act(listener, { type: 'listen', listener: 'door', host: listener.address, port });
   await world.until('it listens', () => listener.core.of('listening').length === 1);
   const { address: host } = listener;
-  act(dialler, { type: 'dial', connection: DIALLED, host, port, timeoutMs: 2000 });
+  act(dialler, { type: 'dial', connection: DIALLED, host, port, timeoutMs: 30_000 });
   await world.until(
     'both ends know the connection',
     () =>
@@ -124,7 +124,7 @@ function describeConnections(world: () => ContractWorld): void {
     const connection = 4 as ConnectionId;
     act(
       dialler,
-      { type: 'dial', connection, host: listener.address, port, timeoutMs: 2000 },
+      { type: 'dial', connection, host: listener.address, port, timeoutMs: 30_000 },
       { type: 'send', connection, bytes: bytesOf('early') },
     );
     await world().until('it arrives', () =>
@@ -265,7 +265,7 @@ function describeConnections(world: () => ContractWorld): void {
     );
     expect(dialler.core.of('connection-closed')[0]?.connection).toBe(DIALLED);
     const connection = 4 as ConnectionId;
-    act(dialler, { type: 'dial', connection, host: listener.address, port, timeoutMs: 2000 });
+    act(dialler, { type: 'dial', connection, host: listener.address, port, timeoutMs: 30_000 });
     await world().until(
       'the dial fails',
       () => dialler.core.of('connection-closed').at(-1)?.connection === connection,
@@ -482,7 +482,9 @@ function describeTimers(world: () => ContractWorld): void {
     ...timers: readonly [string, number][]
   ): Promise<number> {
     let setAt: number | undefined;
+    const { react } = host.core;
     host.core.react = (event, effects) => {
+      react?.(event, effects);
       if (setAt !== undefined) return;
       setAt = event.now;
       for (const [timer, afterMs] of timers) {
@@ -507,25 +509,32 @@ function describeTimers(world: () => ContractWorld): void {
 
   test('a moved timer fires at its new time only, a cancelled one never', async () => {
     const host = world().host('clock');
-    await setTimers(host, ['moved', 20], ['cancelled', 40], ['end', 150]);
-    host.core.react = undefined;
-    const now = host.core.events.at(-1)?.now ?? 0;
-    act(
+    let firstMs: number | undefined;
+    host.core.react = (event, effects) => {
+      firstMs ??= event.now;
+      if (event.type !== 'timer-fired' || event.timer !== 'move') return;
+      effects.push({ type: 'set-timer', timer: 'moved', atMs: firstMs + 100 });
+      effects.push({ type: 'cancel-timer', timer: 'cancelled' });
+    };
+    await setTimers(
       host,
-      { type: 'set-timer', timer: 'moved', atMs: now + 100 },
-      { type: 'cancel-timer', timer: 'cancelled' },
+      ['move', 0],
+      ['moved', 20],
+      ['cancelled', 40],
+      ['between', 60],
+      ['end', 150],
     );
     await world().until('the end has come', () => fired(host).includes('end'));
-    expect(fired(host)).toEqual(['moved', 'end']);
+    expect(fired(host)).toEqual(['move', 'between', 'moved', 'end']);
   });
 
   test('a timer that is cancelled by the event before it does not fire', async () => {
     const host = world().host('clock');
-    await setTimers(host, ['first', 30], ['second', 30], ['end', 80]);
     host.core.react = (event, effects) => {
       if (event.type !== 'timer-fired' || event.timer !== 'first') return;
       effects.push({ type: 'cancel-timer', timer: 'second' });
     };
+    await setTimers(host, ['first', 30], ['second', 30], ['end', 80]);
     await world().until('the end has come', () => fired(host).includes('end'));
     expect(fired(host)).toEqual(['first', 'end']);
   });

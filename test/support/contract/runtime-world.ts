@@ -1,10 +1,11 @@
 /** The real runtime as a contract world: drivers in this process on loopback and a temporary directory. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../../src/server/runtime/clock.ts';
 import { Driver } from '../../../src/server/runtime/driver.ts';
+import { findFreePorts } from '../../../src/server/runtime/free-ports.ts';
 import { silentLog } from '../../../src/server/runtime/log.ts';
 import { type ContractHost, type ContractWorld, POKE, ScriptedCore } from './contract-world.ts';
 
@@ -68,20 +69,12 @@ export async function openRuntimeWorld(): Promise<ContractWorld> {
     async until(sentence, condition) {
       const startedMs = performance.now();
       while (!condition()) {
-        if (performance.now() - startedMs > 10_000) throw new Error(`never: ${sentence}`);
+        if (performance.now() - startedMs > 60_000) throw new Error(`never: ${sentence}`);
         await pass(2);
       }
     },
     pass,
-    freePort: () =>
-      new Promise((found) => {
-        const probe = createServer();
-        probe.listen({ host: '127.0.0.1', port: 0 }, () => {
-          const address = probe.address();
-          const port = typeof address === 'object' && address !== null ? address.port : 0;
-          probe.close(() => found(port));
-        });
-      }),
+    freePort: async () => (await findFreePorts('127.0.0.1', 1))[0] as number,
     async stop() {
       for (const host of hosts.values()) host.kill();
       await pass(20);

@@ -1,4 +1,5 @@
 /** The register as it must behave in every world: it passes under faults, and its planted bug is found. */
+
 import { describe, expect, test } from 'vitest';
 import {
   generatePlan,
@@ -11,6 +12,7 @@ import {
   type World,
   type WorldName,
 } from '../../../src/harness/index.ts';
+import { decidedResult } from '../decided.ts';
 
 export const settings = { now: () => Date.now(), commit: null };
 
@@ -49,9 +51,10 @@ export function describeRegister(
   world: WorldName,
   run: (isHasty: boolean) => Promise<RunOutcome> | RunOutcome,
 ): void {
+  const resultOf = (isHasty: boolean) => decidedResult(async () => (await run(isHasty)).result);
   describe(`a register in the ${world} world`, () => {
     test('passes under verified faults', async () => {
-      const { result } = await run(false);
+      const result = await resultOf(false);
       expect(result.reasons).toEqual([]);
       expect(result.verdict).toBe('pass');
       const healed = result.faults.filter(({ healVerified }) => healVerified !== undefined);
@@ -65,7 +68,7 @@ export function describeRegister(
     });
 
     test('is found to lose writes that it acknowledges too early', async () => {
-      const { result } = await run(true);
+      const result = await resultOf(true);
       expect(result.verdict).toBe('violation');
       expect(result.sentence).toContain('No order of the operations explains what clients read');
     });

@@ -45,7 +45,7 @@ describe('documents of the checkers', () => {
     if (prints !== undefined) expect(printed.trimEnd()).toBe(prints.trimEnd());
   });
 
-  test('all of them compile', { timeout: 60_000 }, () => {
+  test('all of them compile', () => {
     expect(complaintsAbout(snippets, folder)).toBe('');
   });
 });

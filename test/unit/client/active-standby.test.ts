@@ -132,26 +132,24 @@ describe('the elector', () => {
     return { client, ...candidacy };
   }
   async function happens(...expected: readonly string[]): Promise<void> {
-    await expect.poll(() => [...events], { timeout: 5000 }).toEqual(expected);
+    await expect.poll(() => [...events]).toEqual(expected);
     events.length = 0;
   }
 
   it('fences after a failure, not after a good end, and lets others try if it cannot', async () => {
     const first = await join('nn1');
     await happens('nn1 is active');
-    let isReachable = false;
     const reasons: unknown[] = [];
     const second = await join('nn2', {
       fence: async (earlier) => {
         events.push(`nn2 fences ${toText(earlier)}`);
-        if (!isReachable) throw new Error('no route to nn1');
+        if (reasons.length === 0) throw new Error('no route to nn1');
       },
       couldNotBecomeActive: (error) => reasons.push(error),
     });
     await happens('nn2 stands by');
     await first.quit({ needsFencing: true });
     await expect.poll(() => reasons).toEqual([new Error('no route to nn1')]);
-    isReachable = true;
     await happens('nn2 fences nn1', 'nn2 fences nn1', 'nn2 is active');
 
     const third = await join('nn3');
@@ -169,13 +167,16 @@ describe('the elector', () => {
   });
 
   it('has a process fenced that became active while it quit', async () => {
+    let isQuitting = false;
     const becomeActive = async () => {
       events.push('nn1 begins');
+      await expect.poll(() => isQuitting).toBe(true);
       await delay(300);
       events.push('nn1 is active');
     };
     const first = await join('nn1', { becomeActive });
     await happens('nn1 begins');
+    isQuitting = true;
     await first.quit();
     const second = await join('nn2');
     await happens('nn1 is active', 'nn2 fences nn1', 'nn2 is active');

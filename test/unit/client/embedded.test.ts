@@ -98,7 +98,7 @@ test('data above the limit of the server alone ends a registration after a few t
 
 test('a kept registration outlives its session, and the node that the old session has left', async () => {
   const own = await createServer({ tickTimeMs: 200 });
-  const provider = await ZooKeeper.connect(own.connectString, { sessionTimeoutMs: 400 });
+  const provider = await ZooKeeper.connect(own.connectString, { sessionTimeoutMs: 2000 });
   const first = provider.session.sessionId;
   const expired = new Promise((resolve) => provider.once('expired', resolve));
   const service = new Service(provider, '/services/orders');

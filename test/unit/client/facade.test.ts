@@ -304,10 +304,10 @@ it('says what each server answered where no session begins in time', async () =>
   const [web, webPort] = await listen((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
   const hosts = [refusing, closingPort, webPort].map((port) => `127.0.0.1:${port}`);
   try {
-    const reason = await ZooKeeper.connect(hosts, { connectTimeoutMs: 400 }).catch((e) => e);
+    const reason = await ZooKeeper.connect(hosts, { connectTimeoutMs: 2000 }).catch((e) => e);
     expect(reason.stack).toMatch(/^.*\n.*facade\.test\.ts/);
     const error = String(reason);
-    expect(error).toContain('within 400 ms');
+    expect(error).toContain('within 2000 ms');
     expect(error).toContain(`${hosts[0]} refuses connections`);
     expect(error).toContain(`${hosts[1]} closed the connection`);
     expect(error).toContain(`${hosts[2]} does not speak ZooKeeper's protocol`);

@@ -39,13 +39,13 @@ test('many processes ask at once, and no id is given twice', async () => {
 
 test('without ZooKeeper ids go on until the lease may have ended, and again after it is back', async () => {
   const server = await createServer({ tickTimeMs: 200 });
-  const client = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 1000 });
+  const client = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 3000 });
   const maker = new Snowflake(client, '/ids');
   const first = await maker.next();
   await server.kill();
   expect(await maker.next()).toBeGreaterThan(first);
   const nowMs = Date.now();
-  const clock = vi.spyOn(Date, 'now').mockReturnValue(nowMs + 2000);
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(nowMs + 6000);
   const refused = maker.next({ timeoutMs: 100 });
   await expect(refused).rejects.toThrow(NoIdError);
   await expect(refused).rejects.toThrow(/no id of \/ids: .* no server answered within 100 ms/);
@@ -62,13 +62,14 @@ test('without ZooKeeper ids go on until the lease may have ended, and again afte
 
 test('release ends also where no server answers or the session has expired', async () => {
   const server = await createServer({ tickTimeMs: 200 });
-  const client = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 1000 });
+  const client = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 3000 });
   const unanswered = new Snowflake(client, '/ids');
   const expired = new Snowflake(client, '/ids');
   await Promise.all([unanswered.next(), expired.next()]);
+  const hasExpired = new Promise((resolve) => client.once('expired', resolve));
   await server.kill();
   await unanswered.release({ timeoutMs: 50 });
-  await new Promise((wait) => setTimeout(wait, 2500));
+  await hasExpired;
   await server.start();
   await expired.release();
   expect(await expired.next()).toBeGreaterThan(0n);

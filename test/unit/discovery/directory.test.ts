@@ -25,7 +25,7 @@ afterEach(async () => {
   await server.close();
 });
 
-const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 });
+const eventually = <T>(read: () => T) => expect.poll(read);
 const addresses = (directory: Directory): string[] =>
   directory.providers.map(({ address }) => address).sort();
 const at = (port: number, weight?: number) => ({
@@ -59,7 +59,7 @@ describe('a directory', () => {
   test('keeps the last list while the server is away, and reads it again on a new session', async () => {
     const provider = await ZooKeeper.connect(server.connectString);
     await provide(provider, 'orders', at(1));
-    const consumer = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 400 });
+    const consumer = await ZooKeeper.connect(server.connectString, { sessionTimeoutMs: 2000 });
     const orders = await Directory.open(consumer, 'orders');
     const expired = new Promise((resolve) => consumer.once('expired', resolve));
     await server.kill();

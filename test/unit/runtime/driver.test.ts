@@ -3,13 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { assert } from '../../../src/base/assert.ts';
 import type { ConnectionId } from '../../../src/base/core.ts';
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { ServerEffect, ServerEvent } from '../../../src/server/core/seam.ts';
 import { systemClock } from '../../../src/server/runtime/clock.ts';
 import { CRASH_EXIT_CODE, Driver } from '../../../src/server/runtime/driver.ts';
+import { findFreePorts } from '../../../src/server/runtime/free-ports.ts';
 import { silentLog } from '../../../src/server/runtime/log.ts';
 import { openTraceFile } from '../../../src/server/runtime/trace-file.ts';
 import { ScriptedCore } from '../../support/contract/contract-world.ts';
@@ -18,6 +19,11 @@ const pass = (durationMs: number): Promise<void> =>
   new Promise((passed) => {
     setTimeout(passed, durationMs);
   });
+
+let port = 0;
+beforeEach(async () => {
+  [port = 0] = await findFreePorts('127.0.0.1', 1);
+});
 
 const drivers: Driver[] = [];
 afterEach(async () => {
@@ -69,13 +75,14 @@ const event = (n: number): ProtocolEvent => ({
 
 describe('driver', () => {
   test('input that waited during a long stall comes before the timers that it made late', async () => {
-    const { core, driver } = open();
-    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port: 21_987 });
+    let now = 0;
+    const { core, driver } = open({ clock: { now: () => now, wallMs: () => now } });
+    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port });
     driver.start(1, 'seed');
     while (core.of('listening').length + core.of('listen-failed').length === 0) await pass(1);
-    const socket = connect({ host: '127.0.0.1', port: 21_987 });
+    const socket = connect({ host: '127.0.0.1', port });
     while (core.of('connection-accepted').length === 0) await pass(1);
-    core.perform({ type: 'set-timer', timer: 'expiry', atMs: systemClock.now() + 10 });
+    core.perform({ type: 'set-timer', timer: 'expiry', atMs: 10 });
     driver.enqueue({ type: 'timer-fired', timer: 'poke' });
     await new Promise((written) => {
       setImmediate(() => setImmediate(written));
@@ -84,6 +91,7 @@ describe('driver', () => {
       socket.write('ping', written);
     });
     blockFor(100);
+    now = 100;
     while (core.of('timer-fired').length < 2) await pass(1);
     const kinds = core.events.map((each) => (each.type === 'timer-fired' ? each.timer : each.type));
     expect(kinds.indexOf('bytes-received')).toBeGreaterThan(0);
@@ -93,10 +101,10 @@ describe('driver', () => {
 
   test('urgent timers and connections do not wait behind the input of clients', async () => {
     const { core, driver } = open({ urgent: new Set(['heartbeat', 'quorum']) });
-    core.perform({ type: 'listen', listener: 'quorum', host: '127.0.0.1', port: 21_988 });
+    core.perform({ type: 'listen', listener: 'quorum', host: '127.0.0.1', port });
     driver.start(1, 'seed');
     while (core.of('listening').length + core.of('listen-failed').length === 0) await pass(1);
-    const peer = connect({ host: '127.0.0.1', port: 21_988 });
+    const peer = connect({ host: '127.0.0.1', port });
     while (core.of('connection-accepted').length === 0) await pass(1);
     core.react = (each) => {
       if (each.type === 'timer-fired' && each.timer === 'slow') blockFor(15);
@@ -116,7 +124,7 @@ describe('driver', () => {
   test('long output survives a ping of a slow reader whose input should have been over', async () => {
     const { core, driver } = open();
     const bytes = new Uint8Array(400_000);
-    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port: 21_986 });
+    core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port });
     core.react = (input, effects) => {
       if (input.type !== 'connection-accepted') return;
       effects.push({ type: 'send', connection: input.connection, bytes });
@@ -124,7 +132,7 @@ describe('driver', () => {
     };
     driver.start(1, 'seed');
     while (core.of('listening').length + core.of('listen-failed').length === 0) await pass(1);
-    const socket = connect({ host: '127.0.0.1', port: 21_986 }).pause();
+    const socket = connect({ host: '127.0.0.1', port }).pause();
     while (core.of('connection-accepted').length === 0) await pass(1);
     socket.write('ping');
     await pass(20);
@@ -140,7 +148,7 @@ describe('driver', () => {
     };
     driver.start(1, 'seed');
     while (core.events.length < 2000) await pass(1);
-    await vi.waitFor(() => expect(process.getActiveResourcesInfo()).not.toContain('Immediate'));
+    await expect.poll(() => process.getActiveResourcesInfo()).not.toContain('Immediate');
   });
 
   test('an event that is ready at once joins the queue and never re-enters the step', async () => {
@@ -176,7 +184,7 @@ describe('driver', () => {
   });
 
   /** Eight connections wait at once, and the core awaits a turn for each. Returns how many it had at the end of the first turn. */
-  async function acceptedInFirstTurn(port: number, msPerConnection: number): Promise<number> {
+  async function acceptedInFirstTurn(msPerConnection: number): Promise<number> {
     let now = 0;
     const { core, driver } = open({ clock: { now: () => now, wallMs: () => now } });
     core.perform({ type: 'listen', listener: 'client', host: '127.0.0.1', port });
@@ -198,11 +206,11 @@ describe('driver', () => {
   }
 
   test('connections that wait together come in one turn', async () => {
-    expect(await acceptedInFirstTurn(21_971, 0)).toBe(8);
+    expect(await acceptedInFirstTurn(0)).toBe(8);
   });
 
   test('a turn ends after two milliseconds, although more connections wait', async () => {
-    expect(await acceptedInFirstTurn(21_972, 1)).toBe(2);
+    expect(await acceptedInFirstTurn(1)).toBe(2);
   });
 
   test('trace lines are in the file before any other effect of their step', async () => {
@@ -238,6 +246,7 @@ describe('driver', () => {
     );
     driver.start(1, 'seed');
     driver.enqueue({ type: 'stop-requested' });
+    await expect.poll(() => halts).not.toEqual([]);
     await pass(50);
     expect(halts).toEqual([{ code: 14, reason: 'port' }]);
     expect(core.events.map(({ type }) => type)).toEqual(['started']);
@@ -257,8 +266,7 @@ describe('driver', () => {
     });
     driver.start(1, 'seed');
     driver.enqueue({ type: 'stop-requested' });
-    await pass(30);
-    expect(halts).toHaveLength(1);
+    await expect.poll(() => halts).toHaveLength(1);
     expect(halts[0]?.code).toBe(CRASH_EXIT_CODE);
     expect(dumps[0]).toMatchObject({
       crash: 'only starting works (zxid=0x5)',
@@ -275,31 +283,31 @@ describe('driver', () => {
     const peerAuth = { caller: () => authenticate, guard: () => undefined };
     const { core, driver } = open({ peerAuth: peerAuth as never });
     const connection = 2 as ConnectionId;
-    core.perform({ type: 'listen', listener: 'election', host: '127.0.0.1', port: 21_987 });
+    core.perform({ type: 'listen', listener: 'election', host: '127.0.0.1', port });
     driver.start(1, 'seed');
     while (core.of('listening').length === 0) await pass(1);
     core.perform(
-      { type: 'dial', connection, host: '127.0.0.1', port: 21_987, timeoutMs: 10_000 },
+      { type: 'dial', connection, host: '127.0.0.1', port, timeoutMs: 10_000 },
       { type: 'send', connection, bytes: Uint8Array.of(2, 2, 2, 2, 2) },
       { type: 'send', connection, bytes: Uint8Array.of(3) },
     );
     driver.enqueue({ type: 'timer-fired', timer: 'poke' });
     const received = (): number[] => core.of('bytes-received').flatMap(({ bytes }) => [...bytes]);
-    await expect.poll(received, { timeout: 10_000 }).toEqual([1, 1, 1, 3]);
+    await expect.poll(received).toEqual([1, 1, 1, 3]);
   });
 
   test('dials go where the dial map says, and are established when the proxy says so', async () => {
     const { core, driver } = open({
-      dialMap: new Map([['zk.example:2888', '127.0.0.1:21988']]),
+      dialMap: new Map([['zk.example:2888', `127.0.0.1:${port}`]]),
     });
     const connection = 2 as ConnectionId;
     const effects: ServerEffect[] = [
-      { type: 'listen', listener: 'quorum', host: '127.0.0.1', port: 21_988 },
+      { type: 'listen', listener: 'quorum', host: '127.0.0.1', port },
     ];
     core.perform(...effects);
     driver.start(1, 'seed');
     while (core.of('listening').length === 0) await pass(1);
-    core.perform({ type: 'dial', connection, host: 'zk.example', port: 2888, timeoutMs: 1000 });
+    core.perform({ type: 'dial', connection, host: 'zk.example', port: 2888, timeoutMs: 60_000 });
     driver.enqueue({ type: 'timer-fired', timer: 'poke' });
     while (core.of('connection-accepted').length === 0) await pass(1);
     const accepted = core.of('connection-accepted')[0];

@@ -13,9 +13,7 @@ test('an ensemble outlives its leader, and leaves nothing behind', async () => {
   await first?.kill();
   expect(first?.role).toBe('stopped');
   // A call that was in flight when its server died may be refused: ask until one is answered.
-  await expect
-    .poll(async () => (await client.sync('/kept')).zxid, { timeout: 10_000 })
-    .toBeDefined();
+  await expect.poll(async () => (await client.sync('/kept')).zxid).toBeDefined();
   await client.setData('/kept', 'after');
   expect(ensemble.leader?.sid).not.toBe(first?.sid);
 

@@ -82,7 +82,10 @@ describe('a snapshot over HTTP', () => {
     });
     const members = await Promise.all(
       servers.map(({ sid }) =>
-        runTestServer({ admin: testAdmin }, { sid, servers, tickTimeMs: 500 }),
+        runTestServer(
+          { admin: testAdmin },
+          { sid, servers, tickTimeMs: 500, initLimit: 60, syncLimit: 60 },
+        ),
       ),
     );
     const all = members.map(({ connectString }) => connectString).join();
@@ -103,7 +106,8 @@ describe('a snapshot over HTTP', () => {
     }
     for (const { connectString } of members) {
       const next = await ZooKeeper.connect(connectString, { connectTimeoutMs: 60_000 });
-      await next.sync('/a');
+      // The last restore ends the term of the leader, and a member serves until it hears of that.
+      await expect.poll(() => next.sync('/a')).toBeDefined();
       expect(Buffer.from((await next.getData('/a')).data ?? []).toString()).toBe('old');
       await next.create('/b-', null, { mode: 'persistentSequential' });
       await next.close();

@@ -1,18 +1,36 @@
-import { setTimeout } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { type EventLoopUtilization, performance } from 'node:perf_hooks';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { SpareTime } from '../../../src/server/runtime/spare-time.ts';
 
+// The tests set both meters. The real ones also count the garbage collector's threads and waits for a busy host.
+let [activeMs, idleMs] = [0, 0];
+beforeEach(() => {
+  vi.spyOn(process, 'cpuUsage').mockImplementation((since) => ({
+    user: 1000 * activeMs - (since?.user ?? 0),
+    system: 0,
+  }));
+  vi.spyOn(performance, 'eventLoopUtilization').mockImplementation(
+    (since?: EventLoopUtilization) => {
+      const [active, idle] = [activeMs - (since?.active ?? 0), idleMs - (since?.idle ?? 0)];
+      return { active, idle, utilization: active / (active + idle) };
+    },
+  );
+});
+
 function work(ms: number): void {
-  const endMs = process.cpuUsage().user / 1000 + ms;
-  while (process.cpuUsage().user / 1000 < endMs);
+  activeMs += ms;
 }
 
-test('a thread that works all the time has none to spare, until it waits again', async () => {
+function sleep(ms: number): void {
+  idleMs += ms;
+}
+
+test('a thread that works all the time has none to spare, until it waits again', () => {
   const spareTime = new SpareTime();
   expect(spareTime.hasSome).toBe(true);
   work(30);
   expect(spareTime.hasSome).toBe(false);
-  await setTimeout(500);
+  sleep(500);
   expect(spareTime.hasSome).toBe(true);
 });
 
@@ -24,10 +42,10 @@ test('time for flushes is not work', () => {
 });
 
 /** Another thread does twenty flushes, while this one does something else. */
-async function handOver(spareTime: SpareTime, meanwhile: () => unknown): Promise<void> {
+function handOver(spareTime: SpareTime, meanwhile: () => unknown): void {
   for (let count = 0; count < 20; count++) {
     const ended = spareTime.handedOver();
-    await meanwhile();
+    meanwhile();
     ended();
   }
 }
@@ -44,10 +62,10 @@ function ownFlushes(spareTime: SpareTime): number {
   return count;
 }
 
-test('a busy thread that only sleeps during the flushes of another one does the next ones itself', async () => {
+test('a busy thread that only sleeps during the flushes of another one does the next ones itself', () => {
   const spareTime = new SpareTime();
-  await handOver(spareTime, () => setTimeout(20));
+  handOver(spareTime, () => sleep(20));
   expect(ownFlushes(spareTime)).toBe(12);
-  await handOver(spareTime, () => work(1));
+  handOver(spareTime, () => work(1));
   expect(ownFlushes(spareTime)).toBe(0);
 });
