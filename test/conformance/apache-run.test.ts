@@ -14,7 +14,16 @@ const folder = mkdtempSync(join(tmpdir(), 'umpire-apache-run-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const run = (...argv: readonly string[]) =>
-  runDecided(folder, ['run', '--workload', 'register', '--time-limit', '3s', ...argv]);
+  runDecided(folder, [
+    'run',
+    '--workload',
+    'register',
+    '--seed',
+    '5eed',
+    '--time-limit',
+    '3s',
+    ...argv,
+  ]);
 
 test.skipIf(missing !== undefined)(
   'an unpacked distribution runs, and the result names its version',

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { sweep } from '../../src/harness/world/container/docker.ts';
@@ -115,9 +115,15 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
     };
     const [dead, living] = [`test-dead-${process.pid}`, `test-living-${process.pid}`];
     const { ownerOf } = await import('../../src/harness/world/container/labels.ts');
-    await network(dead, 'an-earlier-boot/1/1');
+    await network(dead, ownerOf(process.pid));
     await network(living, ownerOf(process.pid));
     try {
+      // Tests beside this one sweep too. So only this sweep is told that the owner is dead.
+      const listed = await docker.listNetworks({ filters: { label: [RUN_LABEL] } });
+      for (const { Labels } of listed) {
+        if (Labels?.[RUN_LABEL] === dead) Labels[OWNER_LABEL] = 'an-earlier-boot/1/1';
+      }
+      vi.spyOn(docker, 'listNetworks').mockResolvedValueOnce(listed);
       const swept = await sweep(docker);
       expect(swept.networks).toContain(`umpire-${dead}`);
       expect(await namesOf(sandbox.engine, (run) => run === dead)).toEqual([]);

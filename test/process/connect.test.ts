@@ -45,7 +45,7 @@ async function startEnsemble(name: string, bugs: readonly string[] = []): Promis
     writeFileSync(join(own, 'data/myid'), `${id}\n`);
     writeFileSync(
       join(own, 'zoo.cfg'),
-      `tickTime=500\ninitLimit=10\nsyncLimit=5\ndataDir=data\n${members.join('')}`,
+      `tickTime=500\ninitLimit=20\nsyncLimit=10\ndataDir=data\n${members.join('')}`,
     );
     const log = openSync(join(own, 'log'), 'a');
     spawn('sh', ['-c', start.replaceAll('{id}', `${id}`)], { stdio: ['ignore', log, log] });
@@ -77,7 +77,16 @@ afterAll(async () => {
 });
 
 const testFor = (connect: string, ...argv: readonly string[]) =>
-  runDecided(folder, ['test', '--connect', connect, '--time-limit', '5s', ...argv]);
+  runDecided(folder, [
+    'test',
+    '--connect',
+    connect,
+    '--seed',
+    '5eed',
+    '--time-limit',
+    '5s',
+    ...argv,
+  ]);
 
 const names = async (): Promise<readonly string[]> => (await client.getChildren('/')).children;
 

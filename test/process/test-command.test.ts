@@ -14,7 +14,7 @@ const umpire = (...argv: readonly string[]): Promise<Finished> => runUmpire(fold
 /** Runs again where the host was too busy for a verdict. */
 const decided = (...argv: readonly string[]): Promise<Finished> => runDecided(folder, argv);
 
-const short = ['--world', 'process', '--time-limit', '3s'];
+const short = ['--world', 'process', '--seed', '5eed', '--time-limit', '3s'];
 
 test('init writes a file to start from, and never replaces one', async () => {
   const written = await umpire('init');
@@ -35,7 +35,8 @@ test('its test passes', async () => {
 test('the bug that it offers is found; the stored run can be judged and replayed', async () => {
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace('hasBug = false', 'hasBug = true'));
-  const broken = await decided('test', ...short, '--nemesis', 'kill-all');
+  // A crash may come when no write is at risk. This plan has six.
+  const broken = await decided('test', ...short.with(-1, '15s'), '--nemesis', 'kill-all');
   expect(broken.output).toContain('found by linearizability');
   expect(broken.exitCode).toBe(1);
   const checked = await umpire('check', 'store/latest');

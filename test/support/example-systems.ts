@@ -13,6 +13,8 @@ export interface ExampleSystem {
   readonly workload: string;
   /** Default: `test`. */
   readonly command?: 'compare';
+  /** For a file that names no seed. A drawn plan may have no fault at a useful moment. */
+  readonly seed?: string;
   readonly programs: readonly string[];
   readonly needsNamespaces?: true;
   readonly verdict: 'pass' | 'violation';
@@ -50,6 +52,7 @@ export const exampleSystems: readonly ExampleSystem[] = [
   { ...postgresql, file: 'postgresql-ids', workload: 'ids', ...givesTwice },
   {
     file: 'redlock',
+    seed: '5eed',
     workload: 'lock',
     programs: redis,
     verdict: 'violation',
@@ -74,10 +77,11 @@ export const exampleSystems: readonly ExampleSystem[] = [
   { ...sentinel, workload: 'plain', verdict: 'violation', says: /\d+ is lost/ },
   { ...sentinel, workload: 'wait', ...passes },
   { ...sentinel, file: 'redis-ids', workload: 'ids', ...givesTwice },
-  { file: 'etcd', workload: 'register', programs: ['etcd'], ...passes },
-  { file: 'etcd-discovery', workload: 'discovery', programs: ['etcd'], ...passes },
+  { file: 'etcd', seed: '5eed', workload: 'register', programs: ['etcd'], ...passes },
+  { file: 'etcd-discovery', seed: '5eed', workload: 'discovery', programs: ['etcd'], ...passes },
   {
     file: 'serf',
+    seed: '5eed',
     workload: 'discovery',
     command: 'compare',
     programs: ['serf'],
@@ -127,13 +131,14 @@ export async function runExample(example: ExampleSystem, store: string): Promise
 
 /** `umpire test`, as a user runs it. */
 async function runOnce(
-  { file, workload, command }: ExampleSystem,
+  { file, workload, command, seed }: ExampleSystem,
   store: string,
 ): Promise<ExampleRun> {
   const startMs = performance.now();
   const path = `examples/systems/${file}.ts`;
   const verb = command === undefined ? ['test', path] : [command, '--systems', path];
   const argv = [...verb, '--workload', workload, '--out', store, '--json', '--quiet'];
+  if (seed !== undefined) argv.push('--seed', seed);
   const child = spawn(process.execPath, [...commandLineArguments, ...argv], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });

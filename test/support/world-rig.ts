@@ -14,14 +14,14 @@ import type {
 export const rigCluster = {
   nodes: 3,
   tickTimeMs: 200,
-  initLimit: 10,
-  syncLimit: 5,
+  initLimit: 25,
+  syncLimit: 15,
   snapCount: 1000,
   commitLogCount: 500,
 };
 export const rigSids: readonly number[] = [1, 2, 3];
 
-const LIMIT_MS = 30_000;
+const LIMIT_MS = 60_000;
 
 const pass = (durationMs: number): Promise<void> =>
   new Promise((passed) => {

@@ -148,8 +148,9 @@ export function registerWorkload(options: RegisterOptions): Workload {
         const draws = prng(`client/${id}`);
         const ops = Array.from({ length: Math.ceil(timeLimitMs / 50) }, (_each, index) => {
           const common = { id: `c${id}-${index}`, after: draws.int(20, 100) };
-          // Rare writes: what was lost must be read before something else is written.
-          if (!draws.chance(60)) return { ...common, f: 'read' };
+          // With the bug, only the first operations write: a later write could hide what a crash has lost.
+          const isWrite = options.isHasty ? index < 3 : draws.chance(60);
+          if (!isWrite) return { ...common, f: 'read' };
           return { ...common, f: 'write', value: common.id };
         });
         return { id, ops };
