@@ -1,17 +1,15 @@
 /** An unusual engine is used if a run can work in it. Any other gives a reason to use processes. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import Module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { missingPackages } from '../../src/harness/optional-packages.ts';
 import type { WorldPlan } from '../../src/harness/runner/index.ts';
 import type { World } from '../../src/harness/world/world.ts';
 import { makeZooKeeperEngine } from '../../src/systems/zookeeper/engine.ts';
 import type * as RealWorlds from '../../src/systems/zookeeper/real-worlds.ts';
-import { MockEngine, type Quirks } from '../support/container/mock-engine.ts';
-import { rigCluster } from '../support/world-rig.ts';
-
-vi.mock('../../src/harness/optional-packages.ts', { spy: true });
+import { KERNEL_CLOCKS, MockEngine, type Quirks } from '../support/container/mock-engine.ts';
+import { rigCluster, WorldRig } from '../support/world-rig.ts';
 
 interface Host {
   readonly engine: MockEngine;
@@ -127,9 +125,28 @@ test.each<[string, Quirks, RegExp, string?]>([
   },
 );
 
+test('a clock is compared with the kernel that its server runs on', async () => {
+  const { engine, makeWorld } = await hostWith({});
+  const rig = new WorldRig(await makeWorld());
+  await start(rig.world);
+  await rig.inject({ action: 'set-clock', node: 1, offsetMs: 3000 });
+  const [, server] = [...engine.containers].find(([name]) => name.endsWith('-1')) ?? [];
+  const directory = server?.HostConfig?.Binds?.[0]?.split(':')[0] as string;
+  const { monotonicMs, wallMs } = KERNEL_CLOCKS;
+  const event = { incarnation: 1, now: monotonicMs + 7, wallMs: wallMs + 3007 };
+  writeFileSync(join(directory, 'trace.ndjson'), `${JSON.stringify(event)}\n`);
+  const { wallOffsetMs } = await rig.probe({ probe: 'clock', node: 1 });
+  await rig.stop();
+  expect(wallOffsetMs).toBe(3000);
+});
+
 test('missing packages are a reason', async () => {
   const { why } = await hostWith({});
-  vi.mocked(missingPackages).mockReturnValueOnce(['dockerode@4']);
+  const loader = Module as unknown as { _resolveFilename: (...args: unknown[]) => string };
+  const resolve = loader._resolveFilename;
+  vi.spyOn(loader, '_resolveFilename').mockImplementation((name, ...rest) =>
+    resolve(name === 'dockerode' ? 'not-installed' : name, ...rest),
+  );
   expect(await why()).toBe('packages are missing: npm install dockerode@4');
 });
 

@@ -1,19 +1,16 @@
-/** Clock faults of this project's servers on a host without libfaketime. */
+/** Clock faults of this project's servers, which need no libfaketime, and of other programs. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
+import type { System } from '../../src/harness/system.ts';
+import { faketimeClock } from '../../src/harness/world/process/clock-fault.ts';
 import { nodeClock } from '../../src/harness/world/process/node-clock.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { openServerBundle } from '../support/process/server-bundle.ts';
 import { rigCluster, run, until, WorldRig } from '../support/world-rig.ts';
-
-vi.mock('node:fs', async (original) => {
-  const fs = await original<typeof import('node:fs')>();
-  return { ...fs, existsSync: (path: string) => !path.includes('faketime') && fs.existsSync(path) };
-});
 
 const DAY_MS = 86_400_000;
 const bundle = await openServerBundle();
@@ -37,8 +34,22 @@ test('every way to ask Date for the time is moved, and given dates are not', () 
   expect(kept).toEqual([5, true, true]);
 });
 
+test('libfaketime moves the clock of another program', (context) => {
+  const clock = faketimeClock(bundle.directory()) ?? context.skip('libfaketime is not installed');
+  clock.set({ offsetMs: 3 * DAY_MS, ratePerMille: 1000, ageMs: 0 });
+  const seconds = execFileSync('date', ['+%s'], { env: clock.environment(), encoding: 'utf8' });
+  expect(daysAhead(1000 * Number(seconds))).toBe(3);
+});
+
 test('offset and rate outlast a restart, reach the data, and heal', async () => {
-  const system = umpireProcesses(bundle.serverFile);
+  const own = umpireProcesses(bundle.serverFile);
+  const system: System = {
+    ...own,
+    program(...args) {
+      const program = own.program?.(...args) ?? { command: [] };
+      return { ...program, environment: { ...program.environment, LD_PRELOAD: '' } };
+    },
+  };
   const cluster = { ...rigCluster, nodes: 1 };
   const rig = new WorldRig(new ProcessWorld({ cluster, seed: '5eed', system }));
   const awaitOffset = (isRight: (offsetMs: number) => boolean): Promise<void> =>

@@ -26,6 +26,9 @@ export interface Quirks {
   readonly publishesNothing?: boolean;
 }
 
+/** The engine has a kernel of its own, as in a virtual machine. */
+export const KERNEL_CLOCKS = { monotonicMs: 1000, wallMs: 5_000_000 };
+
 const STDOUT = 1;
 const STDERR = 2;
 
@@ -90,7 +93,7 @@ export class MockEngine {
       case 'GET /images/json':
         return [200, []];
       case 'GET /containers/json':
-        return [200, [...this.containers].map(([Id, { Labels }]) => ({ Id, Labels, Names: [] }))];
+        return [200, this.#list(query.get('filters') ?? '{}')];
       case 'POST /networks/create':
         return [201];
       case 'POST /build':
@@ -103,6 +106,15 @@ export class MockEngine {
     }
     if (kind !== 'images') return this.#aboutContainer(name, verb);
     return this.#quirks.lacksImages && !this.#images.has(name) ? [404] : [200, { Id: name }];
+  }
+
+  /** A watchdog removes all that is listed, so the filter for its run has to work. */
+  #list(filters: string): unknown[] {
+    const { label = [] } = JSON.parse(filters) as { readonly label?: readonly string[] };
+    const [key = '', value] = label[0]?.split('=') ?? [];
+    return [...this.containers]
+      .filter(([, { Labels }]) => value === undefined || Labels?.[key] === value)
+      .map(([Id, { Labels }]) => ({ Id, Labels, Names: [] }));
   }
 
   #aboutContainer(name: string, verb = 'remove'): [number, unknown?] {
@@ -144,7 +156,9 @@ export class MockEngine {
       if (task === 'drop' || task === 'accept') this.#isCut = task === 'drop';
       const { links } = this.#quirks;
       const isReached = links === undefined ? !this.#isCut : links === 'always open';
-      socket.write(frame(STDOUT, JSON.stringify({ id, isReached, examined: {} })));
+      socket.write(
+        frame(STDOUT, JSON.stringify({ id, isReached, examined: {}, clocks: KERNEL_CLOCKS })),
+      );
     });
   }
 }

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { testbed } from '../../src/cli/testbed.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import { engineMissing } from '../support/container/sandbox.ts';
+import { rigCluster, rigSids, run, WorldRig } from '../support/world-rig.ts';
+
+test.for(['process', 'container'] as const)(
+  'two %s worlds of one process have their own data and their own planted bugs',
+  async (name, context) => {
+    if (name === 'container' && engineMissing !== undefined) context.skip(engineMissing);
+    const deletesWrongVersion = async (zoo: readonly string[]): Promise<boolean> => {
+      const plan = { cluster: rigCluster, seed: '5eed', workload: 'register', zoo };
+      const rig = new WorldRig(await testbed.makeWorld(name, plan, () => {}));
+      try {
+        await rig.start();
+        const client = rig.client(1, rigSids);
+        expect(await run(client, zk.create('/a', new Uint8Array()))).toMatchObject({ ok: true });
+        return (await run(client, zk.delete('/a', 7))).ok;
+      } finally {
+        await rig.stop();
+      }
+    };
+    const zoos = [[], ['delete-ignores-version']];
+    expect(await Promise.all(zoos.map(deletesWrongVersion))).toEqual([false, true]);
+  },
+);
