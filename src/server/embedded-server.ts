@@ -17,7 +17,10 @@ export interface EmbeddedOptions {
   readonly dataDir?: string;
   /** Default 127.0.0.1. */
   readonly host?: string;
-  /** Default 500. Sessions may last from 2 to 20 ticks without a sign of life, so from 1 to 10 seconds. */
+  /**
+   * Default 500. Sessions may last from 2 to 20 ticks without a sign of life. Without this option, `createServer`
+   * grants from 1 to 60 seconds.
+   */
   readonly tickTimeMs?: number;
   /** Four-letter words that are answered; default all. */
   readonly fourLetterWords?: readonly string[];
@@ -83,7 +86,11 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
   const [freePort = 0] = options.port === undefined ? await findFreePorts(host, 1) : [];
   const directory = openDirectory(options.dataDir);
   const config = embeddedConfig(options, 1, directory.path, host, options.port ?? freePort, []);
-  const server = new ServerInProcess(config, options, { remove: directory.remove });
+  // The default tick is short so that tests are quick. It must not cut the sessions that a usual server grants.
+  const maxSessionTimeoutMs = 20 * (options.tickTimeMs ?? defaultConfig.tickTimeMs);
+  const server = new ServerInProcess({ ...config, maxSessionTimeoutMs }, options, {
+    remove: directory.remove,
+  });
   try {
     await server.start();
   } catch (error) {

@@ -44,7 +44,6 @@ export function loadServerConfig(path: string): LoadedConfig {
       hasDynamicFile = true;
       return readText(resolve(name), 'the dynamic configuration file');
     },
-    readLoginConfig: (name) => readText(resolve(name), 'the login configuration file'),
     readMyId: (dataDir) => readMyId(dataDir),
   });
   if (hasDynamicFile && loaded.config.reconfig === undefined) {
@@ -53,12 +52,16 @@ export function loadServerConfig(path: string): LoadedConfig {
   return loaded;
 }
 
+function readLoginFile(name: string): string {
+  return readText(resolve(name), 'the login configuration file');
+}
+
 export interface ConfigSources {
   /** Shown in messages. Relative paths are resolved against the working directory, as upstream. */
   readonly file: string;
   readonly readDynamicConfig: (name: string) => string;
-  /** The file that names the users for SASL. */
-  readonly readLoginConfig: (name: string) => string;
+  /** The file that names the users for SASL. By default it is read from the disk. */
+  readonly readLoginConfig?: (name: string) => string;
   readonly readMyId: (dataDir: string) => string;
 }
 
@@ -130,7 +133,7 @@ export function parseServerConfig(text: string, sources: ConfigSources): LoadedC
     ...(secure.clients && { clients: secure.clients }),
     ...readPeerTls(entries, config),
   };
-  const peerAuth = readPeerAuth(entries, membership, sources.readLoginConfig);
+  const peerAuth = readPeerAuth(entries, membership, sources.readLoginConfig ?? readLoginFile);
   const http = readHttpSettings(entries);
   checkElectionAlgorithm(entries);
   checkUnreadSettings(entries);
@@ -225,7 +228,7 @@ function sessionTimeouts(
 function saslUsers(entries: ConfigEntries, sources: ConfigSources): ReadonlyMap<string, string> {
   const file = entries.text(LOGIN_CONFIG);
   if (file === undefined) return defaultConfig.saslUsers;
-  const read = readLoginSection(sources.readLoginConfig(file), 'Server');
+  const read = readLoginSection((sources.readLoginConfig ?? readLoginFile)(file), 'Server');
   if (!read.ok) {
     const whatToDo = `correct ${file}, or remove the line to run without SASL`;
     entries.fail(LOGIN_CONFIG, `${file}: ${read.problem}`, whatToDo);
