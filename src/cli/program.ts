@@ -68,7 +68,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   // Commander answers `help COMMAND` without entering that command.
   if (argv.slice(0, 2).includes('help')) await loadAllOptions(program);
   try {
-    await program.parseAsync([...argv], { from: 'user' });
+    await program.parseAsync(withZooRun(argv), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     // Commander throws for help and version too. These are not errors.
@@ -82,6 +82,14 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
     throw usageErrorOf(error, program, argv);
   }
   return exitCode;
+}
+
+/** `zoo` with an option that only `zoo run` has means `zoo run`. This form is deprecated. */
+function withZooRun(argv: readonly string[]): readonly string[] {
+  const [command, ...rest] = argv;
+  const isBare = command === 'zoo' && !['run', 'matrix', 'shrink', 'help'].includes(rest[0] ?? '');
+  const hasOption = rest.some((word) => /^--(world|times)(=|$)/.test(word));
+  return isBare && hasOption ? ['zoo', 'run', ...rest] : argv;
 }
 
 async function withShell(

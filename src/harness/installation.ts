@@ -27,7 +27,7 @@ const withoutScript: ReadonlySet<string> = new Set([
 export function commandLine(command: string, options = ''): string {
   if (isBuilt) return `npx umpire ${command} ${options}`.trimEnd();
   if (withoutScript.has(command)) {
-    return `npm run jepsen -- ${command} ${options}`.trimEnd();
+    return `npm run umpire -- ${command} ${options}`.trimEnd();
   }
   const script = command === 'run' ? 'jepsen' : command;
   return options === '' ? `npm run ${script}` : `npm run ${script} -- ${options}`;

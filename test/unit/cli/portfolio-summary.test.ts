@@ -9,6 +9,6 @@ it('names the command that repeats one run', () => {
   expect(oneRunCommand({ seed: '5eed', budget: '10m' }, 17)).not.toContain('--budget');
   expect(oneRunCommand({ seed: '5eed' }, 17)).toContain('--seed 5eed --runs 18 --shard 18/18');
   expect(oneRunCommand({ seed: '5eed', tolerance: '3' }, 17)).toBe(
-    'npm run jepsen -- campaign --tolerance 3 --seed 5eed',
+    'npm run umpire -- campaign --tolerance 3 --seed 5eed',
   );
 });

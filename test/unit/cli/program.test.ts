@@ -49,7 +49,7 @@ describe('command line', () => {
   it.each([
     [['serve', 'store'], /npm run serve -- --help/],
     [['server', 'start', '--server', '3'], /Did you mean --servers\?/],
-    [['server', 'stop', '--when', 'now'], /npm run jepsen -- server stop --help/],
+    [['server', 'stop', '--when', 'now'], /npm run umpire -- server stop --help/],
     [['--nodes'], /npm run jepsen -- run --help/],
     [['run', '--what'], /npm run jepsen -- run --help/],
     [['xyzxyz'], /npm run jepsen -- --help/],

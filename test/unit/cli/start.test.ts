@@ -51,3 +51,9 @@ test.each(['server', 'maelstrom'])('%s without a command lists its commands', as
   const usage = expect.stringContaining(`Usage: umpire ${group} [options] [command]`);
   expect(await printed(group, process.stderr)).toEqual([64, usage]);
 });
+
+test('zoo with an option of zoo run means zoo run', async () => {
+  await expect(runProgram(['zoo', 'nothing', '--world', 'simulation'])).rejects.toThrow(
+    'zoo run "nothing" is not known',
+  );
+});
