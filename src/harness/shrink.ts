@@ -180,13 +180,22 @@ function* leaveOut<T>(
       break;
     }
   }
+  yield* deltaDebug(current, (rest) => isStillFailing(smallest, planWith(rest)));
+}
+
+/** Zeller's ddmin: removes ever smaller parts of the items, as long as the rest fails. */
+export function* deltaDebug<T, Question, Answer>(
+  items: readonly T[],
+  fails: (rest: readonly T[]) => Generator<Question, boolean, Answer>,
+): Generator<Question, readonly T[], Answer> {
+  let current = items;
   let parts = 2;
   while (current.length >= 2) {
     const size = Math.ceil(current.length / parts);
     let reduced: readonly T[] | undefined;
     for (let start = 0; start < current.length && reduced === undefined; start += size) {
       const rest = [...current.slice(0, start), ...current.slice(start + size)];
-      if (rest.length > 0 && (yield* isStillFailing(smallest, planWith(rest)))) reduced = rest;
+      if (rest.length > 0 && (yield* fails(rest))) reduced = rest;
     }
     if (reduced !== undefined) {
       current = reduced;
@@ -197,4 +206,5 @@ function* leaveOut<T>(
       parts = Math.min(parts * 2, current.length);
     }
   }
+  return current;
 }

@@ -1,0 +1,49 @@
+/** The linearizability checkers with the former names of three reductions. */
+import * as current from '../../checker/index.ts';
+
+export interface Reductions extends current.Reductions {
+  /** @deprecated Use `classOrder`. */
+  readonly twins?: boolean;
+  /** @deprecated Use `uselessCrashes`. */
+  readonly vain?: boolean;
+  /** @deprecated Use `overwritten`. */
+  readonly hiding?: boolean;
+}
+
+export interface CheckOptions extends current.CheckOptions {
+  readonly reductions?: Partial<Reductions>;
+}
+
+export interface LinearizabilityOptions extends current.LinearizabilityOptions {
+  readonly reductions?: Partial<Reductions>;
+}
+
+function renamed<Options extends CheckOptions>(options: Options): Options {
+  if (options.reductions === undefined) return options;
+  const { twins, vain, hiding, ...others } = options.reductions;
+  const reductions = {
+    ...(twins === undefined ? {} : { classOrder: twins }),
+    ...(vain === undefined ? {} : { uselessCrashes: vain }),
+    ...(hiding === undefined ? {} : { overwritten: hiding }),
+    ...others,
+  };
+  return { ...options, reductions };
+}
+
+/** Decides whether a history is linearizable with respect to a model. */
+export function check<State>(
+  history: current.History,
+  model: current.Model<State>,
+  options: CheckOptions = {},
+): current.HistoryVerdict {
+  return current.check(history, model, renamed(options));
+}
+
+/** As `check`, for the paired operations of a run. */
+export function checkLinearizable<State>(
+  operations: readonly current.Operation[],
+  model: current.Model<State>,
+  options: LinearizabilityOptions = {},
+): current.LinearizabilityResult {
+  return current.checkLinearizable(operations, model, renamed(options));
+}

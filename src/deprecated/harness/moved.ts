@@ -1,0 +1,41 @@
+/** The parts of `umpire/harness` that are specific to ZooKeeper. */
+import type { ServerDisk } from '../../systems/zookeeper/server-checks/server-disk.ts';
+
+export {
+  /** @deprecated Use the `disks` of a run's `ZooKeeperEvidence`. */
+  readServerDisk,
+} from '../../systems/zookeeper/disk-evidence.ts';
+export type {
+  /** @deprecated Import it from `umpire/systems`. */
+  LoggedTxn,
+  /** @deprecated Import it from `umpire/systems`. */
+  ServerDisk,
+} from '../../systems/zookeeper/server-checks/server-disk.ts';
+export type {
+  /** @deprecated `Plan.system` may be any string. */
+  SystemName,
+} from '../../systems/zookeeper/system.ts';
+
+declare module '../../harness/evidence.ts' {
+  interface Evidence {
+    /** Only runs of ZooKeeper have it. See `ZooKeeperEvidence` of `umpire/systems`. */
+    readonly disks?: ReadonlyMap<number, ServerDisk>;
+  }
+}
+
+declare module '../../harness/plan.ts' {
+  // Only clusters of ZooKeeper have these parameters.
+  interface ClusterSpec {
+    readonly initLimit?: number | undefined;
+    readonly syncLimit?: number | undefined;
+    readonly snapCount?: number | undefined;
+    readonly commitLogCount?: number | undefined;
+  }
+}
+
+declare module '../../harness/workload.ts' {
+  interface OperationResult {
+    /** A workload of ZooKeeper reports the zxid of the reply here, as hex text. */
+    readonly zxid?: unknown;
+  }
+}

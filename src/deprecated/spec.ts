@@ -1,0 +1,106 @@
+/** Former names of `umpire/spec`, and its functions with the former option `watch`. */
+import * as current from '../../spec/index.ts';
+
+/** @deprecated Use `Monitor`. */
+export type Watch = current.Monitor;
+/** @deprecated Use `unmonitored`. */
+export const unwatched: current.Monitor = current.unmonitored;
+/** @deprecated Use `describeRejection`. */
+export const tellRejection: typeof current.describeRejection = current.describeRejection;
+/** @deprecated Use `describeWireRejection`. */
+export const tellWireRejection: typeof current.describeWireRejection =
+  current.describeWireRejection;
+
+interface WatchOption {
+  /** @deprecated Use `monitor`. */
+  readonly watch?: current.Monitor;
+}
+export interface CheckOptions extends current.CheckOptions, WatchOption {}
+export interface ExploreOptions<S> extends current.ExploreOptions<S>, WatchOption {}
+export interface SimulateOptions extends current.SimulateOptions, WatchOption {}
+
+function monitored<Options extends WatchOption>(options: Options): Options {
+  return options.watch === undefined ? options : { monitor: options.watch, ...options };
+}
+
+/** Checks one run of a model. */
+export function check<Scope, S extends object>(
+  model: current.Model<Scope, S>,
+  run?: current.Run<Scope>,
+  options: CheckOptions = {},
+): current.RunResult<S> {
+  return current.check(model, run, monitored(options));
+}
+
+/** Checks one run of a specification whose scope is fixed. */
+export function checkSpec<S extends object>(
+  spec: current.Spec<S>,
+  run?: Omit<current.Run, 'scope'>,
+  options: CheckOptions = {},
+): ReturnType<typeof current.checkSpec<S>> {
+  return current.checkSpec(spec, run, monitored(options));
+}
+
+const renamedMutants: ReadonlyMap<string, string> = new Map([
+  ['accept what nobody proposed', 'accept a value that was not proposed'],
+  ['promise tells of the first slot only', 'promise contains the first slot only'],
+  ['syncAsksNobody', 'syncAsksNoQuorum'],
+  ['everybodyWhoStandsLeads', 'everyCandidateLeads'],
+  ['zk2845MemoryKept', 'zk2845TailForgotten'],
+  ['zk4394QueueCleared', 'zk4394CommitForgotten'],
+]);
+
+/** Checks that a mutant violates the properties that it names. */
+export function checkMutant<Scope, S extends object>(
+  model: current.Model<Scope, S>,
+  name: string,
+  options: CheckOptions = {},
+): current.MutantResult<S> {
+  const renamed = renamedMutants.get(name);
+  const isFormer = renamed !== undefined && !current.mutantsOf(model).includes(name);
+  return { ...current.checkMutant(model, isFormer ? renamed : name, monitored(options)), name };
+}
+
+/** Checks a list of runs of a model, its coverage and its mutants. */
+export function checkModel<Scope, S extends object>(
+  model: current.Model<Scope, S>,
+  options: CheckOptions = {},
+  list?: string,
+): current.ModelResult<S> {
+  return current.checkModel(model, monitored(options), list);
+}
+
+/** Visits the reachable states, breadth first. */
+export function explore<S extends object>(
+  spec: current.Spec<S>,
+  options: ExploreOptions<S> = {},
+): current.Exploration<S> {
+  return current.explore(spec, monitored(options));
+}
+
+/** The search behind `explore`. It can give the trace to each state afterwards. */
+export class Explorer<S extends object> extends current.Explorer<S> {
+  constructor(spec: current.Spec<S>, options: ExploreOptions<S>) {
+    super(spec, monitored(options));
+  }
+}
+
+/** Takes random walks through the states. */
+export function simulate<S extends object>(
+  spec: current.Spec<S>,
+  walks: current.Walks,
+  options: SimulateOptions = {},
+): current.Exploration<S> {
+  return current.simulate(spec, walks, monitored(options));
+}
+
+export interface Followed extends current.Followed {
+  /** @deprecated Use `promiseCheck`. */
+  readonly watch: current.Followed['promiseCheck'];
+}
+
+/** Checks the events of an ensemble's servers against the model `zab-system`. */
+export function follow(...args: Parameters<typeof current.follow>): Followed {
+  const followed = current.follow(...args);
+  return { ...followed, watch: followed.promiseCheck };
+}

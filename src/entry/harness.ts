@@ -1,0 +1,25 @@
+/** The entry point `umpire/harness`. A name that is listed here replaces that of the index. */
+export * from '../deprecated/harness/moved.ts';
+export {
+  type PortfolioOptions,
+  type PortfolioOutcome,
+  portfolioPlan,
+  runPortfolio,
+} from '../deprecated/harness/portfolio.ts';
+export {
+  brokenRun,
+  generatePlan,
+  goalNames,
+  interpret,
+  isDeterministic,
+  judge,
+  replaySimulated,
+  runPlan,
+  runSimulated,
+  SimulationWorld,
+  traceHashOf,
+} from '../deprecated/harness/runs.ts';
+export { minimize, shrinkPlan } from '../deprecated/harness/shrink.ts';
+export { createRunDirectory, RunDirectory } from '../deprecated/harness/store.ts';
+export type { LegacyWorkload } from '../deprecated/harness/workload.ts';
+export * from '../harness/index.ts';
