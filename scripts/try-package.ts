@@ -1,9 +1,9 @@
 /**
- * `npm run try-package`: packs the package, installs it into an empty project and uses it there: examples/tour.ts from
- * TypeScript and from JavaScript, every export, and the command line. Ends with the size of the installation. A
- * registry is only asked if the package gets dependencies.
+ * `npm run try-package`: installs the package into two empty projects, from the file of `npm pack` and from git, and runs the
+ * main job in both. The first project also uses examples/tour.ts, every export, and more commands. With `--quick` the main job
+ * gets a small budget. For the install from git, npm fetches the packages of the build that its cache lacks.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -17,14 +17,22 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs, promisify } from 'node:util';
 import manifest from '../package.json' with { type: 'json' };
 import { projectRoot } from '../src/harness/installation.ts';
+import { ExitCode } from '../src/harness/result.ts';
 
 const PACKAGES_MAX = 20;
 const MEGABYTES_MAX = 20;
+const QUICK_BUDGET = '10s';
+
+const { values: options } = parseArgs({ options: { quick: { type: 'boolean' } } });
+const start = promisify(execFile);
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-try-'));
 const project = join(folder, 'project');
+const gitProject = join(folder, 'git-project');
 
 /** Runs a program in the project, and returns its standard output. */
 function run(program: string, ...args: readonly string[]): string {
@@ -36,16 +44,42 @@ function expect(condition: boolean, sentence: string, output = ''): void {
   console.log(`✓ ${sentence}`);
 }
 
-function install(): void {
-  const quiet = ['--loglevel', 'error'];
-  execFileSync('npm', ['pack', ...quiet, '--pack-destination', folder], {
-    cwd: projectRoot,
-    stdio: ['ignore', 'ignore', 'inherit'],
+async function install(cwd: string, source: string): Promise<void> {
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{ "private": true, "type": "module" }');
+  await start('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', source], { cwd });
+}
+
+async function installTarball(): Promise<void> {
+  await start('npm', ['pack', '--pack-destination', folder], { cwd: projectRoot });
+  await install(project, join(folder, `umpire-${manifest.version}.tgz`));
+}
+
+/** Installs from a repository of its own, so that changes count before they are committed. */
+async function installFromGit(): Promise<void> {
+  const repository = join(folder, 'umpire.git');
+  const git = (...args: readonly string[]): Promise<unknown> =>
+    start('git', ['--git-dir', repository, '--work-tree', '.', ...args], { cwd: projectRoot });
+  await start('git', ['init', '--bare', repository]);
+  await git('add', '--all');
+  const author = ['-c', 'user.name=umpire', '-c', 'user.email=umpire@localhost'];
+  await git(...author, 'commit', '--quiet', '--no-gpg-sign', '--message', 'Try the package');
+  await install(gitProject, `git+${pathToFileURL(repository).href}`);
+}
+
+function runMainJob(cwd: string, source: string): void {
+  const args = ['umpire', ...(options.quick === true ? ['--budget', QUICK_BUDGET] : [])];
+  const { status, stdout, stderr } = spawnSync('npx', ['--no', '--', ...args], {
+    cwd,
+    encoding: 'utf8',
   });
-  mkdirSync(project);
-  writeFileSync(join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  const tarball = join(folder, `umpire-${manifest.version}.tgz`);
-  run('npm', 'install', ...quiet, '--no-audit', '--no-fund', '--prefer-offline', tarball);
+  // The reasons follow the verdict. Earlier lines may name faults that this host leaves out.
+  const isCut =
+    options.quick === true &&
+    status === ExitCode['not-exercised'] &&
+    /NOT EXERCISED.*left out/s.test(stdout);
+  const isGood = isCut || (status === 0 && stdout.includes('PASS'));
+  expect(isGood, `${args.join(' ')}, installed from ${source}: exit ${status}`, stderr + stdout);
 }
 
 interface Installed {
@@ -155,7 +189,10 @@ async function serveStore(): Promise<void> {
 }
 
 try {
-  install();
+  const installs = [installTarball(), installFromGit()];
+  // Both must have ended before a failure removes the folder.
+  await Promise.allSettled(installs);
+  await Promise.all(installs);
   const size = measure();
   importEverything();
   takeTheTour();
@@ -163,6 +200,8 @@ try {
   testOwnSystem();
   catchBug();
   await serveStore();
+  runMainJob(project, 'a tarball');
+  runMainJob(gitProject, 'git');
   console.log(`\nnpm install umpire: ${size}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
