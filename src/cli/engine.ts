@@ -3,6 +3,7 @@
  * the zoo it comes from a bundle.
  */
 import { workloads } from '../../workloads/index.ts';
+import { mixed } from '../../workloads/mixed.ts';
 import { registryDiscovery } from '../../workloads/registry-discovery.ts';
 import {
   NamespaceWorld,
@@ -25,7 +26,11 @@ export interface CommandEngine extends ZooKeeperEngine {
 
 export const engine: CommandEngine = {
   ...makeZooKeeperEngine(
-    new Map([...workloads, [registryDiscovery.name, registryDiscovery] as const]),
+    new Map([
+      ...workloads,
+      [mixed.name, mixed] as const,
+      [registryDiscovery.name, registryDiscovery] as const,
+    ]),
   ),
   makeRegistryWorld(name, options, serverFile) {
     const all = { ...options, system: registryProcesses(serverFile) };

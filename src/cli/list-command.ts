@@ -1,6 +1,7 @@
 /** `umpire list`: what can be run, injected, checked, reached and broken, and the models. */
 import { models } from '../../spec/index.ts';
 import { workloads } from '../../workloads/index.ts';
+import { mixed } from '../../workloads/mixed.ts';
 import { checkersIn, faultKinds, faultKindsNamed, goalNames } from '../harness/index.ts';
 import { readZoo } from '../systems/zookeeper/zoo.ts';
 import { unknownName } from './arguments.ts';
@@ -10,7 +11,7 @@ import type { Shell } from './shell.ts';
 type Row = readonly [name: string, title: string];
 
 const topics: Readonly<Record<string, () => readonly Row[]>> = {
-  workloads: () => [...workloads.values()].map(({ name, title }) => [name, title] as const),
+  workloads: () => [...workloads.values(), mixed].map(({ name, title }) => [name, title] as const),
   nemeses: () => [
     ...[...faultKinds.values()].map(({ name, title }) => [name, title] as const),
     ...families(),

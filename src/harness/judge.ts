@@ -92,7 +92,7 @@ export function judge(
   now: () => number,
 ): Judgement {
   const { system } = workload;
-  const faults = withOverlaps(recorded.faults, recorded.history);
+  const faults = withOverlaps(recorded.faults, recorded.history, workload.partOf);
   const mistakes = workload.mistakes?.(recorded.history) ?? [];
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;

@@ -5,23 +5,28 @@ import type { FaultRecord } from './result.ts';
 export function withOverlaps(
   faults: readonly FaultRecord[],
   history: readonly HistoryEntry[],
+  partOf?: (entry: HistoryEntry) => string,
 ): readonly FaultRecord[] {
   const spans = operationSpans(history);
   return faults.map((fault) => {
     const { applied, healed = Number.MAX_SAFE_INTEGER } = fault;
     if (applied === undefined) return fault;
-    const count = spans.filter(([from, to]) => from <= healed && to >= applied).length;
-    return { ...fault, overlappedOperations: count };
+    const met = spans.filter(([invoke, to]) => invoke.time <= healed && to >= applied);
+    const counted = { ...fault, overlappedOperations: met.length };
+    if (partOf === undefined) return counted;
+    return { ...counted, overlappedParts: [...new Set(met.map(([invoke]) => partOf(invoke)))] };
   });
 }
 
-function operationSpans(history: readonly HistoryEntry[]): Array<readonly [number, number]> {
-  const open = new Map<number, number>();
-  const spans: Array<readonly [number, number]> = [];
+type Span = readonly [invoke: HistoryEntry, untilNs: number];
+
+function operationSpans(history: readonly HistoryEntry[]): Span[] {
+  const open = new Map<number, HistoryEntry>();
+  const spans: Span[] = [];
   for (const entry of history) {
     if (entry.process === 'nemesis') continue;
     if (entry.type === 'invoke') {
-      open.set(entry.process, entry.time);
+      open.set(entry.process, entry);
       continue;
     }
     const from = open.get(entry.process);

@@ -88,7 +88,7 @@ function disconnects(kind: string): boolean {
   return family === undefined || ['partition', 'process', 'disk', 'members'].includes(family);
 }
 
-function injectionsOf(value: unknown): readonly HeldInjection[] {
+export function injectionsOf(value: unknown): readonly HeldInjection[] {
   const injections = field(value, 'injections');
   return Array.isArray(injections) ? (injections as readonly HeldInjection[]) : [];
 }

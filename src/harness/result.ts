@@ -17,12 +17,18 @@ export interface FaultRecord {
   readonly requested: number;
   readonly applied?: number;
   readonly verified?: number;
+  /** The harness began to undo it. Until then all of it held. */
+  readonly healRequested?: number;
   readonly healed?: number;
   readonly healVerified?: number;
   /** How it was verified, or why it could not be. */
   readonly evidence: string;
   /** Operations in flight or invoked while it held. */
   readonly overlappedOperations: number;
+  /** In a combined workload: the parts that had such operations. */
+  readonly overlappedParts?: readonly string[];
+  /** The node whose protocol step set it off. Absent if it struck by time. */
+  readonly triggeredBy?: number;
 }
 
 export interface Goal {
@@ -63,6 +69,8 @@ export interface RunResult {
   readonly checks: readonly CheckResult[];
   readonly faults: readonly FaultRecord[];
   readonly goals: readonly Goal[];
+  /** Counts that verdicts on many runs rest on; see `System.measure`. */
+  readonly measures?: Readonly<Record<string, number>>;
   /** Measured for plans that were shrunk in simulation. */
   readonly likelihood?: Likelihood;
   /** The faults that this host cannot inject, with the reason. */

@@ -46,7 +46,10 @@ export function runPlan(
     const judgement = judge(plan, workload, recording, settings.now);
     const result = resultOf(plan, world, recording, judgement, settings, startedMs);
     const system = plan.system ?? workload.system.name;
-    done({ plan, result: { ...result, system }, evidence: judgement.evidence, recording });
+    const { evidence, checks } = judgement;
+    const measures = workload.system.measure?.(evidence, checks);
+    const measured = measures === undefined ? {} : { measures };
+    done({ plan, result: { ...result, system, ...measured }, evidence, recording });
   });
 }
 

@@ -7,6 +7,7 @@ import type { Core } from '../base/core.ts';
 import type { Prng } from '../base/prng.ts';
 import type { ServerEffect, ServerEvent, TracedEvent } from '../base/server-core.ts';
 import type { Checker } from '../checker/checker.ts';
+import type { CheckResult } from '../checker/verdict.ts';
 import type {
   ClientEffect,
   ClientEvent,
@@ -217,6 +218,11 @@ export interface System {
   /** Reported after the findings of the workload. */
   readonly checkers: readonly Checker<Evidence>[];
   readonly goals: readonly SystemGoal[];
+  /** Counts what a run has shown, by name. The counts of many runs can be added. */
+  measure?(
+    evidence: Evidence,
+    checks: readonly CheckResult[],
+  ): Readonly<Record<string, number>> | undefined;
 }
 
 /** A system whose nodes answer texts, as simulations and containers need it. */

@@ -96,5 +96,7 @@ export interface Workload {
    * not run.
    */
   mistakes?(history: Evidence['history']): readonly string[];
+  /** In a combined workload: the name of the workload that a client's entry belongs to. */
+  readonly partOf?: (entry: Evidence['history'][number]) => string;
   readonly checkers: readonly Checker<Evidence>[];
 }

@@ -231,6 +231,7 @@ export class Nemesis {
       requested: this.#world.nowNs(),
       evidence: '',
       overlappedOperations: 0,
+      ...(due.reporter === undefined ? {} : { triggeredBy: due.reporter }),
     };
     const active: ActiveFault = {
       fault,
@@ -447,6 +448,7 @@ export class Nemesis {
     active.strobing?.cancel();
     const { fault, record } = active;
     const effect = active.effect as FaultEffect;
+    record.healRequested = this.#world.nowNs();
     this.#undoAll(fault, this.#exchange(active, []), (errors) => {
       record.healed = this.#note(active, 'healed', errors.length > 0 ? { errors } : {});
       const expectations = effect.injections.flatMap((item) => this.#afterHeal(item));

@@ -13,6 +13,7 @@ import { checkKeptConnections, checkLonelyLeaders } from './server-checks/exact-
 import { checkExceptions } from './server-checks/exceptions.ts';
 import { checkGrantedTimeouts } from './server-checks/granted-timeouts.ts';
 import { checkServers } from './server-checks/index.ts';
+import { checkMinorityWrites } from './server-checks/minority-writes.ts';
 import { checkSessionWrites } from './server-checks/session-writes.ts';
 import { checkTimelyFlushes, checkTimelyService } from './server-checks/timely.ts';
 import { checkAcceptedClients, checkJoinedLearners } from './server-checks/turned-away.ts';
@@ -171,11 +172,19 @@ const grantedTimeouts: Checker<Evidence> = {
   check: (evidence) => (evidence.plan.running === undefined ? checkGrantedTimeouts(evidence) : []),
 };
 
+const minorityWrites: Checker<Evidence> = {
+  name: 'minority-writes',
+  promise: 'servers that are cut off from a quorum acknowledge no write: seen by the clients',
+  layer: 'contract',
+  check: (evidence) => [checkMinorityWrites(evidence)].filter(({ looked }) => looked > 0),
+};
+
 export const zookeeperCheckers = [
   ...contractCheckers,
   sessionWrites,
   endedSessions,
   grantedTimeouts,
+  minorityWrites,
   ...timeCheckers,
   ...protocolCheckers,
 ];

@@ -14,6 +14,7 @@ import { readServerDisk, seenThrough } from './disk-evidence.ts';
 import { readsDurableStates } from './durable-state.ts';
 import type { Evidence } from './evidence.ts';
 import { zookeeperGoals } from './goals.ts';
+import { measureRun } from './measures.ts';
 import { zookeeperNodes } from './nodes.ts';
 import { exceptionsIn } from './server-checks/exceptions.ts';
 import { ZooKeeperJournal } from './session-journal.ts';
@@ -95,6 +96,7 @@ export const zookeeper: AnsweringSystem = {
   causes: serverCheckers,
   checkers: zookeeperCheckers,
   goals: zookeeperGoals,
+  measure: measureRun,
 };
 
 /** This project's servers as processes; `serverFile` is the bundle that `node` runs. */

@@ -16,6 +16,7 @@ import {
   zooEntries,
 } from '../../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../../workloads/index.ts';
+import { mixed } from '../../../workloads/mixed.ts';
 
 const zoo = readZoo();
 const checkers = checkersIn(workloads.values()).map(({ name }) => name);
@@ -67,7 +68,7 @@ describe('zoo', () => {
   });
 
   it.each(aimedEntries())('$id has a run that exists', ({ run }) => {
-    expect([...workloads.keys()]).toContain(run.workload);
+    expect([...workloads.keys(), mixed.name]).toContain(run.workload);
     for (const name of [...run.nemesis, ...(run.processNemesis ?? [])]) {
       expect([...faultKinds.keys()]).toContain(name);
     }

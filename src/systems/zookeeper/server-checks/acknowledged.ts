@@ -46,6 +46,8 @@ const writesOf: ReadonlyMap<string, (entry: HistoryEntry) => readonly Write[]> =
   ['increment', own('setData')],
   ['take-segment', own('setData')],
   ['setData', own('setData')],
+  ['large-write', own('setData')],
+  ['pipeline', own('setData')],
   ['publish', own('setData')],
   ['tidy', own('setData')],
   ['create', own('create')],
