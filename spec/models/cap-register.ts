@@ -48,12 +48,13 @@ export function describePolicy({ a, b }: Policy): string {
   return `a: ${one(a)}; b: ${one(b)} (connected/alone)`;
 }
 
-/** The number of the policy that treats both replicas alike. */
-function numberOf(wanted: ReplicaPolicy): number {
-  const index = replicaPolicies.findIndex((policy) =>
-    Object.entries(wanted).every(([key, value]) => policy[key as keyof ReplicaPolicy] === value),
-  );
-  return index * replicaPolicies.length + index;
+/** The number of the policy with these decisions at the replicas. */
+function numberOf(a: ReplicaPolicy, b = a): number {
+  const indexOf = (wanted: ReplicaPolicy): number =>
+    replicaPolicies.findIndex((policy) =>
+      Object.entries(wanted).every(([key, value]) => policy[key as keyof ReplicaPolicy] === value),
+    );
+  return indexOf(a) * replicaPolicies.length + indexOf(b);
 }
 
 /** Refuses every request that the other replica cannot confirm. */
@@ -63,6 +64,11 @@ export const CONSISTENT = numberOf({
   read: 'own',
   readAlone: 'refuse',
 });
+/** Replica a goes on alone, as a majority does, and replica b refuses. */
+export const ONE_SIDED = numberOf(
+  { write: 'accept', writeAlone: 'accept', read: 'own', readAlone: 'own' },
+  { write: 'accept', writeAlone: 'refuse', read: 'other', readAlone: 'refuse' },
+);
 /** Always answers, even when the replicas cannot reach each other. */
 export const AVAILABLE = numberOf({
   write: 'accept',

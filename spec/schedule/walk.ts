@@ -23,21 +23,25 @@ export function* walk(
     readonly taken: TakenTimes;
     /** The chance, in per mille, that a fault may be chosen when other steps are possible. Default: 1000. */
     readonly faultPerMille?: number;
+    /** Before the first step of this action, a fault is chosen only if no other step is possible. */
+    readonly calmUntil?: string;
   },
 ): Generator<Behaviour[number]> {
   const prng = prngStream(options.seed, 'walk');
-  const { taken, faultPerMille = 1000 } = options;
+  const { taken, faultPerMille = 1000, calmUntil } = options;
+  let isCalm = calmUntil !== undefined;
   for (let before = start; ; ) {
     const here = abstractOf(before);
     const timesOf = ({ action }: ScheduleStep): number => taken.get(`${action} in ${here}`) ?? 0;
     const all = choices(spec, before);
     const ordinary = all.filter(({ action }) => !isFault(spec, action));
-    const isQuiet = ordinary.length > 0 && !prng.chance(faultPerMille);
+    const isQuiet = ordinary.length > 0 && (isCalm || !prng.chance(faultPerMille));
     const enabled = isQuiet ? ordinary : all;
     if (enabled.length === 0) return;
     const least = Math.min(...enabled.map(timesOf));
     const step = prng.pick(enabled.filter((one) => timesOf(one) === least));
     taken.set(`${step.action} in ${here}`, least + 1);
+    if (step.action === calmUntil) isCalm = false;
     const after = take(spec, before, step);
     yield { before, step, after };
     before = after;
