@@ -12,7 +12,7 @@ import {
   type Word,
   type WorldObservations,
 } from './compare.ts';
-import type { Observation, Outcome } from './observation.ts';
+import { type Observation, type Outcome, STOOD_STILL } from './observation.ts';
 import { describePattern } from './pattern.ts';
 
 export interface TableCell {
@@ -62,13 +62,14 @@ export function judgeTolerance(
       ),
     ),
   );
+  const stalls = problems.filter((problem) => problem.includes(STOOD_STILL));
   const interrupted = isInterrupted
     ? [`Interrupted: only ${countOf(seen)} patterns of failure were observed.`]
     : [];
   const found: Readonly<Record<Verdict, readonly string[]>> = {
     violation: messagesOf(checks, 'violation'),
-    'harness-error': [...errors, ...problems],
-    unknown: [...interrupted, ...messagesOf(checks, 'unknown')],
+    'harness-error': [...errors, ...problems.filter((problem) => !stalls.includes(problem))],
+    unknown: [...interrupted, ...stalls, ...messagesOf(checks, 'unknown')],
     'not-exercised': [...messagesOf(checks, 'not-exercised'), ...oneSided(seen)],
     pass: [],
   };

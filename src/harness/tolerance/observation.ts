@@ -1,6 +1,9 @@
 /** An observation under one pattern of failure. The format is the same for every system. */
 import type { Pattern } from './pattern.ts';
 
+/** A problem with these words comes from a busy machine. It leaves the verdict unknown, as it does in a run. */
+export const STOOD_STILL = 'the harness stood still';
+
 export type Outcome = 'served' | 'refused' | 'unclear';
 
 export interface GroupObservation {

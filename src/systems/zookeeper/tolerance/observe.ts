@@ -15,7 +15,7 @@ import { LAG_MARGIN_MS } from '../../../harness/judge.ts';
 import type { Expectation } from '../../../harness/nemesis/fault-kind.ts';
 import { verify } from '../../../harness/nemesis/verify.ts';
 import type { ClusterSpec } from '../../../harness/plan.ts';
-import type { Observation } from '../../../harness/tolerance/observation.ts';
+import { type Observation, STOOD_STILL } from '../../../harness/tolerance/observation.ts';
 import { assignParts, type Pattern, sidsOf } from '../../../harness/tolerance/pattern.ts';
 import type { Injection, World } from '../../../harness/world/world.ts';
 import { ensembleOf } from '../cluster.ts';
@@ -122,7 +122,8 @@ class Observer {
         if (isDecided || this.#world.nowNs() >= deadlineNs) {
           const lagMs = this.#world.takeLagMs();
           for (const group of this.#groups) group.end();
-          if (lagMs > LAG_MARGIN_MS) this.#problems.push(`the harness stood still for ${lagMs} ms`);
+          if (lagMs > LAG_MARGIN_MS)
+            this.#problems.push(`${STOOD_STILL} for ${Math.round(lagMs)} ms`);
           this.#heal();
         } else this.#world.schedule(POLL_MS, look);
       });
