@@ -2,5 +2,6 @@
 export type { PortfolioReportInput, PortfolioRow, ReportInput, TimedEvent } from './input.ts';
 export { renderJunit } from './junit.ts';
 export { renderMarkdown, renderPortfolioMarkdown } from './markdown.ts';
-export { renderPortfolioReport, renderReport } from './render.ts';
+export { renderReport } from './render.ts';
+export { renderPortfolioReport } from './render-portfolio.ts';
 export { writePortfolioReports, writeRunReports } from './write-reports.ts';

@@ -2,6 +2,7 @@
 import type { HistoryEntry } from '../checker/history.ts';
 import type { TimedEvent } from '../harness/evidence.ts';
 import type { Film } from '../harness/film.ts';
+import type { Claim, JobDetails } from '../harness/job-result.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Goal, RunResult, Verdict } from '../harness/result.ts';
 import type { ToleranceJudgement } from '../harness/tolerance/judge-tolerance.ts';
@@ -36,6 +37,9 @@ export interface PortfolioReportInput {
   readonly durationMs: number;
   readonly commit: string | null;
   readonly seed: string;
+  readonly claims?: readonly Claim[];
+  /** Present for the main job. */
+  readonly job?: JobDetails;
   /** Tests of the harness itself, with their results. */
   readonly selfCheck: readonly {
     readonly name: string;

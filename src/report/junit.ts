@@ -2,16 +2,57 @@
  * JUnit XML for CI: one suite per run, one test case per checker, per fault and per owed goal. Only a pass is
  * green. Unknown and not exercised are failures, and a harness error is an error.
  */
-import junitReportBuilder, { type Builder } from 'junit-report-builder';
+import junitReportBuilder, { type Builder, type TestCase } from 'junit-report-builder';
 import type { CheckResult } from '../checker/verdict.ts';
-import type { FaultRecord, RunResult } from '../harness/result.ts';
-import type { ToleranceReportInput } from './input.ts';
+import type { FaultRecord, RunResult, Verdict } from '../harness/result.ts';
+import type { PortfolioReportInput, ToleranceReportInput } from './input.ts';
 
 /** The package is CommonJS and exports the builder itself, where its types speak of a `default`. */
 const rootBuilder = junitReportBuilder as unknown as Builder;
 
 export function renderJunit(results: readonly RunResult[]): string {
   const builder = rootBuilder.newBuilder();
+  addRuns(builder, results, mark);
+  return builder.build();
+}
+
+/**
+ * The verdict of the whole and its claims, then the runs. In a pass, a case that was not exercised is skipped: other runs
+ * made up for it, or it was not owed.
+ */
+export function renderPortfolioJunit(input: PortfolioReportInput): string {
+  const { name, verdict, sentence, reasons, rows, claims = [] } = input;
+  const markPart: typeof mark = (testCase, found, text) => {
+    if (verdict === 'pass' && found === 'not-exercised')
+      testCase.standardOutput(printable(text)).skipped();
+    else mark(testCase, found, text);
+  };
+  const builder = rootBuilder.newBuilder();
+  const suite = builder.testSuite().name(name).timestamp(new Date(input.date));
+  suite.time(input.durationMs / 1000).property('seed', input.seed);
+  mark(
+    suite.testCase().className(name).name('verdict'),
+    verdict,
+    [sentence, ...reasons].join('\n'),
+  );
+  for (const claim of claims) {
+    markPart(suite.testCase().className('claims').name(claim.id), claim.verdict, claim.sentence);
+  }
+  addRuns(
+    builder,
+    rows.map(({ result }) => result),
+    markPart,
+  );
+  return builder.build();
+}
+
+function mark(testCase: TestCase, verdict: Verdict, text: string): void {
+  if (verdict === 'pass') testCase.standardOutput(printable(text));
+  else if (verdict === 'harness-error') testCase.error(printable(text), verdict);
+  else testCase.failure(printable(text), verdict);
+}
+
+function addRuns(builder: Builder, results: readonly RunResult[], markCase: typeof mark): void {
   for (const result of results) {
     const suite = builder.testSuite().name(`${result.world}: ${result.name}`);
     suite.timestamp(new Date(result.date));
@@ -20,16 +61,12 @@ export function renderJunit(results: readonly RunResult[]): string {
     const className = `${result.world}.${result.workload}`;
     const verdict = suite.testCase().className(className).name('verdict');
     verdict.time(result.durationMs / 1000);
-    const reasons = printable([result.sentence, ...result.reasons].join('\n'));
-    if (result.verdict === 'harness-error') verdict.error(reasons, 'harness-error');
-    else if (result.verdict !== 'pass') verdict.failure(reasons, result.verdict);
+    markCase(verdict, result.verdict, [result.sentence, ...result.reasons].join('\n'));
     for (const check of result.checks) {
       const testCase = suite.testCase().className(className).name(`checker ${check.checker}`);
       const ms = result.checkMs?.[check.checker];
       if (ms !== undefined) testCase.time(ms / 1000);
-      const text = checkText(check);
-      if (check.verdict === 'pass') testCase.standardOutput(text);
-      else testCase.failure(text, check.verdict);
+      markCase(testCase, check.verdict, checkText(check));
     }
     for (const fault of result.faults) {
       const testCase = suite
@@ -37,15 +74,16 @@ export function renderJunit(results: readonly RunResult[]): string {
         .className(className)
         .name(`fault ${fault.id} ${fault.kind}`);
       const missing = missingStep(fault);
-      if (missing !== undefined)
-        testCase.error(`${missing}: ${printable(fault.evidence)}`, 'fault');
+      if (missing === undefined) continue;
+      const text = `${missing}: ${fault.evidence}`;
+      if (fault.applied === undefined) markCase(testCase, 'not-exercised', text);
+      else testCase.error(printable(text), 'fault');
     }
     for (const goal of result.goals.filter(({ isOwed }) => isOwed)) {
       const testCase = suite.testCase().className(className).name(`goal ${goal.name}`);
-      if (goal.count === 0) testCase.failure('never reached', 'not-exercised');
+      if (goal.count === 0) markCase(testCase, 'not-exercised', 'never reached');
     }
   }
-  return builder.build();
 }
 
 /** For a comparison with a model: one test case per world. */
@@ -63,13 +101,9 @@ export function renderToleranceJunit(input: ToleranceReportInput): string {
     .className(name)
     .name('verdict')
     .time(durationMs / 1000);
-  const text = printable([...new Set([sentence, ...reasons])].join('\n'));
-  if (verdict === 'harness-error') whole.error(text, verdict);
-  else if (verdict !== 'pass') whole.failure(text, verdict);
+  mark(whole, verdict, [...new Set([sentence, ...reasons])].join('\n'));
   for (const check of checks) {
-    const testCase = suite.testCase().className(name).name(check.checker);
-    if (check.verdict === 'pass') testCase.standardOutput(checkText(check));
-    else testCase.failure(checkText(check), check.verdict);
+    mark(suite.testCase().className(name).name(check.checker), check.verdict, checkText(check));
   }
   return builder.build();
 }
@@ -106,7 +140,7 @@ function checkText(check: CheckResult): string {
   ];
   const rest = check.anomalies.length - ANOMALIES_LISTED_MAX;
   if (rest > 0) lines.push(`… and ${rest} more`);
-  return printable(lines.join('\n'));
+  return lines.join('\n');
 }
 
 /** XML 1.0 has no way to write most control characters; znode data may hold any of them. */

@@ -95,7 +95,17 @@ export function renderMarkdown(result: RunResult): string {
 
 export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
   const parts = [title(input.verdict, input.sentence)];
-  parts.push(...input.reasons.map((reason) => `* ${escape(reason)}`), '');
+  const { claims = [], job } = input;
+  if (claims.length > 0) {
+    const rows = claims.map(({ title: name, verdict, sentence }) => [
+      escape(name),
+      `${signs[verdict]} ${verdictWord[verdict]}`,
+      escape(sentence),
+    ]);
+    parts.push(table(['Claim', 'Verdict', 'Evidence'], rows), '');
+  }
+  const remarks = [...(job?.notes ?? []), ...input.reasons];
+  parts.push(...remarks.map((remark) => `* ${escape(remark)}`), '');
   parts.push(
     ...input.selfCheck.map(
       ({ name, passed, text }) =>
@@ -105,14 +115,14 @@ export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
   );
   const groups = new Map<string, Map<Verdict, number>>();
   for (const { result } of input.rows) {
-    const name = `${result.world} · ${result.workload} · ${result.nemesis.join(', ') || 'none'}`;
+    const name = `${result.world} · ${result.workload}`;
     const tally = groups.get(name) ?? new Map<Verdict, number>();
     tally.set(result.verdict, (tally.get(result.verdict) ?? 0) + 1);
     groups.set(name, tally);
   }
   parts.push(
     table(
-      ['World · workload · faults', 'Runs'],
+      ['World · workload', 'Runs'],
       [...groups].map(([name, tally]) => [
         escape(name),
         [...tally].map(([verdict, count]) => `${signs[verdict]} ${count} ${verdict}`).join(', '),

@@ -2,9 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PortfolioReportInput, ReportInput } from './input.ts';
-import { renderJunit } from './junit.ts';
+import { renderJunit, renderPortfolioJunit } from './junit.ts';
 import { renderMarkdown, renderPortfolioMarkdown } from './markdown.ts';
-import { renderPortfolioReport, renderReport } from './render.ts';
+import { renderReport } from './render.ts';
+import { renderPortfolioReport } from './render-portfolio.ts';
 
 /** Returns the path of the HTML file. */
 export function writeRunReports(directory: string, input: ReportInput): string {
@@ -18,8 +19,7 @@ export function writeRunReports(directory: string, input: ReportInput): string {
 export function writePortfolioReports(directory: string, input: PortfolioReportInput): string {
   const report = join(directory, 'report.html');
   writeFileSync(report, renderPortfolioReport(input));
-  const results = input.rows.map(({ result }) => result);
-  writeFileSync(join(directory, 'junit.xml'), renderJunit(results));
+  writeFileSync(join(directory, 'junit.xml'), renderPortfolioJunit(input));
   writeFileSync(join(directory, 'summary.md'), renderPortfolioMarkdown(input));
   return report;
 }

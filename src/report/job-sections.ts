@@ -1,0 +1,76 @@
+/** The parts of a report that show the claims, the tolerance and the models of a job. */
+import type { Claim, JobDetails, ModelRun } from '../harness/job-result.ts';
+import { formatDuration, plural } from './format.ts';
+import { type Html, html } from './html.ts';
+import { pictureStyle, staircases } from './tolerance/picture.ts';
+import { verdictBadge } from './verdict-badge.ts';
+
+export function claimCards(claims: readonly Claim[] = []): Html {
+  if (claims.length === 0) return html``;
+  return html`<div id="claims">${claims.map(
+    ({ id, title, verdict, sentence }) =>
+      html`<article id="claim-${id}" class="${verdict}"><header><h2>${title}</h2>${verdictBadge(verdict)}</header>
+<p>${sentence}</p></article>`,
+  )}</div>`;
+}
+
+export function toleranceSection({ tolerance }: JobDetails): Html {
+  if (tolerance.every(({ cells }) => cells.length === 0)) return html``;
+  return html`<section id="tolerance"><h2>How many servers may be lost?</h2>
+<p class="quiet caption">A filled square: the other servers took a write. A dashed one: they refused to serve. Service ends at
+the line. A red border marks a difference from the model.</p>${staircases(tolerance)}</section>`;
+}
+
+export function modelsSection({ models, modelRuns }: JobDetails): Html {
+  const shown = modelRuns.filter(
+    (run) => run === modelRuns.find(({ model }) => model === run.model),
+  );
+  const others = modelRuns.filter((run) => !shown.includes(run));
+  return html`<section id="models"><h2>What the models contributed</h2>
+<dl class="facts-list">${models.map(({ model, sentence }) => html`<dt>${model}</dt><dd>${sentence}</dd>`)}</dl>
+<div class="model-runs">${shown.map(modelRun)}</div>
+<p class="quiet">≠ marks a step at which the servers took another way. The checkers of the run judge that way too. Among real
+servers, any one may take the step that a server of the model takes.</p>${
+    others.length === 0
+      ? ''
+      : html`<details><summary>${plural(others.length, 'more run')} from models</summary>
+<div class="model-runs">${others.map(modelRun)}</div></details>`
+  }</section>`;
+}
+
+function modelRun({ model, world, nodes, seed, verdict, steps }: ModelRun): Html {
+  return html`<div><h3>${model} · ${plural(nodes, 'server')} · ${world} ${verdictBadge(verdict)}
+<code class="quiet">${seed}</code></h3>
+<table><thead><tr><th>The model's step</th><td></td><th>What the servers did</th></tr></thead><tbody>${steps.map(
+    (step) =>
+      html`<tr><td>${step.model}</td><td>${step.isFollowed ? '=' : html`<b>≠</b>`}</td><td>${step.servers}</td></tr>`,
+  )}</tbody></table></div>`;
+}
+
+export function timesSection({ times }: JobDetails): Html {
+  return html`<section id="times"><h2>Where the time went</h2>
+<p class="quiet caption">The simulation and the real servers run at the same time.</p>
+<div class="scroll"><table class="compact"><tbody>${times.map(
+    ({ lane, part, durationMs }) =>
+      html`<tr><td>${lane}</td><td>${part}</td><td class="number">${formatDuration(durationMs * 1e6)}</td></tr>`,
+  )}</tbody></table></div></section>`;
+}
+
+export const jobStyle = `${pictureStyle}
+.whole-job b{color:var(--tone)}
+.whole-job .icon{vertical-align:-3px}
+.verdict .meaning{overflow-wrap:anywhere}
+#claims{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(280px,100%),1fr));gap:10px;margin:10px 0}
+#claims article{padding:12px 18px;background:var(--panel);border:1px solid var(--line);border-top:4px solid var(--tone);border-radius:10px}
+#claims header{display:flex;justify-content:space-between;align-items:center;gap:10px}
+#claims h2{margin:0;font-size:19px}
+#claims p{margin:6px 0 0;font-size:14px;overflow-wrap:anywhere}
+#claims+section{margin-top:10px}
+#facts .chips{margin:0;padding:0}
+.model-runs{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(460px,100%),1fr));gap:0 32px}
+.model-runs table{font-size:13px}
+.model-runs td,.model-runs th{padding:4px 8px 4px 0;white-space:normal}
+.model-runs td:first-child{width:36%}
+.model-runs code{display:inline-block}
+@media (max-width:700px){#models dl{display:block}#models dd{margin:0 0 8px}}
+`;

@@ -1,0 +1,190 @@
+/** The report of many runs: their verdicts, what was tested, and the most important run in full. */
+import { verdicts } from '../checker/verdict.ts';
+import { coverageSection, coverageStyle } from './coverage-grid.ts';
+import { failureOf } from './failure.ts';
+import { formatCount, formatDuration, plural } from './format.ts';
+import { type Html, html } from './html.ts';
+import type { PortfolioReportInput, PortfolioRow, ReportInput } from './input.ts';
+import {
+  claimCards,
+  jobStyle,
+  modelsSection,
+  timesSection,
+  toleranceSection,
+} from './job-sections.ts';
+import { factChips, type Headline, headline } from './page.ts';
+import {
+  countOperations,
+  folded,
+  footer,
+  page,
+  runBody,
+  runFacts,
+  runSections,
+  runSubtitle,
+  runTables,
+  timelineSection,
+} from './render.ts';
+import { goalsSection, notInjectedList, replaySection, whySection } from './sections.ts';
+import { verdictBadge, verdictIcon, verdictTitle } from './verdict-badge.ts';
+
+export function renderPortfolioReport(input: PortfolioReportInput): string {
+  const { focus, rows, job } = input;
+  return page(
+    `${verdictTitle(input)}: ${input.name}`,
+    [plural(rows.length, 'run'), input.date],
+    html`${job === undefined ? portfolioBody(input) : jobBody(input, job)}${footer()}`,
+    focus,
+    coverageStyle + jobStyle,
+  );
+}
+
+/** Returns the run that shows the violation, as in the report of one run. */
+function failingRun({ focus, rows, verdict }: PortfolioReportInput): Html | undefined {
+  if (verdict !== 'violation' || focus === undefined || failureOf(focus) === undefined)
+    return undefined;
+  const failed = rows.filter(({ result }) => result.verdict === verdict).length;
+  return html`${runBody(focus, html`<a href="#runs">in ${failed} of ${plural(rows.length, 'run')}</a>`)}
+<h2 class="focus-title">All runs together</h2>`;
+}
+
+/** A violation comes first. Without one, the page begins with what was tested. */
+function portfolioBody(input: PortfolioReportInput): Html {
+  const { focus, rows, claims, verdict } = input;
+  const failure = failingRun(input);
+  if (failure !== undefined) {
+    return html`${failure}${claimCards(claims)}${folded('What was tested', '', coverageSection(rows))}
+${portfolioSections(input)}`;
+  }
+  return html`${headline({ ...input, facts: portfolioFacts(input) })}${claimCards(claims)}
+${verdict === 'violation' ? '' : reasonsSection(input)}${coverageSection(rows)}
+${portfolioSections(input)}${oneRun(focus, runSections)}`;
+}
+
+/** The claims come first. The timeline, the tolerance chart and the coverage follow without a click. */
+function jobBody(input: PortfolioReportInput, job: NonNullable<PortfolioReportInput['job']>): Html {
+  const { focus, rows, claims, verdict, sentence } = input;
+  const failure = failingRun(input);
+  const top = html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
+<b>${verdictTitle(input)}.</b> ${failure === undefined ? sentence : 'The first run that failed is shown below.'}</h1>
+${job.notes.map((note) => html`<p class="meaning">${note}</p>`)}</div>${claimCards(claims)}`;
+  const together = html`${toleranceSection(job)}${coverageSection(rows)}${modelsSection(job)}
+${verdict === 'pass' ? reasonsSection(input) : ''}<section id="facts"><h2>This job</h2>
+${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
+${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}`;
+  if (failure !== undefined) return html`${top}${failure}${together}`;
+  const timeline =
+    focus === undefined
+      ? ''
+      : timelineSection(
+          focus,
+          undefined,
+          html`<p class="quiet caption">${runSubtitle(focus)}. ${focus.result.sentence}</p>`,
+        );
+  const why = verdict === 'pass' || verdict === 'violation' ? '' : reasonsSection(input);
+  return html`${top}${why}${timeline}${together}${oneRun(focus, (run) => html`${whySection(run)}${runTables(run)}`)}`;
+}
+
+function portfolioSections(input: PortfolioReportInput): Html {
+  const { rows, goals, selfCheck, reasons, replay, verdict } = input;
+  const reached = goals.filter(({ count }) => count > 0).length;
+  const noticed = selfCheck.filter(({ passed }) => passed).length;
+  // Other verdicts than a violation have their reasons in sight.
+  const others = verdict === 'violation' ? reasonsSection(input) : html``;
+  return html`${folded('Other findings', formatCount(reasons.length), others)}
+${folded('Runs', runTally(rows), runsSection(input))}
+${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(input, 'all-goals'))}
+${folded('Self-check', `${noticed} of ${selfCheck.length} passed`, selfCheckSection(input))}
+${folded('Run them again', plural(replay.length, 'command'), replaySection(replay))}`;
+}
+
+function oneRun(focus: ReportInput | undefined, sections: (run: ReportInput) => Html): Html {
+  if (focus === undefined) return html``;
+  const { name, sentence } = focus.result;
+  const run = html`<div class="whole"><p>${sentence}</p>${sections(focus)}</div>`;
+  return folded('One run in full', name, run, runFacts(focus));
+}
+
+function runTally(rows: readonly PortfolioRow[]): string {
+  return verdicts
+    .map((name) => [name, rows.filter(({ result }) => result.verdict === name).length] as const)
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${formatCount(count)} ${name}`)
+    .join(', ');
+}
+
+function portfolioFacts(input: PortfolioReportInput): Headline['facts'] {
+  const { rows } = input;
+  const operations = rows.reduce((sum, { result }) => sum + countOperations(result), 0);
+  const faults = rows.flatMap(({ result }) => result.faults);
+  return [
+    ['runs', runTally(rows)],
+    ['operations', formatCount(operations)],
+    [
+      'faults verified',
+      `${formatCount(faults.filter(({ verified }) => verified !== undefined).length)} of ${formatCount(faults.length)}`,
+    ],
+    ['took', formatDuration(input.durationMs * 1e6)],
+    ['seed', html`<code>${input.seed}</code>`],
+    ['commit', html`<code>${input.commit?.slice(0, 12) ?? 'unknown'}</code>`],
+  ];
+}
+
+function reasonsSection({ reasons, verdict }: PortfolioReportInput): Html {
+  if (reasons.length === 0) return html``;
+  return html`<section id="all-reasons"><h2>${verdict === 'pass' ? 'To know' : 'Why'}</h2>
+<ul class="reasons">${reasons.map((reason) => html`<li>${reason}</li>`)}</ul></section>`;
+}
+
+function selfCheckSection({ selfCheck }: PortfolioReportInput): Html {
+  if (selfCheck.length === 0) return html``;
+  return html`<section id="self-check"><h2>Self-check: would this harness notice?</h2>
+<ul class="self-check">${selfCheck.map(
+    ({ name, passed, text }) =>
+      html`<li><span class="mark-${passed ? 'pass' : 'fail'}">${
+        passed ? '✓' : '✕'
+      }</span><b>${name}</b><span>${text}</span></li>`,
+  )}</ul></section>`;
+}
+
+/** A browser takes seconds for a table of tens of thousands of rows. */
+const OTHERS_MAX = 1_000;
+
+function runsSection({ rows, notInjected }: PortfolioReportInput): Html {
+  const rank = (row: PortfolioRow) => verdicts.indexOf(row.result.verdict);
+  const ordered = [...rows].sort((a, b) => rank(a) - rank(b));
+  const isNotable = ({ result, link }: PortfolioRow) =>
+    result.verdict !== 'pass' || link !== undefined || result.world !== 'simulation';
+  const notable = ordered.filter(isNotable);
+  const others = ordered.filter((row) => !isNotable(row));
+  return html`<section id="runs"><h2>Runs</h2>
+${notable.length === 0 ? '' : html`<h3>Worth a look</h3>${runsTable(notable)}`}
+${
+  others.length === 0
+    ? ''
+    : html`<details><summary>${plural(others.length, 'more run')}, all passed</summary>
+${runsTable(others.slice(0, OTHERS_MAX))}${
+  others.length > OTHERS_MAX
+    ? html`<p class="quiet">… and ${plural(others.length - OTHERS_MAX, 'more run')}, in result.json.</p>`
+    : ''
+}</details>`
+}${notInjectedList(notInjected)}</section>`;
+}
+
+function runsTable(rows: readonly PortfolioRow[]): Html {
+  return html`<div class="scroll"><table class="runs"><thead><tr><th>Verdict</th><th>Workload</th>
+<th>Faults</th><th>World</th><th class="number">Operations</th><th class="number">Verified</th>
+<th>Seed</th><th>Finding</th></tr></thead><tbody>${rows.map(runRow)}</tbody></table></div>`;
+}
+
+function runRow({ result, link }: PortfolioRow): Html {
+  const operations = countOperations(result);
+  const verified = result.faults.filter((fault) => fault.verified !== undefined).length;
+  const seed = html`<code>${result.seed}</code>`;
+  return html`<tr><td>${verdictBadge(result.verdict)}</td><td>${result.workload}</td>
+<td>${result.nemesis.join(', ') || '—'}</td><td>${result.world}</td>
+<td class="number">${formatCount(operations)}</td>
+<td class="number">${verified} of ${result.faults.length}</td>
+<td>${link === undefined ? seed : html`<a href="${link}">${seed}</a>`}</td>
+<td>${result.verdict === 'pass' ? '' : result.sentence}</td></tr>`;
+}
