@@ -51,7 +51,7 @@ export function handwrittenPart(page: string): string {
   return at === -1 ? '' : page.slice(at);
 }
 
-/** So many runs at least does the default job, which ends within 90 seconds on two idle cores. */
+/** The default job has at least so many of these plans. */
 const DEFAULT_RUNS = 100;
 const CAMPAIGN_SECONDS = 2 * 30 * 60;
 
@@ -86,7 +86,7 @@ export function matrixPage(
     `**${shareText(found.length, countable)} bugs were found${time}.**` +
       (harmless.length === 0 ? '' : ` ${harmless.length} more can do no harm.`),
     '',
-    `* ${shareText(early.length, countable)} were found within the first ${DEFAULT_RUNS} runs. The default job does more runs than that, in 90 seconds on two idle cores.`,
+    `* ${shareText(early.length, countable)} were found within the first ${DEFAULT_RUNS} runs. The default job always does more runs than that.`,
     `* ${shareText(found.length - others.length, countable)} were found by such plans at all.`,
     ...others.map(
       ({ entry, row }) =>

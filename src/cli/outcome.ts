@@ -1,4 +1,6 @@
 /** Saves finished runs, and prints their verdict, the JSON line and the exit code. */
+
+import { coverageOf } from '../harness/coverage.ts';
 import {
   describeLikelihood,
   ExitCode,
@@ -12,12 +14,14 @@ import {
   type Verdict,
 } from '../harness/index.ts';
 import { commandLine } from '../harness/installation.ts';
+import type { Claim } from '../harness/job-result.ts';
 import { operationsText } from '../harness/judge.ts';
 import { type FinishedRun, judgeMany, type ManyRuns } from '../harness/runner/index.ts';
 import { isDiskFull } from '../harness/temporary-folder.ts';
 import { umpireVersion } from '../harness/umpire-version.ts';
 import { type PortfolioReportInput, writePortfolioReports } from '../report/index.ts';
 import { maelstrom } from '../systems/maelstrom/system.ts';
+import { judgeClaims } from '../systems/zookeeper/job/claims.ts';
 import { reportToGitHub } from './github.ts';
 import { describeEnvironment, type Shell, shownPath } from './shell.ts';
 import { reportInput, saveRun } from './stored-run.ts';
@@ -35,6 +39,7 @@ export interface Summary {
   readonly reached?: Readonly<Record<string, number>>;
   /** Which faults a violation needs, if this was measured. */
   readonly needs?: readonly string[];
+  readonly claims?: readonly Claim[];
   readonly exitCode: number;
   readonly paths: Readonly<Record<string, string>>;
   /** Suggested next commands, one per line. */
@@ -164,7 +169,8 @@ function saveMany(
   many: ManyRuns,
   { verdict, reasons, others, isNondeterministic }: ReturnType<typeof judgeMany>,
 ): Summary {
-  const { results, selfCheck, goals } = many;
+  const { results, selfCheck, goals, job, claims = claimsOf(results) } = many;
+  const claimed = claims.length === 0 ? {} : { claims };
   const realResults = results.filter(({ world }) => world !== 'simulation');
   const counts = countsOf(results);
   const plantedBugs = [...new Set(results.flatMap((result) => result.plantedBugs ?? []))];
@@ -188,12 +194,16 @@ function saveMany(
     name: asked.name,
     verdict,
     sentence,
-    reasons: [...reasons.slice(1), ...others],
+    reasons: [...reasons.slice(1), ...others].filter(
+      (reason) => !claims.some((claim) => reason.endsWith(claim.sentence)),
+    ),
     ...(plantedBugs.length > 0 ? { plantedBugs } : {}),
     date: new Date(asked.startedMs).toISOString(),
     durationMs: Date.now() - asked.startedMs,
     commit: asked.commit,
     seed: asked.seed,
+    ...claimed,
+    ...(job === undefined ? {} : { job }),
     selfCheck,
     rows: results.map((result) => {
       const path = links.get(result.planHash);
@@ -215,6 +225,7 @@ function saveMany(
     umpireVersion: umpireVersion(),
     ...rest,
     counts,
+    coverage: coverageOf(results),
     selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
     focus: focus?.path ?? null,
     runs: listed,
@@ -231,10 +242,17 @@ function saveMany(
     planHash: null,
     traceHash: null,
     counts,
+    ...claimed,
     exitCode,
     paths: pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),
     next,
   };
+}
+
+/** Outside the main job the claims only say how far a pass reaches. They do not change the verdict. */
+function claimsOf(results: readonly RunResult[]): Claim[] {
+  if (results.every(({ measures }) => measures === undefined)) return [];
+  return judgeClaims({ results, worlds: [...new Set(results.map(({ world }) => world))] });
 }
 
 function goalsPart(goals: readonly Goal[]): string {
@@ -301,6 +319,10 @@ export function printSummary(shell: Shell, summary: Summary): number {
   if (paths.regression !== undefined) lines.push(`test    ${paths.regression}`);
   for (const [index, command] of next.slice(0, 3).entries()) {
     lines.push(`${index === 0 ? 'next' : '    '}    ${command}`);
+  }
+  for (const [index, claim] of (summary.claims ?? []).entries()) {
+    if (index === 0) lines.push('');
+    lines.push(`${words[claim.verdict]}  ${claim.title}: ${claim.sentence}`);
   }
   shell.print(lines.join('\n'));
   reportToGitHub(summary);

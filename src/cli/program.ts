@@ -47,7 +47,7 @@ export const LATEST = `${DEFAULT_STORE}/latest`;
 
 const examples = `
 Examples:
-  ${commandLine('run').padEnd(46)}  self-check, simulation, real processes
+  ${commandLine('run').padEnd(46)}  the main job: CP, no split brain, 2n−1 ≡ 2n
   ${commandLine('test', 'my-system.ts').padEnd(46)}  your own system; init writes such a file
   ${commandLine('run', '--workload lock --nodes 5 --seed 5eed')}
   ${commandLine('run', '--world process --nemesis kill,partition --time-limit 30s')}
@@ -149,12 +149,13 @@ export function buildProgram(act: Act): Command {
 function addRun(program: Command, act: Act): void {
   const command = output(program.command('run', { isDefault: true }));
   addOnUse(command, async () => {
-    const { runOptions } = await import('./run-request.ts');
-    for (const { flags, about } of Object.values(runOptions)) command.option(flags, about);
+    const { runFlags, runOptions } = await import('./run-request.ts');
+    const options = Object.values({ ...runFlags, ...runOptions });
+    for (const { flags, about } of options) command.option(flags, about);
   });
   command
     .description(
-      'run workloads under faults; without options: self-check, simulation, real servers',
+      'run workloads under faults; without options: the main job with its three verdicts',
     )
     .action((options: RunOptions & OutputOptions) =>
       act(async (shell) => (await import('./run-command.ts')).runCommand(options, shell), options),

@@ -1,30 +1,35 @@
-/**
- * `umpire run`. Without options it does the default job: self-check, every workload under every fault in
- * simulation, and a short run on real servers: in containers where a Docker engine answers, else as
- * processes. With options it runs exactly the requested part.
- */
+/** `umpire run`. Without options it does the main job. With options it runs exactly the requested part. */
 import { createRunDirectory, enterNamespaces } from '../harness/index.ts';
-import { carryOut, codeVersion, planRun, runDefaultJob, runMany } from '../harness/runner/index.ts';
+import { carryOut, codeVersion, planRun, runMany } from '../harness/runner/index.ts';
 import { conformanceSummary } from './conformance-text.ts';
 import { featuresSummary } from './features-text.ts';
+import { jobCommand } from './job-command.ts';
 import { knownBugsSummary } from './known-bugs-text.ts';
 import { printSummary, summarizeMany, summarizeRun } from './outcome.ts';
 import { writePortfolioSummary } from './portfolio-summary.ts';
-import { againCommands, onlyRunOptions, parseRunOptions, type RunOptions } from './run-request.ts';
+import {
+  againCommands,
+  onlyRunOptions,
+  parseRunOptions,
+  type RunFlags,
+  type RunOptions,
+} from './run-request.ts';
 import { writeShard } from './shard-files.ts';
 import { readVersion, type Shell } from './shell.ts';
-import { selfCheckRuns } from './testbed.ts';
 
-export async function runCommand(options: RunOptions, shell: Shell): Promise<number> {
+export async function runCommand(options: RunOptions & RunFlags, shell: Shell): Promise<number> {
   const request = parseRunOptions(options);
   const { world, workloads, budgetMs, maxRuns, shard } = request;
+  if (world === undefined || options.job === true || options.fromModel === true) {
+    return await jobCommand(options, request, shell);
+  }
   if (world === 'namespace') await enterNamespaces();
   const startedMs = Date.now();
   // Create the directory first, so that the command fails before the run if it cannot write.
   const directoryFor = (name: string) => createRunDirectory(shell.options.out, name, startedMs);
   const [workload = ''] = workloads;
   const isOne = budgetMs === undefined && maxRuns === undefined && workloads.length === 1;
-  if (world !== undefined && isOne) {
+  if (isOne) {
     const plan = await planRun(request, workload, world, shell);
     const directory = directoryFor(`${world}-${workload}`);
     directory.writePlan(plan);
@@ -34,23 +39,16 @@ export async function runCommand(options: RunOptions, shell: Shell): Promise<num
     const run = await carryOut(plan, world, shell);
     return printSummary(shell, summarizeRun(directory, run, shell.signal.aborted));
   }
-  const directory = directoryFor(world === undefined ? 'default' : `${world}-portfolio`);
-  const job =
-    world === undefined
-      ? 'self-check, simulation, then real servers; one to two minutes'
-      : `many runs in the world ${world}`;
-  shell.progress.line(`${testedSystem(request.system)}: ${job}`);
-  const many =
-    world === undefined
-      ? await runDefaultJob(request, selfCheckRuns(), shell)
-      : await runMany(request, world, shell);
+  const directory = directoryFor(`${world}-portfolio`);
+  shell.progress.line(`${testedSystem(request.system)}: many runs in the world ${world}`);
+  const many = await runMany(request, world, shell);
   for (const line of conformanceSummary(many.results)) shell.progress.line(line);
   for (const line of knownBugsSummary(many.results)) shell.progress.line(line);
   if (request.hasRareSettings === true) {
     for (const line of featuresSummary(many.results)) shell.progress.line(line);
   }
   const asked = {
-    name: world === undefined ? 'default job' : `${world} portfolio`,
+    name: `${world} portfolio`,
     seed: request.seed,
     commit: shell.commit,
     startedMs,

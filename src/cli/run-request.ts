@@ -1,6 +1,7 @@
 /** The options of `umpire run`: one table from which the help, the checks and the request are made. */
 import { resolve } from 'node:path';
 import { workloads as allWorkloads } from '../../workloads/index.ts';
+import { mixed } from '../../workloads/mixed.ts';
 import { faultKinds, faultKindsNamed, usualFaults, type WorldName } from '../harness/index.ts';
 import { commandLine } from '../harness/installation.ts';
 import { possibleFaults, type RunRequest, worldNames } from '../harness/runner/index.ts';
@@ -32,6 +33,8 @@ interface RunOption {
 }
 
 const workloadNames = [...allWorkloads.keys()];
+/** `mixed` repeats other workloads, so it runs only if it is named. */
+const nameable = [...workloadNames, mixed.name];
 const systemNames = ['umpire', 'apache', 'mixed'] as const satisfies SystemName[];
 
 /** By the name that commander gives each. */
@@ -43,8 +46,8 @@ export const runOptions = {
   },
   workload: {
     flags: '--workload <names>',
-    about: `several with commas: ${workloadNames.join(', ')}`,
-    parse: (text) => ({ workloads: parseNames(text, '--workload', workloadNames) }),
+    about: `several with commas: ${nameable.join(', ')}`,
+    parse: (text) => ({ workloads: parseNames(text, '--workload', nameable) }),
   },
   nemesis: {
     flags: '--nemesis <names>',
@@ -78,7 +81,7 @@ export const runOptions = {
   },
   budget: {
     flags: '--budget <duration>',
-    about: 'repeat with new seeds for so long, such as 10m',
+    about: 'go on with new seeds for so long, such as 10m',
     isOfDefaultJob: true,
     parse: (text) => ({ budgetMs: parseDuration(text, '--budget') }),
   },
@@ -132,6 +135,21 @@ export const runOptions = {
 } satisfies Record<string, RunOption>;
 
 export type RunOptions = { readonly [Name in keyof typeof runOptions]?: string };
+
+/** Options without a value. Each asks for the main job or a part of it, whatever other options are given. */
+export const runFlags = {
+  job: {
+    flags: '--job',
+    about: 'the main job, also with --zoo or --nemesis; with --world only its part in that world',
+  },
+  fromModel: {
+    flags: '--from-model',
+    about:
+      'only plans and patterns from the ZAB, CAP and quorum models; --runs sets the number of ZAB plans',
+  },
+};
+
+export type RunFlags = { readonly [Name in keyof typeof runFlags]?: boolean };
 
 const DEFAULT_CONCURRENCY = 5;
 

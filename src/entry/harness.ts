@@ -1,4 +1,5 @@
 /** The entry point `umpire/harness`. A name that is listed here replaces that of the index. */
+export { runDefaultJob } from '../deprecated/harness/default-job.ts';
 export * from '../deprecated/harness/moved.ts';
 export {
   type PortfolioOptions,

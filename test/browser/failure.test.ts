@@ -9,7 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult } from '../../src/checker/verdict.ts';
 import { renderPortfolioReport, renderReport } from '../../src/report/index.ts';
 import type { ReportInput } from '../../src/report/input.ts';
+import { judgeJob } from '../../src/systems/zookeeper/job/judge-job.ts';
 import { samplePortfolio, sampleRun } from '../unit/report/sample-run.ts';
+import { request, sampleParts } from '../unit/systems/job/sample-job.ts';
 import { chromiumPath, explainSkip, launch } from './chromium.ts';
 
 explainSkip();
@@ -117,6 +119,28 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
         .toBeGreaterThan(250);
       expect(await passed.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
       await passed.close();
+    });
+  }
+
+  for (const width of [1300, 400]) {
+    it(`shows the claims, timeline, tolerance and grid of a job without a click, ${width} px wide`, async () => {
+      const { claims, job, results } = judgeJob(request, sampleParts());
+      const rows = results.map((result) => ({ result }));
+      const render = (input) =>
+        renderPortfolioReport({ ...samplePortfolio(input), claims, job, rows });
+      for (const input of [sampleRun({ operations: 40, verdict: 'pass' }), failing({})]) {
+        const page = await open(input, width, render);
+        await expectOnFirstScreen(page, '#claims h2', 3);
+        let bottom = 0;
+        for (const part of ['#claims', '#timeline-canvas', '#tolerance svg', 'table.grid']) {
+          const box = await page.locator(`${part}:visible`).last().boundingBox();
+          expect(box.y, part).toBeGreaterThan(bottom);
+          expect(box.x + box.width, part).toBeLessThan(width);
+          bottom = box.y + box.height;
+        }
+        expect(await page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
+        await page.close();
+      }
     });
   }
 

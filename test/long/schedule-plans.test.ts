@@ -8,11 +8,11 @@ import { type Plan, type RunResult, runPlan, type Workload } from '../../src/har
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import type { World } from '../../src/harness/world/world.ts';
+import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
-import { describeFaults, modelPlans } from '../support/schedule-plans.ts';
 
 const COUNT = Number(process.env.PLANS ?? 50);
 const settings = { now: () => Date.now(), commit: null };
@@ -29,14 +29,14 @@ async function runAll(
   name: 'process' | 'container',
   makeWorld: (plan: Plan) => World,
 ): Promise<readonly string[]> {
-  const plans = modelPlans({ count: COUNT, seed: '5eed', world: name });
+  const plans = zabRuns({ seed: '5eed', world: name, workloads }, COUNT).map(({ plan }) => plan);
   const bad: string[] = [];
   let operations = 0;
   for (const [index, plan] of plans.entries()) {
     const { counts, sentence, verdict } = await run(plan, makeWorld(plan));
     operations += Object.values(counts).reduce((sum, { ok }) => sum + ok, 0);
     const reason = verdict === 'pass' ? verdict : `${verdict}, ${sentence}`;
-    const line = `${name} ${index + 1} of ${plans.length}: ${describeFaults(plan)}: ${reason}`;
+    const line = `${name} ${index + 1} of ${plans.length}: seed ${plan.seed}: ${reason}`;
     process.stdout.write(`${line}\n`);
     if (verdict !== 'pass') bad.push(line);
   }

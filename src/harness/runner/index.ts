@@ -20,7 +20,6 @@ export {
 export {
   judgePortfolio,
   portfolioPlansOf,
-  runDefaultJob,
   runMany,
   withoutResult,
 } from './jobs.ts';

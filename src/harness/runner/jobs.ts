@@ -1,4 +1,4 @@
-/** Jobs of many runs: as many as a budget allows in one world, and the default job. */
+/** Jobs of many runs: as many as a number or a budget asks for, in one world. */
 import { usualFaults } from '../nemesis/faults.ts';
 import type { Verdict } from '../result.ts';
 import type { Workload } from '../workload.ts';
@@ -8,13 +8,9 @@ import { type FinishedRun, openPool, type RunContext } from './context.ts';
 import type { ManyRuns } from './many-runs.ts';
 import { planRun, possibleFaults, type RunRequest } from './plan-run.ts';
 import { type PortfolioPlans, plansOf, runPortfolio } from './portfolio.ts';
-import { type CheckedItem, type SelfCheckRuns, selfCheck } from './self-check.ts';
 import { type KeptRun, type PortfolioRun, type PortfolioTally, Tally } from './tally.ts';
 import type { RealWorldName } from './testbed.ts';
 
-const DEFAULT_BUDGET_MS = 75_000;
-/** Of the default job's budget, kept for the run on real servers. */
-const REAL_SHARE_MS = 30_000;
 const TWICE_PER_MILLE = 50;
 /** One run of twenty reaches the rarest goal. Fewer runs than this may miss it by chance. */
 const GOALS_NEED_RUNS = 300;
@@ -100,60 +96,6 @@ async function repeatForReal(
   return runs;
 }
 
-/**
- * The harness checks itself; then every workload runs under every fault in simulation,
- * and the first on real servers, in containers where this host has them.
- */
-export async function runDefaultJob(
-  request: RunRequest,
-  checks: SelfCheckRuns,
-  context: RunContext,
-): Promise<ManyRuns> {
-  const { progress, signal, testbed } = context;
-  const startedMs = Date.now();
-  const pool = await openPool(context);
-  const realRuns: FinishedRun[] = [];
-  let checked: readonly CheckedItem[] = [];
-  let tally: PortfolioTally | undefined;
-  try {
-    checked = (await selfCheck(checks, pool, context)).items;
-    for (const { name, passed, text } of checked) {
-      progress.line(`${passed ? '✓' : '✕'} self-check ${name}: ${text}`);
-    }
-    const leftMs = startedMs + (request.budgetMs ?? DEFAULT_BUDGET_MS) - Date.now();
-    const budgetMs = Math.max(0, leftMs - REAL_SHARE_MS);
-    tally = await runPortfolio({ ...portfolioOf(request), budgetMs }, pool, context);
-    progress.line(tallyLine(tally));
-    await pool.close();
-    if (!signal.aborted) {
-      const why = await testbed.whyNoContainers((text) => progress.line(text));
-      const world = why === undefined ? 'container' : 'process';
-      progress.line(
-        why === undefined
-          ? 'real servers run in containers: a Docker engine answers'
-          : `real servers run as processes: ${why}`,
-      );
-      const plan = await planRun(request, request.workloads[0] as string, world, context);
-      realRuns.push(await carryOut(plan, world, context));
-    }
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  } finally {
-    await pool.close();
-  }
-  return await together(request, context, { tally, realRuns, checked });
-}
-
-function tallyLine(tally: PortfolioTally): string {
-  const idle = tally.results.filter(({ verdict }) => verdict === 'not-exercised').length;
-  const bad = tally.results.filter(({ verdict }) => verdict !== 'pass').length - idle;
-  return (
-    `${bad === 0 ? '✓' : '✕'} simulation: ${tally.runs} runs, ${tally.operations} operations in ` +
-    `${Math.round(tally.simulatedMs / 1000)} simulated seconds, ${bad} failed, ` +
-    `${idle} not fully exercised, ${tally.ranTwice} run twice`
-  );
-}
-
 /** Reasons against a pass, if not all runs have a result. `failed`: the number of each run that failed, and why. */
 export function withoutResult(
   total: number,
@@ -174,41 +116,37 @@ export function withoutResult(
 interface Parts {
   readonly tally?: PortfolioTally | undefined;
   readonly realRuns?: readonly FinishedRun[];
-  readonly checked?: readonly CheckedItem[];
 }
 
 async function together(
   request: RunRequest,
   { signal, testbed }: RunContext,
-  { tally, realRuns = [], checked = [] }: Parts,
+  { tally, realRuns = [] }: Parts,
 ): Promise<ManyRuns> {
   const { workloads } = await testbed.importEngine([]);
   const system = workloads.get(request.workloads[0] as string)?.system.name;
-  const ofSystem = [...workloads.values()].filter((workload) => workload.system.name === system);
+  const ofSystem = [...workloads.values()].filter(
+    (workload) => workload.system.name === system && workload.partOf === undefined,
+  );
   // Runs with chosen faults, workloads or sizes need not reach the goals of the others.
   const isShard = request.shard !== undefined;
   const isOwed =
     !isShard &&
     (tally?.runs ?? 0) >= GOALS_NEED_RUNS &&
     request.nemesis.length >= usualFaults.length &&
-    request.workloads.length === ofSystem.length &&
+    ofSystem.every(({ name }) => request.workloads.includes(name)) &&
     request.nodes === undefined;
   const missing = isShard || signal.aborted ? 0 : (tally?.missingRuns ?? 0);
   return {
     results: [...(tally?.results ?? []), ...realRuns.map(({ result }) => result)],
     kept: [...(tally?.kept ?? []), ...realRuns],
-    selfCheck: checked,
+    selfCheck: [],
     goals: (tally?.goals ?? []).map((goal) => ({ ...goal, isOwed })),
     nondeterministic: tally?.nondeterministic ?? [],
     otherReasons:
       missing === 0
         ? []
-        : [
-            [
-              'not-exercised',
-              `Not every workload ran under every fault: that takes ${missing} more runs.`,
-            ],
-          ],
+        : [['not-exercised', `Not every fault was tried alone: that takes ${missing} more runs.`]],
     isInterrupted: signal.aborted,
     isShard,
     portfolio: tally?.portfolio ?? [],

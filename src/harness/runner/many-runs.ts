@@ -1,6 +1,7 @@
 /** Combines the results of many runs into one verdict. */
 import { mergeVerdicts } from '../../checker/verdict.ts';
 import { FAULT_GOAL } from '../goals.ts';
+import type { Claim, JobDetails } from '../job-result.ts';
 import type { Goal, RunResult, Verdict } from '../result.ts';
 import type { FinishedRun } from './context.ts';
 import type { CheckedItem } from './self-check.ts';
@@ -24,6 +25,10 @@ export interface ManyRuns {
   readonly isShard?: boolean;
   /** The simulated runs, for a merge. */
   readonly portfolio?: readonly PortfolioRun[];
+  /** The verdicts on the system as a whole. Those that stand against a pass are among `otherReasons` too. */
+  readonly claims?: readonly Claim[];
+  /** Present for the main job. */
+  readonly job?: JobDetails;
 }
 
 export interface ManyJudgement {
@@ -83,9 +88,9 @@ function findingsOf(many: ManyRuns): [Verdict, string][] {
   return findings;
 }
 
-/** Each workload has operations of its own, and all of them share the faults. */
-const goalKey = (result: RunResult, name: string) =>
-  name.startsWith(FAULT_GOAL) ? name : `${result.workload}: ${name}`;
+/** Each workload has operations of its own, and all of them share the faults. No world makes up for another. */
+const goalKey = ({ world, workload }: RunResult, name: string) =>
+  name.startsWith(FAULT_GOAL) ? `${world}: ${name}` : `${world}, ${workload}: ${name}`;
 
 function goalsReached(results: readonly RunResult[]): Set<string> {
   const reached = new Set<string>();

@@ -61,7 +61,7 @@ export async function observeTolerance(
   return { seen, judged: judgeTolerance(seen, wordOf(), errors, context.signal.aborted) };
 }
 
-interface Observed {
+export interface Observed {
   readonly observations: readonly Observation[];
   /** Why not all patterns were observed. */
   readonly error?: string;
@@ -110,7 +110,7 @@ async function observeInSimulation(
   }
 }
 
-async function observeForReal(
+export async function observeForReal(
   patterns: readonly Pattern[],
   name: RealWorldName,
   seed: string,

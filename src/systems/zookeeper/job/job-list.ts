@@ -1,0 +1,83 @@
+/** The list of the main job's work. The request decides it, and the speed of the machine does not. */
+import { faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
+import { prngStream } from '../../../base/prng.ts';
+import { familyOf } from '../../../harness/coverage.ts';
+import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
+import { wordOf } from '../quorum/patterns.ts';
+import { crashPatterns, type Pattern } from '../tolerance/index.ts';
+import { capRun } from './cap-plans.ts';
+import { type Draw, type JobRequest, type ListedRun, seedOf } from './listed-run.ts';
+import { mixedPlan } from './mixed-plan.ts';
+import { zabRuns } from './zab-plans.ts';
+
+export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
+export const REAL_SIZES = [3, 4] as const;
+/** So many plans of the portfolio follow the grid. Half of them have faults of several families at once. */
+export const PORTFOLIO_RUNS = 140;
+const SIMULATED_ZAB_RUNS = 16;
+const MS_PER_KIND = 5000;
+
+/** Runs whose plans come from models, and the mixed workload. On real servers these are all runs. */
+export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
+  const { isFromModel = false, maxRuns, nemesis } = request;
+  const isSimulated = draw.world === 'simulation';
+  // The mixed plan already cuts off a minority of three real servers.
+  const capSizes = isSimulated ? SIMULATED_SIZES : isFromModel ? REAL_SIZES : [4];
+  const fromModels = [
+    ...zabRuns(draw, maxRuns ?? (isSimulated ? SIMULATED_ZAB_RUNS : 1)),
+    ...capSizes.map((nodes) => capRun(draw, nodes)),
+  ].filter(({ plan }) => plan.faults.every(({ kind }) => nemesis.includes(kind)));
+  return isFromModel ? fromModels : [{ plan: mixedPlan(draw, request) }, ...fromModels];
+}
+
+export function familiesOf(nemesis: readonly string[]): string[] {
+  return [...new Set(nemesis.map(familyOf))].filter((family) => family !== 'none');
+}
+
+/** One plan for each workload and family, with every kind of fault of that family. A plan is drawn when it is called for. */
+export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
+  const cells = familiesOf(request.nemesis).flatMap((family) =>
+    [...request.workloads, 'mixed'].map((name) => ({
+      family,
+      workload: draw.workloads.get(name) as Workload,
+    })),
+  );
+  return cells.map(({ family, workload }, index) => () => {
+    const seed = seedOf(draw.seed, 'grid', index);
+    const nemesis = request.nemesis.filter((kind) => familyOf(kind) === family);
+    const { concurrency, timeLimitMs = MS_PER_KIND * nemesis.length } = request;
+    // More kinds take more time, in which the clients do as many operations as in other runs.
+    const calm = request.timeLimitMs === undefined ? nemesis.length : 1;
+    const nodes = family === 'partition' ? prngStream(seed, 'grid').pick([3, 4, 5]) : 3;
+    return generatePlan({
+      ...draw,
+      seed,
+      workload,
+      nemesis,
+      nodes,
+      concurrency,
+      timeLimitMs,
+      calm,
+    });
+  });
+}
+
+/** Every subset of crashed servers, and every cut into two sides with the leader on either. */
+export function simulatedPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
+  const families = familiesOf(nemesis);
+  const cuts = [...faultPatternsWithLeader(size)].filter(
+    ({ crashed, groups }) => crashed.length === 0 && groups.length === 2,
+  );
+  return [
+    ...(families.includes('crash') ? crashPatterns(size) : []),
+    ...(families.includes('partition') ? cuts : []),
+  ];
+}
+
+/** Each number of crashes, with and without the leader, up to the first that the model does not tolerate. */
+export function realPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
+  if (!familiesOf(nemesis).includes('crash')) return [];
+  const crashes = [...faultPatternsWithLeader(size)].filter(({ groups }) => groups.length === 1);
+  const fatal = crashes.find((pattern) => wordOf()(pattern).length === 0)?.crashed.length ?? size;
+  return crashes.filter(({ crashed }) => crashed.length <= fatal);
+}

@@ -1,0 +1,102 @@
+/** Puts the parts of the main job together, and finds what the job owed and did not do. */
+import { coverageOf } from '../../../harness/coverage.ts';
+import { type RunResult, usualFaults } from '../../../harness/index.ts';
+import type { Claim, PartTime } from '../../../harness/job-result.ts';
+import type { ManyRuns } from '../../../harness/runner/index.ts';
+import { wordOf } from '../quorum/patterns.ts';
+import { judgeTolerance, type WorldObservations } from '../tolerance/index.ts';
+import { judgeClaims, placeOf } from './claims.ts';
+import { familiesOf } from './job-list.ts';
+import type { JobRequest } from './listed-run.ts';
+import { type CheckedModels, describeModels } from './models.ts';
+import type { RealPart } from './real-part.ts';
+import type { SimulatedPart } from './simulated-part.ts';
+
+export interface JobParts {
+  readonly models: CheckedModels;
+  readonly simulated: SimulatedPart | undefined;
+  readonly real: RealPart | undefined;
+  readonly times: readonly PartTime[];
+  readonly leftOut: readonly string[];
+  readonly isInterrupted: boolean;
+}
+
+type Reason = ManyRuns['otherReasons'][number];
+
+const REAL_WORKLOADS = ['lock', 'counter', 'registration'];
+const REAL_FAMILIES = ['partition', 'crash', 'clock'];
+const GAPS_NAMED_MAX = 6;
+
+export function judgeJob(request: JobRequest, parts: JobParts): ManyRuns {
+  const { simulated, real, models, isInterrupted, leftOut } = parts;
+  const { tally, checked = [] } = simulated ?? {};
+  const realRuns = real?.runs ?? [];
+  const results = [...(tally?.results ?? []), ...realRuns.map(({ result }) => result)];
+  const seen: WorldObservations[] = [
+    ...(simulated === undefined ? [] : [{ ...simulated, world: 'simulation' as const }]),
+    ...(real === undefined ? [] : [real]),
+  ];
+  const worlds = seen.map(({ world }) => world);
+  const tolerance = judgeTolerance(seen, wordOf(), real?.errors ?? [], isInterrupted);
+  const isTrusted = checked.every(({ passed, isAboutTraces }) => passed || isAboutTraces);
+  const judged = judgeClaims({ results, worlds, tolerance });
+  const isWhole = request.isFromModel !== true && leftOut.length === 0 && !isInterrupted;
+  const reasons: Reason[] = [];
+  if (leftOut.length > 0 && !isInterrupted) {
+    const text = `The budget is too small for the job, so this was left out. ${leftOut.join('; ')}.`;
+    reasons.push(['not-exercised', `${text} Give it more time, or no --budget.`]);
+  }
+  for (const { title, verdict, sentence } of judged) {
+    if (verdict !== 'pass' && (!isInterrupted || verdict === 'violation')) {
+      reasons.push([verdict, `${title}: ${sentence}`]);
+    }
+  }
+  for (const [name, { isSound, sentence }] of Object.entries(models)) {
+    if (!isSound) reasons.push(['harness-error', `The ${name} model is broken. ${sentence}`]);
+  }
+  if (isWhole) reasons.push(...worlds.flatMap((world) => coverageGaps(request, world, results)));
+  const isOwed = isWhole && usualFaults.every((kind) => request.nemesis.includes(kind));
+  const modelRuns = [...(real?.modelRuns ?? []), ...(simulated?.modelRuns ?? [])];
+  return {
+    results,
+    // The report of a pass shows the last of these, which is the first real run.
+    kept: [...(tally?.kept ?? []), ...realRuns.toReversed()],
+    selfCheck: checked,
+    goals: (tally?.goals ?? []).map(({ name, count }) => ({ name, count, isOwed })),
+    nondeterministic: tally?.nondeterministic ?? [],
+    otherReasons: reasons,
+    isInterrupted,
+    portfolio: tally?.portfolio ?? [],
+    claims: isTrusted ? judged : judged.map(distrusted),
+    job: {
+      tolerance: tolerance.tables,
+      models: describeModels(models, results, modelRuns, seen),
+      modelRuns,
+      times: parts.times,
+      notes: real?.notes ?? [],
+    },
+  };
+}
+
+function distrusted(claim: Claim): Claim {
+  if (claim.verdict !== 'pass') return claim;
+  const sentence = `The harness failed its self-check, so this proves nothing: ${claim.sentence}`;
+  return { ...claim, verdict: 'harness-error', sentence };
+}
+
+function coverageGaps(request: JobRequest, world: string, results: readonly RunResult[]): Reason[] {
+  const isReal = world !== 'simulation';
+  const met = coverageOf(results).filter((cell) => cell.world === world && cell.verified > 0);
+  const families = familiesOf(request.nemesis).filter(
+    (family) => !isReal || REAL_FAMILIES.includes(family),
+  );
+  const gaps = (isReal ? REAL_WORKLOADS : request.workloads).flatMap((workload) =>
+    families
+      .filter((family) => !met.some((cell) => cell.workload === workload && cell.family === family))
+      .map((family) => `${workload} under ${family}`),
+  );
+  if (gaps.length === 0) return [];
+  const more = gaps.length > GAPS_NAMED_MAX ? `, and ${gaps.length - GAPS_NAMED_MAX} more` : '';
+  const named = gaps.slice(0, GAPS_NAMED_MAX).join(', ');
+  return [['not-exercised', `Never verified ${placeOf(world)}: ${named}${more}.`]];
+}

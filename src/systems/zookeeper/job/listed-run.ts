@@ -1,0 +1,39 @@
+/** The request for the main job, and one entry of its list of runs. */
+import type { Plan, Workload, WorldName } from '../../../harness/index.ts';
+import type { ComparedStep, ModelRun } from '../../../harness/job-result.ts';
+import type { FinishedRun, RunRequest } from '../../../harness/runner/index.ts';
+
+export interface JobRequest extends RunRequest {
+  /** Only the part of the job that runs in this world. Default: the simulation and real servers. */
+  readonly world?: WorldName | undefined;
+  /** Only the plans and patterns that come from models. `maxRuns` is then the number of behaviours of ZAB in each world. */
+  readonly isFromModel?: boolean;
+}
+
+/** The input for drawing plans of the job. */
+export interface Draw extends Pick<RunRequest, 'seed' | 'zoo'> {
+  readonly world: WorldName;
+  readonly workloads: ReadonlyMap<string, Workload>;
+}
+
+export interface ListedRun {
+  readonly plan: Plan;
+  /** Present if the plan is a behaviour of a model. */
+  readonly model?: {
+    readonly name: 'ZAB' | 'CAP';
+    compare(run: FinishedRun): readonly ComparedStep[];
+  };
+}
+
+const seedPrefixes = { zab: '00a', cap: '00b', mixed: '00c', grid: '00d' } as const;
+
+/** No seed of a portfolio has two zeros and a letter after the dash. */
+export function seedOf(seed: string, group: keyof typeof seedPrefixes, index: number): string {
+  return `${seed}-${seedPrefixes[group]}${index.toString(16)}`;
+}
+
+export function compareWithModel({ model }: ListedRun, run: FinishedRun): ModelRun[] {
+  if (model === undefined) return [];
+  const { world, nodes, seed, verdict } = run.result;
+  return [{ model: model.name, world, nodes, seed, verdict, steps: model.compare(run) }];
+}

@@ -1,0 +1,85 @@
+/** Checks the small models anew, and says what each model contributed to a job. */
+import { check, checkMutant } from '../../../../spec/kernel/check.ts';
+import { surveyPolicies } from '../../../../spec/models/cap-register.ts';
+import { paxos } from '../../../../spec/models/paxos/paxos.ts';
+import type { RunResult } from '../../../harness/index.ts';
+import type { ModelContribution, ModelRun } from '../../../harness/job-result.ts';
+import type { WorldObservations } from '../tolerance/index.ts';
+import { placeOf } from './claims.ts';
+
+export interface CheckedModel {
+  readonly isSound: boolean;
+  readonly sentence: string;
+}
+
+export type CheckedModels = Readonly<Record<'Paxos' | 'CAP', CheckedModel>>;
+
+const format = (count: number): string => count.toLocaleString('en-US');
+
+export function checkModels(): CheckedModels {
+  const { verdict, distinct } = check(paxos);
+  const { isKilled } = checkMutant(paxos, 'propose without a quorum');
+  const policies = [...surveyPolicies(2)];
+  const both = policies.filter(({ isConsistent, isAvailable }) => isConsistent && isAvailable);
+  return {
+    Paxos: {
+      isSound: verdict === 'pass' && isKilled,
+      sentence:
+        `The model ${verdict === 'pass' ? 'chose at most one value in all' : 'failed its check after'} ${format(distinct)} states, ` +
+        `and a proposer without a quorum ${isKilled ? 'made it choose two' : 'did not break it'}.`,
+    },
+    CAP: {
+      isSound: both.length === 0,
+      sentence: `${both.length} of ${format(policies.length)} policies were both consistent and available.`,
+    },
+  };
+}
+
+export function describeModels(
+  checked: CheckedModels,
+  results: readonly RunResult[],
+  modelRuns: readonly ModelRun[],
+  seen: readonly WorldObservations[],
+): ModelContribution[] {
+  const lookedAt = (name: string): string =>
+    format(
+      results
+        .flatMap(({ checks }) => checks)
+        .filter(({ checker, verdict }) => checker === name && verdict === 'pass')
+        .reduce((sum, { looked }) => sum + looked, 0),
+    );
+  const drove = (name: string): string => {
+    const own = modelRuns.filter(({ model }) => model === name);
+    const steps = own.flatMap((run) => run.steps);
+    const followed = steps.filter(({ isFollowed }) => isFollowed).length;
+    const plans = byWorld(own.map(({ world }) => world));
+    return `Its behaviours were the plans of runs (${plans}), which followed ${followed} of their ${steps.length} steps.`;
+  };
+  const patterns = byWorld(
+    seen.flatMap(({ world, observations }) => observations.map(() => world)),
+  );
+  return [
+    {
+      model: 'ZAB',
+      sentence: `${drove('ZAB')} It explained ${lookedAt('conformance')} events of the servers in all runs.`,
+    },
+    { model: 'CAP', sentence: `${checked.CAP.sentence} ${drove('CAP')}` },
+    {
+      model: 'Quorum',
+      sentence: `It predicted which servers serve under patterns of crashes and cuts (${patterns}).`,
+    },
+    {
+      model: 'Paxos',
+      sentence:
+        `${checked.Paxos.sentence} It drove no run, because the servers speak ZAB. ` +
+        `Its rule that any two quorums share a server held for ${lookedAt('one-leader-per-epoch')} leaders.`,
+    },
+  ];
+}
+
+function byWorld(worlds: readonly string[]): string {
+  const counts = [...new Set(worlds)].map(
+    (world) => `${worlds.filter((one) => one === world).length} ${placeOf(world)}`,
+  );
+  return counts.join(', ') || 'none';
+}

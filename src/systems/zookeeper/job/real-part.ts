@@ -1,0 +1,153 @@
+/** The part of the main job that runs on real servers: in containers where an engine works, else as processes. */
+import { messageOf } from '../../../base/thrown.ts';
+import type { ModelRun } from '../../../harness/job-result.ts';
+import {
+  carryOut,
+  describeWorld,
+  type FinishedRun,
+  type RealWorldName,
+} from '../../../harness/runner/index.ts';
+import { observeForReal } from '../quorum/observe-tolerance.ts';
+import { wordOf } from '../quorum/patterns.ts';
+import { judgeTolerance, type Observation } from '../tolerance/index.ts';
+import { REAL_SIZES, realPatterns } from './job-list.ts';
+import type { Lane } from './lane.ts';
+import { compareWithModel, type JobRequest, type ListedRun } from './listed-run.ts';
+
+export interface RealPart {
+  readonly world: RealWorldName;
+  readonly runs: FinishedRun[];
+  readonly modelRuns: ModelRun[];
+  readonly observations: Observation[];
+  /** The reasons why patterns were not observed. */
+  readonly errors: string[];
+  readonly notes: string[];
+}
+
+export interface RealWork {
+  readonly request: JobRequest;
+  readonly listed: readonly ListedRun[];
+  readonly lane: Lane;
+  /** Resolves when the simulation no longer uses the cores. */
+  readonly simulated: Promise<unknown>;
+}
+
+/** A world that the user names is used, or the job fails. */
+export async function runRealPart(work: RealWork, asked?: RealWorldName): Promise<RealPart> {
+  if (asked !== undefined) return await runIn(emptyPart(asked), work);
+  const { lane } = work;
+  const { testbed, progress, signal } = lane.context;
+  progress.update('looking for a Docker engine');
+  let why = await lane.timed('Docker engine', () =>
+    testbed.whyNoContainers((text) => progress.line(text)),
+  );
+  if (why === undefined) {
+    progress.line('Real servers run in containers.');
+    const part = emptyPart('container');
+    await runIn(part, work).catch((error) => part.errors.push(messageOf(error)));
+    const failure = worldFailure(part);
+    if (failure === undefined || signal.aborted) return part;
+    why = `containers failed: ${failure}`;
+    lane.leftOut.length = 0;
+  }
+  const part = emptyPart('process');
+  note(part, lane, `Real servers run as processes: ${why}`);
+  return await runIn(part, work);
+}
+
+function emptyPart(world: RealWorldName): RealPart {
+  return { world, runs: [], modelRuns: [], observations: [], errors: [], notes: [] };
+}
+
+function note(part: RealPart, lane: Lane, text: string): void {
+  part.notes.push(text);
+  lane.context.progress.line(text);
+}
+
+/**
+ * Returns why the world itself may have failed. A server that cannot start because of a bug fails in the next world too.
+ * Any other violation is never put down to the world.
+ */
+function worldFailure(part: RealPart): string | undefined {
+  const hasBegun = ({ recording }: FinishedRun): boolean => recording.workloadNs[1] > 0;
+  const tolerance = judgeTolerance([part], wordOf(), part.errors, false);
+  const verdicts = [tolerance, ...part.runs.filter(hasBegun).map(({ result }) => result)];
+  if (verdicts.some(({ verdict }) => verdict === 'violation')) return undefined;
+  const failed =
+    part.runs.find((run) => !hasBegun(run))?.result ??
+    verdicts.find(({ verdict }) => verdict === 'harness-error');
+  return failed?.sentence;
+}
+
+/** Runs follow each other, because judging one holds up the thread that drives the clients of all. */
+async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
+  const { lane, listed, request } = work;
+  const { context } = lane;
+  const { world } = part;
+  for (const entry of listed) {
+    const { plan, model } = entry;
+    const name = model === undefined ? 'locks, counters, registration' : `${model.name} model`;
+    const run = await attempt(name, part, work, async () => {
+      const finished = await carryOut(plan, world, context);
+      return [finished, finished.result];
+    });
+    if (run === undefined) continue;
+    part.runs.push(run);
+    part.modelRuns.push(...compareWithModel(entry, run));
+    if (world === 'container' && worldFailure(part) !== undefined) return part;
+  }
+  const lists = REAL_SIZES.map((size) => realPatterns(request, size));
+  if (lists.flat().length === 0) return part;
+  const seen = await attempt('tolerance', part, work, async () => {
+    const { seed, zoo = [] } = request;
+    const found = await Promise.all(
+      lists.map((patterns) =>
+        observeForReal(patterns, world, seed, zoo, context).catch((error) => ({
+          observations: [],
+          error: messageOf(error),
+        })),
+      ),
+    );
+    const observations = found.flatMap((one) => one.observations);
+    const errors = found.flatMap(({ error }) => error ?? []);
+    const judged = judgeTolerance(
+      [{ world, observations }],
+      wordOf(),
+      errors,
+      context.signal.aborted,
+    );
+    return [{ observations, errors }, judged];
+  });
+  part.observations.push(...(seen?.observations ?? []));
+  part.errors.push(...(seen?.errors ?? []));
+  return part;
+}
+
+type Judged<T> = readonly [T, Pick<FinishedRun['result'], 'verdict' | 'sentence'>];
+
+/**
+ * Returns undefined if the budget has ended. Work whose verdict is unknown, as on a machine that stood still, is done once
+ * more when the simulation has ended. No other verdict is ever tried again.
+ */
+async function attempt<T>(
+  name: string,
+  part: RealPart,
+  { lane, simulated }: RealWork,
+  act: () => Promise<Judged<T>>,
+): Promise<T | undefined> {
+  if (lane.isOver) {
+    lane.leftOut.push(name);
+    return undefined;
+  }
+  const title = `${name} in ${describeWorld(part.world)}`;
+  let [value, judged] = await lane.timed(name, act);
+  if (judged.verdict === 'unknown' && !lane.isOver) {
+    note(part, lane, `Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
+    await simulated;
+    [value, judged] = await lane.timed(name, act);
+  }
+  lane.context.progress.line(
+    `${judged.verdict === 'pass' ? '✓' : '✕'} ${title}: ${judged.sentence}`,
+  );
+  return value;
+}

@@ -1,0 +1,96 @@
+/** The main job. Real servers mostly wait, so the simulation runs beside them. */
+import type { ManyRuns, RunContext, SelfCheckRuns } from '../../../harness/runner/index.ts';
+import type { ZooKeeperEngine } from '../engine.ts';
+import { aimedRuns } from './job-list.ts';
+import { judgeJob } from './judge-job.ts';
+import { Lane } from './lane.ts';
+import type { Draw, JobRequest } from './listed-run.ts';
+import { checkModels } from './models.ts';
+import { runRealPart } from './real-part.ts';
+import { runSimulatedPart } from './simulated-part.ts';
+
+export async function runJob(
+  request: JobRequest,
+  checks: SelfCheckRuns,
+  context: RunContext<ZooKeeperEngine>,
+): Promise<ManyRuns> {
+  const {
+    world,
+    seed,
+    zoo = [],
+    isFromModel = false,
+    budgetMs = Number.POSITIVE_INFINITY,
+  } = request;
+  const startedMs = performance.now();
+  const hasSimulation = world === undefined || world === 'simulation';
+  const { workloads } = await context.testbed.importEngine([]);
+  // This work holds up the thread, so it is done before any real server runs.
+  const models = checkModels();
+  const draw: Draw = { seed, zoo, workloads, world: 'simulation' };
+  const aimed = hasSimulation ? aimedRuns(request, draw) : [];
+  // A plan for real servers is the same in all their worlds.
+  const listed = world === 'simulation' ? [] : aimedRuns(request, { ...draw, world: 'process' });
+  const durationMs = Math.round(performance.now() - startedMs);
+
+  const lanes = new Lanes(context, startedMs + budgetMs);
+  const work = { draw, aimed, checks: isFromModel || zoo.length > 0 ? undefined : checks };
+  const simulated = hasSimulation
+    ? lanes.run('simulation', (lane) => runSimulatedPart(request, work, lane))
+    : Promise.resolve(undefined);
+  const real =
+    world === 'simulation'
+      ? undefined
+      : await lanes.run('real servers', (lane) =>
+          runRealPart({ request, listed, lane, simulated }, world),
+        );
+  const parts = { models, real, simulated: await simulated };
+  lanes.throwIfFailed();
+  return judgeJob(request, {
+    ...parts,
+    times: [
+      { lane: 'start', part: 'checking models, drawing plans', durationMs },
+      ...lanes.all.flatMap(({ times }) => times),
+    ],
+    leftOut: lanes.all.flatMap(({ name, leftOut }) =>
+      leftOut.length === 0 ? [] : [`${name}: ${leftOut.join(', ')}`],
+    ),
+    isInterrupted: context.signal.aborted,
+  });
+}
+
+/** Lanes share one line of progress. An error in one stops the others, so that no server is left running. */
+class Lanes {
+  readonly all: Lane[] = [];
+  readonly #context: RunContext<ZooKeeperEngine>;
+  readonly #deadlineMs: number;
+  readonly #failure = new AbortController();
+  readonly #texts = new Map<string, string>();
+
+  constructor(context: RunContext<ZooKeeperEngine>, deadlineMs: number) {
+    this.#context = context;
+    this.#deadlineMs = deadlineMs;
+  }
+
+  async run<T>(name: string, work: (lane: Lane) => Promise<T>): Promise<T | undefined> {
+    const { testbed, commit, progress: shared } = this.#context;
+    const signal = AbortSignal.any([this.#context.signal, this.#failure.signal]);
+    const progress: RunContext['progress'] = {
+      line: (text) => shared.line(text),
+      update: (text) => shared.update([...this.#texts.set(name, text).values()].join(' │ ')),
+    };
+    const lane = new Lane(name, { testbed, commit, signal, progress }, this.#deadlineMs);
+    this.all.push(lane);
+    try {
+      return await work(lane);
+    } catch (error) {
+      this.#failure.abort(error);
+      return undefined;
+    } finally {
+      this.#texts.delete(name);
+    }
+  }
+
+  throwIfFailed(): void {
+    this.#failure.signal.throwIfAborted();
+  }
+}

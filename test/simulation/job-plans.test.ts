@@ -1,0 +1,109 @@
+/** The plans of the main job, in the simulator. */
+import { describe, expect, test } from 'vitest';
+import { coverageOf } from '../../src/harness/coverage.ts';
+import { judge, runSimulated, usualFaults } from '../../src/harness/index.ts';
+import { checkPlan } from '../../src/harness/plan.ts';
+import { capRun } from '../../src/systems/zookeeper/job/cap-plans.ts';
+import { gridPlans } from '../../src/systems/zookeeper/job/job-list.ts';
+import { mixedPlan } from '../../src/systems/zookeeper/job/mixed-plan.ts';
+import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
+import { workloads } from '../../workloads/index.ts';
+import { mixed } from '../../workloads/mixed.ts';
+
+const draw = {
+  seed: '5eed',
+  world: 'simulation',
+  workloads: new Map([...workloads, ['mixed', mixed]]),
+};
+const request = { workloads: ['lock', 'counter'], nemesis: usualFaults, concurrency: 2 };
+
+function passing(plan) {
+  expect(checkPlan(plan)).toHaveProperty('plan');
+  const run = runSimulated(plan, draw.workloads.get(plan.workload), {
+    now: Date.now,
+    commit: null,
+  });
+  expect(`${run.result.verdict} ${run.result.sentence}`).toMatch(/^pass/);
+  return run;
+}
+
+describe('behaviours of the ZAB model', () => {
+  const runs = zabRuns(draw, 12);
+
+  test('have different faults of all three kinds', () => {
+    const faults = runs.map(({ plan }) =>
+      plan.faults.map(({ kind, target, params, when }) => [
+        kind,
+        target,
+        params,
+        when?.act,
+        when?.node,
+        when?.nth,
+      ]),
+    );
+    expect(new Set(faults.map((list) => JSON.stringify(list))).size).toBe(12);
+    expect(new Set(faults.flat().map(([kind]) => kind))).toEqual(
+      new Set(['kill', 'partition-datacenters', 'pause']),
+    );
+  });
+
+  test('pass, and most faults strike at the step of the model', () => {
+    const followed = runs.flatMap(({ plan, model }) => {
+      const run = passing(plan);
+      expect(run.result.faults.map(({ evidence }) => evidence)).not.toContain('');
+      return model
+        .compare(run)
+        .filter((step) => step.model.includes(' at server'))
+        .map(({ isFollowed }) => isFollowed);
+    });
+    expect(followed.filter(Boolean).length).toBeGreaterThan(followed.length / 2);
+    expect(followed).toContain(false);
+  });
+});
+
+test.each([
+  [3, 2, 0],
+  [4, 4, 1],
+])(
+  '%i servers refuse the %i requests that the CAP model refuses',
+  (nodes, refusals, evenSplits) => {
+    const { plan, model } = capRun(draw, nodes);
+    const run = passing(plan);
+    const steps = model.compare(run);
+    expect(steps.filter(({ isFollowed }) => !isFollowed)).toEqual([]);
+    expect(steps.filter((step) => step.model.endsWith('refused'))).toHaveLength(refusals);
+    expect(run.result.measures).toMatchObject({ minorityAcks: 0, evenSplits });
+    expect(run.result.measures.minorityWrites).toBeGreaterThan(0);
+    // Without the cut the servers answer everything, and the cut and the heal are missing too.
+    const uncut = model.compare(passing({ ...plan, faults: [] }));
+    expect(uncut.filter(({ isFollowed }) => !isFollowed)).toHaveLength(refusals + 2);
+  },
+);
+
+test('each part of the mixed workload meets each fault, and is judged by its own checkers', () => {
+  const plan = mixedPlan(draw, request);
+  const { result, recording } = passing(plan);
+  const met = coverageOf([result]).filter(({ verified }) => verified > 0);
+  expect(met.map(({ workload, family }) => `${workload} ${family}`)).toEqual(
+    ['bulk', 'counter', 'lock', 'register', 'registration'].flatMap((workload) =>
+      ['clock', 'crash', 'partition'].map((family) => `${workload} ${family}`),
+    ),
+  );
+  const read = recording.history.findLast(
+    ({ type, f, key }) => type === 'ok' && f === 'read' && key === 'counter',
+  );
+  const history = recording.history.with(read.index, { ...read, value: 0 });
+  const failed = judge(plan, mixed, { ...recording, history }, Date.now).checks.filter(
+    ({ verdict }) => verdict !== 'pass',
+  );
+  expect(failed.map(({ checker }) => checker)).toEqual(['counter.linearizability']);
+  expect(failed[0].anomalies[0].entries).toContain(read.index);
+});
+
+test('the grid plans every kind of fault for each workload', () => {
+  const plans = gridPlans(request, draw).map((planOf) => planOf());
+  for (const name of request.workloads) {
+    const own = plans.filter(({ workload }) => workload === name).flatMap(({ faults }) => faults);
+    expect(new Set(['none', ...own.map(({ kind }) => kind)])).toEqual(new Set(usualFaults));
+  }
+});
