@@ -22,5 +22,5 @@ export {
 } from '../deprecated/harness/runs.ts';
 export { minimize, shrinkPlan } from '../deprecated/harness/shrink.ts';
 export { createRunDirectory, RunDirectory } from '../deprecated/harness/store.ts';
-export type { LegacyWorkload } from '../deprecated/harness/workload.ts';
+export type { LegacyWorkload, Workload } from '../deprecated/harness/workload.ts';
 export * from '../harness/index.ts';

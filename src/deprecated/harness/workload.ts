@@ -1,18 +1,25 @@
 /** The former shape of a workload: it tests ZooKeeper, and has one function `check`. */
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Workload } from '../../harness/workload.ts';
+import type { Workload as CurrentWorkload } from '../../harness/workload.ts';
 import type { Evidence } from '../../systems/zookeeper/evidence.ts';
 import { zookeeper } from '../../systems/zookeeper/system.ts';
 
+/** The operations of clients, and the checkers that judge them. */
+export interface Workload extends CurrentWorkload {
+  /** @deprecated Use `checkers`. This function judges a run only if that list is empty. */
+  check?(evidence: Evidence): readonly CheckResult[];
+}
+
 /** @deprecated Write a `Workload`, with `system: zookeeper` and `checkers`. */
-export interface LegacyWorkload extends Omit<Workload, 'system' | 'checkers'> {
+export interface LegacyWorkload extends Omit<CurrentWorkload, 'system' | 'checkers'> {
   check(evidence: Evidence): readonly CheckResult[];
 }
 
 export type AnyWorkload = Workload | LegacyWorkload;
 
-export function currentWorkload(workload: AnyWorkload): Workload {
-  if ('system' in workload) return workload;
+export function currentWorkload(workload: AnyWorkload): CurrentWorkload {
+  if ('system' in workload && (workload.check === undefined || workload.checkers.length > 0))
+    return workload;
   const { name, title, owedKinds, sometimes } = workload;
   // Its checks do not expect a chroot, or a server that is down in the end.
   const { settings: _, needsMajority: __, ...system } = zookeeper;
@@ -23,7 +30,7 @@ export function currentWorkload(workload: AnyWorkload): Workload {
     title,
     owedKinds,
     ...(sometimes === undefined ? {} : { sometimes }),
-    system,
+    system: 'system' in workload ? workload.system : system,
     plan: (params) => workload.plan(params),
     setup: (params) => workload.setup(params),
     operation: (operation, context) => workload.operation(operation, context),
@@ -33,7 +40,7 @@ export function currentWorkload(workload: AnyWorkload): Workload {
       {
         name: 'workload',
         promise: `the rules of the workload ${name} hold`,
-        check: (evidence: Evidence) => workload.check(evidence),
+        check: (evidence: Evidence) => workload.check?.(evidence) ?? [],
       },
     ],
   };

@@ -11,6 +11,7 @@ import {
   parseJournal,
 } from '../../../src/entry/checker.ts';
 import * as harness from '../../../src/entry/harness.ts';
+import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 
 const workload: harness.LegacyWorkload = {
   name: 'own',
@@ -56,6 +57,12 @@ test('a workload without a system runs on ZooKeeper, and repeats', () => {
   expect(harness.judge(plan, workload, recording, settings.now).checks).toEqual(result.checks);
   expect(harness.replaySimulated(plan, workload, settings, result).isSameTrace).toBe(true);
   expect(harness.isDeterministic(plan, workload, settings).isSame).toBe(true);
+});
+
+test('check still judges when a system and an empty list of checkers are added', () => {
+  const typed = { ...workload, system: zookeeper, checkers: [] };
+  const { checks } = harness.runSimulated(planWith(), typed, settings).result;
+  expect(checks.find(({ checker }) => checker === 'write-order')?.looked).toBe(6);
 });
 
 test('the check of such a workload decides the verdict, in a world without a system', () => {
