@@ -182,14 +182,13 @@ function saveMany(
       ? namingPlantedBugs({ verdict, sentence: good }, plantedBugs)
       : (reasons[0] ?? '');
   const saved = saveKept(directory, many);
-  // If all runs passed, show the last one: it ran on real servers if there was such a run.
-  const decisive = saved.find(({ run }) => run.result.verdict === verdict);
-  const focus = verdict === 'pass' ? saved.at(-1) : (decisive ?? saved.at(-1));
+  const decisive =
+    verdict === 'pass' ? undefined : saved.find(({ run }) => run.result.verdict === verdict);
+  // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
+  const focus =
+    decisive ?? saved.find(({ result }) => result.world !== 'simulation') ?? saved.at(-1);
   const links = new Map(saved.map(({ run, path }) => [run.result.planHash, path] as const));
-  const next = [
-    ...(focus === undefined || verdict === 'pass' ? [] : focus.result.replay),
-    ...asked.again,
-  ];
+  const next = [...(decisive?.result.replay ?? []), ...asked.again];
   const input: PortfolioReportInput = {
     name: asked.name,
     verdict,

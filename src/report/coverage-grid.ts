@@ -30,7 +30,7 @@ function grid(world: string, results: readonly RunResult[]): Html {
   const cell = (workload: string, family: string): Html => {
     const isHere = (one: Coverage): boolean => one.workload === workload && one.family === family;
     const verified = cells.find(isHere)?.verified ?? 0;
-    if (broken.some(isHere)) return html`<td class="violation">✕${formatCount(verified)}</td>`;
+    if (broken.some(isHere)) return html`<td class="violation">${formatCount(verified)} ✕</td>`;
     return verified === 0 ? html`<td>—</td>` : html`<td class="pass">${formatCount(verified)}</td>`;
   };
   return html`<div class="scroll"><table class="grid compact"><caption><b>${world}</b>

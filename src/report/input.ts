@@ -52,7 +52,7 @@ export interface PortfolioReportInput {
   readonly notInjected: Readonly<Record<string, string>>;
   readonly replay: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** The failing run. If all passed, the last one. */
+  /** The failing run. If all passed, one to look at. */
   readonly focus?: ReportInput;
 }
 

@@ -22,9 +22,9 @@ the line. A red border marks a difference from the model.</p>${staircases(tolera
 }
 
 export function modelsSection({ models, modelRuns }: JobDetails): Html {
-  const shown = modelRuns.filter(
-    (run) => run === modelRuns.find(({ model }) => model === run.model),
-  );
+  // Each model has one run in sight: one that failed, or else the first.
+  const ranked = [...modelRuns.filter(({ verdict }) => verdict === 'violation'), ...modelRuns];
+  const shown = modelRuns.filter((run) => run === ranked.find(({ model }) => model === run.model));
   const others = modelRuns.filter((run) => !shown.includes(run));
   return html`<section id="models"><h2>What the models contributed</h2>
 <dl class="facts-list">${models.map(({ model, sentence }) => html`<dt>${model}</dt><dd>${sentence}</dd>`)}</dl>

@@ -111,13 +111,16 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
       .filter(({ world }) => among.includes(world))
       .reduce((all, { measures }) => all + (measures?.[measure] ?? 0), 0);
   const failed = results.length - sound.length;
-  const rest = failed === 0 ? '' : ` Runs that failed in another way are not counted: ${failed}.`;
+  const scope =
+    failed === 0
+      ? ''
+      : `Without the ${failed} of ${results.length} runs that failed in another way: `;
   const gaps = Object.entries(claim.needs).flatMap(([measure, text]) => {
     const lacking = worlds.filter((world) => sum(measure as Measure, [world]) === 0);
-    return lacking.length === 0 ? [] : [`${lacking.map(placeOf).join(' and ')}, ${text}`];
+    return lacking.length === 0 ? [] : [`${text} ${lacking.map(placeOf).join(' or ')}`];
   });
   if (gaps.length > 0) {
-    return { verdict: 'not-exercised', sentence: `${sentenceCase(gaps.join('; '))}.${rest}` };
+    return { verdict: 'not-exercised', sentence: sentenceCase(`${scope}${gaps.join('; ')}.`) };
   }
   const countIn =
     (among: readonly string[]) =>
@@ -128,7 +131,7 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
     worlds.length === 1
       ? `all ${worlds.map(placeOf).join('')}`
       : `${real.map(placeOf).join(' and ')}: ${claim.share(countIn(real))}`;
-  return { verdict: 'pass', sentence: `${claim.evidence(countIn(worlds))} (${where}).${rest}` };
+  return { verdict: 'pass', sentence: `${scope}${claim.evidence(countIn(worlds))} (${where}).` };
 }
 
 /** Returns the first finding with this verdict, and names every world that has one. */
@@ -189,8 +192,12 @@ function judgeEvenSizes({ tolerance, worlds }: ClaimEvidence): Finding {
       sizesOf(world).length < sizes.length ? ` (${sizesOf(world).join(' and ')} servers)` : '';
     return `${limitsOf(world).join(', ')} ${placeOf(world)}${own}`;
   });
+  // The sizes come in pairs of 2n−1 and 2n. Agreement with the model alone does not make a pair equal.
+  const areEqual = worlds.every((world) =>
+    limitsOf(world).every((limit, index, all) => index % 2 === 0 || limit === all[index - 1]),
+  );
   return {
-    verdict: 'pass',
+    verdict: areEqual ? 'pass' : 'violation',
     sentence:
       `The model predicts that ${sizes.join(', ')} servers tolerate ${limitsOf('model', sizes).join(', ')} crashes; ` +
       `observed: ${observed.join(', and ')}.`,

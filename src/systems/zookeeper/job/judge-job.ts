@@ -59,8 +59,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): ManyRuns {
   const modelRuns = [...(real?.modelRuns ?? []), ...(simulated?.modelRuns ?? [])];
   return {
     results,
-    // The report of a pass shows the last of these, which is the first real run.
-    kept: [...(tally?.kept ?? []), ...realRuns.toReversed()],
+    kept: [...(tally?.kept ?? []), ...realRuns],
     selfCheck: checked,
     goals: (tally?.goals ?? []).map(({ name, count }) => ({ name, count, isOwed })),
     nondeterministic: tally?.nondeterministic ?? [],

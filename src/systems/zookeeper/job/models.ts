@@ -41,19 +41,19 @@ export function describeModels(
   modelRuns: readonly ModelRun[],
   seen: readonly WorldObservations[],
 ): ModelContribution[] {
-  const lookedAt = (name: string): string =>
-    format(
-      results
-        .flatMap(({ checks }) => checks)
-        .filter(({ checker, verdict }) => checker === name && verdict === 'pass')
-        .reduce((sum, { looked }) => sum + looked, 0),
-    );
+  const passed = (name: string, items: string): string => {
+    const all = results.flatMap(({ checks }) => checks).filter(({ checker }) => checker === name);
+    const good = all.filter(({ verdict }) => verdict === 'pass');
+    const count = good.reduce((sum, { looked }) => sum + looked, 0);
+    return `${good.length} of ${all.length} runs (${format(count)} ${items})`;
+  };
   const drove = (name: string): string => {
     const own = modelRuns.filter(({ model }) => model === name);
+    if (own.length === 0) return 'It drove no run.';
     const steps = own.flatMap((run) => run.steps);
     const followed = steps.filter(({ isFollowed }) => isFollowed).length;
     const plans = byWorld(own.map(({ world }) => world));
-    return `Its behaviours were the plans of runs (${plans}), which followed ${followed} of their ${steps.length} steps.`;
+    return `It drove runs (${plans}), and the servers followed ${followed} of its ${steps.length} steps.`;
   };
   const patterns = byWorld(
     seen.flatMap(({ world, observations }) => observations.map(() => world)),
@@ -61,7 +61,7 @@ export function describeModels(
   return [
     {
       model: 'ZAB',
-      sentence: `${drove('ZAB')} It explained ${lookedAt('conformance')} events of the servers in all runs.`,
+      sentence: `${drove('ZAB')} It explained ${passed('conformance', 'events')}.`,
     },
     { model: 'CAP', sentence: `${checked.CAP.sentence} ${drove('CAP')}` },
     {
@@ -72,7 +72,7 @@ export function describeModels(
       model: 'Paxos',
       sentence:
         `${checked.Paxos.sentence} It drove no run, because the servers speak ZAB. ` +
-        `Its rule that any two quorums share a server held for ${lookedAt('one-leader-per-epoch')} leaders.`,
+        `Its rule that any two quorums share a server held in ${passed('one-leader-per-epoch', 'leaders')}.`,
     },
   ];
 }

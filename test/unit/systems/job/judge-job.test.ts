@@ -1,10 +1,22 @@
 import { expect, test } from 'vitest';
+import { atLeastHalf } from '../../../../spec/models/quorum.ts';
 import { judgeMany } from '../../../../src/harness/runner/index.ts';
+import { judgeTolerance } from '../../../../src/harness/tolerance/judge-tolerance.ts';
+import { crashPatterns } from '../../../../src/harness/tolerance/pattern.ts';
 import { renderPortfolioJunit } from '../../../../src/report/junit.ts';
 import { renderPortfolioMarkdown } from '../../../../src/report/markdown.ts';
+import { judgeClaims } from '../../../../src/systems/zookeeper/job/claims.ts';
 import { judgeJob } from '../../../../src/systems/zookeeper/job/judge-job.ts';
+import { wordOf } from '../../../../src/systems/zookeeper/quorum/patterns.ts';
 import { samplePortfolio, sampleRun } from '../../report/sample-run.ts';
-import { measures, observations, request, sampleParts, sampleResult } from './sample-job.ts';
+import {
+  measures,
+  observations,
+  observed,
+  request,
+  sampleParts,
+  sampleResult,
+} from './sample-job.ts';
 
 function judged(changes) {
   const many = judgeJob(request, sampleParts(changes));
@@ -78,6 +90,20 @@ test('a missing pair, a missed goal and work that was left out each stand agains
   expect(judged({ leftOut: ['real servers: tolerance'] }).reasons[0]).toMatch(
     /left out.*tolerance/,
   );
+});
+
+test('servers that agree with a wrong model still refute 2n−1 ≡ 2n', () => {
+  const list = [3, 4]
+    .flatMap(crashPatterns)
+    .map((pattern) => observed(pattern, (alive) => alive > 1));
+  const tolerance = judgeTolerance(
+    [{ world: 'process', observations: list }],
+    wordOf(atLeastHalf),
+    [],
+    false,
+  );
+  expect(tolerance.verdict).toBe('pass');
+  expect(judgeClaims({ results: [], worlds: ['process'], tolerance })[2].verdict).toBe('violation');
 });
 
 test('no claim is green after a failed self-check', () => {
