@@ -55,6 +55,7 @@ export default defineConfig({
       ...(process.env.UMPIRE_NAMESPACE === undefined ? [] : [project('namespace')]),
       withPrograms('container', 10 * MINUTE),
       project('browser'),
+      project('planted'),
       withPrograms('long', 180 * MINUTE),
     ],
   },

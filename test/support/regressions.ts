@@ -1,0 +1,20 @@
+/** The files of test/regressions: bugs that were found, each with the shrunk plan that showed it. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { parsePlan } from '../../src/harness/index.ts';
+import { projectRoot } from '../../src/harness/installation.ts';
+
+const folder = join(projectRoot, 'test/regressions');
+export const regressionFiles = readdirSync(folder).filter((name) => name.endsWith('.json'));
+const schema = z.strictObject({
+  why: z.string().min(1),
+  /** What the sources said when the bug was in them. Missing until the bug is mended. */
+  bug: z.strictObject({ file: z.string(), find: z.string(), replace: z.string() }).optional(),
+  plan: z.looseObject({}),
+});
+
+export function readRegression(name: string) {
+  const { bug, plan } = schema.parse(JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  return { bug, plan: parsePlan(JSON.stringify(plan), name) };
+}
