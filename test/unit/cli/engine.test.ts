@@ -46,6 +46,9 @@ describe('engine', () => {
       const { result } = simulate({ plan: planOf(name, []), keep: 'never' });
       for (const { checker } of result.checks) seen.add(checker);
     }
+    // Only a partition makes a minority.
+    const parted = simulate({ plan: planOf('register', ['partition-one']), keep: 'never' });
+    for (const { checker } of parted.result.checks) seen.add(checker);
     // Sessions that expired and journals that cannot be read take more than a run without faults.
     for (const name of ['zookeeper-expiry', 'zookeeper-journal']) seen.add(name);
     // A short run may end no role, and draw no operation of a part that only one client uses.
