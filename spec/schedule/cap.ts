@@ -15,7 +15,9 @@ interface Request {
 }
 type LinkStep = { readonly action: 'cut' | 'heal' };
 
-export type CapStep = LinkStep | (Request & { readonly isAnswered: boolean });
+export type CapStep =
+  | LinkStep
+  | (Request & { readonly isAnswered: boolean; readonly isCut: boolean });
 
 /** A write, the counterexample, the other requests that are possible during the cut, the heal, and a read of each replica. */
 export function capBehaviour(policy: number, prng: Prng): readonly CapStep[] {
@@ -40,7 +42,8 @@ export function capBehaviour(policy: number, prng: Prng): readonly CapStep[] {
     state = actionNamed(spec, step.action).next(state, { ...step });
     assert(spec.always?.consistent?.(state) === true, 'the policy is consistent', { policy });
     if (!('at' in step)) return step;
-    return { action: step.action, at: step.at, isAnswered: state.answer.is !== 'refused' };
+    const { answer, isCut } = state;
+    return { action: step.action, at: step.at, isAnswered: answer.is !== 'refused', isCut };
   });
 }
 

@@ -1,5 +1,5 @@
 /** The main job: `umpire run` without options, with `--job` or with `--from-model`. */
-import { createRunDirectory, enterNamespaces } from '../harness/index.ts';
+import { createRunDirectory, enterNamespaces, RunDirectory } from '../harness/index.ts';
 import type { JobDetails } from '../harness/job-result.ts';
 import type { JobRequest } from '../systems/zookeeper/job/listed-run.ts';
 import { runJob } from '../systems/zookeeper/job/run-job.ts';
@@ -7,7 +7,7 @@ import { zooEntries } from '../systems/zookeeper/zoo.ts';
 import { parseCount } from './arguments.ts';
 import { conformanceSummary } from './conformance-text.ts';
 import { UsageError } from './errors.ts';
-import { printSummary, summarizeMany } from './outcome.ts';
+import { printSummary, saveFinished, summarizeMany } from './outcome.ts';
 import {
   type AskedRun,
   againCommands,
@@ -19,6 +19,7 @@ import {
 } from './run-request.ts';
 import { readVersion, type Shell } from './shell.ts';
 import { selfCheckRuns } from './testbed.ts';
+import { saveObservations } from './tolerance-command.ts';
 
 type OptionName = keyof RunOptions;
 
@@ -50,14 +51,19 @@ export async function jobCommand(
       : `in the world ${world}`;
   shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()} ${where}; seed ${seed}`);
   const many = await runJob(request, selfCheckRuns(), shell);
-  const details = many.job === undefined ? [] : describeJob(many.job, Date.now() - startedMs);
+  const details = describeJob(many.job, Date.now() - startedMs);
   for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.line(line);
   const command = isFromModel ? 'run --from-model' : options.job === true ? 'run --job' : 'run';
   // A larger budget adds no plans from models.
   const again = againCommands(options, seed, command).slice(0, isFromModel ? 1 : undefined);
   const name = isFromModel ? 'plans from models' : 'default job';
   const about = { name, seed, commit: shell.commit, startedMs, again };
-  return printSummary(shell, summarizeMany(directory, about, many));
+  const summary = summarizeMany(directory, about, many);
+  saveObservations(directory, many.seen);
+  for (const [index, run] of many.setAside.entries()) {
+    saveFinished(new RunDirectory(directory.file(`set-aside/${index + 1}`)), run);
+  }
+  return printSummary(shell, summary);
 }
 
 function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest {
@@ -82,7 +88,7 @@ function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest
   return { ...asked, world, isFromModel: mode === 'fromModel' };
 }
 
-function describeJob({ models, times }: JobDetails, totalMs: number): string[] {
+function describeJob({ models, times, notes }: JobDetails, totalMs: number): string[] {
   const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
   const lanes = [...new Set(times.map(({ lane }) => lane))].map((name) => {
     const own = times.filter(({ lane }) => lane === name);
@@ -96,5 +102,6 @@ function describeJob({ models, times }: JobDetails, totalMs: number): string[] {
     ...models.map(({ model, sentence }) => `  ${model.padEnd(7)} ${sentence}`),
     `Time: ${seconds(totalMs)}${lanes.length > 2 ? ', with the simulation beside the real servers' : ''}`,
     ...lanes,
+    ...notes,
   ];
 }

@@ -323,6 +323,11 @@ export function printSummary(shell: Shell, summary: Summary): number {
     if (index === 0) lines.push('');
     lines.push(`${words[claim.verdict]}  ${claim.title}: ${claim.sentence}`);
   }
+  if (verdict !== 'pass' && summary.claims?.every((claim) => claim.verdict !== verdict) === true) {
+    lines.push(
+      `${words[verdict]}  This is the verdict of all runs together, for the reason above.`,
+    );
+  }
   shell.print(lines.join('\n'));
   reportToGitHub(summary);
   const { next: _, ...rest } = summary;

@@ -28,6 +28,7 @@ import { maelstrom } from '../systems/maelstrom/system.ts';
 import { parseCount, unknownName } from './arguments.ts';
 import { UsageError } from './errors.ts';
 import { replayMaelstrom } from './maelstrom-command.ts';
+import { noteOneOfMany, refuseHiddenViolation } from './one-of-many.ts';
 import { noteOtherVersion, workloadOf } from './other-version.ts';
 import { printSummary, summarizeRun } from './outcome.ts';
 import { replayLink } from './replay-link.ts';
@@ -61,6 +62,8 @@ export function readReplayed(path: string, shell: Shell): Replayed {
   const earlier = isFinished ? new RunDirectory(directory).readResult() : undefined;
   const { umpireVersion } = earlier ?? file;
   const otherVersion = noteOtherVersion(shell, umpireVersion, 'The plan may run differently.');
+  refuseHiddenViolation(path);
+  noteOneOfMany(path, shell);
   return { plan: file.plan, earlier, otherVersion };
 }
 

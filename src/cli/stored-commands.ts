@@ -11,6 +11,7 @@ import { parseCount } from './arguments.ts';
 import { UsageError } from './errors.ts';
 import { judgeAgain } from './judge-again.ts';
 import { maelstromContext } from './maelstrom-command.ts';
+import { noteOneOfMany, refuseHiddenViolation } from './one-of-many.ts';
 import { noteOtherVersion, workloadOf } from './other-version.ts';
 import { countsOf, printSummary, replayCommands } from './outcome.ts';
 import { type Shell, shownPath } from './shell.ts';
@@ -23,6 +24,8 @@ export async function checkStoredRun(path: string, shell: Shell): Promise<number
   const run = loadRun(path);
   const { directory, plan, result, recording } = run;
   noteOtherVersion(shell, result.umpireVersion, 'The checkers may have changed.');
+  refuseHiddenViolation(path);
+  noteOneOfMany(path, shell);
   const isMaelstrom = plan.system === maelstrom.name;
   // Bugs of the zoo belong to the run; its checkers are the sound ones.
   const { testbed } = isMaelstrom
@@ -70,6 +73,7 @@ export async function checkStoredRun(path: string, shell: Shell): Promise<number
 /** Renders the report of a stored run again. */
 export function reportCommand(path: string, shell: Shell): number {
   const { directory, plan, result, recording } = loadRun(path);
+  noteOneOfMany(path, shell);
   const report = shownPath(writeRunReports(directory.path, reportInput(plan, result, recording)));
   shell.print(`report  ${report}`);
   shell.printJson({ verdict: result.verdict, paths: { report } });

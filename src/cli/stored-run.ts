@@ -82,7 +82,12 @@ function saveTap(
  * `given`: a run directory, the directory of many runs (the only or the most important one is used), or a plan file.
  * Throws HarnessError with what is missing.
  */
-export function locateRun(given: string): { readonly directory?: string; readonly plan: string } {
+export function locateRun(given: string): {
+  readonly directory?: string;
+  readonly plan: string;
+  /** The result of all runs together, if the run was chosen from many. */
+  readonly job?: Pick<RunResult, 'verdict' | 'sentence' | 'replay'>;
+} {
   const path = followLatest(given);
   if (!existsSync(path)) {
     throw new HarnessError(
@@ -100,7 +105,9 @@ export function locateRun(given: string): { readonly directory?: string; readonl
     return { directory: path, plan: join(path, 'plan.json') };
   }
   const focus = portfolioFocus(path);
-  if (focus !== undefined) return locateRun(join(path, focus));
+  if (focus !== undefined) {
+    return { ...locateRun(join(path, focus)), job: new RunDirectory(path).readResult() };
+  }
   const runs = readdirSync(path).filter((name) => existsSync(join(path, name, 'plan.json')));
   const [first] = runs.sort();
   if (first === undefined) {

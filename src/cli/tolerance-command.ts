@@ -120,11 +120,18 @@ type Input = ToleranceReportInput & { readonly v: number };
 
 function save(directory: RunDirectory, input: Input, seen: readonly WorldObservations[]): void {
   directory.write('result.json', `${toJson(input, 1)}\n`);
+  saveObservations(directory, seen);
+  writeToleranceReport(directory.path, input);
+}
+
+export function saveObservations(
+  directory: RunDirectory,
+  seen: readonly WorldObservations[],
+): void {
   const lines = seen.flatMap(({ world, observations }) =>
     observations.map((observation) => `${toJson({ world, ...observation })}\n`),
   );
   directory.write('observations.ndjson', lines.join(''));
-  writeToleranceReport(directory.path, input);
 }
 
 function summaryOf(

@@ -17,6 +17,8 @@ export interface ComparedStep {
   readonly servers: string;
   /** False if the servers took another way. The checkers of the run decide whether that way is allowed. */
   readonly isFollowed: boolean;
+  /** The harness takes this step: it is a fault or its heal. */
+  readonly isInjected?: true;
 }
 
 /** A run whose plan is a behaviour of a model. */

@@ -29,8 +29,7 @@ export function modelsSection({ models, modelRuns }: JobDetails): Html {
   return html`<section id="models"><h2>What the models contributed</h2>
 <dl class="facts-list">${models.map(({ model, sentence }) => html`<dt>${model}</dt><dd>${sentence}</dd>`)}</dl>
 <div class="model-runs">${shown.map(modelRun)}</div>
-<p class="quiet">≠ marks a step at which the servers took another way. The checkers of the run judge that way too. Among real
-servers, any one may take the step that a server of the model takes.</p>${
+<p class="quiet">≠ marks a step at which the servers took another way. The checkers of the run judge that way too.</p>${
     others.length === 0
       ? ''
       : html`<details><summary>${plural(others.length, 'more run')} from models</summary>

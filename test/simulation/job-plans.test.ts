@@ -74,9 +74,9 @@ test.each([
     expect(steps.filter((step) => step.model.endsWith('refused'))).toHaveLength(refusals);
     expect(run.result.measures).toMatchObject({ minorityAcks: 0, evenSplits });
     expect(run.result.measures.minorityWrites).toBeGreaterThan(0);
-    // Without the cut the servers answer everything, and the cut and the heal are missing too.
+    // Without the fault, the cut, its four requests and the heal differ from the model.
     const uncut = model.compare(passing({ ...plan, faults: [] }));
-    expect(uncut.filter(({ isFollowed }) => !isFollowed)).toHaveLength(refusals + 2);
+    expect(uncut.filter(({ isFollowed }) => !isFollowed)).toHaveLength(6);
   },
 );
 

@@ -100,15 +100,15 @@ function compare(
   sides: Sides,
   { result, recording }: FinishedRun,
 ): ComparedStep {
+  const record = result.faults.find(({ id }) => id === FAULT_ID);
   if (!('at' in step)) {
-    const record = result.faults.find(({ id }) => id === FAULT_ID);
     const [time, done] =
       step.action === 'cut'
         ? [record?.verified, `a (${serversOf(sides.a)}) cut off from b (${serversOf(sides.b)})`]
         : [record?.healVerified, 'all links joined'];
     const servers =
       time === undefined ? 'not verified' : `${done}, verified at ${formatTime(time)}`;
-    return { model: step.action, servers, isFollowed: time !== undefined };
+    return { model: step.action, servers, isFollowed: time !== undefined, isInjected: true };
   }
   const model = `${step.action} at ${step.at}: ${step.isAnswered ? 'answered' : 'refused'}`;
   const ends = recording.history.filter(
@@ -118,9 +118,11 @@ function compare(
   if (end === undefined) return { model, servers: 'not asked', isFollowed: false };
   const isAnswered = end.type === 'ok';
   const answer = isAnswered ? 'answered at' : 'had not answered by';
+  const { applied = Infinity, healRequested = Infinity } = record ?? {};
+  const isOutside = step.isCut && !(applied <= end.time && end.time <= healRequested);
   return {
     model,
-    servers: `server ${end.node} ${answer} ${formatTime(end.time)}`,
-    isFollowed: isAnswered === step.isAnswered,
+    servers: `server ${end.node} ${answer} ${formatTime(end.time)}${isOutside ? ', not during the cut' : ''}`,
+    isFollowed: isAnswered === step.isAnswered && !isOutside,
   };
 }

@@ -114,7 +114,7 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
   const scope =
     failed === 0
       ? ''
-      : `Without the ${failed} of ${results.length} runs that failed in another way: `;
+      : `Without the ${failed} of ${results.length} runs that failed in another way or are undecided: `;
   const gaps = Object.entries(claim.needs).flatMap(([measure, text]) => {
     const lacking = worlds.filter((world) => sum(measure as Measure, [world]) === 0);
     return lacking.length === 0 ? [] : [`${text} ${lacking.map(placeOf).join(' or ')}`];

@@ -30,6 +30,17 @@ export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
   return isFromModel ? fromModels : [{ plan: mixedPlan(draw, request) }, ...fromModels];
 }
 
+/** Returns a note if the request lacks faults that plans from models have. */
+export function missingModelFaults({ nemesis }: JobRequest): string[] {
+  const missing = ['partition-datacenters', 'kill', 'pause'].filter(
+    (kind) => !nemesis.includes(kind),
+  );
+  if (missing.length === 0) return [];
+  return [
+    `Plans from models that need ${missing.join(' or ')} did not run: --nemesis leaves that out.`,
+  ];
+}
+
 export function familiesOf(nemesis: readonly string[]): string[] {
   return [...new Set(nemesis.map(familyOf))].filter((family) => family !== 'none');
 }

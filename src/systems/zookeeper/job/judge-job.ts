@@ -1,12 +1,12 @@
 /** Puts the parts of the main job together, and finds what the job owed and did not do. */
 import { coverageOf } from '../../../harness/coverage.ts';
 import { type RunResult, usualFaults } from '../../../harness/index.ts';
-import type { Claim, PartTime } from '../../../harness/job-result.ts';
-import type { ManyRuns } from '../../../harness/runner/index.ts';
+import type { Claim, JobDetails, PartTime } from '../../../harness/job-result.ts';
+import type { FinishedRun, ManyRuns } from '../../../harness/runner/index.ts';
 import { wordOf } from '../quorum/patterns.ts';
 import { judgeTolerance, type WorldObservations } from '../tolerance/index.ts';
 import { judgeClaims, placeOf } from './claims.ts';
-import { familiesOf } from './job-list.ts';
+import { familiesOf, missingModelFaults } from './job-list.ts';
 import type { JobRequest } from './listed-run.ts';
 import { type CheckedModels, describeModels } from './models.ts';
 import type { RealPart } from './real-part.ts';
@@ -21,13 +21,19 @@ export interface JobParts {
   readonly isInterrupted: boolean;
 }
 
+export interface JudgedJob extends ManyRuns {
+  readonly job: JobDetails;
+  readonly seen: readonly WorldObservations[];
+  readonly setAside: readonly FinishedRun[];
+}
+
 type Reason = ManyRuns['otherReasons'][number];
 
 const REAL_WORKLOADS = ['lock', 'counter', 'registration'];
 const REAL_FAMILIES = ['partition', 'crash', 'clock'];
 const GAPS_NAMED_MAX = 6;
 
-export function judgeJob(request: JobRequest, parts: JobParts): ManyRuns {
+export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const { simulated, real, models, isInterrupted, leftOut } = parts;
   const { tally, checked = [] } = simulated ?? {};
   const realRuns = real?.runs ?? [];
@@ -66,13 +72,15 @@ export function judgeJob(request: JobRequest, parts: JobParts): ManyRuns {
     otherReasons: reasons,
     isInterrupted,
     portfolio: tally?.portfolio ?? [],
+    seen,
+    setAside: real?.setAside ?? [],
     claims: isTrusted ? judged : judged.map(distrusted),
     job: {
       tolerance: tolerance.tables,
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,
-      notes: real?.notes ?? [],
+      notes: [...(real?.notes ?? []), ...missingModelFaults(request)],
     },
   };
 }

@@ -45,15 +45,15 @@ export function describeModels(
     const all = results.flatMap(({ checks }) => checks).filter(({ checker }) => checker === name);
     const good = all.filter(({ verdict }) => verdict === 'pass');
     const count = good.reduce((sum, { looked }) => sum + looked, 0);
-    return `${good.length} of ${all.length} runs (${format(count)} ${items})`;
+    return `${good.length} of ${all.length} runs of ensembles (${format(count)} ${items})`;
   };
-  const drove = (name: string): string => {
+  const drove = (name: string, outcome: string): string => {
     const own = modelRuns.filter(({ model }) => model === name);
     if (own.length === 0) return 'It drove no run.';
-    const steps = own.flatMap((run) => run.steps);
+    const steps = own.flatMap((run) => run.steps).filter(({ isInjected }) => isInjected !== true);
     const followed = steps.filter(({ isFollowed }) => isFollowed).length;
     const plans = byWorld(own.map(({ world }) => world));
-    return `It drove runs (${plans}), and the servers followed ${followed} of its ${steps.length} steps.`;
+    return `It drove runs (${plans}), in which ${followed} of ${steps.length} ${outcome}.`;
   };
   const patterns = byWorld(
     seen.flatMap(({ world, observations }) => observations.map(() => world)),
@@ -61,9 +61,12 @@ export function describeModels(
   return [
     {
       model: 'ZAB',
-      sentence: `${drove('ZAB')} It explained ${passed('conformance', 'events')}.`,
+      sentence: `${drove('ZAB', 'faults that waited for a step of the model struck at it')} It explained ${passed('conformance', 'events')}.`,
     },
-    { model: 'CAP', sentence: `${checked.CAP.sentence} ${drove('CAP')}` },
+    {
+      model: 'CAP',
+      sentence: `${checked.CAP.sentence} ${drove('CAP', 'requests were answered or refused as it predicts')}`,
+    },
     {
       model: 'Quorum',
       sentence: `It predicted which servers serve under patterns of crashes and cuts (${patterns}).`,

@@ -17,6 +17,8 @@ import { compareWithModel, type JobRequest, type ListedRun } from './listed-run.
 export interface RealPart {
   readonly world: RealWorldName;
   readonly runs: FinishedRun[];
+  /** Runs that give no evidence: those of containers that failed, and undecided ones that were repeated. */
+  readonly setAside: FinishedRun[];
   readonly modelRuns: ModelRun[];
   readonly observations: Observation[];
   /** The reasons why patterns were not observed. */
@@ -41,6 +43,7 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
   let why = await lane.timed('Docker engine', () =>
     testbed.whyNoContainers((text) => progress.line(text)),
   );
+  const fallback = emptyPart('process');
   if (why === undefined) {
     progress.line('Real servers run in containers.');
     const part = emptyPart('container');
@@ -49,14 +52,14 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
     if (failure === undefined || signal.aborted) return part;
     why = `containers failed: ${failure}`;
     lane.leftOut.length = 0;
+    fallback.setAside.push(...part.setAside, ...part.runs);
   }
-  const part = emptyPart('process');
-  note(part, lane, `Real servers run as processes: ${why}`);
-  return await runIn(part, work);
+  note(fallback, lane, `Real servers run as processes: ${why}`);
+  return await runIn(fallback, work);
 }
 
 function emptyPart(world: RealWorldName): RealPart {
-  return { world, runs: [], modelRuns: [], observations: [], errors: [], notes: [] };
+  return { world, runs: [], setAside: [], modelRuns: [], observations: [], errors: [], notes: [] };
 }
 
 function note(part: RealPart, lane: Lane, text: string): void {
@@ -87,12 +90,15 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   for (const entry of listed) {
     const { plan, model } = entry;
     const name = model === undefined ? 'locks, counters, registration' : `${model.name} model`;
+    const attempts: FinishedRun[] = [];
     const run = await attempt(name, part, work, async () => {
       const finished = await carryOut(plan, world, context);
+      attempts.push(finished);
       return [finished, finished.result];
     });
     if (run === undefined) continue;
     part.runs.push(run);
+    part.setAside.push(...attempts.slice(0, -1));
     part.modelRuns.push(...compareWithModel(entry, run));
     if (world === 'container' && worldFailure(part) !== undefined) return part;
   }

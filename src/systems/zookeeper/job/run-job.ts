@@ -1,8 +1,8 @@
 /** The main job. Real servers mostly wait, so the simulation runs beside them. */
-import type { ManyRuns, RunContext, SelfCheckRuns } from '../../../harness/runner/index.ts';
+import type { RunContext, SelfCheckRuns } from '../../../harness/runner/index.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import { aimedRuns } from './job-list.ts';
-import { judgeJob } from './judge-job.ts';
+import { type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
 import type { Draw, JobRequest } from './listed-run.ts';
 import { checkModels } from './models.ts';
@@ -13,7 +13,7 @@ export async function runJob(
   request: JobRequest,
   checks: SelfCheckRuns,
   context: RunContext<ZooKeeperEngine>,
-): Promise<ManyRuns> {
+): Promise<JudgedJob> {
   const {
     world,
     seed,

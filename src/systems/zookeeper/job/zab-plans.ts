@@ -76,7 +76,7 @@ const strikesLeader = ({ kind, servers }: ModelFault): boolean =>
 function planOf(faults: readonly ModelFault[], workload: Workload, draw: Draw): Plan {
   const common = { ...draw, workload, nemesis: [], nodes: SERVERS, concurrency: CONCURRENCY };
   const { syncLimit, tickTimeMs } = ensembleOf(generatePlan({ ...common, timeLimitMs: 1 }).cluster);
-  // Real servers start at different times, so any of them may have the part of the model's leader.
+  // Real servers start at different times, so another one may lead than in the model.
   const isReal = draw.world !== 'simulation';
   let at = FIRST_MS;
   let endMs = at;
@@ -85,13 +85,12 @@ function planOf(faults: readonly ModelFault[], workload: Workload, draw: Draw): 
     const holdMs = holdMsOf(fault, (syncLimit + 2) * tickTimeMs);
     // The step may belong to the recovery from the fault before, so the wait lasts beyond its heal.
     const withinMs = Math.max(0, endMs - at) + PATIENCE_MS;
-    const node = isReal || after === undefined ? {} : { node: after.server };
     const next: PlanFault = {
       id: `model-${index + 1}`,
       at,
       ...(after === undefined
         ? {}
-        : { when: { act: after.act, ...node, nth: after.nth, withinMs } }),
+        : { when: { act: after.act, node: after.server, nth: after.nth, withinMs } }),
       ...injectionOf(fault),
       ...(isReal && index === 0 && strikesLeader(fault) ? { target: { pick: 'leader' } } : {}),
       heal: { after: holdMs },

@@ -16,7 +16,10 @@ export function compareZabSteps(
     const lead = leadingStep(fault, record);
     const model = describeFault(fault);
     if (record?.applied === undefined || record.verified === undefined) {
-      return [...lead, { model, servers: 'the fault was not verified', isFollowed: false }];
+      return [
+        ...lead,
+        { model, servers: 'the fault was not verified', isFollowed: false, isInjected: true },
+      ];
     }
     const { applied, nodes, kind } = record;
     const later = result.faults.map((other) => other.applied ?? 0).filter((at) => at > applied);
@@ -29,7 +32,8 @@ export function compareZabSteps(
     const servers = [`${done} at ${formatTime(applied)}, verified`, ...new Set(reactions)].join(
       '; ',
     );
-    return [...lead, { model, servers, isFollowed: true }];
+    const isFollowed = fault.kind === 'cut' || nodes.join() === fault.servers.join();
+    return [...lead, { model, servers, isFollowed, isInjected: true }];
   });
 }
 

@@ -29,7 +29,13 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
   const listed = [{ plan: { cluster: { nodes: 3 } } }];
   const part = await runRealPart({ request, listed, lane, simulated: Promise.resolve() }, asked);
   const verdicts = part.runs.map(({ result }) => result.verdict);
-  return { worlds, verdicts, notes: part.notes.join(' '), leftOut: lane.leftOut };
+  return {
+    worlds,
+    verdicts,
+    setAside: part.setAside.length,
+    notes: part.notes.join(' '),
+    leftOut: lane.leftOut,
+  };
 }
 
 test('uses containers if they work, and processes with the reason if there are none', async () => {
@@ -52,7 +58,7 @@ test.each(['throws', 'no start', 'harness-error'])(
 
 test('an engine that fails late leads to processes, unless a violation was found', async () => {
   const late = { toleranceFailsIn: 'container' };
-  expect((await run([], late)).worlds).toEqual(['container', 'process']);
+  expect(await run([], late)).toMatchObject({ worlds: ['container', 'process'], setAside: 1 });
   expect(await run(['violation'], late)).toMatchObject({
     worlds: ['container'],
     verdicts: ['violation'],
@@ -69,6 +75,7 @@ test('a server that starts nowhere is a violation, and a named world has no fall
 test('repeats only an unknown run, once, and says so', async () => {
   expect(await run(['unknown'])).toMatchObject({
     verdicts: ['pass'],
+    setAside: 1,
     notes: expect.stringContaining('Repeated'),
   });
   expect((await run(['unknown', 'unknown'])).verdicts).toEqual(['unknown']);
