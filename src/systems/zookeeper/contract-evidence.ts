@@ -98,9 +98,18 @@ function expiriesOf({ events }: Evidence): Expiry[] {
   return expiries;
 }
 
+/**
+ * The harness sees the events of a real server after a delay that varies. So it also counts back from the newest event, by the
+ * server's monotonic clock. Neither time is too early, so the earlier one is nearer to the truth.
+ */
 function ledSince(sequence: readonly TimedEvent[], timeNs: number): number | undefined {
   const isBefore = ({ time }: TimedEvent): boolean => time !== undefined && time <= timeNs;
-  return sequence.findLast((event) => event.act === 'LeaderEstablished' && isBefore(event))?.time;
+  const first = sequence.findLast((event) => event.act === 'LeaderEstablished' && isBefore(event));
+  if (first?.time === undefined) return undefined;
+  const { time = timeNs, now } =
+    sequence.findLast((event) => event.incarnation === first.incarnation && isBefore(event)) ??
+    first;
+  return Math.min(first.time, time - (now - first.now) * 1e6);
 }
 
 /** True if no server's role ended and no fault was active, neither in that time nor within some ticks of it. */

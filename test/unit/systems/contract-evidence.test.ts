@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { drawEnsemble } from '../../../src/systems/zookeeper/cluster.ts';
 import { contractOptions } from '../../../src/systems/zookeeper/contract-evidence.ts';
 import type { Evidence } from '../../../src/systems/zookeeper/evidence.ts';
 
@@ -30,3 +31,23 @@ test('a new leader commits what only its own log has, also if its learners got i
     [0x100000003, false],
   ]);
 });
+
+test.each([
+  [4025, 4025],
+  [3000, 3940],
+])(
+  'a leader that led for %i ms of its own clock, and was seen late, led for %i ms',
+  (ownMs, ledMs) => {
+    const common = { incarnation: 1, args: { session: '0x1' }, post: {} };
+    const events = [
+      { ...common, act: 'LeaderEstablished', now: 500, time: 12_282e6 },
+      { ...common, act: 'SessionExpired', now: 500 + ownMs, time: 16_222e6 },
+    ];
+    const { expiry } = contractOptions({
+      plan: { cluster: drawEnsemble(3) },
+      events: new Map([[1, events]]),
+      disks: new Map(),
+    });
+    expect(16_222e6 - expiry.ledSince(1, 16_222e6)).toBe(ledMs * 1e6);
+  },
+);
