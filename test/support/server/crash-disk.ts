@@ -245,8 +245,10 @@ function tear(inode: Inode, prng: Prng): Uint8Array {
     for (let at = 0; at < bytes.length; at += SECTOR_SIZE_BYTES) {
       const end = Math.min(at + SECTOR_SIZE_BYTES, bytes.length);
       const fate = prng.int(0, 3);
+      const old = before.subarray(write.offset + at, write.offset + end);
+      // A sector that is written again with its own content keeps it. Every append to a page relies on that.
+      if (Buffer.compare(old, bytes.subarray(at, end)) === 0) continue;
       if (fate === 0) {
-        const old = before.subarray(write.offset + at, write.offset + end);
         bytes.fill(0, at, end);
         bytes.set(old, at);
       } else if (fate === 1 && style === 3) bytes.set(prng.bytes(end - at), at);

@@ -9,9 +9,18 @@
  * Upstream: ZKDatabase.loadDataBase, QuorumPeer.loadDataBase.
  */
 import { formatHex } from '../../../base/zxid.ts';
+import { LOG_HEADER_SIZE_BYTES } from '../../../wire/storage.ts';
 import { canHeal } from '../quorum/can-heal.ts';
 import { type Catalog, type Directories, prepareDirectories, readCatalog } from './directory.ts';
-import { flushDirectory, flushFile, listNames, must, remove, type Sequence } from './disk.ts';
+import {
+  flushDirectory,
+  flushFile,
+  listNames,
+  must,
+  readAt,
+  remove,
+  type Sequence,
+} from './disk.ts';
 import {
   decideEpochs,
   type EpochDecision,
@@ -96,6 +105,7 @@ export function* recoverDirectory(
   const sessionIdsMs = yield* readSessionIds(data);
   if (typeof sessionIdsMs === 'string') return refuse(sessionIdsMs);
 
+  if (tail !== undefined && lastZxid > before.durable) yield* rewriteLastGroup(tail, directories);
   if (repair !== undefined) yield* settleLogs(outcome, repair, directories, context);
   yield* settleSnapshots(catalog, outcome, directories, target);
   let witness: Witness = { ...before, durable: lastZxid };
@@ -163,6 +173,23 @@ function judgeEpochs(
     });
   }
   return decided;
+}
+
+/**
+ * After a failed flush, Linux keeps the pages readable and marks them as clean. A later flush then succeeds without writing them.
+ * A server stops at such a failure, so only its last group can be in that state.
+ */
+function* rewriteLastGroup(
+  { file: { path }, end }: Replayed['logs'][number],
+  { thresholds }: Directories,
+): Sequence<void> {
+  if (end.position <= LOG_HEADER_SIZE_BYTES) return;
+  const { groupBytes, readBytes } = thresholds;
+  const from = Math.max(0, end.position - groupBytes);
+  for (let offset = from; offset < end.position; offset += readBytes) {
+    const bytes = yield* readAt(path, offset, Math.min(readBytes, end.position - offset));
+    yield* must({ kind: 'write-at', path, offset, bytes });
+  }
 }
 
 /** Cuts off a torn end, so that nothing is ever written behind it, and flushes the logs. */

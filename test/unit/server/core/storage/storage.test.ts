@@ -886,3 +886,24 @@ describe('the history of a learner that is far behind', () => {
     expect(read(zxidOf(1, 4), 10, betweenEpochs as never)).toEqual([]);
   });
 });
+
+describe('after a failed flush', () => {
+  // Linux keeps the pages of a failed flush readable, and marks them as clean. Only a new write sends them to the disk again.
+  it('recovery writes the last group again before it flushes the log', () => {
+    const log = logFile(range(1, 1, 3));
+    const disk = diskOf({ 'snapshot.0': snapshotFile([]), 'log.100000001': log });
+    const changes = () => {
+      disk.journal.length = 0;
+      new StorageLife(disk).recover();
+      return disk.journal.filter(
+        ({ kind, path }) => path.endsWith('log.100000001') && /write|flush/.test(kind),
+      );
+    };
+    expect(changes()).toMatchObject([
+      { kind: 'write-at', offset: 0, bytes: log },
+      { kind: 'flush' },
+    ]);
+    // The witness now says that all of it is durable.
+    expect(changes()).toMatchObject([{ kind: 'flush' }]);
+  });
+});
