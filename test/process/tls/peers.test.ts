@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parseServerConfig } from '../../../src/server/runtime/config/zoo-cfg.ts';
 import { findFreePorts } from '../../../src/server/runtime/net/free-ports.ts';
 import { type RunningServer, runServer } from '../../../src/server/runtime/run-server.ts';
@@ -22,12 +22,12 @@ describe.skipIf(!hasOpenssl)('servers with TLS and passwords among themselves', 
     writeFileSync(join(dir, 'own.pem'), own.key + own.cert);
     writeFileSync(join(dir, 'stranger.pem'), stranger.key + stranger.cert);
   });
-  afterAll(async () => {
-    for (const server of running) await server.abandon();
-    rmSync(dir, { recursive: true });
+  afterEach(async () => {
+    for (const server of running.splice(0)) await server.abandon();
   });
+  afterAll(() => rmSync(dir, { recursive: true }));
 
-  function start(sid: number, store: string, password = 'shared'): RunningServer {
+  function start(sid: number, store: string, password = 'shared', other = {}): RunningServer {
     const members = [0, 1, 2].map(
       (at) => `server.${at + 1}=127.0.0.1:${ports[at]}:${ports[at + 3]};${ports[at + 6]}`,
     );
@@ -40,7 +40,9 @@ describe.skipIf(!hasOpenssl)('servers with TLS and passwords among themselves', 
       ),
       'java.security.auth.login.config=/jaas.conf',
       `ssl.quorum.trustStore.location=${join(dir, store)}`,
-    ];
+    ]
+      .filter((line) => !(line.split('=')[0] in other))
+      .concat(Object.entries(other).map((entry) => entry.join('=')));
     const { config, tls, peerAuth, warnings } = parseServerConfig(
       [...members, ...lines].join('\n'),
       {
@@ -91,5 +93,24 @@ describe.skipIf(!hasOpenssl)('servers with TLS and passwords among themselves', 
     const third = start(3, 'own.pem');
     await vi.waitFor(() => expect(third.isServing()).toBe(true), 30_000);
     expect(third.mode()).toBe('follower');
+  });
+
+  test.each([
+    { sslQuorum: false, 'quorum.auth.learnerRequireSasl': false },
+    { sslQuorum: false, 'quorum.auth.learnerRequireSasl': true },
+    { sslQuorum: true, 'quorum.auth.learnerRequireSasl': false },
+  ])('during an upgrade, servers with %j serve, and one can restart', async (stage) => {
+    const other = { ...stage, portUnification: true, 'quorum.auth.serverRequireSasl': false };
+    const three = [1, 2, 3].map((sid) => start(sid, 'own.pem', 'shared', other));
+    await vi.waitFor(() => {
+      expect(three.map((server) => server.isServing())).toEqual([true, true, true]);
+    }, 30_000);
+    // The smallest id sends its first message and closes, so that the others call back.
+    await three[0].abandon();
+    await vi.waitFor(() => {
+      expect(three.slice(1).map((server) => server.isServing())).toEqual([true, true]);
+    }, 30_000);
+    const again = start(1, 'own.pem', 'shared', other);
+    await vi.waitFor(() => expect(again.isServing()).toBe(true), 30_000);
   });
 });

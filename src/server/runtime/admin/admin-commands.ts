@@ -171,13 +171,14 @@ function digests({ lists }: ServerStatus): Fields {
 
 function lastSnapshot({ config }: ServerStatus): Fields {
   const directory = join(config.dataDir, 'version-2');
-  const zxid = readdirSync(directory)
-    .flatMap((name) => /^snapshot\.([0-9a-f]+)$/.exec(name)?.slice(1) ?? [])
-    .sort((one, other) => one.length - other.length || (one < other ? -1 : 1))
+  const newest = readdirSync(directory)
+    .filter((name) => /^snapshot\.[0-9a-f]+(\.gz|\.snappy)?$/.test(name))
+    .map((name) => ({ name, zxid: name.split('.')[1] as string }))
+    .sort((one, other) => Number(BigInt(`0x${one.zxid}`) - BigInt(`0x${other.zxid}`)))
     .at(-1);
-  if (zxid === undefined) return { zxid: '-1', timestamp: -1 };
-  const { mtimeMs } = statSync(join(directory, `snapshot.${zxid}`));
-  return { zxid, timestamp: Math.floor(mtimeMs / 1000) };
+  if (newest === undefined) return { zxid: '-1', timestamp: -1 };
+  const { mtimeMs } = statSync(join(directory, newest.name));
+  return { zxid: newest.zxid, timestamp: Math.floor(mtimeMs / 1000) };
 }
 
 function leader({ config, mode, leaderSid }: ServerStatus): Fields {

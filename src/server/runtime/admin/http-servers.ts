@@ -91,6 +91,7 @@ function encrypt(
     accepted(socket, subject) {
       if (subject !== undefined) dataCommands.identified(socket, subject);
       begin?.call(server, socket);
+      socket.resume();
     },
     refused: (remote, why) =>
       log.write('warn', 'a TLS handshake failed', { port: 'admin', remote, why }),

@@ -56,6 +56,8 @@ export class Link {
     this.#used().on('data', (chunk: Buffer) => {
       if (!this.#isEnded) this.#events.received(plainArray(chunk));
     });
+    // TLS or SASL may have paused it to read its first bytes.
+    this.#used().resume();
   }
 
   #used(): Socket {

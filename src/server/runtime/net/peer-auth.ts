@@ -27,6 +27,8 @@ export interface PeerAuthSettings {
 const MAGIC = Buffer.from('5f2435013501edcc', 'hex');
 const REALM = 'zk-quorum-sasl-md5';
 const Status = { inProgress: 0, success: 1, error: -1 } as const;
+/** Of the initial message: version, sid and the length of the address. */
+const HEAD_BYTES = 20;
 const TOKEN_LIMIT_BYTES = 4096;
 const TIMEOUT_MS = 10_000;
 
@@ -55,7 +57,6 @@ export class PeerAuth {
         if (problem === undefined) {
           accept(socket);
           socket.off('error', failed);
-          socket.resume();
           return;
         }
         const remote = `${socket.remoteAddress}:${socket.remotePort}`;
@@ -98,23 +99,22 @@ export class PeerAuth {
 
   /** Returns why the connection is refused. */
   async #admit(socket: Socket, isElection: boolean): Promise<string | undefined> {
-    const message: Buffer[] = [];
+    let messageBytes = 0;
     if (isElection) {
-      // version, sid, length of the address, address
-      const head = await take(socket, 20);
-      const length = head.readInt32BE(16);
+      const head = await peek(socket, HEAD_BYTES);
+      const length = head.length < HEAD_BYTES ? -1 : head.readInt32BE(HEAD_BYTES - 4);
       if (length < 0 || length > TOKEN_LIMIT_BYTES)
         return 'its first message is not one of a server';
-      message.push(head, await take(socket, length));
+      messageBytes = HEAD_BYTES + length;
     }
-    const magic = await take(socket, MAGIC.length);
-    if (magic.equals(MAGIC)) {
-      const problem = await this.#judge(socket);
-      if (problem !== undefined) return problem;
-    } else if (this.#settings.isRequired) return 'it did not try to';
-    else message.push(magic);
-    if (message.length > 0) socket.unshift(Buffer.concat(message));
-    return undefined;
+    // A server with a smaller id closes after the initial message, and waits for a call.
+    const first = await peek(socket, messageBytes + MAGIC.length);
+    if (!first.subarray(messageBytes).equals(MAGIC))
+      return this.#settings.isRequired ? 'it did not try to' : undefined;
+    await take(socket, first.length);
+    const problem = await this.#judge(socket);
+    if (problem === undefined && isElection) socket.unshift(first.subarray(0, messageBytes));
+    return problem;
   }
 
   async #judge(socket: Socket): Promise<string | undefined> {
@@ -173,10 +173,26 @@ async function receiveRest(socket: Socket): Promise<{ status: number; token: Uin
 
 /** Never resolves if the connection ends before. */
 function take(socket: Socket, sizeBytes: number): Promise<Buffer> {
+  return whenReadable(socket, () => {
+    const bytes = sizeBytes === 0 ? Buffer.alloc(0) : (socket.read(sizeBytes) as Buffer | null);
+    return bytes?.length === sizeBytes ? bytes : null;
+  });
+}
+
+/** Leaves the bytes in the socket. They are fewer if the connection ends before. */
+function peek(socket: Socket, sizeBytes: number): Promise<Buffer> {
+  return whenReadable(socket, () => {
+    const bytes = socket.read(sizeBytes) as Buffer | null;
+    if (bytes !== null) socket.unshift(bytes);
+    return bytes;
+  });
+}
+
+function whenReadable(socket: Socket, read: () => Buffer | null): Promise<Buffer> {
   return new Promise((resolve) => {
     const attempt = (): void => {
-      const bytes = sizeBytes === 0 ? Buffer.alloc(0) : (socket.read(sizeBytes) as Buffer | null);
-      if (bytes === null || bytes.length < sizeBytes) return;
+      const bytes = read();
+      if (bytes === null) return;
       socket.off('readable', attempt);
       resolve(bytes);
     };

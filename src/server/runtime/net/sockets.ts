@@ -186,7 +186,6 @@ export class Sockets {
         connection.skipsFirst = hasSentMessage;
         link.readStream();
         this.#established(connection);
-        socket.resume();
       };
       authenticate(socket, ready, (why) => this.#lose(connection, why));
     });

@@ -14,7 +14,7 @@ export interface SecurePortOptions {
   readonly isPlainAllowed: boolean;
   /** Returns why a trusted certificate is refused. `address` is that of the other side. */
   readonly check?: (certificate: PeerCertificate, address: string) => string | undefined;
-  /** `subject` is the name in the certificate of the other side, if it has shown one. */
+  /** The socket may be paused, until its reader resumes it. `subject` is the name in the certificate of the other side. */
   readonly accepted: (socket: Socket, subject?: string) => void;
   readonly refused: (remote: string, why: string) => void;
 }
@@ -80,10 +80,7 @@ export class SecurePort {
       socket.off('end', failed);
       socket.unshift(chunk);
       if (chunk[0] === HANDSHAKE_RECORD) this.#shakeHands(socket);
-      else {
-        this.#options.accepted(socket);
-        socket.resume();
-      }
+      else this.#options.accepted(socket);
     });
   }
 
