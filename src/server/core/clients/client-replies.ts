@@ -2,16 +2,25 @@
  * Sends replies and watch events: those of a write when it is applied, and all others from the replica.
  * Upstream: FinalRequestProcessor.
  */
-import { encodeFramePieces, encodeReply, OpCode, ReplyHeader, Xid } from '../../../wire/client.ts';
+import {
+  encodeFramePieces,
+  encodeReply,
+  OpCode,
+  ReconfigRequest,
+  ReplyHeader,
+  Xid,
+} from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import type { JuteWriter } from '../../../wire/jute.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { ServerMetrics, Summary } from '../context/server-metrics.ts';
 import { fireWatches } from '../pipeline/fire-watches.ts';
 import type { LocalRequest } from '../pipeline/local-requests.ts';
+import { tryDecode } from '../pipeline/operation.ts';
 import { answerRead } from '../pipeline/read.ts';
 import { encodeEvent, writeReply } from '../pipeline/reply.ts';
 import { requestKind } from '../pipeline/request.ts';
+import { isWellFormed } from '../pipeline/well-formed.ts';
 import type { DecidedTxn, Replica } from '../replica/replica.ts';
 import type { Applied } from '../tree/database.ts';
 import { auditRequest, auditSessionEnd } from './audit.ts';
@@ -69,7 +78,7 @@ export class ClientReplies {
       this.#table.guard(connection, () => this.#sessions.confirm(connection, applied.err === 0));
       return;
     }
-    if (applied.err === ErrorCode.SessionMoved) {
+    if (this.#hasMoved(local, applied.err)) {
       // The client gets no error. The server only closes its old connection.
       this.#context.trace('SessionMoved', { session: local.request.sessionId });
       this.#table.drop(connection, MOVED);
@@ -81,6 +90,14 @@ export class ClientReplies {
     const { err, write } = writeReply(local.request, applied);
     this.#sendReply(local, this.#metrics.updatelatency, err, decided.zxid, write);
     if (type === OpCode.closeSession) this.#table.close(connection, true);
+  }
+
+  /** A follower that takes observers forwards the write of a moved session without its body, so the leader finds it malformed. */
+  #hasMoved({ request }: LocalRequest, err: number): boolean {
+    const mayLackBody = this.#context.config.observerMasterPort !== undefined;
+    if (!mayLackBody || err !== ErrorCode.MarshallingError) return err === ErrorCode.SessionMoved;
+    if (request.type !== OpCode.reconfig) return isWellFormed(request);
+    return tryDecode(ReconfigRequest, request.body) !== undefined;
   }
 
   answer(local: LocalRequest): void {

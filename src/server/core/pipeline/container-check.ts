@@ -95,6 +95,7 @@ export class ContainerCheck {
       type: OpCode.deleteContainer,
       body: encode(PathRequest, { path }),
       authinfo: [],
+      isStillDue: () => this.#isOver(path),
     });
   }
 

@@ -156,6 +156,7 @@ export class Prep {
         return ErrorCode.Unimplemented;
       case OpCode.deleteContainer:
         if (origin.kind !== 'internal') return ErrorCode.Unimplemented;
+        if (request.isStillDue?.() === false) return ErrorCode.BadVersion;
         break;
       default:
     }

@@ -21,6 +21,8 @@ export interface Request {
   /** The request without its header. */
   readonly body: Uint8Array;
   readonly authinfo: readonly Id[];
+  /** Of a deletion by the server itself. It is asked when the request is decided, which a reconfiguration can delay. */
+  readonly isStillDue?: () => boolean;
 }
 
 const listReads: ReadonlySet<number> = new Set([
