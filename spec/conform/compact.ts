@@ -7,7 +7,7 @@
  * any more, and the check would reject it.
  */
 
-import { compareZxids, sameTxn, type Txn } from '../models/zab/history.ts';
+import { compareZxids, positionOf, sameTxn, type Txn } from '../models/zab/history.ts';
 import { isObserving } from '../models/zab/system-members.ts';
 import {
   type Message,
@@ -29,7 +29,7 @@ export function compact(s: State): State {
   const cut = Math.min(...sids.map((i) => settledCount(s.servers[i], isObserving(s, i)))) - MARGIN;
   if (cut < BLOCK) return s;
   const kept = s.servers.s1.log[cut] as Txn;
-  if (!isCommon(s, sids, cut)) return s;
+  if (!isCommon(s, sids, cut) || hasOpenChange(s, cut)) return s;
   const isLater = ({ zxid }: Txn): boolean => compareZxids(zxid, kept.zxid) >= 0;
   const servers = sids.map((i) => [i, shortened(s.servers[i], cut)] as const);
   const messages = sids.map((i) => [i, shortenedRow(s.messages[i], cut)] as const);
@@ -41,6 +41,12 @@ export function compact(s: State): State {
     delivered: s.delivered.filter(isLater),
     skipped: s.skipped.filter(isLater),
   };
+}
+
+/** After a restart all servers may have applied a change of the members that the next leader has yet to commit. */
+function hasOpenChange({ members, servers }: State, cut: number): boolean {
+  const open = members?.configs.filter(({ isCommitted }) => !isCommitted) ?? [];
+  return open.some(({ version }) => (positionOf(servers.s1.log, version) ?? cut + 1) <= cut);
 }
 
 /** The length of the beginning of the log that is flushed, applied and acknowledged. */

@@ -42,7 +42,6 @@ export type EventsByNode = ReadonlyMap<number, readonly ProtocolEvent[]>;
 
 const RECENT = 10;
 const COMPACT_EVERY = 64;
-const FRONTIER_LIMIT = 64;
 
 type Explain = Explanation<ProtocolEvent>;
 
@@ -301,9 +300,7 @@ const newLife = ({ snapshot }: Reported, incarnation: number): Reported => ({
 function distinct(states: readonly State[]): readonly State[] {
   const result: State[] = [];
   for (const state of states) {
-    if (result.length < FRONTIER_LIMIT && !result.some((other) => equal(other, state))) {
-      result.push(state);
-    }
+    if (!result.some((other) => equal(other, state))) result.push(state);
   }
   return result;
 }

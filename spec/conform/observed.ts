@@ -28,8 +28,9 @@ import {
   sidsOf,
 } from '../models/zab/system-state.ts';
 import { nodeOf, placeOf, sidOf, zxidAt } from './ensemble-model.ts';
-import type { Block, BlockMessage, Observation, Seen, Wire } from './observation.ts';
+import type { BlockMessage, Observation, Seen } from './observation.ts';
 import { showZxid } from './reported.ts';
+import type { Block, Wire } from './wire-record.ts';
 import { endOf, type WireWalk } from './wire-walk.ts';
 import { dueWords, messageWords } from './wording.ts';
 
@@ -66,7 +67,7 @@ interface On {
 function followerInfo(
   w: WireWalk,
   { acceptedEpoch, from, sid = from }: Seen<'FOLLOWERINFO'>,
-  { epoch, leader, learner }: Wire,
+  { epoch, isCounted = false, leader, learner }: Wire,
 ): readonly WireWalk[] {
   const [i, j] = [sidOf(leader), sidOf(learner)];
   if (!w.same('sid', sid, from)) return [];
@@ -84,7 +85,10 @@ function followerInfo(
     })
     .filter((way) => {
       const isConnected =
-        way.take('Elected', { i: j, leader: i }) && way.take('Connected', { i: j });
+        way.readRest(i, j) &&
+        way.take('Elected', { i: j, leader: i }) &&
+        way.take('Connected', { i: j }) &&
+        (!isCounted || way.count(i, j, epoch));
       return isConnected || keepRefusal(way, w);
     });
 }
@@ -226,17 +230,37 @@ function commits(w: WireWalk, zxid: string, i: Sid): boolean {
   const isLogged = loggedCount(w.server(i)) > 0 || w.take('ProposalLogged', { i });
   if (!isLogged) return false;
   const isOwnNeeded = !quorumOf(w.state, i, acksOf(w.server(i), i, 0));
-  if (isOwnNeeded && !flushes(w, i, w.server(i).applied + 1)) return false;
-  if (!w.take('ProposalCommitted', { i }) || !w.take('TxnApplied', { i })) return false;
   // The disk contains the transactions that later messages show.
   const { end } = w.testimony(i);
-  const reach = end === undefined ? w.server(i).applied : keptOf(w.server(i), end);
-  return flushes(w, i, reach);
+  const isKept = end === undefined || compareZxids(named, end) <= 0;
+  if ((isOwnNeeded || isKept) && !flushes(w, i, w.server(i).applied + 1)) return false;
+  return w.take('ProposalCommitted', { i }) && w.take('TxnApplied', { i });
 }
 
-function keptOf({ applied, log }: Server, end: readonly [number, number]): number {
-  const after = log.findIndex(({ zxid }) => compareZxids(zxid, end) > 0);
-  return Math.min(applied, after < 0 ? log.length : after);
+/** A block shows what is committed. The COMMITs may still wait in the queues to others, or had nobody to go to. */
+function commitsUpTo(w: WireWalk, i: Sid, covered: Zxid): boolean {
+  for (;;) {
+    const first = w.server(i).pending[0]?.txn.zxid;
+    if (first === undefined || compareZxids(first, covered) > 0) return true;
+    if (!proposesBefore(w, i, showZxid(first)) || !commits(w, showZxid(first), i)) return false;
+  }
+}
+
+/** Proposes what another learner is going to be sent before this COMMIT. */
+function proposesBefore(w: WireWalk, i: Sid, committed: string): boolean {
+  return sidsOf(w.state).every((j) => {
+    const isLive = w.server(i).handlers[j]?.isForwarding === true;
+    const sent = isLive ? (w.wireOf(j)?.ofLeader ?? []) : [];
+    const at = sent.findIndex((one) => one.message === 'COMMIT' && one.zxid === committed);
+    return sent.slice(0, Math.max(at, 0)).every((one) => {
+      return one.message !== 'PROPOSAL' || proposesIfNew(w, one.zxid, i);
+    });
+  });
+}
+
+function proposesIfNew(w: WireWalk, zxid: string, i: Sid): boolean {
+  const isNew = compareZxids(w.around.record.zxid(zxid), lastQueued(w.server(i))) > 0;
+  return !isNew || proposes(w, zxid, i);
 }
 
 function flushes(w: WireWalk, i: Sid, upTo: number): boolean {
@@ -280,17 +304,9 @@ function hasMoreThan(w: WireWalk, { committed, covered }: Block, zxid: Zxid): bo
 
 /** The model chooses the whole block in one step. The step is taken when the block has been seen. */
 function ofBlock(w: WireWalk, one: Observation, { i, j }: On, block: Block): boolean {
-  if (!mayChoose(w, i, j)) return false;
-  if (one.message === 'PROPOSAL') {
-    const zxid = w.around.record.zxid(one.zxid);
-    const isNew = compareZxids(zxid, lastQueued(w.server(i))) > 0;
-    if (isNew && !proposes(w, one.zxid, i)) return false;
-  } else if (one.message === 'COMMIT') {
-    const [first] = w.server(i).pending;
-    const zxid = w.around.record.zxid(one.zxid);
-    const isNew = first !== undefined && compareZxids(zxid, first.txn.zxid) >= 0;
-    if (isNew && !commits(w, one.zxid, i)) return false;
-  }
+  if (!mayChoose(w, i, j) || !commitsUpTo(w, i, block.covered)) return false;
+  if (one.message === 'PROPOSAL' && !proposesIfNew(w, one.zxid, i)) return false;
+  if (one.message === 'COMMIT' && !commitsUpTo(w, i, w.around.record.zxid(one.zxid))) return false;
   return one.n < block.endsAt || chooses(w, i, j, block);
 }
 

@@ -101,10 +101,14 @@ function withUnseen(a: Attempt, from: number): readonly Attempt[] {
   return [a, ...further];
 }
 
-/** The snapshot that was being written is complete on disk, but the server did not report it. */
+/**
+ * The snapshot that was being written is complete on disk, but the server did not report it. The events of a clean stop are
+ * not followed, and during one the server may begin a snapshot of all that it has applied.
+ */
 function snapshotUnseen(a: Attempt, { args }: Recovered): boolean {
   const at = a.place(args.snapshotZxid);
-  const isNew = args.snapshotZxid === a.reported.snapshot && at > (a.server.snapshots.at(-1) ?? 0);
+  const isBegun = args.snapshotZxid === a.reported.snapshot || at === a.server.applied;
+  const isNew = isBegun && at > (a.server.snapshots.at(-1) ?? 0);
   return !isNew || a.silently('SnapshotTaken', { i: a.i, at });
 }
 

@@ -20,10 +20,10 @@ import {
   sidsOf,
 } from '../models/zab/system-state.ts';
 import { type ActionName, type EnsembleModel, nodeOf, placeOf, zxidAt } from './ensemble-model.ts';
-import type { Testimony, Wire, WireRecord } from './observation.ts';
 import type { PromiseCheck } from './promise-check.ts';
 import { type SharedFacts, showZxid } from './reported.ts';
 import { Walk } from './walk.ts';
+import type { Testimony, Wire, WireRecord } from './wire-record.ts';
 import type { Refusal } from './wording.ts';
 
 /** Sent and not seen yet, by sender and receiver, oldest first. */
@@ -120,7 +120,8 @@ export class WireWalk extends Walk {
       if (now.length <= was.length) continue;
       hasSent = true;
       const wire = this.wireOf(j);
-      const isOver = isLeader && wire?.leader === nodeOf(i) && wire.leaderEndsAt < this.n;
+      const endsAt = wire?.ofLeader.at(-1)?.n ?? 0;
+      const isOver = isLeader && wire?.leader === nodeOf(i) && endsAt < this.n;
       const sent = isOver ? [] : now.slice(was.length);
       this.outbox = { ...this.outbox, [`${i}→${j}`]: [...this.sent(i, j), ...sent] };
       this.#setChannel(i, j, was);
@@ -160,15 +161,34 @@ export class WireWalk extends Walk {
 
   /** Leader i reads all acknowledgements that were seen. */
   readAcks(i: Sid): boolean {
-    return sidsOf(this.state).every((j) => {
-      for (;;) {
-        const phase = this.server(i).handlers[j]?.phase;
-        if (phase === undefined || this.next(j, i) !== 'ACK') return true;
-        if (phase === 'arriving' || phase === 'epoch') return true;
-        const action = phase === 'syncing' ? 'NewLeaderAckReceived' : 'AckReceived';
-        if (!this.take(action, { i, j })) return false;
-      }
-    });
+    return sidsOf(this.state).every((j) => this.#readAcksOf(i, j));
+  }
+
+  #readAcksOf(i: Sid, j: Sid): boolean {
+    for (;;) {
+      const phase = this.server(i).handlers[j]?.phase;
+      if (phase === undefined || this.next(j, i) !== 'ACK') return true;
+      if (phase === 'arriving' || phase === 'epoch') return true;
+      const action = phase === 'syncing' ? 'NewLeaderAckReceived' : 'AckReceived';
+      if (!this.take(action, { i, j })) return false;
+    }
+  }
+
+  /** Leader i reads what j has sent on a connection that a new one is about to replace. */
+  readRest(i: Sid, j: Sid): boolean {
+    const isAsked = this.server(i).handlers[j]?.phase === 'epoch' && this.#mayCount(i, j);
+    return isAsked ? this.take('EpochAckReceived', { i, j }) : this.#readAcksOf(i, j);
+  }
+
+  /**
+   * Leader i reads the FOLLOWERINFO of j at once, because j may be gone before the epoch is proposed. With weights,
+   * that may complete a quorum before the learner with the highest epoch has come. Then it is read later.
+   */
+  count(i: Sid, j: Sid, epoch: number): boolean {
+    const early = this.fork();
+    const isFitting =
+      early.take('FollowerInfoReceived', { i, j }) && [0, epoch].includes(early.server(i).epoch);
+    return !isFitting || this.take('FollowerInfoReceived', { i, j });
   }
 
   /** Leader i gets enough FOLLOWERINFOs to open an epoch, if that epoch is possible. */
@@ -354,9 +374,9 @@ export class WireWalk extends Walk {
     const needsSnapshot = isNothing && (server.needsSnapshot || cannotTruncate(server));
     const isAll = end === undefined || needsSnapshot;
     const kept = isAll ? server.log.length : endOf(server, end);
-    if (!isAll && !this.#mayEndAt(i, kept, end)) return false;
     return (
       this.take(isNothing ? 'RoleEnded' : 'Crash', { i }) &&
+      (isAll || this.#mayEndAt(i, kept, end)) &&
       this.take('Recovered', { i, kept }) &&
       (acceptedEpoch === undefined ||
         this.same('acceptedEpoch', acceptedEpoch, this.server(i).acceptedEpoch)) &&

@@ -4,15 +4,17 @@
  * messages. So this check accepts more than `follow.ts` does for events. If it rejects a record, no behaviour
  * of the model explains it.
  */
+import { majorityOf } from '../../src/base/quorum-rule.ts';
 import { equal } from '../kernel/value.ts';
 import { compact } from './compact.ts';
 import { EnsembleModel, type EnsembleScope } from './ensemble-model.ts';
-import { type Observation, WireRecord } from './observation.ts';
+import type { Observation } from './observation.ts';
 import { explainObservation, type Left } from './observed.ts';
 import { PromiseCheck } from './promise-check.ts';
 import type { Explained, Refused } from './rejection.ts';
 import { SharedFacts } from './reported.ts';
 import type { Step } from './walk.ts';
+import { WireRecord } from './wire-record.ts';
 import { type Branch, WireWalk } from './wire-walk.ts';
 import type { Refusal } from './wording.ts';
 
@@ -35,7 +37,6 @@ export interface FollowedWires {
 
 const RECENT = 10;
 const COMPACT_EVERY = 64;
-const FRONTIER_LIMIT = 64;
 
 export function followWires(
   observations: readonly Observation[],
@@ -66,7 +67,7 @@ class WireFollower {
 
   constructor(observations: readonly Observation[], scope: EnsembleScope) {
     this.#observations = observations;
-    this.#record = new WireRecord(observations, scope.servers);
+    this.#record = new WireRecord(observations, scope.members ?? majorityOf(scope.servers));
     this.#model = new EnsembleModel(scope);
     this.#frontier = [{ state: this.#model.init, outbox: {} }];
   }
@@ -181,12 +182,25 @@ function compacted({ outbox, state }: Branch): Branch {
 }
 
 function distinct(ways: readonly WireWalk[]): readonly Branch[] {
-  const result: Branch[] = [];
+  let result: Branch[] = [];
   for (const { outbox, state } of ways) {
-    const isNew = !result.some((other) => {
-      return equal(other.state, state) && equal(other.outbox, outbox);
-    });
-    if (isNew && result.length < FRONTIER_LIMIT) result.push({ outbox, state });
+    const branch = { outbox, state };
+    if (result.some((other) => covers(other, branch))) continue;
+    result = [...result.filter((other) => !covers(branch, other)), branch];
   }
   return result;
+}
+
+/**
+ * A reign that ended early may or may not have counted as the leader of its epoch. Only the promises read that, so
+ * the branch without it explains all that the other one does.
+ */
+function covers(one: Branch, other: Branch): boolean {
+  const { leaders } = other.state;
+  const hasFewer = Object.entries(one.state.leaders).every(([epoch, sids]) => {
+    return equal(sids, leaders[Number(epoch)] ?? []);
+  });
+  return (
+    hasFewer && equal({ ...one.state, leaders }, other.state) && equal(one.outbox, other.outbox)
+  );
 }

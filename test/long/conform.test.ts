@@ -6,10 +6,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { describeWireRejection } from '../../spec/conform/rejection.ts';
-import { followWires } from '../../spec/conform/wire.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
-import { voterCount } from '../../src/harness/plan/voters.ts';
 import type { Recording } from '../../src/harness/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
@@ -17,9 +14,7 @@ import type { RunRequest } from '../../src/harness/runner/plan-run.ts';
 import { swarmPlan } from '../../src/harness/runner/portfolio.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
-import { observationsOf } from '../../src/systems/zookeeper/conformance.ts';
-import type { TapRecording } from '../../src/systems/zookeeper/wire-tap/tap-event.ts';
+import { checkWireConformance } from '../../src/systems/zookeeper/conformance.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const RUNS = Number(process.env.UMPIRE_CONFORM_RUNS ?? 1000);
@@ -107,10 +102,6 @@ class WireTally {
 
   run(index: number): void {
     const plan = swarmPlan({ ...portfolio, seed: 'wires' }, [...workloads.values()], index);
-    const { commitLogCount } = ensembleOf(plan.cluster);
-    // The model has no observers.
-    const voters = voterCount(plan.cluster);
-    if (voters === 1) return;
     const startMs = performance.now();
     const { system } = workloads.get(plan.workload) as Workload;
     const world = new SimulationWorld({ plan, system, isTapped: true });
@@ -119,22 +110,22 @@ class WireTally {
       recording = ended;
     });
     const failure = world.drive(() => recording !== undefined);
-    const seen = observationsOf((recording?.wires as TapRecording | undefined)?.events ?? []);
     expect(failure).toBeUndefined();
     const ranMs = performance.now();
-    const scope = { servers: voters, commitLogCount };
-    const { rejected, ...counts } = followWires(seen, scope);
+    const [check] = checkWireConformance({ ...recording, plan });
+    // The wires do not show a single server, or members that change.
+    if (check === undefined) return;
     this.checkMs += performance.now() - ranMs;
     this.runMs += ranMs - startMs;
     this.runs++;
     for (const { kind } of plan.faults) this.faults.add(kind);
-    for (const [name, count] of Object.entries(counts)) {
+    for (const [name, count] of Object.entries(check.findings ?? {})) {
       const known = this.sums[name] ?? 0;
-      this.sums[name] = name.endsWith('Max') ? Math.max(known, count) : known + count;
+      this.sums[name] = name.endsWith('at most') ? Math.max(known, count) : known + count;
     }
-    if (rejected === undefined) return;
-    const { chart, sentence } = describeWireRejection(rejected, scope);
-    this.wrong.push(`run ${index}: ${sentence}\n${chart}`);
+    if (check.verdict !== 'violation') return;
+    const story = check.anomalies.flatMap((anomaly) => anomaly.story ?? []).join('\n');
+    this.wrong.push(`run ${index}: ${check.summary}\n${story}`);
   }
 
   summary(): string {
@@ -155,7 +146,7 @@ test(
     console.log(tally.summary());
     expect(tally.wrong).toEqual([]);
     expect(tally.faults.size).toBeGreaterThan(10);
-    expect(tally.sums.unfollowed).toBe(0);
+    expect(tally.sums['messages not followed, for bytes that could not be read']).toBe(0);
   },
   60 * 60 * 1000,
 );

@@ -100,6 +100,13 @@ describe('right servers are explained by their messages alone', () => {
     expect(findings?.['messages on connections that one side had left']).toBeLessThan(looked / 20);
   });
 
+  test('a stranger at the quorum port is no learner of the model', () => {
+    const ran = record({ seed: '1', nemesis: [], nodes: 3, timeLimitMs: 100 });
+    const first = ran.wires.events.find(({ message }) => message === 'FOLLOWERINFO');
+    const events = [...ran.wires.events, { ...first, n: 1e6, connection: 1e6, from: 0 }];
+    expect(check({ ...ran, wires: { ...ran.wires, events } }).verdict).toBe('pass');
+  });
+
   test('what was never seen is not explained', () => {
     const ran = record({ seed: '1', nemesis: [], nodes: 3, timeLimitMs: 100 });
     const unseen = { ...ran, wires: { ...ran.wires, events: [] } };
@@ -117,6 +124,8 @@ describe('right servers are explained by their messages alone', () => {
     expect(namesOf(evidenceOf(apache, { ...wires, links: ['client'] }))).toEqual([]);
     expect(namesOf(evidenceOf(apache, wires))).toEqual(['wire-conformance']);
     expect(namesOf(evidenceOf({ ...plan, system: 'mixed' }, wires))).toEqual(['wire-conformance']);
+    const alone: Plan = { ...apache, cluster: { ...plan.cluster, weight1: 3 } };
+    expect(namesOf(evidenceOf(alone, wires))).toEqual([]);
     expect(namesOf(evidenceOf(plan))).toEqual(['conformance']);
     expect(namesOf(evidenceOf(plan, wires))).toEqual(['conformance', 'wire-conformance']);
   });

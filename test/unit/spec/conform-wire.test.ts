@@ -322,27 +322,27 @@ test('a snapshot shows that its learner was synchronized after the commit of its
     2 3>1 LEADERINFO 1
     2 1>3 ACKEPOCH 0 0
     1 3>2 PROPOSAL 1.1
-    1 3>2 PROPOSAL 1.2
-    1 2>3 ACK 1.1`;
+    1 3>2 PROPOSAL 1.2`;
   const snapshot = `
     2 3>1 SNAP 1.1
     2 3>1 NEWLEADER 1
     2 3>1 PROPOSAL 1.2`;
-  expectExplained(`${waiting}\n 1 3>2 COMMIT 1.1${snapshot}`);
-  expect(reasonOf(`${waiting}${snapshot}`)).toContain('which the leader has not committed');
+  expectExplained(`${waiting}\n 1 2>3 ACK 1.1\n 1 3>2 COMMIT 1.1${snapshot}`);
+  expectExplained(`${waiting}\n 1 2>3 ACK 1.1${snapshot}\n 1 3>2 COMMIT 1.1`);
+  expect(reasonOf(`${waiting}${snapshot}`)).toContain('“a quorum has acknowledged it” is false');
 });
 
 test('a DIFF from a transaction shows that its learner was synchronized after that commit', () => {
   const back = `${proposedToBoth}
     3 1>3 FOLLOWERINFO 1
     3 3>1 LEADERINFO 1
-    3 1>3 ACKEPOCH 1.1 -1
-    1 2>3 ACK 1.1`;
+    3 1>3 ACKEPOCH 1.1 -1`;
   const difference = `
     3 3>1 DIFF 1.1
     3 3>1 NEWLEADER 1`;
-  expectExplained(`${back}\n 1 3>2 COMMIT 1.1${difference}`);
-  expect(reasonOf(`${back}${difference}`)).toContain('which the leader has not committed');
+  expectExplained(`${back}\n 1 2>3 ACK 1.1\n 1 3>2 COMMIT 1.1${difference}`);
+  expectExplained(`${back}\n 1 2>3 ACK 1.1${difference}\n 1 3>2 COMMIT 1.1`);
+  expect(reasonOf(`${back}${difference}`)).toContain('“a quorum has acknowledged it” is false');
 });
 
 test('a leader may accept its epoch although no learner gets it', () => {
@@ -351,4 +351,40 @@ test('a leader may accept its epoch although no learner gets it', () => {
     3 3>2 LEADERINFO 3`;
   expectExplained(`${established}\n 2 1>2 FOLLOWERINFO 0${ended}`);
   expect(reasonOf(`${established}${ended}`)).toContain('acceptedEpoch is 2, not 1');
+});
+
+test('a leader that ended before it proposed its epoch may lead again, one epoch higher', () => {
+  const again = (epoch: number): string => `
+    4 3>2 FOLLOWERINFO 1
+    4 2>3 LEADERINFO ${epoch}`;
+  const unanswered = `${established}\n 2 3>2 FOLLOWERINFO 1`;
+  expectExplained(`${unanswered}${again(2)}`);
+  expectExplained(`${unanswered}${again(3)}`);
+  expectExplained(`${unanswered}\n 3 1>2 FOLLOWERINFO 0${again(4)}`);
+  // Each epoch needs a quorum of its own.
+  expect(reasonOf(`${established}${again(3)}`)).toBe('epoch is 3, not 2');
+  expect(reasonOf(`${unanswered}${again(4)}`)).toBe('epoch is 4, not 2');
+});
+
+test('the learner with the highest epoch may be gone before the answer', () => {
+  const ahead = `1 2>3 FOLLOWERINFO 0
+    2 3>1 FOLLOWERINFO 1
+    3 2>1 FOLLOWERINFO 0`;
+  expectExplained(`${ahead}\n 3 1>2 LEADERINFO 1`);
+  expectExplained(`${ahead}\n 3 1>2 LEADERINFO 2`);
+  expect(reasonOf(`${ahead}\n 3 1>2 LEADERINFO 4`)).toBe('epoch is 4, not 1');
+});
+
+test('a commit that is not seen yet keeps its place among the proposals', () => {
+  expectExplained(`${established}
+    1 3>2 PROPOSAL 1.1
+    1 2>3 ACK 1.1
+    2 1>3 FOLLOWERINFO 0
+    2 3>1 LEADERINFO 1
+    2 1>3 ACKEPOCH 0 0
+    2 3>1 SNAP 1.1
+    2 3>1 NEWLEADER 1
+    2 3>1 PROPOSAL 1.2
+    1 3>2 PROPOSAL 1.2
+    1 3>2 COMMIT 1.1`);
 });

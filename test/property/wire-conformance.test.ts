@@ -1,0 +1,19 @@
+/** A violation on the wires must mean that no behaviour of the model explains them. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { describeWireRejection } from '../../spec/conform/rejection.ts';
+import { followWires } from '../../spec/conform/wire.ts';
+import { recordedWalk, walkedScopes } from '../support/wire-walks.ts';
+
+test('what a tap sees of a behaviour of the model is explained', () => {
+  const kinds = new Set();
+  const isExplained = fc.property(fc.nat(), fc.constantFrom(...walkedScopes), (seed, scope) => {
+    const seen = recordedWalk(`${seed}`, scope, 400);
+    for (const { message } of seen) kinds.add(message);
+    const { rejected, unfollowed } = followWires(seen, scope);
+    expect(rejected && describeWireRejection(rejected, scope).sentence).toBeUndefined();
+    expect(unfollowed).toBe(0);
+  });
+  fc.assert(isExplained, { numRuns: 150, endOnFailure: true });
+  expect([...kinds]).toEqual(expect.arrayContaining(['SNAP', 'DIFF', 'UPTODATE', 'COMMIT']));
+});
