@@ -80,3 +80,14 @@ test.each([
   );
   expect(await outputOf(written('setTimeout(console.log, 1, 1)'))).toEqual(['1']);
 });
+
+test('AsyncLocalStorage works after endless loops of promises', async () => {
+  const storage = "const storage = new (require('async_hooks').AsyncLocalStorage)();";
+  const loop = written(`${storage} storage.run(0, async () => { for (;;) await 0; })`);
+  // Some terminations strike inside a hook, unless the hooks are off by then.
+  for (let round = 0; round < 5; round++) {
+    await expect(outputOf(loop, { callbackLimitMs: 1 })).rejects.toThrow('did not return');
+  }
+  const print = 'storage.run(1, setTimeout, () => console.log(storage.getStore()))';
+  expect(await outputOf(written(storage + print))).toEqual(['1']);
+});

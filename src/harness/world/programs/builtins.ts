@@ -23,7 +23,7 @@ class GuestStorage<T> extends AsyncLocalStorage<T> {
   constructor(...args: []) {
     super(...args);
     guest().usesAsyncStorage = true;
-    guest().site.cleanups.add(() => this.disable());
+    guest().site.hooks.add(this);
   }
 }
 Object.defineProperty(GuestStorage, 'name', { value: 'AsyncLocalStorage' });

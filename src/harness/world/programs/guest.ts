@@ -11,6 +11,7 @@ import type { FileSystem } from '../disk/file-system.ts';
 import type { Stage } from '../simulation/host.ts';
 import type { Held, Machine } from '../simulation/network.ts';
 import { Extensions } from './extensions.ts';
+import type { HookGuard } from './hook-guard.ts';
 import { drainTicks } from './internals.ts';
 import type { AnyFunction } from './patches.ts';
 
@@ -28,6 +29,7 @@ export interface Surroundings extends Stage {
   readonly sources: Map<string, string>;
   /** They run after the simulation. */
   readonly cleanups: Set<Action>;
+  readonly hooks: HookGuard;
   /** Ends the run without a verdict. The place in the running program is added. */
   fail(what: string, next: string): void;
   /** Told of every effect. `text` is output, which is not in the trace hash because it may hold paths. */

@@ -8,7 +8,15 @@ import { EPOCH_MS, MAX_EVENTS, rangeUs } from '../simulation/simulation-world.ts
 import { TraceHash } from '../simulation/trace-hash.ts';
 import type { Audit } from './audit.ts';
 import { patchGlobals } from './globals.ts';
-import { type Aliases, leaveGuest, outside, runningGuest, type Surroundings } from './guest.ts';
+import {
+  type Aliases,
+  type Guest,
+  leaveGuest,
+  outside,
+  runningGuest,
+  type Surroundings,
+} from './guest.ts';
+import { HookGuard } from './hook-guard.ts';
 import { checkInternals, closeAsyncContexts } from './internals.ts';
 import { Patches } from './patches.ts';
 import { placeInProgram } from './place.ts';
@@ -26,6 +34,8 @@ export interface SiteOptions {
 const CALLBACK_LIMIT_MS = 30_000;
 /** Real time between two starts of the watchdog. */
 const SLICE_MS = 100;
+/** Real time between the limit and the termination, in which the hooks are turned off. */
+const GRACE_MS = 400;
 
 let watchdog: { readonly script: Script; readonly context: object } | undefined;
 
@@ -56,6 +66,7 @@ export class Site implements Surroundings {
   readonly hosts = new Map<string, string>();
   readonly sources = new Map<string, string>();
   readonly cleanups = new Set<() => void>();
+  readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly #options: SiteOptions;
   #failure: string | undefined;
   #events = 0;
@@ -97,21 +108,21 @@ export class Site implements Surroundings {
     const isOver = (): boolean => this.#failure !== undefined || isDone();
     const patches = new Patches(() => runningGuest() !== undefined);
     const hook = audit?.watchResources();
+    if (hook !== undefined) this.hooks.add(hook);
+    const limitMs = Math.ceil(callbackLimitMs) + SLICE_MS;
     try {
       patchGlobals(patches);
       while (!isOver()) {
-        if (endsWithin(Math.ceil(callbackLimitMs) + SLICE_MS, () => this.#slice(isOver))) continue;
-        const name = runningGuest()?.options.name ?? 'the simulation';
+        this.hooks.deadlineMs = performance.now() + limitMs;
+        if (endsWithin(limitMs + GRACE_MS, () => this.#slice(isOver))) continue;
+        const culprit = runningGuest();
         leaveGuest();
+        this.#failAsEndless(culprit);
         closeAsyncContexts(patches);
-        this.fail(
-          `${name} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.#when()}`,
-          'Look for an endless loop, also of promises or ticks.',
-        );
       }
     } finally {
       leaveGuest();
-      hook?.disable();
+      this.hooks.disableAll();
       patches.restore();
       for (const cleanup of this.cleanups) cleanup();
       this.cleanups.clear();
@@ -137,6 +148,14 @@ export class Site implements Surroundings {
         );
       } else action();
     }
+  }
+
+  #failAsEndless(culprit: Guest | undefined): void {
+    const { callbackLimitMs = CALLBACK_LIMIT_MS } = this.#options;
+    this.fail(
+      `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.#when()}`,
+      'Look for an endless loop, also of promises or ticks.',
+    );
   }
 
   #when(): string {
