@@ -13,6 +13,8 @@ export interface SourcePatch {
   readonly file: string;
   readonly find: string;
   readonly replacement: string;
+  /** True if the bundle need not have the file. */
+  readonly isOptional?: boolean;
 }
 
 export interface BundleOptions {
@@ -59,7 +61,8 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
     plugins: patches.length === 0 ? [] : [patchPlugin(patches, applied)],
   });
   for (const patch of patches) {
-    if (!applied.has(patch)) throw new Error(`the patched file ${patch.file} is not in the bundle`);
+    if (applied.has(patch) || patch.isOptional === true) continue;
+    throw new Error(`the patched file ${patch.file} is not in the bundle`);
   }
   mkdirSync(dirname(outputFile), { recursive: true });
   for (const { text } of outputFiles) writeFileSync(outputFile, await withConstants(text));

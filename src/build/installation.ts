@@ -20,7 +20,7 @@ export function readVersion(): string {
 
 /** Commands that have no script of their own in package.json. */
 const withoutScript: ReadonlySet<string> = new Set([
-  ...['campaign', 'compare', 'init', 'merge', 'server', 'test', 'worker'],
+  ...['campaign', 'compare', 'coverage', 'init', 'merge', 'server', 'test', 'worker'],
 ]);
 
 /** A command line that works for the reader: `npm run replay -- store/latest`, or `npx umpire replay …`. */

@@ -13,6 +13,8 @@ export interface Feature {
   readonly hasNoObservers?: true;
   /** They replace the drawn ones. */
   settings?(prng: Prng, nodes: number): Partial<ClusterSpec>;
+  /** Its settings cost so many flushes that slow disks would keep no timeout. */
+  readonly hasFastDisks?: true;
   /** Kinds that use the feature. They have their lanes to themselves. */
   readonly faults?: readonly string[];
   /** False for a kind that such a cluster need not survive. */

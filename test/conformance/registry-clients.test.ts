@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Eureka } from 'eureka-js-client';
 import { type Instance, NacosNamingClient } from 'nacos-naming';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { ZooKeeper } from '../../src/client/index.ts';
 import { freePorts } from '../support/real-servers/apache.ts';
@@ -28,7 +28,7 @@ async function start(...options: readonly string[]): Promise<void> {
 /** Resolves with the exit code. */
 async function stop(): Promise<number | null> {
   const child = registry;
-  if (child === undefined || child.exitCode !== null) return null;
+  if (child === undefined || (child.exitCode ?? child.signalCode) !== null) return null;
   const code = new Promise<number | null>((done) => child.once('exit', done));
   child.kill('SIGTERM');
   return await code;
@@ -49,6 +49,7 @@ afterAll(async () => {
 });
 
 test('eureka-js-client registers, finds itself, comes back after a restart, and leaves', async () => {
+  onTestFinished(async () => void (await stop()));
   await start();
   const client = new Eureka({
     logger: silent,
@@ -72,6 +73,17 @@ test('eureka-js-client registers, finds itself, comes back after a restart, and 
       requestRetryDelay: 50,
     },
   });
+  let open = 0;
+  const request = client.eurekaRequest.bind(client);
+  client.eurekaRequest = (options, answered, attempt) => {
+    // A repeated request has the callback of its first attempt.
+    if (attempt !== undefined) return request(options, answered, attempt);
+    open++;
+    request(options, (...answer) => {
+      answered(...answer);
+      open--;
+    });
+  };
   await new Promise<void>((done, fail) => client.start((error) => (error ? fail(error) : done())));
   const hosts = () => client.getInstancesByAppId('orders').map(({ hostName }) => hostName);
   await vi.waitFor(() => expect(hosts()).toEqual(['10.9.0.1']), patient);
@@ -80,9 +92,12 @@ test('eureka-js-client registers, finds itself, comes back after a restart, and 
   await start();
   const isListed = async () => expect((await ask('/eureka/apps/orders/10.9.0.1')).status).toBe(200);
   await vi.waitFor(isListed, patient);
+  // If a heartbeat arrived after the removal, its 404 would make the client register again.
+  clearInterval(client.heartbeat);
+  clearInterval(client.registryFetch);
+  await vi.waitFor(() => expect(open).toBe(0), patient);
   await new Promise<void>((done, fail) => client.stop((error) => (error ? fail(error) : done())));
   expect((await ask('/eureka/apps/orders/10.9.0.1')).status).toBe(404);
-  await stop();
 });
 
 describe('nacos-naming', () => {

@@ -1,11 +1,16 @@
 /** Coverage and mutants, on a few runs of the real engine. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
+import { describeMutation } from '../../src/build/mutation/mutation.ts';
+import { ENGINE, testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { coverageByFile, measureCoverage } from '../../src/harness/code-coverage/measure.ts';
 import { generatePlan } from '../../src/harness/index.ts';
+import { temporaryFolder } from '../../src/harness/runner/bundles.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';
 import { huntSimulated } from '../../src/systems/zookeeper/mutants/hunt.ts';
 import { drawSites } from '../../src/systems/zookeeper/mutants/measure.ts';
+import { measureReach } from '../../src/systems/zookeeper/mutants/reach.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const context = contextFor(testbed);
@@ -33,15 +38,31 @@ const site = drawSites('1', FOLLOWER).find(({ source, start }) =>
 );
 
 test('a standalone server executes no statement of a follower, and an ensemble does', () => {
+  const line = Number(describeMutation(site).place.split(':')[1]);
   const isMissed = (runs) =>
-    coverageByFile({ lines, runs })[0].gaps.some(
-      ([first, last]) => first <= site.statementLine && site.statementLine <= last,
-    );
+    coverageByFile({ lines, runs })[0].gaps.some(([first, last]) => first <= line && line <= last);
   expect([[alone], [ensemble], [alone, ensemble]].map(isMissed)).toEqual([true, false, false]);
 });
 
-test('a mutant gets only the runs that execute its line', async () => {
-  const hunt = (runs) => huntSimulated(site, { lines, runs }, alone, context);
-  expect(await hunt([alone])).toMatchObject({ fate: 'not-reached', runs: 0 });
-  expect(await hunt([alone, ensemble])).toMatchObject({ fate: 'found', runs: 1, isObvious: false });
+test('probes at all sites change no run, and show which runs can notice a mutant', async () => {
+  const sites = [site, ...drawSites('1').filter(({ source }) => source.file !== FOLLOWER)];
+  const plans = measured.map(({ plan }) => plan);
+  const probed = await measureReach(sites, plans, ENGINE, context);
+  const hashes = (runs) => runs.map(({ result }) => result.traceHash);
+  expect(hashes(probed)).toEqual(hashes(measured));
+  expect(probed.map(({ reached }) => reached[0])).toEqual([1, 0, 0]);
+  const hunt = (runs) => huntSimulated(site, runs, [], context);
+  expect(await hunt([])).toMatchObject({ fate: 'not-reached', runs: 0 });
+  expect(await hunt(probed.slice(1, 2))).toMatchObject({ fate: 'same-traces', runs: 1 });
+  expect(await hunt(probed)).toMatchObject({ fate: 'found', runs: 1, isObvious: false });
+});
+
+test('a mutant that allocates without end is stopped, and counts as found', async () => {
+  const engineFile = join(temporaryFolder(), 'greedy.mjs');
+  writeFileSync(engineFile, 'for (const kept = []; ; ) kept.push(Buffer.alloc(1 << 26, 1));');
+  const greedy = contextFor({ ...testbed, engineFile: async () => engineFile });
+  expect(await huntSimulated(site, [{ ...alone, durationMs: 1 }], [], greedy)).toMatchObject({
+    fate: 'found',
+    sentence: 'The run needed more than 2 GB of memory.',
+  });
 });

@@ -100,12 +100,11 @@ async function writeCase(name: string) {
   const directory = bundle.directory();
   const [clientPort = 0, quorumPort = 0, electionPort = 0] = await findFreePorts(3);
   const file = new URL(`../corpus/cases/${name}.cfg`, import.meta.url);
+  const ports = { 2181: clientPort, 2888: quorumPort, 3888: electionPort };
   const text = readFileSync(file, 'utf8')
     .replace('DATALOG', 'log')
     .replace('DATA', 'data')
-    .replaceAll('2181', `${clientPort}`)
-    .replaceAll('2888', `${quorumPort}`)
-    .replaceAll('3888', `${electionPort}`);
+    .replace(/2181|2888|3888/g, (usual) => ports[usual]);
   writeFileSync(join(directory, 'zoo.cfg'), text);
   mkdirSync(join(directory, 'data'));
   writeFileSync(join(directory, 'data/myid'), '1');

@@ -82,9 +82,34 @@ test.each([
   ['read-only mode without a quorum', 'read answered by a server without a leader'],
   ['epochs that no quorum accepted', 'leader gave way to a later accepted epoch'],
   ['a learner ahead of its leader', 'leader refused a learner with a longer history'],
+  ['a stalled disk', 'leader gave up because of its disk'],
+  ['moved ports', 'members of the ensemble changed'],
 ])('%s: %s', (name, goal) => {
   const feature = zookeeperFeatures.find((one) => one.name === name);
   expect(passing(featuredPlan({ ...options, nodes: 3 }, feature)).reached).toContain(goal);
+});
+
+const scripted = (name, more = {}) =>
+  featuredPlan(
+    { ...options, nodes: 3, ...more },
+    zookeeperFeatures.find((one) => one.name === name),
+  );
+
+test('a leader that logged alone cuts several of its files', () => {
+  const { recording } = passing(scripted('a log that is cut by several files', { concurrency: 5 }));
+  const cut = recording.logRecords.filter(({ message }) =>
+    message.startsWith('the log is truncated'),
+  );
+  expect(new Set(cut.map(({ fields }) => fields.file)).size).toBeGreaterThan(1);
+});
+
+test('a learner arrives between the proposal of a change and its commit', () => {
+  const { recording } = passing(scripted('a learner that arrives during a reconfiguration'));
+  const ofLeader = [...recording.events.values()].find((own) =>
+    own.some(({ args }) => args.members),
+  );
+  const acts = ofLeader.slice(ofLeader.findIndex(({ args }) => args.members)).map(({ act }) => act);
+  expect(acts.slice(0, acts.indexOf('MembersActivated'))).toContain('EpochAckReceived');
 });
 
 test.each([

@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { generatePlan, type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
-import type { Draw, JobRequest } from '../../src/systems/zookeeper/job/listed-run.ts';
-import { ruleRuns, runtimeRun } from '../../src/systems/zookeeper/job/protocol-plans.ts';
+import { largeTreePlan } from '../../src/systems/zookeeper/job/large-tree-plan.ts';
+import type { Draw } from '../../src/systems/zookeeper/job/listed-run.ts';
+import { ruleRuns } from '../../src/systems/zookeeper/job/protocol-plans.ts';
 import { forRunningCluster } from '../../src/systems/zookeeper/running.ts';
 import { register, workloads } from '../../workloads/index.ts';
 import { visitGoals } from '../../workloads/protocol/visits.ts';
@@ -22,7 +23,7 @@ function run(plan: Plan, workload: Workload, wrong: Partial<ServerConfig> = {}) 
 }
 
 test("the job's own plans pass and reach every goal of the visits", () => {
-  const results = plans.map((plan) => run(plan, protocol));
+  const results = [...plans, largeTreePlan(draw)].map((plan) => run(plan, protocol));
   expect(results.flatMap(({ reasons }) => reasons)).toEqual([]);
   const reached = results.flatMap(({ goals }) =>
     goals.filter(({ count }) => count > 0).map(({ name }) => name),
@@ -35,6 +36,9 @@ test.each([
   ['audit', { isAudited: false }, /in the audit log was ""/],
   ['many-connections', { maxClientConnections: 9 }, /admitted was 8, and should be 7/],
   ['silent-strangers', { initLimit: 30 }, /at its quorum port/],
+  ['silent-learners', { initLimit: 30 }, /after its wait for the ACK of NEWLEADER/],
+  ['silent-learners', { initLimit: 3 }, /waited for the ACK of NEWLEADER was/],
+  ['silent-learners', { syncLimit: 9 }, /the ACK of a proposal/],
 ])('%s notices servers with %o', (visit, wrong, sentence) => {
   const final: Workload['final'] = (params) =>
     protocol.final(params).filter(({ f }) => f === `final-${visit}`);
@@ -56,13 +60,6 @@ test.each([
   ];
   const { checks } = run({ ...plan, faults }, register, { syncLimit });
   expect(checks.find(({ checker }) => checker === 'silent-partners')?.summary).toMatch(sentence);
-});
-
-test('a host that cannot mount disks runs the slow readers, and says why no power was lost', () => {
-  const request = { nemesis: ['power-loss'] } as unknown as JobRequest;
-  const { plan, note } = runtimeRun({ ...draw, world: 'process' }, request, 'no FUSE');
-  expect([plan.faults, note]).toEqual([[], 'Real servers lost no power: no FUSE.']);
-  expect(plan.clients[0]?.ops[0]?.f).toBe('slow-reading');
 });
 
 test('no client misbehaves in a cluster that its owner runs', () => {

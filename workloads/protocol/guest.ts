@@ -105,7 +105,13 @@ export class Guest {
   /** Returns the result of the program, or the code of its error. */
   *outcomeOf(program: ProgramId): Program<unknown> {
     yield* this.listen(() => this.#outcomes.has(program));
-    const outcome = this.#outcomes.get(program) as ProgramOutcome;
+    return this.resultOf(program);
+  }
+
+  /** The same without waiting. Undefined if the program has not ended. */
+  resultOf(program: ProgramId): unknown {
+    const outcome = this.#outcomes.get(program);
+    if (outcome === undefined) return undefined;
     if (outcome.ok) return outcome.value;
     const code = outcome.error instanceof ZkError ? outcome.error.code : String(outcome.error);
     if (/^(Session|Throttled)/.test(code)) throw new Disturbed(`Umpire's client got ${code}`);

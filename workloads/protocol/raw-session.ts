@@ -21,6 +21,7 @@ import { Disturbed, expectEqual, type Link, type Visit } from './visit.ts';
 
 export interface RawReply {
   readonly error: string;
+  readonly zxid: bigint;
   readonly body: JuteReader;
 }
 /** A request, and the error of its answer; default: none. */
@@ -146,7 +147,7 @@ export class RawSession {
       const { header, body } = readReply(yield* this.#frame(name));
       if (header.xid !== Xid.notification) {
         expectEqual(`the xid of the answer to ${name}`, header.xid, xid);
-        return { error: errorName(header.err), body };
+        return { error: errorName(header.err), zxid: header.zxid, body };
       }
       this.events.push(WatcherEvent.read(body));
     }

@@ -8,7 +8,7 @@ import { Disturbed, expectBetween, expectEqual, type Link, type Visit } from './
 
 const SESSIONLESS_MS = 10_000;
 /** For a round trip on the slowest simulated network. */
-const TRAVEL_MS = 120;
+export const TRAVEL_MS = 120;
 /** For a commit on the slowest simulated disks. */
 const COMMIT_MS = 700;
 

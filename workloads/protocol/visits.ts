@@ -3,6 +3,8 @@ import type { Program } from '../../src/client/index.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import type { SystemGoal } from '../../src/harness/system.ts';
 import { identities, wrongLogins } from './identities.ts';
+import { largeTree } from './large-tree.ts';
+import { silentLearners, wrongLearners } from './learners.ts';
 import {
   largeRequests,
   manyConnections,
@@ -12,6 +14,7 @@ import {
 } from './limits.ts';
 import { malformedRequests, wrongHandshakes } from './malformed.ts';
 import { clientLimits, forgedLogin, oversizedRequest, silentServer } from './own-client.ts';
+import { racingSessions, sharedWatches } from './races.ts';
 import { checkedWatches, multiRead, slowReading } from './reads.ts';
 import { refuseAlone, refuseInMulti } from './refusals.ts';
 import { audited, words } from './reports.ts';
@@ -23,6 +26,8 @@ export interface VisitKind {
   readonly goal: string;
   /** The cluster must have one of these parameters. */
   readonly needs?: readonly string[];
+  /** The cluster must not have this parameter. */
+  readonly excludes?: string;
   /** It needs the server for itself, so it runs only in the final phase. */
   readonly isAlone?: true;
   /** It returns the mode of its server, and has a goal for each of these modes. The final phase runs it on every server. */
@@ -38,6 +43,13 @@ export interface VisitValue {
 
 const simulation = ['hasClientRules'];
 const modes = ['leader', 'follower', 'observer'];
+/** A change of the members may have moved the ports for learners. */
+const ofLearners = {
+  needs: simulation,
+  excludes: 'changesMembers',
+  isAlone: true,
+  modes: ['leader'],
+} as const;
 
 export const visits: Readonly<Record<string, VisitKind>> = {
   refusals: { run: refuseAlone, goal: 'write refused for each reason', modes },
@@ -53,6 +65,16 @@ export const visits: Readonly<Record<string, VisitKind>> = {
   'check-watches': {
     run: checkedWatches,
     goal: 'each kind of watch checked and removed',
+    needs: simulation,
+  },
+  'racing-sessions': {
+    run: racingSessions,
+    goal: 'session closed during a race for its nodes',
+    needs: simulation,
+  },
+  'shared-watches': {
+    run: sharedWatches,
+    goal: 'watches of one client on one node outlived each other',
     needs: simulation,
   },
   'silent-server': {
@@ -111,9 +133,26 @@ export const visits: Readonly<Record<string, VisitKind>> = {
     isAlone: true,
     modes: ['leader'],
   },
+  'silent-learners': {
+    run: silentLearners,
+    goal: 'silent learners given up in time',
+    ...ofLearners,
+  },
+  'wrong-learners': {
+    run: wrongLearners,
+    goal: 'wrong packets of learners refused',
+    ...ofLearners,
+  },
+  'large-tree': {
+    run: largeTree,
+    goal: 'large tree grown and shrunk',
+    needs: ['largeTreeNodes'],
+    isAlone: true,
+  },
 };
 
-export function isPossible({ needs }: VisitKind, cluster: ClusterSpec): boolean {
+export function isPossible({ needs, excludes }: VisitKind, cluster: ClusterSpec): boolean {
+  if (excludes !== undefined && cluster[excludes] !== undefined) return false;
   return needs?.some((name) => cluster[name] !== undefined) ?? true;
 }
 

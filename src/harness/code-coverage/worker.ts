@@ -18,7 +18,6 @@ interface CoverTask {
 
 export interface CoveredRun {
   readonly result: RunResult;
-  readonly durationMs: number;
   /** 1 for each offset that this run, or the loading of the engine, executed. */
   readonly executed: Uint8Array;
 }
@@ -51,11 +50,9 @@ function cover(task: CoverTask): CoveredRun {
     loaded = { engine, executed: take(task) };
   }
   const { engine, executed: atLoad } = loaded;
-  const startedMs = performance.now();
   const { result } = engine.simulate({ plan: task.plan, keep: 'never' });
-  const durationMs = performance.now() - startedMs;
   const executed = take(task).map((bit, index) => bit | (atLoad[index] as number));
-  return { result, durationMs, executed };
+  return { result, executed };
 }
 
 serveCalls({ cover } satisfies CoverageWorker);

@@ -85,14 +85,17 @@ function withoutRecoveries(
   return operations.filter((one) => one.invoke.time >= (recovered.get(gapOf(one)) ?? 0));
 }
 
-/** Leaves out the operations that lost their connection or session in a planned outage. One that hangs still counts. */
+/**
+ * Leaves out the operations that lost their connection, their session or their time in a planned outage. A system that
+ * hangs after one still fails, by the operations that begin later.
+ */
 function withoutOutages(
   operations: readonly Operation[],
   { system }: Workload,
   recording: Recording,
 ): readonly Operation[] {
   const isLost = ({ completion }: Operation): boolean =>
-    system.unansweredErrors?.includes(completion?.error ?? '') === true;
+    ['timeout', ...(system.unansweredErrors ?? [])].includes(completion?.error ?? '');
   if (!operations.some(isLost)) return operations;
   const outages = [...recording.events.values()].flatMap((events) =>
     events.filter((event) => system.isPlannedOutage?.(event) === true),

@@ -54,7 +54,7 @@ export function goalsOf(
         : {}),
     });
   }
-  goals.push(...workAtStake(plan, recording));
+  goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
   if (plan.owesFailover === true) goals.push(...leaderChanged(plan, recording));
   for (const goal of workload.system.goals) {
     const count = goal.countIn(evidence);
@@ -64,6 +64,18 @@ export function goalsOf(
     goals.push({ name, isOwed: false, count: countIn(recording.history) });
   }
   return goals;
+}
+
+/** Each fault that begins with an operation tests another situation, so one fault of its kind is not enough. */
+function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
+  const bound = plan.faults.filter(({ during }) => during !== undefined).map(({ id }) => id);
+  if (bound.length === 0) return [];
+  const missed = bound.filter(
+    (id) => !faults.some((record) => record.id === id && record.verified !== undefined),
+  );
+  const goal = { name: 'each fault that waits for an operation struck', isOwed: true };
+  if (missed.length === 0) return [{ ...goal, count: bound.length }];
+  return [{ ...goal, count: 0, detail: `not ${missed.join(', ')}` }];
 }
 
 /** A fault that ends before any operation has succeeded can lose nothing and split nothing. Counts the other faults. */

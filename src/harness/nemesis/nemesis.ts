@@ -161,15 +161,33 @@ export class Nemesis {
     this.#world.disks?.beginWorkload();
     this.#playScript();
     for (const fault of this.#plan.faults) {
-      if (fault.isScripted === true) continue;
-      if (fault.when === undefined) {
-        this.#whenDue(fault, () => this.#request({ fault, reporter: undefined }));
-        continue;
-      }
-      const trigger: Trigger = { fault, seen: 0, isArmed: false, fallback: undefined };
-      this.#triggers.push(trigger);
-      this.#whenDue(fault, () => this.#arm(trigger));
+      if (fault.isScripted !== true && !this.#awaitsOperation(fault)) this.#schedule(fault);
     }
+  }
+
+  /** A client begins the operation with this id. */
+  operationBegins(id: string): void {
+    for (const fault of this.#plan.faults) {
+      if (fault.isScripted !== true && fault.during === id) this.#schedule(fault);
+    }
+  }
+
+  /** A shrunk plan may have lost the operation. */
+  #awaitsOperation({ during }: PlanFault): boolean {
+    return (
+      during !== undefined &&
+      this.#plan.clients.some(({ ops }) => ops.some(({ id }) => id === during))
+    );
+  }
+
+  #schedule(fault: PlanFault): void {
+    if (fault.when === undefined) {
+      this.#whenDue(fault, () => this.#request({ fault, reporter: undefined }));
+      return;
+    }
+    const trigger: Trigger = { fault, seen: 0, isArmed: false, fallback: undefined };
+    this.#triggers.push(trigger);
+    this.#whenDue(fault, () => this.#arm(trigger));
   }
 
   #playScript(): void {

@@ -49,6 +49,8 @@ export interface PlanFault {
   readonly id: string;
   /** Milliseconds after the start of the workload phase. The waits of `servingWithinMs` and `failover` do not count. */
   readonly at?: number;
+  /** The id of an operation. `at` then counts from the moment at which a client begins it, if the plan has it. */
+  readonly during?: string;
   /** It begins only when all earlier faults are healed and the system serves again, which may take so long. */
   readonly servingWithinMs?: number;
   /**
@@ -225,6 +227,7 @@ const planSchema = object<Plan>({
     object<PlanFault>({
       id: z.string(),
       at: millis.optional(),
+      during: z.string().optional(),
       servingWithinMs: millis.optional(),
       failover: z.strictObject({ withinMs: millis, leaderlessMs: millis }).optional(),
       when: object<NonNullable<PlanFault['when']>>({

@@ -19,6 +19,8 @@ export interface RunContext {
   readonly workload: Pick<Workload, 'operation' | 'system'> & Partial<Workload>;
   readonly recorder: HistoryRecorder;
   readonly journal: SessionJournal | undefined;
+  /** Gets the id of each operation when its client begins it. */
+  readonly begins?: (id: string) => void;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
 }
@@ -122,6 +124,7 @@ export class ClientRunner {
     const { plan, world, workload } = this.#run;
     const progress: Progress = { hasBegun: false, isDone: false };
     this.#record(op, { type: 'invoke', ...valueOf(op.value) });
+    this.#run.begins?.(op.id);
     const finish = (ending: Ending): void => {
       if (progress.isDone) return;
       progress.isDone = true;

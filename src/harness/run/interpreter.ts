@@ -136,6 +136,7 @@ class Interpreter {
       workload,
       recorder: this.#recorder,
       journal: this.#journal,
+      begins: (id) => this.#nemesis.operationBegins(id),
       problem: (text) => this.#problem(text),
     };
     world.onProblem?.((text) => this.#problem(text));

@@ -7,6 +7,8 @@ import type { Plan } from '../plan/plan.ts';
 import type { System } from '../system.ts';
 import type { RunRequest } from './plan-run.ts';
 
+const FAST_DISKS_MS = [0.5, 4] as const;
+
 /** A request that chooses its faults or its observers gets no features. One that chooses a size or a time gets those that fit. */
 export function featuresOf(request: RunRequest, { features = [] }: System): readonly Feature[] {
   const { nemesis, nodes, observers } = request;
@@ -68,6 +70,11 @@ export function featuredPlan(options: PlanOptions, feature?: Feature): Plan {
     nemesis: [...options.nemesis, ...faults],
     ...(script && { nemesis: [], timeLimitMs: script.timeLimitMs, calm: 1 }),
   });
-  const plan = script === undefined ? drawn : { ...drawn, faults: script.faults(prng) };
+  const simulation = { ...drawn.knobs.simulation, diskLatencyMs: FAST_DISKS_MS };
+  const plan = {
+    ...drawn,
+    ...(feature?.hasFastDisks && { knobs: { ...drawn.knobs, simulation } }),
+    ...(script && { faults: script.faults(prng) }),
+  };
   return workload.system.tune?.(plan) ?? plan;
 }

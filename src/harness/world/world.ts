@@ -39,7 +39,7 @@ export type Injection =
   | {
       readonly action: 'kill';
       readonly node: number;
-      /** In simulation the node gets SIGTERM instead, and must end within so many milliseconds. */
+      /** The node gets SIGTERM instead, and must end without an error within so many milliseconds. Nodes of a running cluster ignore it. */
       readonly graceMs?: number;
     }
   /** As kill, and the machine's caches are lost, torn or reordered too. */

@@ -20,6 +20,7 @@ import { checkSessionWrites } from './server-checks/session-writes.ts';
 import { checkSilentPartners } from './server-checks/silent-partners.ts';
 import { checkTimelyFlushes, checkTimelyService } from './server-checks/timely.ts';
 import { checkAcceptedClients, checkJoinedLearners } from './server-checks/turned-away.ts';
+import { checkUndamagedFiles } from './server-checks/undamaged-files.ts';
 import { checkTapClients } from './wire-tap/tap-clients.ts';
 
 export const serverCheckers = checkersOf<Evidence>(
@@ -32,7 +33,7 @@ export const serverCheckers = checkersOf<Evidence>(
     'log-agreement': 'the logs of all servers agree entry by entry: read from the files',
     'applied-agreement': 'all servers apply the same transactions in one order: from events',
     'one-transaction-per-zxid': 'a zxid names one transaction',
-    'tree-agreement': 'trees at the same last transaction are equal',
+    'tree-agreement': 'trees and sessions at the same last transaction are equal',
   },
   (evidence) =>
     checkServers(evidence, quorumRuleOf(evidence.plan.cluster)).filter((check) =>
@@ -90,6 +91,12 @@ const protocolCheckers: readonly Checker<Evidence>[] = [
     promise: "the logs of Apache's servers show no mistake in their code",
     layer: 'protocol',
     check: checkExceptions,
+  },
+  {
+    name: 'undamaged-files',
+    promise: 'without a fault that damages files, a server can read all that it has flushed',
+    layer: 'disk',
+    check: checkUndamagedFiles,
   },
   {
     name: 'conformance',
@@ -226,8 +233,10 @@ const reportedByServers: ReadonlySet<string> = new Set([
 /** This check needs events from a quorum. In a mixed ensemble only some servers report events. */
 const REPORTED_BY_QUORUM = 'durability-events';
 
-function isOwed({ checker }: CheckResult, { plan }: Evidence): boolean {
+function isOwed({ checker }: CheckResult, { plan, reports }: Evidence): boolean {
   const { system = 'umpire' } = plan;
+  // Servers that are set up as in production report no events either.
+  if (reports !== undefined) return !reportedByServers.has(checker);
   if (system === 'umpire') return true;
   return system === 'mixed' ? checker !== REPORTED_BY_QUORUM : !reportedByServers.has(checker);
 }

@@ -8,7 +8,7 @@ import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import type { AnsweringSystem } from '../../harness/system.ts';
 import type { DigestAlgorithm, ServerConfig } from '../../server/core/context/config.ts';
 import { Listener } from '../../server/core/context/seam.ts';
-import { SUPER_PASSWORD, simulatedConfig } from './cluster.ts';
+import { OBSERVER_MASTER_PORT, SUPER_PASSWORD, simulatedConfig } from './cluster.ts';
 import { zookeeper } from './system.ts';
 
 export const SASL_USER = { user: 'alice', password: 'of alice' };
@@ -35,6 +35,7 @@ export const clientRules: readonly Partial<ClusterSpec>[] = [
     maxRequests: 12,
     maxWaitMs: 1,
     waitingLists: 12,
+    observerMasterPort: OBSERVER_MASTER_PORT,
   },
   {
     skipsAcl: 1,

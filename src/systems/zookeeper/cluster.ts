@@ -37,7 +37,11 @@ export interface EnsembleSpec extends ClusterSpec {
   readonly isScripted?: number;
   /** Default: that of the servers. */
   readonly snapshotSizeFactor?: number;
+  /** Real servers are set up as in production (`production/setup.ts`), and their keys are derived from this number. */
+  readonly productionSeed?: number;
 }
+
+export const isProduction = (cluster: ClusterSpec): boolean => cluster.productionSeed !== undefined;
 
 const CONTAINER_CHECK_MS = 1000;
 
@@ -106,7 +110,7 @@ export function ensembleOf(cluster: ClusterSpec): EnsembleSpec {
 
 /** In an ensemble whose members change, the user `super` with this password changes them. */
 export const SUPER_PASSWORD = 'test';
-const SUPER_DIGEST = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=';
+export const SUPER_DIGEST = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=';
 
 export function roleOf(node: number, cluster: ClusterSpec): 'participant' | 'observer' {
   return node <= voterCount(cluster) ? 'participant' : 'observer';

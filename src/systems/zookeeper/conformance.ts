@@ -16,6 +16,7 @@ import {
   type RejectionText,
 } from '../../../spec/conform/rejection.ts';
 import { type FollowedWires, followWires } from '../../../spec/conform/wire.ts';
+import { isQuorum } from '../../base/quorum-rule.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { quorumRuleOf, voterCount } from '../../harness/plan/voters.ts';
 import { ensembleOf } from './cluster.ts';
@@ -25,13 +26,15 @@ import { checkMembers } from './server-checks/members.ts';
 import type { TapEvent } from './wire-tap/tap-event.ts';
 
 /** Returns no result if the servers report no events, or if the model does not have an ensemble of this size. */
-export function checkConformance({ events, plan }: Evidence): readonly CheckResult[] {
+export function checkConformance({ events, plan, reports }: Evidence): readonly CheckResult[] {
   const scope = scopeOf(plan);
   const { system = 'umpire' } = plan;
-  if (scope === undefined || system !== 'umpire') return [];
+  if (scope === undefined || system !== 'umpire' || reports !== undefined) return [];
   if (plan.cluster.changesMembers !== undefined && hasUnreportedChange(events))
     return [checkMembers({ events })];
-  const hasObservers = voterCount(plan.cluster) < plan.cluster.nodes;
+  // A client with plain sockets may join as a learner that is not a member.
+  const hasObservers =
+    voterCount(plan.cluster) < plan.cluster.nodes || plan.cluster.hasRawSockets === 1;
   return [ofAnyVersion(hasObservers ? ofVoters(events, scope.servers) : events, scope)];
 }
 
@@ -40,8 +43,14 @@ export function checkWireConformance(evidence: Evidence): readonly CheckResult[]
   const { plan, wires } = evidence;
   const scope = scopeOf(plan);
   const isTapped = wires?.links.includes('quorum') === true;
-  if (scope === undefined || !isTapped || plan.cluster.changesMembers !== undefined) return [];
+  if (scope === undefined || !isTapped || !isShownByWires(plan)) return [];
   return [namingKnownBug(ofWires(wires.events, scope), evidence)];
+}
+
+/** The tap does not decode changes of the members. A server that is a quorum by itself leads and commits unseen. */
+function isShownByWires({ cluster }: Evidence['plan']): boolean {
+  const rule = quorumRuleOf(cluster);
+  return cluster.changesMembers === undefined && !rule.voters.some((one) => isQuorum(rule, [one]));
 }
 
 /** A single server runs no protocol. */
@@ -131,7 +140,10 @@ function ofEvents(events: Evidence['events'], scope: EnsembleScope): CheckResult
 }
 
 function ofWires(seen: readonly TapEvent[], scope: EnsembleScope): CheckResult {
-  const followed = followWires(observationsOf(seen), scope);
+  // A client with plain sockets may dial the quorum port too.
+  const isVoter = (node: number): boolean => node >= 1 && node <= scope.servers;
+  const between = observationsOf(seen).filter(({ from, to }) => isVoter(from) && isVoter(to));
+  const followed = followWires(between, scope);
   const common = {
     checker: 'wire-conformance',
     looked: followed.messages,

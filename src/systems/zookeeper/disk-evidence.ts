@@ -20,10 +20,10 @@ import type { DiskNode, LoggedTxn, ServerDisk } from './server-checks/server-dis
 import { namesByZxid, unpack, zxidIn } from './stored-files.ts';
 
 const DIRECTORY = 'version-2/';
+const wholeEnds: ReadonlySet<string> = new Set(['end-of-file', 'zeros']);
 /** Endings of a log file that are not errors: a crash cut its last write short. */
 const ordinaryEnds: ReadonlySet<string> = new Set([
-  'end-of-file',
-  'zeros',
+  ...wholeEnds,
   'truncated',
   'bad-length',
   'bad-marker',
@@ -33,7 +33,7 @@ const ordinaryEnds: ReadonlySet<string> = new Set([
 
 export function readServerDisk(files: ServerFiles): ServerDisk {
   const problems: string[] = [];
-  const { tree, snapshotZxid } = loadNewestSnapshot(files, problems);
+  const { tree, sessions, snapshotZxid } = loadNewestSnapshot(files, problems);
   let log: LoggedTxn[] = [];
   // Apache's leaders write a snapshot at the beginning of an epoch, before its first transaction.
   const snapshots = namesByZxid(files, 'snapshot.')
@@ -45,7 +45,9 @@ export function readServerDisk(files: ServerFiles): ServerDisk {
   let lastZxid = snapshotZxid;
   const logs = withPurgedLogs(files, snapshotZxid);
   let hasLogGap = false;
-  for (const name of namesByZxid(logs, 'log.')) {
+  const tornLogs: string[] = [];
+  const names = namesByZxid(logs, 'log.');
+  for (const name of names) {
     const reader = new LogReader();
     reader.push(logs.get(name) as Uint8Array);
     reader.finish();
@@ -54,6 +56,8 @@ export function readServerDisk(files: ServerFiles): ServerDisk {
       if (entry === undefined) break;
       if (entry.kind === 'end') {
         if (!ordinaryEnds.has(entry.reason)) problems.push(`${name}: ${entry.reason}`);
+        if (!wholeEnds.has(entry.reason) && name !== names.at(-1))
+          tornLogs.push(`${name} at byte ${entry.position} (${entry.reason})`);
         break;
       }
       let txn: Txn;
@@ -69,6 +73,7 @@ export function readServerDisk(files: ServerFiles): ServerDisk {
       log.push(loggedTxn(txn, entry.payload, name));
       if (txn.header.zxid > lastZxid) {
         applyTxn(tree, txn.txn, Number(txn.header.zxid), formatHex(txn.header.clientId));
+        applyToSessions(sessions, txn);
         lastZxid = txn.header.zxid;
       }
     }
@@ -80,6 +85,8 @@ export function readServerDisk(files: ServerFiles): ServerDisk {
     currentEpoch: readEpoch(files, 'currentEpoch', problems),
     log,
     ...(hasLogGap ? { hasLogGap } : {}),
+    tornLogs,
+    sessions,
     snapshotZxid,
     tree: diskNodes(tree),
     lastZxid,
@@ -108,33 +115,37 @@ function readEpoch(files: ServerFiles, name: string, problems: string[]): number
   return epoch;
 }
 
+interface Snapshot {
+  readonly tree: PlainTree;
+  readonly sessions: Map<bigint, number>;
+  readonly snapshotZxid: bigint;
+}
+
 /**
  * Without a snapshot: zxid -1 and the tree of a new server. If a snapshot cannot be read, the next older one
  * is used.
  */
-function loadNewestSnapshot(
-  files: ServerFiles,
-  problems: string[],
-): { readonly tree: PlainTree; readonly snapshotZxid: bigint } {
+function loadNewestSnapshot(files: ServerFiles, problems: string[]): Snapshot {
   const names = namesByZxid(files, 'snapshot.').reverse();
   for (const name of names) {
     const tree = PlainTree.empty();
+    const sessions = new Map<bigint, number>();
     try {
       const decoder = new SnapshotDecoder('file', {
-        session: () => undefined,
+        session: (id, timeoutMs) => sessions.set(id, timeoutMs),
         acl: () => undefined,
         node: (node) => loadNode(tree, node),
         finish: () => undefined,
       });
       unpack(name, files.get(name) as Uint8Array, decoder);
       decoder.end();
-      return { tree, snapshotZxid: zxidIn(name, 'snapshot.') };
+      return { tree, sessions, snapshotZxid: zxidIn(name, 'snapshot.') };
     } catch {
       // A crash may leave a partial newest file. It is a problem only if no snapshot can be loaded.
     }
   }
   if (names.length > 0) problems.push(`none of ${names.length} snapshots can be read`);
-  return { tree: new PlainTree(), snapshotZxid: -1n };
+  return { tree: new PlainTree(), sessions: new Map(), snapshotZxid: -1n };
 }
 
 function loggedTxn(txn: Txn, payload: Uint8Array, file: string): LoggedTxn {
@@ -201,6 +212,11 @@ function isSession(owner: bigint): boolean {
 
 const textOf = (data: Uint8Array | null): string | null =>
   data === null ? null : textOfBytes(data);
+
+function applyToSessions(sessions: Map<bigint, number>, { header, txn }: Txn): void {
+  if (txn.type === OpCode.createSession) sessions.set(header.clientId, txn.body.timeoutMs);
+  else if (txn.type === OpCode.closeSession) sessions.delete(header.clientId);
+}
 
 /** Applies a decided transaction. If it was applied before, or its node no longer exists, nothing changes. */
 function applyTxn(tree: PlainTree, txn: TxnBody, zxid: number, session: string): void {

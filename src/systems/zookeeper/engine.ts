@@ -1,6 +1,7 @@
 /** The engine for our own server. It can also observe which clients are served under a pattern of faults. */
 
 import type { System, Workload } from '../../harness/index.ts';
+import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import { type Engine, makeEngine } from '../../harness/runner/engine.ts';
 import {
   ContainerWorld,
@@ -10,6 +11,8 @@ import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts
 import { ProcessWorld } from '../../harness/world/process/process-world.ts';
 import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import type { World } from '../../harness/world/world.ts';
+import { isProduction } from './cluster.ts';
+import { inProduction } from './production/setup.ts';
 import { apacheProcesses, type SystemName, umpireProcesses, zookeeper } from './system.ts';
 import { type Observation, observeAll, observeSimulated, type Pattern } from './tolerance/index.ts';
 
@@ -28,7 +31,9 @@ export interface Servers {
   readonly apache?: readonly string[];
 }
 
-function processesOf({ system, serverFile, apache }: Servers): System {
+function processesOf({ system, serverFile, apache }: Servers, cluster: ClusterSpec): System {
+  if (apache === undefined && isProduction(cluster))
+    return inProduction(umpireProcesses(serverFile));
   return apache === undefined
     ? umpireProcesses(serverFile)
     : apacheProcesses(apache, system, serverFile);
@@ -50,9 +55,13 @@ export function makeZooKeeperEngine(workloads: ReadonlyMap<string, Workload>): Z
       patterns.map(({ pattern, label }) => observeSimulated(pattern, seed, label)),
     observeAll,
     makeProcessWorld: (options, servers) =>
-      new ProcessWorld({ ...options, system: processesOf(servers) }),
+      new ProcessWorld({ ...options, system: processesOf(servers, options.cluster) }),
     makeNamespaceWorld: (options, servers) =>
-      new NamespaceWorld({ ...options, system: processesOf(servers) }),
-    makeContainerWorld: (options) => new ContainerWorld({ ...options, system: zookeeper }),
+      new NamespaceWorld({ ...options, system: processesOf(servers, options.cluster) }),
+    makeContainerWorld: (options) =>
+      new ContainerWorld({
+        ...options,
+        system: isProduction(options.cluster) ? inProduction(zookeeper) : zookeeper,
+      }),
   };
 }

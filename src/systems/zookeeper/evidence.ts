@@ -37,6 +37,15 @@ export interface Evidence extends AnyEvidence {
   readonly disks: ReadonlyMap<number, ServerDisk>;
   /** Of each of Apache's servers; absent where there are none. */
   readonly exceptions?: ReadonlyMap<number, readonly ServerException[]>;
+  /** The lines of the logs and audit files of real servers that are set up as in production; absent elsewhere. */
+  readonly reports?: readonly ServerReport[];
+}
+
+export interface ServerReport {
+  readonly node: number;
+  /** `audit` for a line of the audit file. */
+  readonly message: string;
+  readonly fields: Readonly<Record<string, unknown>>;
 }
 
 export interface ServerException {

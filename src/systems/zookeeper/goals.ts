@@ -97,6 +97,10 @@ export const zookeeperGoals: readonly ZooKeeperGoal[] = [
     countIn: scripted(endsOfRoles(/has accepted epoch/)),
   },
   { name: 'leader refused a learner with a longer history', countIn: scripted(learnersAhead) },
+  {
+    name: 'leader gave up because of its disk',
+    countIn: scripted(endsOfRoles(/wait for the disk/)),
+  },
   ...featureGoals,
 ];
 
@@ -168,8 +172,16 @@ function countOf(act: ProtocolAct): Count {
   return ({ events }) => countEvents(events, (event) => event.act === act);
 }
 
-function diffsChosen({ events }: Evidence): number {
-  return countEvents(events, ({ act, args }) => act === 'SyncChosen' && args.mode === 'DIFF');
+/** Leaves out clients that pose as learners. */
+function syncsChosen({ events, plan }: Evidence): Extract<TimedEvent, { act: 'SyncChosen' }>[] {
+  return [...events.values()]
+    .flat()
+    .filter((event) => event.act === 'SyncChosen')
+    .filter(({ args }) => args.learner <= plan.cluster.nodes);
+}
+
+function diffsChosen(evidence: Evidence): number {
+  return syncsChosen(evidence).filter(({ args }) => args.mode === 'DIFF').length;
 }
 
 function observersActivated({ events }: Evidence): number {
@@ -179,8 +191,8 @@ function observersActivated({ events }: Evidence): number {
   );
 }
 
-function observersOfFollowers({ events }: Evidence): number {
-  return countEvents(events, ({ act, post }) => act === 'SyncChosen' && post.role === 'following');
+function observersOfFollowers(evidence: Evidence): number {
+  return syncsChosen(evidence).filter(({ post }) => post.role === 'following').length;
 }
 
 /** As the log of one server shows it. */

@@ -4,6 +4,7 @@ import { messageOf } from '../../base/thrown.ts';
 import type { SourcePatch } from '../../build/bundle.ts';
 import { commandLine } from '../../build/installation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
+import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import { bundleOnce } from '../../harness/runner/bundles.ts';
 import type { RealWorldName, WorldPlan } from '../../harness/runner/testbed.ts';
 import { allEnded } from '../../harness/world/container/all-ended.ts';
@@ -14,8 +15,10 @@ import type { ServerImage } from '../../harness/world/container/server-container
 import { diskProgram } from '../../harness/world/fuse/mounted-disk.ts';
 import type { World } from '../../harness/world/world.ts';
 import { findApache } from './apache.ts';
+import { isProduction } from './cluster.ts';
 import type { ZooKeeperEngine } from './engine.ts';
 import type { Images } from './image.ts';
+import { inProduction, operatorPorts, productionProgram, UNTRACED } from './production/setup.ts';
 import { RUNTIME } from './source-folders.ts';
 import { APACHE_CLOCK_MISSING, isApache, type SystemName, serversOf, zookeeper } from './system.ts';
 import { patchesOf, zooEntries } from './zoo.ts';
@@ -70,7 +73,10 @@ export async function makeRealWorld(
   const tested = { zoo, system, jars };
   const options = { cluster, seed, diskProgram: diskProgram() };
   if (name === 'container') {
-    return engine.makeContainerWorld({ ...options, host: await containerHost(tested, say) });
+    return engine.makeContainerWorld({
+      ...options,
+      host: await containerHost(tested, cluster, say),
+    });
   }
   const make = name === 'process' ? engine.makeProcessWorld : engine.makeNamespaceWorld;
   const servers = { system, serverFile: await serverFile(zoo) };
@@ -146,11 +152,24 @@ export async function openDockerHost(engine: DockerEngine, say: Say): Promise<Op
   return { engine, images, host };
 }
 
-async function containerHost({ zoo, system, jars }: UnderTest, say: Say): Promise<ContainerHost> {
+async function containerHost(
+  { zoo, system, jars }: UnderTest,
+  cluster: ClusterSpec,
+  say: Say,
+): Promise<ContainerHost> {
   const { engine, images, host } = await openEngineOnce(say);
   const { umpireServer } = await import('./image.ts');
   // A bug of the zoo has a bundle of its own, which replaces the image's bundle.
   const own = umpireServer(images.server, zoo.length === 0 ? undefined : await serverFile(zoo));
+  if (system === 'umpire' && isProduction(cluster)) {
+    const server = { ...own, program: productionProgram(own.program), isTraced: false };
+    return host.withServers({
+      system: inProduction(zookeeper),
+      serverOf: () => server,
+      clockMissing: UNTRACED,
+      morePorts: operatorPorts,
+    });
+  }
   if (system === 'umpire') return host.withServers({ serverOf: () => own });
   const { prepareApacheImage } = await import('./image-apache.ts');
   const preparing = apacheImages.get(jars) ?? prepareApacheImage(engine.docker, say, jars);

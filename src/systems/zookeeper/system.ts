@@ -11,7 +11,7 @@ import type {
 } from '../../harness/system.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
 import { serverCheckers, zookeeperCheckers } from './checkers.ts';
-import { CHROOT, zooFiles } from './cluster.ts';
+import { CHROOT, isProduction, zooFiles } from './cluster.ts';
 import { readServerDisk, seenThrough } from './disk-evidence.ts';
 import { readsDurableStates } from './durable-state.ts';
 import type { Evidence } from './evidence.ts';
@@ -22,6 +22,7 @@ import { wrongLearner } from './features/wrong-learner.ts';
 import { zookeeperGoals } from './goals.ts';
 import { measureRun } from './measures.ts';
 import { zookeeperNodes } from './nodes.ts';
+import { readReports } from './production/reports.ts';
 import { WithRawSockets } from './raw-sockets.ts';
 import { isEpochUsedUp } from './server-checks/exact-time.ts';
 import { exceptionsIn } from './server-checks/exceptions.ts';
@@ -103,6 +104,9 @@ export const zookeeper: AnsweringSystem = {
     return {
       ...(evidence as Omit<Evidence, 'disks'>),
       disks,
+      ...(isProduction(evidence.plan.cluster) && evidence.logRecords === undefined
+        ? { reports: readReports(files) }
+        : {}),
       ...(exceptions.size === 0 ? {} : { exceptions }),
     };
   },

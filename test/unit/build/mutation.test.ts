@@ -1,5 +1,7 @@
+import { compileFunction } from 'node:vm';
 import { expect, test } from 'vitest';
 import { mutantId, mutationOf, patchOf } from '../../../src/build/mutation/mutation.ts';
+import { PROBES, Probes, probePatches } from '../../../src/build/mutation/probes.ts';
 import { sitesOf } from '../../../src/build/mutation/sites.ts';
 import { zooEntries } from '../../../src/systems/zookeeper/zoo.ts';
 
@@ -19,9 +21,18 @@ test('types, declarations and assertions stay', () => {
   expect(mutantsOf('const a = new Set<number>(); assert(a, "é");')).toEqual([]);
 });
 
-test('the first if stands for the condition of an else if', () => {
-  const sites = sitesOf({ file: 'a.ts', text: 'if (a) {\n} else if (b) {\n  f();\n}' });
-  expect(sites.map(({ statementLine }) => statementLine)).toEqual([1, 1, 3]);
+test.each([
+  [1, 2, [1, 0, 1, 1, 0, 0, 0]],
+  [2, 2, [1, 1, 0, 0, 1, 1, 1]],
+  [3n, 2, [1, 0, 0, 0, 1, 1, 0]],
+  [Number.NaN, 2, [1, 0, 0, 0, 1, 1, 0]],
+])('probes keep the result for %s and %s, and report the reached sites', (a, b, reached) => {
+  const text = 'let c = 0; if (a<b) {c++;c++;} else a >= b ? c++ : c--; return c;';
+  const sites = sitesOf({ file: 'a.ts', text });
+  const probes = new Probes(sites.length);
+  const run = (code) => compileFunction(code, ['a', 'b', PROBES])(a, b, probes);
+  expect(run(probePatches(sites)[0].replacement)).toBe(run(text));
+  expect([...probes.reached]).toEqual(reached);
 });
 
 test('an id plants the same mutant, until its file changes', () => {

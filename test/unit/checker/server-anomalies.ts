@@ -169,6 +169,17 @@ export const serverAnomalies: readonly InjectedAnomaly[] = [
     },
   },
   {
+    name: 'a session is open on one server only',
+    workload: 'register',
+    found: ['session-mismatch'],
+    inject: (run) => {
+      for (const node of all(run)) {
+        editDisk(run, node, () => ({ sessions: new Map(node === 1 ? [[0x99n, 4000]] : []) }));
+      }
+      return all(run).length > 1;
+    },
+  },
+  {
     name: 'a node is missing on one server',
     workload: 'register',
     found: ['tree-mismatch'],

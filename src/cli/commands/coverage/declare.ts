@@ -10,7 +10,7 @@ export function declareCoverage(program: Command, act: Act): void {
     )
     .option('--seed <hex>', 'random seed of the plans', '5eed')
     .option('--runs <count>', 'only so many random plans; default: all plans of the job')
-    .option('--workload <names>', 'only these workloads; default: all')
+    .option('--workload <names>', 'workloads of the random plans; default: all')
     .option('--nemesis <names>', 'only these faults; default: all')
     .option('--max-missed <lines>', 'end as not exercised if more lines are never executed')
     .action((options: CoverageOptions & OutputOptions) =>

@@ -50,7 +50,7 @@ export async function jobCommand(
   );
   const where =
     world === undefined
-      ? 'in simulation and on real servers, about two minutes on two cores'
+      ? 'in simulation and on real servers, two to four minutes on two cores'
       : `in the world ${world}`;
   shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()} ${where}; seed ${seed}`);
   const many = await runJob(request, selfCheckRuns(), shell);

@@ -23,7 +23,7 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   ['model of ZAB', (name) => /conformance$|^tap-|^complaints$/.test(name)],
   [
     'logs, disks, trees',
-    (name) => /^(durab|timely-flushes|log-|applied-|tree-|one-|final-reads)/.test(name),
+    (name) => /^(durab|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(name),
   ],
   [
     'client contract',

@@ -10,6 +10,7 @@ import { UsageError } from '../../shared/errors.ts';
 import { onlyRunOptions, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
 import { type Shell, shownPath } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';
+import { ENGINE } from '../../shared/systems/testbed.ts';
 
 export interface MutantsOptions extends Pick<RunOptions, 'seed' | 'runs'> {
   readonly count: string;
@@ -23,9 +24,10 @@ const RUNS_MAX = 5000;
 const fates: Readonly<Record<Fate, string>> = {
   found: 'found',
   unnoticed: 'runs changed, and no checker objected',
-  'same-traces': 'the line ran, and no run changed',
-  'not-reached': 'no plan executes the line',
+  'same-traces': 'runs reached it, and none changed',
+  'not-reached': 'none of these plans reaches it',
   'passed-for-real': 'real servers passed',
+  undecided: 'a run of real servers neither passed nor failed',
 };
 
 /** It is a measurement, so survivors do not make it fail. */
@@ -39,7 +41,7 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
   const { drawSites, measureMutants } = await import(
     '../../../systems/zookeeper/mutants/measure.ts'
   );
-  const all = drawSites(seed, options.path);
+  const all = drawSites(seed, options.path?.replace(/^\.\//, ''));
   if (all.length === 0) {
     throw new UsageError({
       code: 'no-mutants',
@@ -52,8 +54,10 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
   shell.progress.line(`${sites.length} of ${all.length} possible mutants; seed ${seed}`);
   const directory = createRunDirectory(shell.options.out, 'mutants', Date.now());
   const rows: MutantRow[] = [];
-  const measured = { v: 1, seed, commit: shell.commit, drawn: sites.length, rows };
-  await measureMutants(sites, request, shell, (row) => {
+  shell.progress.line(`Each result is added to ${shownPath(directory.file(FILE))}`);
+  const scope = { path: options.path ?? null, runs: request.maxRuns ?? null };
+  const measured = { v: 1, seed, commit: shell.commit, ...scope, drawn: sites.length, rows };
+  await measureMutants(sites, request, ENGINE, shell, (row) => {
     rows.push(row);
     directory.write(FILE, `${JSON.stringify(measured, null, 1)}\n`);
     const mark = row.fate === 'found' ? '✓' : '✕';
@@ -65,15 +69,17 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
   if (survivors.length > 0) shell.print('\nSurvivors');
   for (const row of survivors) shell.print(`  ${describe(row)}\n    ${row.code}\n    ${row.id}`);
   const shares = sharesOf(rows);
-  shell.print('\nFound, with the 95 % interval');
+  const plans = scope.runs === null ? "the job's plans" : `only ${scope.runs} random plans`;
+  shell.print(`\nFound by ${plans}, with the 95 % interval`);
   for (const { among, found, all: size, interval } of shares) {
     const percent = Math.round((100 * found) / size);
     shell.print(`  ${found} of ${size}, ${percent} % (${interval.join(' to ')}), of ${among}`);
   }
   shell.print(`\nrows    ${shownPath(directory.file(FILE))}`);
-  shell.print(
-    `next    ${commandLine('run', `--job --seed ${seed} --zoo ${(survivors[0] ?? rows[0])?.id}`)}`,
-  );
+  if (survivors[0] !== undefined) {
+    const longer = commandLine('run', `--job --budget 10m --zoo ${survivors[0].id}`);
+    shell.print(`next    try the first survivor with other plans: ${longer}`);
+  }
   shell.printJson({ ...measured, shares });
   return ExitCode.pass;
 }

@@ -6,6 +6,7 @@
 import { registryDiscovery } from '../../../../workloads/discovery/registry-workload.ts';
 import { workloads } from '../../../../workloads/index.ts';
 import { mixed } from '../../../../workloads/mixed/workload.ts';
+import { production } from '../../../../workloads/production/workload.ts';
 import { NamespaceWorld, ProcessWorld } from '../../../harness/index.ts';
 import { serveCalls } from '../../../harness/runner/worker-pool.ts';
 import type { RealWorldOptions } from '../../../harness/world/real/real-world.ts';
@@ -27,6 +28,7 @@ export const engine: CommandEngine = {
     new Map([
       ...workloads,
       [mixed.name, mixed] as const,
+      [production.name, production] as const,
       [registryDiscovery.name, registryDiscovery] as const,
     ]),
   ),

@@ -19,8 +19,9 @@ import {
 import { aimedEntries, readZoo, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import type { CommandEngine } from './engine.ts';
 
-const engineFile = (zoo: readonly string[]) =>
-  programFile('engine', 'src/cli/shared/systems/engine.ts', zoo);
+export const ENGINE = 'src/cli/shared/systems/engine.ts';
+
+const engineFile = (zoo: readonly string[]) => programFile('engine', ENGINE, zoo);
 
 async function importEngine(zoo: readonly string[]): Promise<CommandEngine> {
   if (zoo.length === 0) return (await import('./engine.ts')).engine;

@@ -19,6 +19,8 @@ export interface AgentOptions {
   /** By name. */
   readonly network: string;
   readonly publishedPort?: number;
+  /** Further ports to publish, by name. */
+  readonly morePorts?: Readonly<Record<string, number>>;
 }
 
 const ANSWER_TIMEOUT_MS = 15_000;
@@ -29,17 +31,26 @@ export class ContainerAgent {
   readonly address: string;
   /** On loopback; 0 where nothing is published. */
   readonly port: number;
+  /** The same for `morePorts`. */
+  readonly ports: Readonly<Record<string, number>>;
   readonly #conversation: Conversation;
 
-  private constructor(id: string, address: string, port: number, conversation: Conversation) {
+  private constructor(
+    id: string,
+    address: string,
+    port: number,
+    ports: ContainerAgent['ports'],
+    conversation: Conversation,
+  ) {
     this.id = id;
     this.address = address;
     this.port = port;
+    this.ports = ports;
     this.#conversation = conversation;
   }
 
   static async start(options: AgentOptions): Promise<ContainerAgent> {
-    const { docker, image, name, labels, network, publishedPort } = options;
+    const { docker, image, name, labels, network, publishedPort, morePorts = {} } = options;
     const conversation = new Conversation(name);
     try {
       const started = await startPod(image, {
@@ -47,7 +58,7 @@ export class ContainerAgent {
         name,
         labels,
         networkMode: network,
-        ...(publishedPort === undefined ? {} : { publishedPort }),
+        publishedPorts: [publishedPort ?? [], Object.values(morePorts)].flat(),
         create: { OpenStdin: true, StdinOnce: true },
         // Podman does not grant NET_RAW by default. tcpdump and the legacy iptables need it.
         host: { CapAdd: ['NET_ADMIN', 'NET_RAW'] },
@@ -59,7 +70,18 @@ export class ContainerAgent {
       });
       await awaitEngine(`start ${name}`, conversation.ready);
       const port = publishedPort === undefined ? 0 : started.getMappedPort(publishedPort);
-      return new ContainerAgent(started.getId(), started.getIpAddress(network), port, conversation);
+      const ports = Object.entries(morePorts).map(([key, own]) => [
+        key,
+        started.getMappedPort(own),
+      ]);
+      const address = started.getIpAddress(network);
+      return new ContainerAgent(
+        started.getId(),
+        address,
+        port,
+        Object.fromEntries(ports),
+        conversation,
+      );
     } catch (error) {
       conversation.close();
       throw error;

@@ -60,6 +60,7 @@ export class ContainerWorld extends RealWorld {
   override environment(): Readonly<Record<string, string>> {
     const { host, system } = this.#containerOptions;
     if (system.image !== undefined) return { image: system.image };
+    if (system.decodeWire === undefined) return super.environment();
     const ports = Object.keys(system.ports);
     const { captureMissing } = host;
     const tapped =

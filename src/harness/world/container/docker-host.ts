@@ -39,6 +39,8 @@ export interface DockerHostOptions {
   readonly watchdogFile: string;
   /** A reason not to move clocks, in addition to missing features of the host. */
   readonly clockMissing?: string;
+  /** By name: the ports of each server that are published beside the clients' port. */
+  readonly morePorts?: Readonly<Record<string, number>>;
 }
 
 export class DockerHost implements ContainerHost {
@@ -81,7 +83,9 @@ export class DockerHost implements ContainerHost {
 
   /** The same engine with other servers. It is not examined again. */
   withServers(
-    servers: Pick<DockerHostOptions, 'serverOf' | 'clockMissing'> & { readonly system?: System },
+    servers: Pick<DockerHostOptions, 'serverOf' | 'clockMissing' | 'morePorts'> & {
+      readonly system?: System;
+    },
   ): DockerHost {
     return new DockerHost({ ...this.#options, ...servers }, this.#findings);
   }
@@ -166,7 +170,7 @@ class Run {
 
   /** Makes the network of this run, with an agent for each server. The engine chooses subnet and ports. */
   async #startAgents(sids: readonly number[], publishedPort: number): Promise<ContainerAgent[]> {
-    const { engine, toolsImage } = this.#options;
+    const { engine, toolsImage, morePorts = {} } = this.#options;
     const network = `umpire-${this.#id}`;
     await engine.docker.createNetwork({ Name: network, Labels: this.#labels });
     const started = sids.map(async (sid) => {
@@ -177,6 +181,7 @@ class Run {
         labels: this.#labels,
         network,
         publishedPort,
+        morePorts,
       });
       this.#attached.push(agent);
       return agent;
@@ -268,6 +273,7 @@ class Run {
       access,
       agent: agents.get(sid) as ContainerAgent,
       clientPort: Object.values(ports)[0] ?? 0,
+      ports: agents.get(sid)?.ports ?? {},
       server,
       name: `umpire-${this.#id}-${sid}`,
       labels: this.#labels,

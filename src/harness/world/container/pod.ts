@@ -83,8 +83,8 @@ export interface PodSettings {
   readonly create?: ContainerCreateOptions;
   readonly host: HostConfig;
   readonly networkMode: string;
-  /** Published at a free port of loopback. */
-  readonly publishedPort?: number;
+  /** Published at free ports of loopback. */
+  readonly publishedPorts?: readonly number[];
   /** The container exists and does not run yet. */
   readonly onCreated: (id: string) => Promise<void>;
 }
@@ -94,18 +94,20 @@ class Pod extends GenericContainer {
 
   constructor(image: string, settings: PodSettings) {
     super(image);
-    const { name, labels, create, host, networkMode, publishedPort } = settings;
+    const { name, labels, create, host, networkMode, publishedPorts = [] } = settings;
     this.#onCreated = settings.onCreated;
     this.withName(name).withLabels(labels).withNetworkMode(networkMode).withWaitStrategy(noWait);
     // The run's watchdog cleans up. The reaper of testcontainers needs an image, and a lock that delays parallel starts.
     this.withAutoCleanup(false);
-    if (publishedPort !== undefined) this.withExposedPorts(publishedPort);
+    if (publishedPorts.length > 0) this.withExposedPorts(...publishedPorts);
     Object.assign(this.createOpts, create);
     // The engine stores no log, because the harness reads the output while it is written.
     Object.assign(this.hostConfig, { LogConfig: { Type: 'none', Config: {} }, ...host });
-    if (publishedPort !== undefined) {
+    if (publishedPorts.length > 0) {
       const binding = { HostIp: '127.0.0.1', HostPort: '0' };
-      this.hostConfig.PortBindings = { [`${publishedPort}/tcp`]: [binding] };
+      this.hostConfig.PortBindings = Object.fromEntries(
+        publishedPorts.map((port) => [`${port}/tcp`, [binding]]),
+      );
     }
   }
 

@@ -11,7 +11,7 @@ import type { NodeStarts } from '../node-starts.ts';
 import type { ClockSetting, FakeClock } from '../real/clock-fault.ts';
 import { nodeClock } from '../real/node-clock.ts';
 import type { KernelClocks } from '../real/probes.ts';
-import type { ProcessState, RealServer } from '../real/real-server.ts';
+import { type ProcessState, type RealServer, TERMINATED_EXIT_CODE } from '../real/real-server.ts';
 import { ServerLog } from '../real/server-log.ts';
 import { writeTexts } from '../real/server-process.ts';
 import type { Mode, ServerExit } from '../world.ts';
@@ -42,6 +42,8 @@ export interface ServerContainerOptions {
   readonly agent: ContainerAgent;
   /** In the network namespace. */
   readonly clientPort: number;
+  /** By name: where its agent has published ports. */
+  readonly ports: Readonly<Record<string, number>>;
   readonly server: ServerImage;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -60,12 +62,15 @@ const SIGNAL_BASE = 128;
 interface Life {
   readonly streams: Streams;
   isKilled: boolean;
+  /** Set after SIGTERM; called when the exit was judged. */
+  terminated?: () => void;
 }
 
 export class ServerContainer implements RealServer {
   readonly sid: number;
   readonly clientHost: string;
   readonly clientPort: number;
+  readonly ports: Readonly<Record<string, number>>;
   readonly dataDir: string;
   readonly tracePath: string;
   readonly log: ServerLog;
@@ -84,6 +89,7 @@ export class ServerContainer implements RealServer {
     const isDirect = options.server.isOfUser === true;
     this.clientHost = isDirect ? options.agent.address : '127.0.0.1';
     this.clientPort = isDirect ? options.clientPort : options.agent.port;
+    this.ports = options.ports;
     this.dataDir = join(directory, 'data');
     this.tracePath = join(directory, 'trace.ndjson');
     this.log = new ServerLog(join(directory, 'server.log'));
@@ -132,6 +138,19 @@ export class ServerContainer implements RealServer {
       killed.then(() => awaitEngine(`kill server ${this.sid}`, life.streams.ended)),
       done,
     );
+  }
+
+  terminate(done: () => void): void {
+    const life = this.#life;
+    if (life === undefined) {
+      done();
+      return;
+    }
+    life.terminated = done;
+    // If this fails, the container has ended already, or the world kills it after its time.
+    this.#container()
+      .kill({ signal: 'SIGTERM' })
+      .catch(() => undefined);
   }
 
   /** Stops following the container, whether it runs or not. */
@@ -251,7 +270,7 @@ export class ServerContainer implements RealServer {
     const streams = await attach(this.#options.docker, id, { onErrorLine, onLine: onErrorLine });
     const life: Life = { streams, isKilled: false };
     this.#life = life;
-    void streams.ended.then(() => this.#ended(id, life));
+    void streams.ended.then(() => this.#ended(id, life)).then(() => life.terminated?.());
   }
 
   async #ended(id: string, life: Life): Promise<void> {
@@ -262,6 +281,7 @@ export class ServerContainer implements RealServer {
       ({ State }) => State.ExitCode,
       () => -1,
     );
+    if (life.terminated !== undefined && (code === 0 || code === TERMINATED_EXIT_CODE)) return;
     const signal = code > SIGNAL_BASE ? String(code - SIGNAL_BASE) : undefined;
     this.#options.onExit(this.log.describeExit(this.sid, code, signal));
   }

@@ -70,6 +70,7 @@ export abstract class ChildWorld extends RealWorld {
         directory: join(this.directory, `server-${self.node}`),
         clientHost: self.clientHost,
         clientPort: self.ports[clientPort] as number,
+        ports: self.ports,
         system,
         program: starts.first,
         starts,

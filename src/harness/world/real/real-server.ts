@@ -1,4 +1,5 @@
 /** One node of a real world: a child process or a container. */
+import type { Host } from '../../../program/program.ts';
 import type { Mode, ProbeResult } from '../world.ts';
 import type { ClockSetting } from './clock-fault.ts';
 import type { KernelClocks } from './probes.ts';
@@ -13,10 +14,14 @@ export interface RealServer {
   /** Where clients in the harness's process reach it. */
   readonly clientHost: string;
   readonly clientPort: number;
+  /** By name: the ports that the harness's process reaches at `clientHost`. */
+  readonly ports?: Readonly<Record<string, number>>;
   /** `variant`: see `NodeStart`. */
   start(done: Done, variant?: string): void;
   /** Sends SIGKILL and calls back when the process has ended, even if it had ended before. */
   kill(done: Done): void;
+  /** Sends SIGTERM and calls back when the process has ended. An exit with an error is reported like one without a signal. */
+  terminate?(done: () => void): void;
   /** Called at the end of a run instead of `kill`, for a server that goes on. */
   leave?(done: Done): void;
   pause(done: Done): void;
@@ -27,6 +32,14 @@ export interface RealServer {
   probeProcess(done: (state: ProcessState) => void): void;
   probeMode(done: (mode: Mode) => void): void;
 }
+
+/** A server, as the services of a workload get it. */
+export interface RealHost extends Host {
+  readonly ports?: RealServer['ports'] | undefined;
+}
+
+/** Java, and a program without a handler, end with this code after SIGTERM. */
+export const TERMINATED_EXIT_CODE = 143;
 
 export type Done = (error?: string) => void;
 

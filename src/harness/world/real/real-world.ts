@@ -18,6 +18,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { unreachable } from '../../../base/assert.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { Host } from '../../../program/program.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import type { NodeAddress, System } from '../../system.ts';
 import { ClientFaults } from '../client-faults.ts';
@@ -47,7 +48,7 @@ import type { LifeInjection, MachineInjection } from './node-disk.ts';
 import { askText, type ClockReading, compareClocks, type KernelClocks } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
 import { diskActions, RealDisks } from './real-disks.ts';
-import type { Done, RealServer } from './real-server.ts';
+import type { Done, RealHost, RealServer } from './real-server.ts';
 
 export interface RealWorldOptions {
   readonly cluster: ClusterSpec;
@@ -273,7 +274,9 @@ export abstract class RealWorld implements World {
       external: (target, value, servers) => {
         const answer = this.#services.get(target);
         if (answer === undefined) throw new Error(`no service is called ${target}`);
-        return answer(value, spec.id, servers);
+        const portsOf = ({ server = 0 }: Host) => this.#peers.get(server)?.server.ports;
+        const withPorts = servers.map((host): RealHost => ({ ...host, ports: portsOf(host) }));
+        return answer(value, spec.id, withPorts);
       },
     });
     this.#clientFaults.opened(client);
@@ -589,12 +592,29 @@ export abstract class RealWorld implements World {
   #changeLife(injection: LifeInjection, done: Done): void {
     const { server, tail } = this.#peer(injection.node);
     if (injection.action === 'kill') {
-      server.kill(done);
+      if (injection.graceMs === undefined) server.kill(done);
+      else this.#stopCleanly(server, injection.graceMs, done);
       return;
     }
     tail.read();
     tail.restarted();
     server.start(done, injection.variant);
+  }
+
+  #stopCleanly(server: RealServer, graceMs: number, done: Done): void {
+    if (server.terminate === undefined) {
+      server.kill(done);
+      return;
+    }
+    const limit = this.schedule(graceMs, () => {
+      const reason = `it did not end within ${graceMs} ms after SIGTERM`;
+      this.serverEnded({ node: server.sid, code: -1, reason, isCrash: true });
+      server.kill(() => {});
+    });
+    server.terminate(() => {
+      limit.cancel();
+      done();
+    });
   }
 
   #readTails(): void {

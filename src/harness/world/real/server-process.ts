@@ -15,7 +15,7 @@ import { nodeClock } from './node-clock.ts';
 import { prepareUser } from './node-user.ts';
 import { probeMode } from './probes.ts';
 import { bringTo, processState, processTree, type RunState } from './process-state.ts';
-import type { ProcessState, RealServer } from './real-server.ts';
+import { type ProcessState, type RealServer, TERMINATED_EXIT_CODE } from './real-server.ts';
 import { ServerLog } from './server-log.ts';
 import type { Watchdog } from './watchdog.ts';
 
@@ -25,6 +25,7 @@ export interface ServerProcessOptions {
   readonly directory: string;
   readonly clientHost: string;
   readonly clientPort: number;
+  readonly ports?: Readonly<Record<string, number>>;
   readonly system: System;
   readonly program: NodeProgram;
   /** Gives each start its program. Default: always `program`. */
@@ -64,6 +65,7 @@ export class ServerProcess implements RealServer {
   readonly sid: number;
   readonly clientHost: string;
   readonly clientPort: number;
+  readonly ports: Readonly<Record<string, number>>;
   readonly dataDir: string;
   readonly tracePath: string;
   readonly log: ServerLog;
@@ -72,6 +74,7 @@ export class ServerProcess implements RealServer {
   #child: ChildProcess | undefined;
   #hasRun = false;
   readonly #killed = new WeakSet<ChildProcess>();
+  readonly #terminated = new WeakSet<ChildProcess>();
 
   constructor(options: ServerProcessOptions) {
     const { directory, sid } = options;
@@ -79,6 +82,7 @@ export class ServerProcess implements RealServer {
     this.sid = sid;
     this.clientHost = options.clientHost;
     this.clientPort = options.clientPort;
+    this.ports = options.ports ?? {};
     this.dataDir = join(directory, 'data');
     this.tracePath = join(directory, 'trace.ndjson');
     this.log = new ServerLog(join(directory, 'server.log'));
@@ -151,6 +155,8 @@ export class ServerProcess implements RealServer {
     // After `close` nothing more comes from its output.
     child.once('close', (code, signal) => {
       if (this.#child === child) this.#child = undefined;
+      const isClean = code === 0 || code === TERMINATED_EXIT_CODE || signal === 'SIGTERM';
+      if (isClean && this.#terminated.has(child)) return;
       if (!this.#killed.has(child)) this.#ended(code, signal);
     });
     for (const input of [child.stdout, child.stderr]) {
@@ -166,6 +172,17 @@ export class ServerProcess implements RealServer {
       child.once('close', () => done());
     }
     void this.#bringTo('dead', child === undefined ? done : () => {});
+  }
+
+  terminate(done: () => void): void {
+    const child = this.#child;
+    if (child === undefined) {
+      done();
+      return;
+    }
+    this.#terminated.add(child);
+    child.once('close', () => done());
+    child.kill('SIGTERM');
   }
 
   pause(done: (error?: string) => void): void {

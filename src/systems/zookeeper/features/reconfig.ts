@@ -6,22 +6,18 @@ import type { FaultContext, FaultKind, FaultSite } from '../../../harness/nemesi
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { quorumRuleOf } from '../../../harness/plan/voters.ts';
 import type { Operator } from '../../../harness/world/operator.ts';
+import type { World } from '../../../harness/world/world.ts';
 import type { Program } from '../../../program/program.ts';
 import { groupLines, SUPER_PASSWORD } from '../cluster.ts';
-import {
-  inSession,
-  insist,
-  operatorFault,
-  perform,
-  stepsOf,
-  type Task,
-  until,
-} from './administration.ts';
+import { inSession, insist, operatorFault, stepsOf, type Task, until } from './administration.ts';
+import { strikeAtChange } from './change-strikes.ts';
 import { drawWeights } from './weights.ts';
 
 interface Target extends Members {
   /** This server has other ports for its peers. */
   readonly moved?: number;
+  /** It has another port for its clients too. */
+  readonly movesClients?: boolean;
 }
 
 const ways = ['leave', 'leave', 'swap', 'observe', 'observe', 'weigh', 'move'] as const;
@@ -45,38 +41,12 @@ export const reconfig: FaultKind = {
       const rule = quorumRuleOf(site.cluster);
       const first = { ...rule, observers: context.nodes.slice(rule.voters.length) };
       const targets = targetsOf(context, first, site.cluster);
-      if (context.params.crashAfterMs !== undefined) crashAtChange(context, site);
+      strikeAtChange(context, site);
       const evidence = `a server lists the voters ${targets.at(-1)?.voters.join(', ')} in a new configuration`;
       return stepsOf(evidence, changeTo(targets, context, site), changeTo([first], context, site));
     },
   }),
 };
-
-const DOWN_MS = 1500;
-
-/**
- * Kills all servers `crashAfterMs` after the first proposal of a change, when only some have saved or logged it. Its leader comes
- * back last. Only scripts ask for this, because other faults of processes could not be verified meanwhile.
- */
-function crashAtChange(
-  { nodes, params }: FaultContext,
-  { world, stopNode, startNode }: FaultSite,
-): void {
-  function* crash(leader: number): Task<void> {
-    yield* until<void>((done) => world.schedule(Number(params.crashAfterMs), done));
-    for (const node of nodes) yield* until((done) => stopNode(node, done));
-    for (const node of nodes)
-      if (node !== leader) yield* until((done) => startNode(node, undefined, done));
-    yield* until<void>((done) => world.schedule(DOWN_MS, done));
-    yield* until((done) => startNode(leader, undefined, done));
-  }
-  let isArmed = true;
-  world.onEvent(({ act, args, node }) => {
-    if (!isArmed || act !== 'ProposalSent' || !('members' in args)) return;
-    isArmed = false;
-    perform(crash(node), () => undefined);
-  });
-}
 
 function targetsOf(
   { victims, params, prng }: FaultContext,
@@ -91,7 +61,8 @@ function targetsOf(
   if (params.way === 'observe' && cluster.observerMasterPort === undefined) {
     return [{ voters: others, observers: [...observers, victim] }];
   }
-  if (params.way === 'move') return [{ ...first, moved: victim }];
+  if (params.way === 'move')
+    return [{ ...first, moved: victim, movesClients: params.movesClients === true }];
   if (params.way === 'weigh') {
     return [{ ...quorumRuleOf({ ...cluster, ...drawWeights(prng, voters.length) }), observers }];
   }
@@ -122,18 +93,44 @@ function* changeTo(
     );
     for (const mistake of mistakes) complain(mistake);
     if (problem !== undefined) return problem;
+    const wrong = params.movesClients === true ? yield* wrongPort(target, world) : undefined;
+    if (wrong !== undefined) complain(wrong);
   }
   return undefined;
 }
 
+/** No shifted port is another port of a server, such as the secure port 2281. */
+const PORT_SHIFT = 50;
+/** No port of a server takes this for the beginning of a message. */
+const NONSENSE = new Uint8Array(8).fill(0xff);
+
+/** Waits until each server listens on its ports, and on no others. Returns the port that stays wrong, if there is one. */
+function wrongPort({ moved }: Target, world: World): Task<string | undefined> {
+  const operator = world.operator as Operator;
+  return insist(world, function* () {
+    for (const { node, ports } of operator.addresses) {
+      for (const name of ['client', 'election']) {
+        for (const shift of [0, PORT_SHIFT]) {
+          const port = (ports[name] as number) + shift;
+          const isOpen = yield* until<boolean>((done) => operator.send(node, port, NONSENSE, done));
+          if (isOpen === (shift === (node === moved ? PORT_SHIFT : 0))) continue;
+          return `after a change of the members, the ${name} port ${port} of server ${node} stayed ${isOpen ? 'open' : 'closed'}`;
+        }
+      }
+    }
+    return undefined;
+  });
+}
+
 function linesOf(target: Target, { addresses }: Operator): string[] {
-  const { voters, observers, moved } = target;
+  const { voters, observers, moved, movesClients } = target;
   const servers = addresses
     .filter(({ node }) => voters.includes(node) || observers.includes(node))
-    .map(({ node, host, clientHost, ports: { quorum = 0, election = 0, client } }) => {
-      const shift = node === moved ? 100 : 0;
+    .map(({ node, host, clientHost, ports: { quorum = 0, election = 0, client = 0 } }) => {
+      const shift = node === moved ? PORT_SHIFT : 0;
+      const clientPort = client + (movesClients === true ? shift : 0);
       const role = voters.includes(node) ? 'participant' : 'observer';
-      return `server.${node}=${host}:${quorum + shift}:${election + shift}:${role};${clientHost}:${client}`;
+      return `server.${node}=${host}:${quorum + shift}:${election + shift}:${role};${clientHost}:${clientPort}`;
     });
   return [...servers, ...groupLines(target).map(({ key, value }) => `${key}=${value}`)];
 }
@@ -194,7 +191,7 @@ const passing = [
   'SessionExpired',
   'SessionMoved',
   'ConnectionLoss',
-  'Throttled',
+  'ThrottledOp',
 ];
 
 function* refuse([code, asked]: Refusal): Program<string[]> {

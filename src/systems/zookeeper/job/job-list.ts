@@ -9,9 +9,11 @@ import { featureAt, featuredPlan, fittingFeatures } from '../../../harness/runne
 import { wordOf } from '../quorum/patterns.ts';
 import { crashPatterns, type Pattern } from '../tolerance/index.ts';
 import { capRun } from './cap-plans.ts';
+import { largeTreePlan } from './large-tree-plan.ts';
 import { type Draw, type JobRequest, type ListedRun, seedOf } from './listed-run.ts';
 import { mixedPlan } from './mixed-plan.ts';
-import { ruleRuns, runtimeRun } from './protocol-plans.ts';
+import { ensembleRun, restartsRun } from './production-plans.ts';
+import { ruleRuns } from './protocol-plans.ts';
 import { zabRuns } from './zab-plans.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
@@ -22,7 +24,7 @@ const SIMULATED_ZAB_RUNS = 16;
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
 
-/** Runs whose plans come from models, and the workloads `mixed` and `protocol`. On real servers these are all runs. */
+/** Runs whose plans come from models, and the workloads `mixed`, `protocol` and `production`. On real servers these are all runs. */
 export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
   const { isFromModel = false, maxRuns, nemesis } = request;
   const isSimulated = draw.world === 'simulation';
@@ -33,8 +35,10 @@ export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
     ...capSizes.map((nodes) => capRun(draw, nodes)),
   ].filter(({ plan }) => plan.faults.every(({ kind }) => nemesis.includes(kind)));
   if (isFromModel) return fromModels;
-  const ofProtocol = isSimulated ? ruleRuns(draw) : [runtimeRun(draw, request)];
-  return [{ plan: mixedPlan(draw, request) }, ...fromModels, ...ofProtocol];
+  const own = isSimulated
+    ? [...ruleRuns(draw), { plan: largeTreePlan(draw) }]
+    : [restartsRun(draw, request), ensembleRun(draw, request)];
+  return [{ plan: mixedPlan(draw, request) }, ...fromModels, ...own];
 }
 
 /** Returns a note if the request lacks faults that plans from models have. */

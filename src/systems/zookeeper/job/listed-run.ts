@@ -37,6 +37,8 @@ const seedPrefixes = {
   cap: '00b',
   mixed: '00c',
   grid: '00d',
+  tree: '00e',
+  production: '009',
   protocol: '00f',
 } as const;
 

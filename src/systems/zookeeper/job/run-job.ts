@@ -3,6 +3,7 @@
 import type { RunContext } from '../../../harness/runner/context.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
+import { simulatedList } from './default-plans.ts';
 import { aimedRuns } from './job-list.ts';
 import { type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
@@ -29,16 +30,17 @@ export async function runJob(
   // This work holds up the thread, so it is done before any real server runs.
   const models = checkModels();
   const draw: Draw = { seed, zoo, workloads, world: 'simulation' };
-  const aimed = hasSimulation ? aimedRuns(request, draw) : [];
+  const list = hasSimulation ? simulatedList(request, draw) : undefined;
   // A plan for real servers is the same in all their worlds.
   const listed = world === 'simulation' ? [] : aimedRuns(request, { ...draw, world: 'process' });
   const durationMs = Math.round(performance.now() - startedMs);
 
   const lanes = new Lanes(context, startedMs + budgetMs);
-  const work = { draw, aimed, checks: isFromModel || zoo.length > 0 ? undefined : checks };
-  const simulated = hasSimulation
-    ? lanes.run('simulation', (lane) => runSimulatedPart(request, work, lane))
-    : Promise.resolve(undefined);
+  const ownChecks = isFromModel || zoo.length > 0 ? undefined : checks;
+  const simulated =
+    list === undefined
+      ? Promise.resolve(undefined)
+      : lanes.run('simulation', (lane) => runSimulatedPart(request, list, ownChecks, lane));
   const real =
     world === 'simulation'
       ? undefined

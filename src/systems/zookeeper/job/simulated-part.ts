@@ -1,10 +1,8 @@
 /** The simulated part of the main job, on all cores: self-check, plans and patterns of the models, the grid, the portfolio. */
 
-import type { Workload } from '../../../harness/index.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { openPool } from '../../../harness/runner/context.ts';
 import { portfolioPlansOf } from '../../../harness/runner/jobs.ts';
-import { portfolioPlans } from '../../../harness/runner/portfolio.ts';
 import {
   type CheckedItem,
   type SelfCheckRuns,
@@ -13,9 +11,10 @@ import {
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import type { Observation } from '../tolerance/index.ts';
-import { gridPlans, PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
+import type { SimulatedList } from './default-plans.ts';
+import { PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { compareWithModel, type Draw, type JobRequest, type ListedRun } from './listed-run.ts';
+import { compareWithModel, type JobRequest, type ListedRun } from './listed-run.ts';
 
 export interface SimulatedPart {
   readonly checked: readonly CheckedItem[];
@@ -24,16 +23,11 @@ export interface SimulatedPart {
   readonly observations: readonly Observation[];
 }
 
-export interface SimulatedWork {
-  readonly draw: Draw;
-  readonly aimed: readonly ListedRun[];
-  /** Undefined if the job has no self-check. */
-  readonly checks: SelfCheckRuns | undefined;
-}
-
+/** `checks` is undefined if the job has no self-check. */
 export async function runSimulatedPart(
   request: JobRequest,
-  { draw, aimed, checks }: SimulatedWork,
+  { aimed, grid, random }: SimulatedList,
+  checks: SelfCheckRuns | undefined,
   lane: Lane,
 ): Promise<SimulatedPart> {
   const { context } = lane;
@@ -97,14 +91,11 @@ export async function runSimulatedPart(
       observations[index] = await pool.call('observe', task);
     });
     if (request.isFromModel !== true) {
-      const grid = gridPlans(request, draw);
       await each('workloads × faults', grid.length, async (index) => {
         const plan = grid[index]?.();
         if (plan !== undefined) await simulate({ plan });
       });
-      const workloads = request.workloads.map((name) => draw.workloads.get(name) as Workload);
-      const plans = portfolioPlans(request, workloads);
-      const simulateNext = (): Promise<void> => simulate({ plan: plans.next().value });
+      const simulateNext = (): Promise<void> => simulate({ plan: random.next().value });
       await each('random plans', PORTFOLIO_RUNS, simulateNext);
       if (request.budgetMs !== undefined && !lane.isOver) {
         await each('more random plans', Number.POSITIVE_INFINITY, simulateNext);

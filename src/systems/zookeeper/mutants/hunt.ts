@@ -1,24 +1,32 @@
-/** Plants one mutant, and runs those plans of the main job that execute its line. */
-import { messageOf } from '../../../base/thrown.ts';
+/** Plants one mutant, and runs those plans of the main job that reach its site. */
+import { fork } from 'node:child_process';
 import { describeMutation, type MutationText, mutantId } from '../../../build/mutation/mutation.ts';
 import type { Site } from '../../../build/mutation/sites.ts';
-import type { CodeCoverage } from '../../../harness/code-coverage/measure.ts';
 import { HarnessError } from '../../../harness/harness-error.ts';
 import type { Plan } from '../../../harness/index.ts';
-import { findingOf } from '../../../harness/runner/bug-search.ts';
-import { openPool, type RunContext } from '../../../harness/runner/context.ts';
+import type { RunResult } from '../../../harness/result.ts';
+import { bundleOnce } from '../../../harness/runner/bundles.ts';
+import type { RunContext } from '../../../harness/runner/context.ts';
 import { searchForReal } from '../job/real-search.ts';
+import type { ProbedRun } from './probe-worker.ts';
 
 /**
- * - `found`: a run ended as a violation or a harness error, threw, or did not end.
+ * - `found`: a run ended as a violation or a harness error, threw, did not end, or needed gigabytes.
  * - `unnoticed`: the events or effects of a run changed, and no checker objected.
- * - `same-traces`: runs executed the line, and all their events and effects stayed the same.
- * - `not-reached`: no run executed the line.
+ * - `same-traces`: runs reached the site, and all their events and effects stayed the same.
+ * - `not-reached`: no run executed the statement or the condition, or compared equal values at the bound.
  * - `passed-for-real`: real servers passed. Their runs have no trace to compare.
+ * - `undecided`: a run of real servers neither passed nor failed.
  */
-export type Fate = 'found' | 'unnoticed' | 'same-traces' | 'not-reached' | 'passed-for-real';
+export type Fate =
+  | 'found'
+  | 'unnoticed'
+  | 'same-traces'
+  | 'not-reached'
+  | 'passed-for-real'
+  | 'undecided';
 
-interface Hunted {
+export interface Hunted {
   readonly fate: Fate;
   readonly runs: number;
   /** The sentence and the seed of the run that found it. */
@@ -32,70 +40,62 @@ export interface MutantRow extends Hunted, MutationText {
   readonly isObvious: boolean;
 }
 
-type BaseRun = CodeCoverage['runs'][number];
+export interface HuntTask {
+  /** The engine with the mutant. */
+  readonly engineFile: string;
+  /** With the trace and the duration that they have on the unchanged code. */
+  readonly runs: readonly (Pick<ProbedRun, 'plan' | 'durationMs'> & Pick<RunResult, 'traceHash'>)[];
+}
 
-/** A run counts as endless if it takes this much longer than it does without the mutant. */
-const ENDLESS = { factor: 20, extraMs: 20_000 } as const;
+const HUNT = 'src/systems/zookeeper/mutants/hunt-main.ts';
 
 export function withoutFaults(plan: Plan): Plan {
   const { missing: _, crashes: __, ...final } = plan.final;
   return { ...plan, faults: [], final };
 }
 
-/** `coverage` and `calm` are runs of the unchanged code: the job's, and one without faults. */
+/** `runs` and `calm` are those runs of the unchanged code that reach the site: the job's, and one without faults. */
 export async function huntSimulated(
   site: Site,
-  { lines, runs }: CodeCoverage,
-  calm: BaseRun,
+  runs: readonly ProbedRun[],
+  calm: readonly ProbedRun[],
   context: RunContext,
 ): Promise<MutantRow> {
   const id = mutantId(site);
-  const inFile = lines.some(({ file }) => file === site.source.file);
-  const index = lines.findIndex(
-    ({ file, line }) => file === site.source.file && line === site.statementLine,
-  );
-  // A line that the source map lacks may be executed by any run.
-  const reaches = ({ executed }: BaseRun): boolean => inFile && executed[index] !== 0;
-  const hunted = await repeatWith(id, runs.filter(reaches), context);
+  const hunted = await repeatWith(id, runs, context);
   const isObvious =
-    hunted.fate === 'found' &&
-    (await repeatWith(id, [calm].filter(reaches), context)).fate === 'found';
+    hunted.fate === 'found' && (await repeatWith(id, calm, context)).fate === 'found';
   return { id, ...describeMutation(site), ...hunted, isObvious };
 }
 
 async function repeatWith(
   id: string,
-  base: readonly BaseRun[],
-  context: RunContext,
+  base: readonly ProbedRun[],
+  { testbed, signal }: RunContext,
 ): Promise<Hunted> {
   if (base.length === 0) return { fate: 'not-reached', runs: 0 };
-  const pool = await openPool(context, [id], 1);
-  let fate: Fate = 'same-traces';
+  const task: HuntTask = {
+    engineFile: await testbed.engineFile([id]),
+    runs: base.map(({ plan, result: { traceHash }, durationMs }) => ({
+      plan,
+      traceHash,
+      durationMs,
+    })),
+  };
+  const program = await bundleOnce({ name: 'hunt', entryPoint: HUNT });
+  const child = fork(program, { execArgv: [], signal, killSignal: 'SIGKILL' });
   try {
-    for (const [index, { plan, result: before, durationMs }] of base.entries()) {
-      const found = { fate: 'found', runs: index + 1, seed: plan.seed } as const;
-      let isEndless = false;
-      const giveUp = (): void => {
-        isEndless = true;
-        void pool.close();
-      };
-      const timer = setTimeout(giveUp, ENDLESS.factor * durationMs + ENDLESS.extraMs);
-      try {
-        const { result } = await pool.call('simulate', { plan, keep: 'never' });
-        if (findingOf(plan, result) !== undefined) return { ...found, sentence: result.sentence };
-        if (result.traceHash !== before.traceHash) fate = 'unnoticed';
-      } catch (error) {
-        context.signal.throwIfAborted();
-        if (error instanceof HarnessError) throw error;
-        return { ...found, sentence: isEndless ? 'The run did not end.' : messageOf(error) };
-      } finally {
-        clearTimeout(timer);
-      }
-    }
+    return await new Promise<Hunted>((resolve, reject) => {
+      child.once('message', resolve).on('error', reject);
+      child.once('exit', (code, killedBy) => {
+        const what = `The process that tried ${id} ended with ${killedBy ?? code}.`;
+        reject(new HarnessError('mutant-unmeasured', what, 'Start again with the same seed.'));
+      });
+      child.send(task);
+    });
   } finally {
-    await pool.close();
+    child.kill('SIGKILL');
   }
-  return { fate, runs: base.length };
 }
 
 export async function huntForReal(
@@ -107,8 +107,10 @@ export async function huntForReal(
   const row = { id, ...describeMutation(site), isObvious: false };
   try {
     const { outcome, runs, sentence, seed } = await searchForReal([id], plans, context);
-    if (outcome === 'missed') return { ...row, fate: 'passed-for-real', runs };
-    const calm = await searchForReal([id], plans.slice(0, 1).map(withoutFaults), context);
+    if (outcome === 'missed' && sentence === '') return { ...row, fate: 'passed-for-real', runs };
+    if (outcome === 'missed') return { ...row, fate: 'undecided', runs, sentence };
+    const calmPlans = plans.filter(({ workload }) => workload === 'mixed').map(withoutFaults);
+    const calm = await searchForReal([id], calmPlans, context);
     return { ...row, fate: 'found', runs, sentence, seed, isObvious: calm.outcome !== 'missed' };
   } catch (error) {
     // Some files of the runtime serve only the embedded server.

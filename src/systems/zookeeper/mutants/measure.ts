@@ -2,7 +2,6 @@
 import { prngStream } from '../../../base/prng.ts';
 import { readSources } from '../../../build/mutation/mutation.ts';
 import { type Site, sitesOf } from '../../../build/mutation/sites.ts';
-import { measureCoverage } from '../../../harness/code-coverage/measure.ts';
 import { HarnessError } from '../../../harness/harness-error.ts';
 import { findingOf } from '../../../harness/runner/bug-search.ts';
 import { cores, type RunContext } from '../../../harness/runner/context.ts';
@@ -12,6 +11,8 @@ import { mixedPlan } from '../job/mixed-plan.ts';
 import { realPlans, searchForReal } from '../job/real-search.ts';
 import { CORES, RUNTIME } from '../source-folders.ts';
 import { huntForReal, huntSimulated, type MutantRow, withoutFaults } from './hunt.ts';
+import type { ProbedRun } from './probe-worker.ts';
+import { measureReach } from './reach.ts';
 
 /** Returns all sites in the files whose paths begin with `prefix`, in an order that the seed decides. */
 export function drawSites(seed: string, prefix = ''): Site[] {
@@ -21,10 +22,14 @@ export function drawSites(seed: string, prefix = ''): Site[] {
 
 type Report = (row: MutantRow) => void;
 
-/** Real servers mostly wait, so they run beside the simulation. Rejects when the context's signal aborts. */
+/**
+ * `engine` is the entry point of the testbed's engine. Real servers mostly wait, so they run beside the simulation. Rejects when
+ * the context's signal aborts.
+ */
 export async function measureMutants(
   sites: readonly Site[],
   request: JobRequest,
+  engine: string,
   { testbed, commit, signal, progress }: RunContext,
   report: Report,
 ): Promise<void> {
@@ -33,7 +38,7 @@ export async function measureMutants(
   const real = sites.filter(({ source }) => source.file.startsWith(RUNTIME));
   const simulated = sites.filter((site) => !real.includes(site));
   const lanes = [
-    ...(simulated.length === 0 ? [] : [inSimulation(simulated, request, context, report)]),
+    ...(simulated.length === 0 ? [] : [inSimulation(simulated, request, engine, context, report)]),
     ...(real.length === 0 ? [] : [onProcesses(real, request, context, report)]),
   ];
   await Promise.all(lanes.map((lane) => lane.catch((error) => failure.abort(error))));
@@ -43,20 +48,23 @@ export async function measureMutants(
 async function inSimulation(
   sites: readonly Site[],
   request: JobRequest,
+  engine: string,
   context: RunContext,
   report: Report,
 ): Promise<void> {
   const { workloads } = await context.testbed.importEngine([]);
   const mixed = mixedPlan({ seed: request.seed, workloads, world: 'simulation' }, request);
   const plans = [withoutFaults(mixed), ...defaultPlans(request, workloads)];
-  const files = new Set(sites.map(({ source }) => source.file));
-  const { lines, runs: all } = await measureCoverage(plans, (file) => files.has(file), context);
+  const all = await measureReach(sites, plans, engine, context);
   const failed = all.find(({ plan, result }) => findingOf(plan, result) !== undefined);
   if (failed !== undefined) throw unchangedFails(failed.result);
-  const [calm, ...runs] = all as [(typeof all)[number], ...typeof all];
-  const waiting = sites.values();
+  const waiting = sites.entries();
   const work = async (): Promise<void> => {
-    for (const site of waiting) report(await huntSimulated(site, { lines, runs }, calm, context));
+    for (const [index, site] of waiting) {
+      const reaches = ({ reached }: ProbedRun): boolean => reached[index] === 1;
+      const calm = all.slice(0, 1).filter(reaches);
+      report(await huntSimulated(site, all.slice(1).filter(reaches), calm, context));
+    }
   };
   await Promise.all(Array.from({ length: cores }, work));
 }
@@ -70,6 +78,7 @@ async function onProcesses(
   const plans = await realPlans(request, context);
   const control = await searchForReal([], plans, context);
   if (control.outcome !== 'missed') throw unchangedFails(control);
+  if (control.sentence !== '') context.progress.line(`Without a mutant: ${control.sentence}`);
   for (const site of sites) report(await huntForReal(site, plans, context));
 }
 

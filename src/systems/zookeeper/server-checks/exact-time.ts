@@ -13,7 +13,7 @@ import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import { longestBackoffUs } from '../../../harness/world/simulation/network.ts';
 import { ensembleOf } from '../cluster.ts';
 import type { Evidence, TimedEvent } from '../evidence.ts';
-import { describeLoss } from './lost-connection.ts';
+import { describeLoss, hasOutrunWrite } from './lost-connection.ts';
 
 /** Disks are read during a run only in simulation. */
 export function isSimulated({ events }: Evidence): boolean {
@@ -33,6 +33,25 @@ function dueNs({ cluster }: Plan, lostNs: number, connectedNs: number): number {
   const { initLimit, syncLimit, tickTimeMs } = ensembleOf(cluster);
   const patienceNs = ((syncLimit + 2) * tickTimeMs + 500) * 1e6;
   return Math.max(lostNs, connectedNs + initLimit * tickTimeMs * 1e6) + patienceNs;
+}
+
+/**
+ * A leader takes it for a sign of life when a socket accepts bytes that had to wait. With a tiny credit every proposal waits,
+ * and the socket's buffer accepts it also during a partition.
+ */
+function lastBacklogNs({ cluster }: Plan, own: readonly TimedEvent[], untilNs: number): number {
+  if (cluster.peerCreditBytes === undefined) return 0;
+  return own.findLast(({ act, time = 0 }) => act === 'ProposalSent' && time <= untilNs)?.time ?? 0;
+}
+
+/** In nanoseconds. A paused server counts no ticks. */
+function pausesOf(faults: NonNullable<Evidence['faults']>, node: number, span: Reign): number {
+  return faults
+    .filter(({ kind, nodes }) => kind.startsWith('pause') && nodes.includes(node))
+    .map(({ applied = Infinity, healed = Infinity }) => {
+      return Math.max(0, Math.min(healed, span.until) - Math.max(applied, span.from));
+    })
+    .reduce((sum, ns) => sum + ns, 0);
 }
 
 export function checkLonelyLeaders(evidence: Evidence): readonly CheckResult[] {
@@ -55,7 +74,10 @@ export function checkLonelyLeaders(evidence: Evidence): readonly CheckResult[] {
         const last = own.findLast(
           ({ act, time = 0 }) => act === 'FollowerInfoReceived' && time <= until,
         );
-        if (until <= dueNs(plan, from, last?.time ?? 0)) continue;
+        const connectedNs = last?.time ?? 0;
+        const pausedNs = pausesOf(faults, node, { from: connectedNs, until: from });
+        const heardNs = Math.max(from, lastBacklogNs(plan, own, until));
+        if (until <= dueNs(plan, heardNs, connectedNs + pausedNs)) continue;
         findings.add({
           kind: 'leader-without-quorum-stays',
           message:
@@ -121,6 +143,7 @@ export function checkKeptConnections(evidence: Evidence): readonly CheckResult[]
     if (error !== 'ConnectionLoss' || f === largeRequests) continue;
     if (session !== undefined && hasMovedAway(evidence, session, time)) continue;
     if (hasEndedInBackoff(evidence, time)) continue;
+    if (hasOutrunWrite(evidence, session ?? '', time)) continue;
     const how = describeLoss(evidence, session ?? '', time);
     findings.add({
       kind: 'connection-lost-without-fault',

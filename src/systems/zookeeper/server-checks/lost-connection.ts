@@ -7,6 +7,7 @@ interface Connection {
   readonly node: number;
   readonly from: number;
   session?: string;
+  timeoutMs?: number;
   /** By xid, the oldest first. */
   readonly open: Map<number, JournalRequest>;
 }
@@ -31,6 +32,25 @@ export function describeLoss(
   return `${who}, while ${shortened(name)} was open${others.length > 0 ? ` with ${others.length} more behind it` : ''}`;
 }
 
+/** A write into a new log file waits for so many flushes, and passes as many links. */
+const STEPS_OF_WRITE = 4;
+
+/**
+ * A request takes the place of a ping, so it may leave only a third of the session timeout until the client gives up. Returns
+ * true if the client did that, and a write may take longer on the disks and links of the plan.
+ */
+export function hasOutrunWrite(
+  { plan, sessions = [] }: Evidence,
+  session: string,
+  timeNs: number,
+): boolean {
+  const lost = lastLost(sessions, session, timeNs);
+  if (lost?.leftBecause !== 'is silent' || lost.timeoutMs === undefined) return false;
+  const { diskLatencyMs, networkLatencyMs } = plan.knobs.simulation;
+  const slowestMs = STEPS_OF_WRITE * (diskLatencyMs[1] + networkLatencyMs[1]);
+  return slowestMs > lost.timeoutMs / 3 && [...lost.open.values()].some(({ op }) => op !== 'ping');
+}
+
 function lastLost(
   journal: readonly JournalRecord[],
   session: string,
@@ -45,8 +65,10 @@ function lastLost(
       connections.set(client, { node: record.node ?? 0, from: time, open: new Map() });
     const connection = connections.get(client);
     if (connection === undefined) continue;
-    if (type === 'connected') connection.session = record.session;
-    else if (type === 'request') connection.open.set(record.xid, record.request);
+    if (type === 'connected') {
+      connection.session = record.session;
+      connection.timeoutMs = record.timeoutMs;
+    } else if (type === 'request') connection.open.set(record.xid, record.request);
     else if (type === 'reply') connection.open.delete(record.xid);
     else if (type === 'disconnected') {
       connections.delete(client);

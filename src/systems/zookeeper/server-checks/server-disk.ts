@@ -32,6 +32,10 @@ export interface ServerDisk {
   readonly log: readonly LoggedTxn[];
   /** A log file continues a transaction that `log` lacks, as after a purge. */
   readonly hasLogGap?: boolean;
+  /** Log files with a broken end that a later log file follows, each with the place. */
+  readonly tornLogs?: readonly string[];
+  /** The open sessions that newest snapshot + log give, with their timeouts. */
+  readonly sessions?: ReadonlyMap<bigint, number>;
   /** Newest valid snapshot's zxid; -1 without one. */
   readonly snapshotZxid: bigint;
   /** The tree that newest snapshot + log give, by path. */

@@ -12,15 +12,26 @@ import { ensembleOf } from '../cluster.ts';
 import type { Evidence, TimedEvent } from '../evidence.ts';
 import { isSimulated } from './exact-time.ts';
 
-/** The slowest disk needs a third of it for a new log file and a group of entries. */
+/** The slowest random disk needs a third of it for a new log file and a group of entries. */
 const FLUSH_LIMIT_MS = 3000;
+/** A new log file and its first group take three flushes, and one more may be under way. */
+const FLUSHES = 4;
+
+/** A script may stall a disk for longer than a random fault does. */
+function flushLimitMs({ faults }: Plan): number {
+  const slow = faults.filter(({ kind }) => kind === 'slow-disk');
+  return Math.max(
+    FLUSH_LIMIT_MS,
+    ...slow.map(({ params }) => FLUSHES * Number(params.delayMs ?? 0)),
+  );
+}
 
 /**
  * Counts the ticks of a server in which its log got no further. A paused server has no ticks.
  */
 export function checkTimelyFlushes(evidence: Evidence): readonly CheckResult[] {
   if (!isSimulated(evidence)) return [];
-  const limitTicks = Math.ceil(FLUSH_LIMIT_MS / evidence.plan.cluster.tickTimeMs);
+  const limitTicks = Math.ceil(flushLimitMs(evidence.plan) / evidence.plan.cluster.tickTimeMs);
   const findings = new Findings();
   for (const [node, own] of evidence.events) {
     let flushed = '';

@@ -1,6 +1,6 @@
 /**
  * Equal transactions give equal trees. Servers whose disks end at the same zxid must have the same tree, node
- * by node. If one server was stopped a moment later, it may have more transactions. Then its tree may differ
+ * by node, and the same sessions. If one server was stopped a moment later, it may have more transactions. Then its tree may differ
  * only in the nodes that these transactions touch.
  */
 
@@ -18,7 +18,9 @@ export function checkTreeAgreement(evidence: ServerEvidence): CheckResult {
   const byZxid = [...disks].sort((a, b) => Number(a.disk.lastZxid - b.disk.lastZxid));
   for (const [index, behind] of byZxid.entries()) {
     const ahead = byZxid[index + 1];
-    if (ahead !== undefined) compareTrees(findings, behind, ahead);
+    if (ahead === undefined) continue;
+    compareTrees(findings, behind, ahead);
+    compareSessions(findings, behind, ahead);
   }
   return findings.result(
     'tree-agreement',
@@ -53,6 +55,29 @@ function compareTrees(findings: Findings, behind: DiskIndex, ahead: DiskIndex): 
   }
 }
 
+function compareSessions(findings: Findings, behind: DiskIndex, ahead: DiskIndex): void {
+  const [{ sessions: one }, { sessions: other }] = [behind.disk, ahead.disk];
+  const later = laterTxns(ahead, behind.disk.lastZxid);
+  if (one === undefined || other === undefined || later === undefined) return;
+  const touched = new Set(
+    later.filter(({ op }) => op.endsWith('Session')).map((txn) => txn.session),
+  );
+  const state = (timeoutMs?: number): string =>
+    timeoutMs === undefined ? 'closed' : `open with a timeout of ${timeoutMs} ms`;
+  for (const id of new Set([...one.keys(), ...other.keys()])) {
+    if (touched.has(id) || one.get(id) === other.get(id)) continue;
+    findings.add({
+      kind: 'session-mismatch',
+      message:
+        `session ${formatHex(id)} is ${state(one.get(id))} on the disk of server ${behind.node} ` +
+        `(at ${formatHex(behind.disk.lastZxid)}), and ${state(other.get(id))} on that of server ${ahead.node} ` +
+        `(at ${formatHex(ahead.disk.lastZxid)})`,
+      entries: [],
+      nodes: [behind.node, ahead.node],
+    });
+  }
+}
+
 /** Undefined unless one server has an ephemeral node whose session has ended. */
 function keptText(path: string, disks: readonly DiskIndex[]): string | undefined {
   const [holder, ...others] = disks.filter(({ disk }) => disk.tree.has(path));
@@ -67,11 +92,18 @@ function keptText(path: string, disks: readonly DiskIndex[]): string | undefined
 
 type Excuse = (path: string, one: DiskNode | undefined, other: DiskNode | undefined) => boolean;
 
-/** The nodes that transactions after `zxid` may change; undefined if the log does not reach back to `zxid`. */
-function lead({ disk }: DiskIndex, zxid: bigint): Excuse | undefined {
+/** The transactions after `zxid`; undefined if the log does not reach back to `zxid`. */
+function laterTxns({ disk }: DiskIndex, zxid: bigint): readonly LoggedTxn[] | undefined {
   const txns = disk.log.filter((txn) => txn.zxid > zxid);
-  if (disk.lastZxid > zxid && disk.snapshotZxid > zxid && !startsAfter(txns, zxid))
-    return undefined;
+  const hasGap = disk.lastZxid > zxid && disk.snapshotZxid > zxid && !startsAfter(txns, zxid);
+  return hasGap ? undefined : txns;
+}
+
+/** The nodes that transactions after `zxid` may change; undefined if they are not known. */
+function lead(index: DiskIndex, zxid: bigint): Excuse | undefined {
+  const { disk } = index;
+  const txns = laterTxns(index, zxid);
+  if (txns === undefined) return undefined;
   const touched = new Set<string>();
   const closed = new Set<bigint>();
   for (const { op, paths, session } of txns) {

@@ -69,8 +69,45 @@ export function checkJoinedLearners(evidence: Evidence): readonly CheckResult[] 
       });
     }
   }
+  for (const [node, own] of events) judgeSilences(findings, evidence, node, own);
   if (findings.looked === 0) return [];
   return [findings.result('joined-learners', 'servers that joined', 'Each stayed with its leader')];
+}
+
+/** Without any fault, an established leader answers each server that has connected to it, also before NEWLEADER. */
+function judgeSilences(
+  findings: Findings,
+  { events, faults = [] }: Evidence,
+  node: number,
+  own: readonly TimedEvent[],
+): void {
+  let connected: { readonly from: number; readonly leader: number } | undefined;
+  for (const { act, args, time: until = 0 } of own) {
+    if (act === 'Connected') connected = { from: until, leader: args.leader };
+    if (act !== 'RoleEnded' || connected === undefined) continue;
+    const { from, leader } = connected;
+    connected = undefined;
+    if (!args.reason.startsWith(`leader ${leader} was silent`)) continue;
+    findings.looked++;
+    const isOpen = ({ requested, healVerified = Infinity }: (typeof faults)[number]): boolean =>
+      requested <= until && healVerified >= from;
+    const ofLeader = events.get(leader) ?? [];
+    // The leader may still have been gathering its quorum when the server connected.
+    const hasReigned = reignsIn(ofLeader).some(
+      (reign) => reign.from < (from + until) / 2 && reign.until > until,
+    );
+    if (faults.some(isOpen) || !hasReigned || handshakesIn(ofLeader, node, { from, until }) !== 1)
+      continue;
+    findings.add({
+      kind: 'learner-ignored',
+      message:
+        `server ${node} connected to leader ${leader} at ${formatTime(from)} and gave up at ${formatTime(until)}, ` +
+        `without a fault: ${args.reason}`,
+      entries: [],
+      time: until,
+      nodes: [node, leader],
+    });
+  }
 }
 
 /** Counts them. A late one, of a connection that the server has given up, makes its leader close the present connection. */
@@ -92,6 +129,9 @@ function hasLostFollower(events: Evidence['events'], node: number, { from, until
   });
 }
 
+/** A server may learn from its leader's history that an earlier change of the members gave it another role. */
+const hasNewRole = (reason: string): boolean => reason.endsWith('this server has another role');
+
 /** From the connection of a server to its leader until its role ended, if ever, where it got as far as NEWLEADER. */
 function staysIn(events: readonly TimedEvent[]): readonly (Span & { readonly leader: number })[] {
   const stays: (Span & { readonly leader: number })[] = [];
@@ -101,7 +141,7 @@ function staysIn(events: readonly TimedEvent[]): readonly (Span & { readonly lea
     if (act === 'Connected') connected = { from: time, leader: args.leader };
     else if (act === 'NewLeaderReceived') isMember = true;
     else if (act === 'Recovered' || act === 'RoleEnded') {
-      if (act === 'RoleEnded' && isMember && connected !== undefined) {
+      if (act === 'RoleEnded' && isMember && connected !== undefined && !hasNewRole(args.reason)) {
         stays.push({ ...connected, until: time });
       }
       connected = undefined;

@@ -77,7 +77,7 @@ const workload = {
   timeoutErrors: ['LockTimeout'],
 } as unknown as Workload;
 const recordingOf = (lines: readonly Line[], sessions: readonly JournalRecord[] = []): Recording =>
-  ({ history: historyOf(lines), sessions }) as unknown as Recording;
+  ({ history: historyOf(lines), sessions, events: new Map() }) as unknown as Recording;
 const write = (ms: number, type: 'ok' | 'fail' | 'info', error?: string, process = 1): Line[] => [
   [ms, process, 'invoke', 'write'],
   [ms + 1, process, type, 'write', error === undefined ? {} : { error }],
@@ -182,20 +182,27 @@ test('a create whose answer was lost counts where a quorum has it in its logs', 
   expect(createsWithLostAnswer({ plan, sessions, disks } as unknown as Evidence)).toBe(1);
 });
 
-test('an operation that the planned end of an epoch has interrupted is owed no answer', () => {
-  const history = historyOf([
-    [0, 'nemesis', 'info', 'phase', { value: 'recovery' }],
-    [10, 0, 'invoke', 'write', { client: 0 }],
-    [900, 0, 'info', 'write', { client: 0, error: 'SessionExpired' }],
-    [1000, 1, 'invoke', 'write', { client: 0 }],
-    [1900, 1, 'info', 'write', { client: 0, error: 'SessionExpired' }],
-    [9000, 'nemesis', 'info', 'phase', { value: 'final' }],
-  ]);
-  const isViolation = (reason: string): boolean => {
-    const ends = [500, 1500].map((ms) => ({ act: 'RoleEnded', args: { reason }, time: ms * 1e6 }));
-    const recording = { history, events: new Map([[1, ends]]) } as unknown as Recording;
-    return checkAnswers(workload, recording, 1000).some(({ verdict }) => verdict === 'violation');
-  };
-  expect(isViolation('not enough synced followers for a quorum')).toBe(true);
-  expect(isViolation('the zxid counter of this epoch is used up')).toBe(false);
-});
+test.each(['SessionExpired', 'timeout'])(
+  '%s at the planned end of an epoch is excused',
+  (error) => {
+    const history = historyOf([
+      [0, 'nemesis', 'info', 'phase', { value: 'recovery' }],
+      [10, 0, 'invoke', 'write', { client: 0 }],
+      [900, 0, 'info', 'write', { client: 0, error }],
+      [1000, 1, 'invoke', 'write', { client: 0 }],
+      [1900, 1, 'info', 'write', { client: 0, error }],
+      [9000, 'nemesis', 'info', 'phase', { value: 'final' }],
+    ]);
+    const isViolation = (reason: string): boolean => {
+      const ends = [500, 1500].map((ms) => ({
+        act: 'RoleEnded',
+        args: { reason },
+        time: ms * 1e6,
+      }));
+      const recording = { history, events: new Map([[1, ends]]) } as unknown as Recording;
+      return checkAnswers(workload, recording, 1000).some(({ verdict }) => verdict === 'violation');
+    };
+    expect(isViolation('not enough synced followers for a quorum')).toBe(true);
+    expect(isViolation('the zxid counter of this epoch is used up')).toBe(false);
+  },
+);

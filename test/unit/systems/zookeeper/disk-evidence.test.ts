@@ -120,6 +120,7 @@ describe('what a server left on its disk', () => {
     expect(disk.log.map(({ zxid }) => zxid)).toEqual([0x100000001n, 0x100000003n]);
     expect(disk.snapshotZxid).toBe(-1n);
     expect(disk.tree.has('/c')).toBe(true);
+    expect(disk.tornLogs).toEqual([expect.stringMatching(/log.100000001 at byte \d+ \(truncated/)]);
     expect(disk.problems).toEqual([
       'none of 1 snapshots can be read',
       'version-2/log.100000009: bad-header',

@@ -63,6 +63,13 @@ describe('a leader that is cut off', () => {
     expect(kinds(CUT_MS + LIMIT_MS + 1)).toEqual(['leader-without-quorum-stays']);
   });
 
+  test('does not count its own pause as a part of that wait', () => {
+    const evidence = evidenceOf(cutOff, CUT_MS + LIMIT_MS + 500, {}, 6000);
+    const pause = { kind: 'pause', nodes: [1], applied: 7e9, verified: 7e9, healed: 9e9 };
+    expect(checkLonelyLeaders(evidence)[0]?.verdict).toBe('violation');
+    expect(checkLonelyLeaders({ ...evidence, faults: [pause] })[0]?.verdict).toBe('pass');
+  });
+
   test('waits longer for a server that has just connected', () => {
     const kindsFor = (connectedMs: number) =>
       checkLonelyLeaders(

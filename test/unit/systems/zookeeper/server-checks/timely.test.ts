@@ -18,7 +18,7 @@ const cluster = {
   ...{ nodes: 3, tickTimeMs: 500, syncLimit: 2, initLimit: 2, snapCount: 9, commitLogCount: 9 },
   containerCheckMs: 1000,
 };
-const plan = { cluster };
+const plan = { cluster, faults: [] };
 const kindsIn = (results: readonly CheckResult[]): readonly string[] =>
   results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
 

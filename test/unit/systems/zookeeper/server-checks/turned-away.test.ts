@@ -55,10 +55,14 @@ describe('a server that has joined its leader', () => {
     [1000, { act: 'LeaderEstablished', args: {} }],
     [9000, { act: 'RoleEnded', args: {} }],
   ];
-  const joining = (endMs: number, last = 'NewLeaderReceived'): readonly Timed[] => [
+  const joining = (
+    endMs: number,
+    last = 'NewLeaderReceived',
+    reason = 'the connection ended',
+  ): readonly Timed[] => [
     [JOINED_MS, { act: 'Connected', args: { leader: 1 } }],
     [JOINED_MS + 1, { act: last, args: {} }],
-    [endMs, { act: 'RoleEnded', args: {} }],
+    [endMs, { act: 'RoleEnded', args: { reason } }],
   ];
   const check = (own: readonly Timed[], faults: readonly object[] = [], leads = leader) =>
     kindsOf(checkJoinedLearners(evidenceOf({ 1: leads, 2: own }, { faults })));
@@ -75,6 +79,22 @@ describe('a server that has joined its leader', () => {
     );
     expect(check(joining(5100), [fault('kill', [2], 3000, 4000)])).toHaveLength(1);
     expect(check(joining(5100), [fault('slow-disk', [2], 3000, 6000)])).toHaveLength(1);
+  });
+
+  test('hears from it before NEWLEADER too, unless a fault is open', () => {
+    const ignored = joining(7500, 'EpochAccepted', 'leader 1 was silent for 2500 ms');
+    const greeted = leader.toSpliced(1, 0, [
+      5010,
+      { act: 'FollowerInfoReceived', args: { from: 2 } },
+    ]);
+    expect(check(ignored, [], greeted)).toEqual(['learner-ignored']);
+    const slow = { ...fault('slow-disk', [1], 3000, 6000), requested: 3e9, healVerified: 6e9 };
+    expect(check(ignored, [slow], greeted)).toEqual([]);
+  });
+
+  test('may leave it for the role that a change of the members has given it', () => {
+    const reason = 'the members have changed, and this server has another role';
+    expect(check(joining(5100, 'NewLeaderReceived', reason))).toEqual([]);
   });
 
   test('may lose it when a late handshake of an earlier connection arrives', () => {

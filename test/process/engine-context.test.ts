@@ -1,4 +1,7 @@
-/** The engine of the current `docker context` serves dockerode and testcontainers alike. */
+/**
+ * The engine of the current `docker context` serves dockerode and testcontainers alike. Testcontainers keeps its first engine, so
+ * this test needs a process of its own.
+ */
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
