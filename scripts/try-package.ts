@@ -1,7 +1,7 @@
 /**
  * `npm run try-package`: installs the package into two empty projects, from the file of `npm pack` and from git, and runs the
- * main job in both. The first project also uses examples/tour.ts, every export, and more commands. With `--quick` the main job
- * runs only in the second, with a small budget.
+ * main job in both. The first project also uses examples/tour.ts, every export, and more commands. With `--quick` there is
+ * one project, installed from git, for which npm packs the same file. Its main job has a small budget.
  * For the install from git, npm fetches the packages of the build that its cache lacks.
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -35,7 +35,7 @@ const start = promisify(execFile);
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-try-'));
 const project = join(folder, 'project');
-const gitProject = join(folder, 'git-project');
+const gitProject = options.quick === true ? project : join(folder, 'git-project');
 
 /** Runs a program in the project, and returns its standard output. */
 function run(program: string, ...args: readonly string[]): string {
@@ -208,7 +208,7 @@ async function serveStore(): Promise<void> {
 }
 
 try {
-  const installs = [installTarball(), installFromGit()];
+  const installs = [installFromGit(), ...(options.quick === true ? [] : [installTarball()])];
   // Both must have ended before a failure removes the folder.
   await Promise.allSettled(installs);
   await Promise.all(installs);

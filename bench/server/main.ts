@@ -1,5 +1,5 @@
 /**
- * Instructions that the core of a server needs for one request: `npx tsx bench/server/main.ts [--record]`.
+ * Instructions that the core of a server needs for one request: `npx tsx bench/server/main.ts [--record | --if-comparable]`.
  *
  * Valgrind counts them, so a busy machine changes nothing. Exit 1 if a figure is more than 10 % above the
  * recorded one, or if the count fails. Without Valgrind, or with another Node.js than the recorded one, the
@@ -12,8 +12,10 @@ import { join } from 'node:path';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { rows, WINDOWS } from './rows.ts';
 
-const USAGE = `Usage: npx tsx bench/server/main.ts [--record]
-Counts the instructions of a request and compares them with recorded.json. --record saves them there.`;
+const USAGE = `Usage: npx tsx bench/server/main.ts [--record | --if-comparable]
+Counts the instructions of a request and compares them with recorded.json. --record saves them there.
+--if-comparable counts only on the recorded model of processor, since no growth is an error on another.`;
+const OPTIONS = ['--record', '--if-comparable'];
 const ALLOWED_GROWTH = 0.1;
 const RECORDED = join(import.meta.dirname, 'recorded.json');
 /** One thread, the same decisions of the compiler in every run, and room enough that no garbage is collected while counting. */
@@ -73,7 +75,7 @@ async function count(): Promise<number[]> {
   }
 }
 
-const unknown = process.argv.slice(2).find((argument) => argument !== '--record');
+const unknown = process.argv.slice(2).find((argument) => !OPTIONS.includes(argument));
 if (unknown !== undefined) {
   const isHelp = unknown === '--help';
   console.log(isHelp ? USAGE : `${unknown} is not an option.\n${USAGE}`);
@@ -91,6 +93,11 @@ if (!isRecording && recorded.node !== process.version) {
 }
 const processor = cpus()[0]?.model.trim() ?? 'unknown';
 const isSameProcessor = recorded.processor === processor;
+if (!isSameProcessor && process.argv.includes('--if-comparable')) {
+  skip(
+    `the recorded figures are those of the processor ${recorded.processor}, and this is ${processor}`,
+  );
+}
 console.log('Instructions for one request, and their growth. The count takes about two minutes.');
 const counts = await count();
 // Each window leaves two counts: what came before its first mark, and its operations.
