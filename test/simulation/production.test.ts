@@ -2,12 +2,13 @@
 import { expect, test } from 'vitest';
 import { engine } from '../../src/cli/shared/systems/engine.ts';
 import { runSimulated } from '../../src/harness/index.ts';
+import { judgeMany } from '../../src/harness/runner/many-runs.ts';
 import { ensembleRun, restartsRun } from '../../src/systems/zookeeper/job/production-plans.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
 const request = { nemesis: ['kill', 'pause', 'power-loss'] };
-const simulate = (plan) =>
-  runSimulated(plan, engine.workloads.get('production'), { now: () => 0, commit: null });
+const simulate = (plan, wrap = (world) => world) =>
+  runSimulated(plan, engine.workloads.get('production'), { now: () => 0, commit: null, wrap });
 const kindsOf = ({ plan }) => [...new Set(plan.faults.map(({ kind }) => kind))];
 
 test('a host that cannot mount disks kills its server instead, and says why', () => {
@@ -18,16 +19,68 @@ test('a host that cannot mount disks kills its server instead, and says why', ()
   expect(faults.map(({ kind }) => kind)).toEqual(['kill', 'kill']);
 });
 
-test('a run is not exercised if it ends before one of these faults', () => {
-  const { plan } = restartsRun(draw, { nemesis: ['kill'] }, 'no FUSE');
-  const [first, second] = plan.faults;
-  const [client] = plan.clients;
-  const ops = client.ops.map((op) => (op.id === second.during ? { ...op, after: 600_000 } : op));
-  const late = { ...plan, clients: [{ ...client, ops }], faults: [first, second] };
-  const { result } = simulate(late);
+/** One write for each pause. Each of them but the first has a fault of this kind. */
+function boundPlan(kind, pausesMs) {
+  const { plan } = restartsRun(draw, { nemesis: [] });
+  const write = { f: 'write', key: '/production', value: { bytes: 10 } };
+  const ops = [...pausesMs, ...Array(400).fill(100)].map((after, index) => ({
+    ...write,
+    after,
+    id: `c0-${index}`,
+  }));
+  const faults = ops.slice(1, pausesMs.length).map(({ id }, index) => ({
+    ...{ id: `f${index + 1}`, kind, during: id },
+    ...{ target: { pick: 'all' }, params: {}, heal: { after: 250 } },
+  }));
+  return { ...plan, clients: [{ id: 0, ops }], faults };
+}
+
+test('a slow client gets all of these faults, long after the time limit', () => {
+  const { result } = simulate(boundPlan('pause', [0, 15_000, 15_000, 15_000]));
+  expect([result.verdict, result.faults.length], result.sentence).toEqual(['pass', 3]);
+});
+
+test('a run that stalls before one of these faults is not exercised, and no other run makes up for it', () => {
+  const { result } = simulate(boundPlan('pause', [0, 0, 30_000]));
   expect([result.verdict, result.sentence]).toEqual([
     'not-exercised',
-    expect.stringContaining('not f2'),
+    expect.stringContaining('f2 (pause) never began'),
+  ]);
+  const results = [result, simulate(boundPlan('pause', [0, 0])).result];
+  const many = { results, selfCheck: [], goals: [], nondeterministic: [], otherReasons: [] };
+  expect([results[1].verdict, judgeMany(many).verdict]).toEqual(['pass', 'not-exercised']);
+});
+
+/** The disk of a real world reports whether a fault has met the server. Here that takes each fault so long. */
+function meetingAfter(delaysMs) {
+  return (world) => {
+    const inject = world.inject.bind(world);
+    let metNs = 0;
+    return Object.assign(world, {
+      inject(injection, done) {
+        if (injection.action === 'fail-disk') metNs = world.nowNs() + delaysMs.shift() * 1e6;
+        inject(injection, done);
+      },
+      disks: {
+        ...{ beginWorkload() {}, onEvent() {}, survivorsOfErrors: () => [] },
+        whyUnmet: () => (world.nowNs() < metNs ? 'no write' : undefined),
+      },
+    });
+  };
+}
+
+test('a disk fails until a slow server has met the failure', () => {
+  const { result } = simulate(boundPlan('disk-full', [0, 0]), meetingAfter([2000]));
+  expect(result.verdict, result.sentence).toBe('pass');
+  const [{ applied, healed }] = result.faults;
+  expect((healed - applied) / 1e9).toBeCloseTo(2, 0);
+});
+
+test('each of these faults has to meet the server, and not only one of its kind', () => {
+  const { result } = simulate(boundPlan('disk-full', [0, 0, 3000]), meetingAfter([0, Infinity]));
+  expect([result.verdict, result.sentence]).toEqual([
+    'not-exercised',
+    expect.stringContaining('f2 (disk-full) did not count: no write'),
   ]);
 });
 

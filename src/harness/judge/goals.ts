@@ -14,6 +14,8 @@ import { errorsIn } from './workload-mistakes.ts';
 
 /** The goals about faults begin with it. */
 export const FAULT_GOAL = 'fault ';
+/** Each of these faults tests another situation. So no other fault of its kind, and no other run, makes up for one. */
+export const BOUND_FAULTS_GOAL = 'each fault that waits for an operation struck';
 
 export function goalsOf(
   workload: Workload,
@@ -66,16 +68,18 @@ export function goalsOf(
   return goals;
 }
 
-/** Each fault that begins with an operation tests another situation, so one fault of its kind is not enough. */
 function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
-  const bound = plan.faults.filter(({ during }) => during !== undefined).map(({ id }) => id);
+  const bound = plan.faults.filter(({ during }) => during !== undefined);
   if (bound.length === 0) return [];
-  const missed = bound.filter(
-    (id) => !faults.some((record) => record.id === id && record.verified !== undefined),
-  );
-  const goal = { name: 'each fault that waits for an operation struck', isOwed: true };
+  const missed = bound.flatMap(({ id, kind }) => {
+    const record = faults.find((one) => one.id === id);
+    if (record === undefined) return `${id} (${kind}) never began`;
+    const why = record.verified === undefined ? record.evidence : record.whyUnmet;
+    return why === undefined ? [] : `${id} (${kind}) did not count: ${why}`;
+  });
+  const goal = { name: BOUND_FAULTS_GOAL, isOwed: true };
   if (missed.length === 0) return [{ ...goal, count: bound.length }];
-  return [{ ...goal, count: 0, detail: `not ${missed.join(', ')}` }];
+  return [{ ...goal, count: 0, detail: missed.join(', ') }];
 }
 
 /** A fault that ends before any operation has succeeded can lose nothing and split nothing. Counts the other faults. */

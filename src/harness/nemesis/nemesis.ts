@@ -14,6 +14,7 @@ import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { FaultRecord } from '../result.ts';
 import { probeModes } from '../world/ensemble.ts';
 import type { Injection, World } from '../world/world.ts';
+import { BoundFaults } from './bound-faults.ts';
 import type {
   Expectation,
   FaultEffect,
@@ -38,6 +39,8 @@ const FIND_LEADER_MS = 3000;
 const FIND_RETRY_MS = 200;
 /** So long after a fault began, clients have done something, although they pause. */
 const MEET_MS = 200;
+/** A failing disk that began with an operation waits so long for a call that it can refuse. */
+const MEET_DISK_MS = 10_000;
 const IDLE_POLL_MS = 50;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -85,6 +88,7 @@ interface Trigger {
 
 export class Nemesis {
   readonly clock: PlanClock;
+  readonly bound: BoundFaults;
   readonly #reactions: Reactions;
   readonly #plan: Plan;
   readonly #kinds: FaultKinds;
@@ -117,6 +121,7 @@ export class Nemesis {
     this.#world = world;
     this.#recorder = recorder;
     this.clock = new PlanClock(world);
+    this.bound = new BoundFaults(plan, this.clock);
     this.#reactions = new Reactions(world, recorder);
     this.#nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.#exposed = this.#nodes.filter((node) => !spared.includes(node));
@@ -161,23 +166,13 @@ export class Nemesis {
     this.#world.disks?.beginWorkload();
     this.#playScript();
     for (const fault of this.#plan.faults) {
-      if (fault.isScripted !== true && !this.#awaitsOperation(fault)) this.#schedule(fault);
+      if (fault.isScripted !== true && !this.bound.has(fault)) this.#schedule(fault);
     }
   }
 
   /** A client begins the operation with this id. */
   operationBegins(id: string): void {
-    for (const fault of this.#plan.faults) {
-      if (fault.isScripted !== true && fault.during === id) this.#schedule(fault);
-    }
-  }
-
-  /** A shrunk plan may have lost the operation. */
-  #awaitsOperation({ during }: PlanFault): boolean {
-    return (
-      during !== undefined &&
-      this.#plan.clients.some(({ ops }) => ops.some(({ id }) => id === during))
-    );
+    for (const fault of this.bound.during(id)) this.#schedule(fault);
   }
 
   #schedule(fault: PlanFault): void {
@@ -654,7 +649,7 @@ export class Nemesis {
       if (fault.isScripted === true) return;
       const heldMs = (this.#world.nowNs() - (record.applied ?? 0)) / 1e6;
       const delayMs = Math.max(0, fault.heal.after - heldMs);
-      this.#world.schedule(delayMs, () => this.#heal(active));
+      this.#world.schedule(delayMs, () => this.#healWhenMet(active));
     };
     verify(this.#world, expectations, timeoutMs, (failures) => {
       if (steps === undefined || !isApplied || failures.length > 0) verified(failures);
@@ -666,6 +661,16 @@ export class Nemesis {
   #whyUnmet(injections: readonly HeldInjection[]): string | undefined {
     const reasons = injections.map((injection) => this.#world.disks?.whyUnmet(injection));
     return reasons.includes(undefined) ? undefined : reasons[0];
+  }
+
+  #healWhenMet(active: ActiveFault): void {
+    const { fault, held, record } = active;
+    const isAwaited =
+      this.bound.has(fault) &&
+      this.#whyUnmet(held.filter(({ action }) => action === 'fail-disk')) !== undefined &&
+      this.#world.nowNs() < (record.applied ?? 0) + MEET_DISK_MS * 1e6;
+    if (isAwaited) this.#world.schedule(IDLE_POLL_MS, () => this.#healWhenMet(active));
+    else this.#heal(active);
   }
 
   #holdForFailover(

@@ -21,6 +21,8 @@ export interface RunContext {
   readonly journal: SessionJournal | undefined;
   /** Gets the id of each operation when its client begins it. */
   readonly begins?: (id: string) => void;
+  /** Gets the id of each operation that ended as `ok`. */
+  readonly succeeded?: (id: string) => void;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
 }
@@ -189,6 +191,7 @@ export class ClientRunner {
       ...facts,
     });
     if (broken !== undefined) problem(`the operation ${op.f} failed: ${broken}`);
+    if (type === 'ok') this.#run.succeeded?.(op.id);
     if (type === 'info') this.#process = recorder.newProcess();
     if (endsClient) this.#reopen();
   }

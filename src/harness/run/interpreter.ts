@@ -137,6 +137,7 @@ class Interpreter {
       recorder: this.#recorder,
       journal: this.#journal,
       begins: (id) => this.#nemesis.operationBegins(id),
+      succeeded: (id) => this.#nemesis.bound.succeeded(id),
       problem: (text) => this.#problem(text),
     };
     world.onProblem?.((text) => this.#problem(text));
@@ -324,11 +325,11 @@ class Interpreter {
     this.#noteModes();
     if (this.#workload.system.hasSingleLeader === true)
       watchLeaders(this.#world, this.#nodes, this.#recorder);
-    // A fault that had to wait for another one must still meet operations.
-    const lastNs = endNs + MAX_OVERTIME_MS * 1e6;
     const nemesis = this.#nemesis;
     const isOver = (): boolean => {
       const nowNs = nemesis.clock.nowNs();
+      // A fault that had to wait for another one, or for a slow client, must still meet operations.
+      const lastNs = Math.max(endNs, nemesis.bound.progressNs) + MAX_OVERTIME_MS * 1e6;
       return nowNs >= lastNs || (nowNs >= endNs && !nemesis.hasMore && !nemesis.hasOwedLeft);
     };
     // The clients of a shrunk plan may be done before the failover that loses their writes.

@@ -1,6 +1,6 @@
 /** Combines the results of many runs into one verdict. */
 import { mergeVerdicts } from '../../checker/verdict.ts';
-import { FAULT_GOAL } from '../judge/goals.ts';
+import { BOUND_FAULTS_GOAL, FAULT_GOAL } from '../judge/goals.ts';
 import type { Claim, JobDetails } from '../judge/job-result.ts';
 import type { Goal, RunResult, Verdict } from '../result.ts';
 import type { FinishedRun } from './context.ts';
@@ -109,6 +109,7 @@ function goalsReached(results: readonly RunResult[]): Set<string> {
 function isMadeUpFor(result: RunResult, reached: ReadonlySet<string>): boolean {
   if (result.verdict !== 'not-exercised') return false;
   const missed = result.goals.filter(({ count, isOwed }) => isOwed && count === 0);
+  if (missed.some(({ name }) => name === BOUND_FAULTS_GOAL)) return false;
   return missed.length > 0 && missed.every(({ name }) => reached.has(goalKey(result, name)));
 }
 
