@@ -153,7 +153,7 @@ export function isWrite(call: Call): boolean {
   return isWriteOp(call.op);
 }
 
-function isWriteOp(op: Call['op']): boolean {
+export function isWriteOp(op: Call['op']): boolean {
   switch (op) {
     case 'create':
     case 'delete':

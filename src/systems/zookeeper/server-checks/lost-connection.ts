@@ -1,6 +1,7 @@
 /** Says who closed the connection of a client, why, and which request was open. */
 import { shortened } from '../../../base/plain-text.ts';
 import type { JournalRecord, JournalRequest } from '../contract/journal/journal.ts';
+import { isWriteOp } from '../contract/transactions.ts';
 import type { Evidence } from '../evidence.ts';
 
 interface Connection {
@@ -32,8 +33,10 @@ export function describeLoss(
   return `${who}, while ${shortened(name)} was open${others.length > 0 ? ` with ${others.length} more behind it` : ''}`;
 }
 
-/** A write into a new log file waits for so many flushes, and passes as many links. */
-const STEPS_OF_WRITE = 4;
+/** A new log file and its first group take three flushes, and one more may be under way. */
+export const FLUSHES_OF_WRITE = 4;
+/** A write passes at least so many links: to the leader, to a follower, and back. */
+const LINKS_OF_WRITE = 4;
 
 /**
  * A request takes the place of a ping, so it may leave only a third of the session timeout until the client gives up. Returns
@@ -47,8 +50,9 @@ export function hasOutrunWrite(
   const lost = lastLost(sessions, session, timeNs);
   if (lost?.leftBecause !== 'is silent' || lost.timeoutMs === undefined) return false;
   const { diskLatencyMs, networkLatencyMs } = plan.knobs.simulation;
-  const slowestMs = STEPS_OF_WRITE * (diskLatencyMs[1] + networkLatencyMs[1]);
-  return slowestMs > lost.timeoutMs / 3 && [...lost.open.values()].some(({ op }) => op !== 'ping');
+  const slowestMs = FLUSHES_OF_WRITE * diskLatencyMs[1] + LINKS_OF_WRITE * networkLatencyMs[1];
+  const waitsForDisk = [...lost.open.values()].some(({ op }) => op === 'sync' || isWriteOp(op));
+  return waitsForDisk && slowestMs > lost.timeoutMs / 3;
 }
 
 function lastLost(

@@ -11,18 +11,17 @@ import { quorumRuleOf } from '../../../harness/plan/voters.ts';
 import { ensembleOf } from '../cluster.ts';
 import type { Evidence, TimedEvent } from '../evidence.ts';
 import { isSimulated } from './exact-time.ts';
+import { FLUSHES_OF_WRITE } from './lost-connection.ts';
 
 /** The slowest random disk needs a third of it for a new log file and a group of entries. */
 const FLUSH_LIMIT_MS = 3000;
-/** A new log file and its first group take three flushes, and one more may be under way. */
-const FLUSHES = 4;
 
 /** A script may stall a disk for longer than a random fault does. */
 function flushLimitMs({ faults }: Plan): number {
   const slow = faults.filter(({ kind }) => kind === 'slow-disk');
   return Math.max(
     FLUSH_LIMIT_MS,
-    ...slow.map(({ params }) => FLUSHES * Number(params.delayMs ?? 0)),
+    ...slow.map(({ params }) => FLUSHES_OF_WRITE * Number(params.delayMs ?? 0)),
   );
 }
 

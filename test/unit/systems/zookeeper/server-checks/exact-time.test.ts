@@ -70,6 +70,20 @@ describe('a leader that is cut off', () => {
     expect(checkLonelyLeaders({ ...evidence, faults: [pause] })[0]?.verdict).toBe('pass');
   });
 
+  test('counts from its last proposal only with a tiny credit, and still gives up then', () => {
+    const verdict = (ledUntilMs, settings) => {
+      const evidence = evidenceOf(cutOff, ledUntilMs, {});
+      const proposal = { act: 'ProposalSent', time: (CUT_MS + 1000) * 1e6, incarnation: 1 };
+      evidence.events.get(1).splice(2, 0, proposal);
+      const plan = { cluster: { ...cluster, ...settings } };
+      return checkLonelyLeaders({ ...evidence, plan })[0].verdict;
+    };
+    const dueMs = CUT_MS + 1000 + LIMIT_MS;
+    expect(verdict(dueMs, { peerCreditBytes: 200 })).toBe('pass');
+    expect(verdict(dueMs + 1, { peerCreditBytes: 200 })).toBe('violation');
+    expect(verdict(dueMs, {})).toBe('violation');
+  });
+
   test('waits longer for a server that has just connected', () => {
     const kindsFor = (connectedMs: number) =>
       checkLonelyLeaders(

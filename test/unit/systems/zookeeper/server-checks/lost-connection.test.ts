@@ -1,6 +1,9 @@
 /** The description of a lost connection. */
 import { expect, test } from 'vitest';
-import { describeLoss } from '../../../../../src/systems/zookeeper/server-checks/lost-connection.ts';
+import {
+  describeLoss,
+  hasOutrunWrite,
+} from '../../../../../src/systems/zookeeper/server-checks/lost-connection.ts';
 
 const ended = (time: number) => ({
   act: 'RoleEnded',
@@ -26,3 +29,24 @@ test.each([
   );
   expect(describeLoss(evidence, '0x2', 9)).toBeUndefined();
 });
+
+test.each([
+  ['setData', 'is silent', 100, true],
+  ['sync', 'is silent', 100, true],
+  ['setData', 'is silent', 90, false],
+  ['setData', undefined, 100, false],
+  ['getData', 'is silent', 100, false],
+  ['ping', 'is silent', 100, false],
+])(
+  'a loss during %s (%s) on a disk of %d ms is excused: %s',
+  (op, leftBecause, diskMs, isExcused) => {
+    const sessions = [
+      { type: 'connecting', node: 2 },
+      { type: 'connected', session: '0x1', timeoutMs: 1200 },
+      { type: 'request', xid: 1, request: { op } },
+      { type: 'disconnected', leftBecause },
+    ].map((record, time) => Object.assign(record, { client: 'a', time }));
+    const simulation = { diskLatencyMs: [1, diskMs], networkLatencyMs: [1, 10] };
+    expect(hasOutrunWrite({ plan: { knobs: { simulation } }, sessions }, '0x1', 9)).toBe(isExcused);
+  },
+);
