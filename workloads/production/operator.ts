@@ -6,6 +6,8 @@ import { createHash } from 'node:crypto';
 import { type IncomingMessage, request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { connect } from 'node:tls';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import { ZooKeeper } from '../../src/client/index.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
@@ -103,8 +105,9 @@ async function compareSnapshot(ask: Ask, { cluster, path, data }: Known): Promis
   const { status, headers, body } = await ask('admin', url, SUPER);
   expectEqual('the status of snapshot', status, 200, status === 503 ? Disturbed : WrongAnswer);
   const zxid = BigInt(`${headers.last_zxid}`).toString(16);
-  const name = `version-2/snapshot.${zxid}${cluster.nodes > 1 ? '.gz' : ''}`;
-  const saved = readServerDisk(new Map([[name, body]])).tree.get(path);
+  // Another thread unpacks the megabytes, because this one drives the clients.
+  const bytes = cluster.nodes > 1 ? await promisify(gunzip)(body) : body;
+  const saved = readServerDisk(new Map([[`version-2/snapshot.${zxid}`, bytes]])).tree.get(path);
   expectEqual(`the hash of ${path} in a snapshot`, hashOf(saved?.data), hashOf(data));
   const last = JSON.parse(`${(await ask('admin', '/commands/last_snapshot')).body}`) as {
     zxid: string;

@@ -80,7 +80,7 @@ function lives(prng: Prng): Stage[] {
     // Each way of flushing fails.
     life(small(1), error, { bytes: 100 }),
     life(small(1), error, { bytes: medium }),
-    life([], failing('disk-full'), { bytes: 600_000 }),
+    life(small(1), failing('disk-full'), { bytes: 600_000 }),
     // All timers are late.
     { ops: [], strike: { kind: 'pause', heal: { after: 500 } }, end: READ_ALL },
   ];
