@@ -25,6 +25,12 @@ function flushLimitMs({ faults }: Plan): number {
   );
 }
 
+/** After a role, a server either flushes its log and keeps its memory, or gives the open writes up and reads its disk back. */
+function readsBackAfter(own: readonly TimedEvent[], index: number): boolean {
+  const next = own.find(({ act }, at) => at > index && (act === 'Recovered' || act === 'Retained'));
+  return next?.act === 'Recovered';
+}
+
 /**
  * Counts the ticks of a server in which its log got no further. A paused server has no ticks.
  */
@@ -36,9 +42,12 @@ export function checkTimelyFlushes(evidence: Evidence): readonly CheckResult[] {
     let flushed = '';
     let life = -1;
     let ticks = 0;
-    for (const { act, post, incarnation, time = 0 } of own) {
+    let isReadingBack = false;
+    for (const [index, { act, post, incarnation, time = 0 }] of own.entries()) {
       if (act === 'TxnFlushed') findings.looked++;
-      const isWaiting = post.lastLogged !== post.lastFlushed;
+      else if (act === 'RoleEnded') isReadingBack = readsBackAfter(own, index);
+      else if (act === 'Recovered') isReadingBack = false;
+      const isWaiting = !isReadingBack && post.lastLogged !== post.lastFlushed;
       if (!isWaiting || post.lastFlushed !== flushed || incarnation !== life) ticks = 0;
       else if (act === 'ClockTicked') ticks++;
       flushed = post.lastFlushed;

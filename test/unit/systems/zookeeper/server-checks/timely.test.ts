@@ -37,6 +37,20 @@ test('a log that waits for nothing is reported, and not one that is written', ()
   expect(kinds((tick) => `0x10000000${tick}`)).toEqual([]);
 });
 
+test.each([
+  ['RoleEnded ticks Recovered', []],
+  ['RoleEnded ticks Retained', ['log-not-flushed']],
+  ['RoleEnded ticks', ['log-not-flushed']],
+  ['RoleEnded Recovered ticks', ['log-not-flushed']],
+])('a log does not wait while its server reads the disk back: %s', (steps, kinds) => {
+  const post = { lastLogged: '0x100000002', lastFlushed: '0x100000001' };
+  const own = `TxnFlushed ${steps}`
+    .split(' ')
+    .flatMap((act) => (act === 'ticks' ? Array(10).fill('ClockTicked') : act))
+    .map((act) => ({ act, incarnation: 1, durable: {}, post }));
+  expect(kindsIn(checkTimelyFlushes({ plan, events: new Map([[1, own]]) }))).toEqual(kinds);
+});
+
 describe('a server that starts', () => {
   /** Server 1 starts at 1 s and serves at `servesMs`. */
   const kinds = (servesMs: number, faults: readonly object[] = []) => {
