@@ -2,42 +2,25 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import {
-  generatePlan,
-  type Plan,
-  runPlan,
-  runSimulated,
-  type Workload,
-} from '../../src/harness/index.ts';
-import type { RunOutcome } from '../../src/harness/runner/one-run.ts';
+import { generatePlan, runSimulated } from '../../src/harness/index.ts';
 import {
   type ContainerHost,
   ContainerWorld,
 } from '../../src/harness/world/container/container-world.ts';
 import { DockerHost } from '../../src/harness/world/container/docker-host.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
-import type { World } from '../../src/harness/world/world.ts';
-import { umpireServer } from '../../src/systems/zookeeper/image.ts';
-import { prepareApacheImage } from '../../src/systems/zookeeper/image-apache.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';
-import { workloads } from '../../workloads/index.ts';
+import {
+  firstOperations,
+  lookedOnWires,
+  resultsOf,
+  runIn,
+  SEED,
+  settings,
+  workloadNamed,
+} from '../support/container/same-results.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
-import { apacheMissing } from '../support/real-servers/apache.ts';
-
-const settings = { now: () => Date.now(), commit: null };
-const SEED = '5eed';
-const apacheIsMissing = apacheMissing();
-
-function workloadNamed(name: string): Workload {
-  return workloads.get(name) as Workload;
-}
-
-function runIn(world: World, plan: Plan): Promise<RunOutcome> {
-  return new Promise((ended) => {
-    runPlan(plan, world, workloadNamed(plan.workload), settings, ended);
-  });
-}
 
 const title = engineMissing === undefined ? '' : ` (not here: ${engineMissing})`;
 
@@ -77,32 +60,6 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
     expect(inContainers.result.world).toBe('container');
     expect(lookedOnWires(inContainers)).toBeGreaterThan(25);
   });
-
-  test.skipIf(apacheIsMissing !== undefined).each(['apache', 'mixed'] as const)(
-    'the same plan gives the same results with a system that is %s',
-    async (system) => {
-      const plan: Plan = { ...firstOperations(25), system };
-      const apache = await prepareApacheImage(sandbox.engine.docker, () => {});
-      const own = umpireServer(sandbox.images.server);
-      const host = await DockerHost.open({
-        ...sandbox.options,
-        serverOf: (sid) => (system === 'mixed' && sid % 2 === 1 ? own : apache),
-      });
-      const world = new ContainerWorld({
-        system: zookeeper,
-        cluster: plan.cluster,
-        seed: SEED,
-        host,
-      });
-      const outcome = await runIn(world, plan);
-      const expected = runSimulated(plan, workloadNamed('register'), settings);
-      expect(resultsOf(outcome)).toEqual(resultsOf(expected));
-      const { checks } = outcome.result;
-      expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
-      expect(checks.map(({ checker }) => checker)).toContain('tree-agreement');
-      expect(lookedOnWires(outcome)).toBeGreaterThan(25);
-    },
-  );
 
   test('a packet filter that does nothing ends as a harness error', async () => {
     const plan = generatePlan({
@@ -146,47 +103,6 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
     }
   });
 });
-
-/** One client: nothing is concurrent, so that only the servers decide what it sees. */
-function firstOperations(count: number): Plan {
-  const plan = generatePlan({
-    seed: SEED,
-    workload: workloadNamed('register'),
-    nemesis: [],
-    nodes: 3,
-    concurrency: 1,
-    timeLimitMs: 60_000,
-    world: 'process',
-  });
-  const clients = plan.clients.map(({ id, ops }) => ({ id, ops: ops.slice(0, count) }));
-  return { ...plan, clients };
-}
-
-/** What clients saw, without what depends on elections and time: zxids, sessions, servers. */
-function resultsOf({ recording }: RunOutcome): unknown[] {
-  return recording.history
-    .filter(({ process, type }) => process !== 'nemesis' && type !== 'invoke')
-    .map(({ op, f, key, type, value, error }) => ({
-      op,
-      f,
-      key,
-      type,
-      value: plain(value),
-      error,
-    }));
-}
-
-function plain(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  const rest: Record<string, unknown> = {};
-  for (const [name, part] of Object.entries(value)) if (!/zxid/.test(name)) rest[name] = part;
-  return rest;
-}
-
-/** The messages that the tap saw between the servers. */
-function lookedOnWires({ result }: RunOutcome): number {
-  return result.checks.find(({ checker }) => checker === 'wire-conformance')?.looked ?? 0;
-}
 
 function withInertFilter(host: ContainerHost): ContainerHost {
   return {

@@ -1,6 +1,5 @@
 /** The verdicts of the main job can fail. `test/long` has a bug for each of them, in both worlds. */
 import { expect, test } from 'vitest';
-import { runUmpire } from '../support/cli/command-line.ts';
 import { runMainJob } from '../support/cli/main-job.ts';
 
 test('half as a quorum refutes all three claims', async () => {
@@ -20,17 +19,6 @@ test.each([
   const job = await runMainJob(options);
   expect(Object.values(job.verdicts), job.output).toEqual(Array(3).fill('not-exercised'));
   expect(job.exitCode).toBe(exitCode);
-});
-
-test('no run that passed answers for a job whose violation is in a pattern', async () => {
-  const job = await runMainJob('--from-model --runs 1 --zoo quorum-rounded-up --world simulation');
-  expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
-  expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
-  for (const command of ['check', 'replay']) {
-    const again = await runUmpire(job.folder, [command, 'store/latest']);
-    expect(again.output).toContain('is in none of its stored runs');
-    expect(again.exitCode).toBe(64);
-  }
 });
 
 test('a budget that is too small names what it left out', async () => {

@@ -1,6 +1,6 @@
 /**
- * The namespace world. Its tests (test/namespace) run inside of network namespaces, which they are given here: as the
- * present user, and where that is root also as an ordinary one.
+ * The namespace world. Its tests (test/namespace) run inside of network namespaces, which they are given here: as an
+ * ordinary user. test/long runs them as root.
  */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
-import { typeScriptArguments } from '../support/cli/programs.ts';
 import { until } from '../support/harness/world-rig.ts';
+import { expectNamespaceTestsToPass } from '../support/process/namespace-tests.ts';
 
 const obstacle = whyNoNamespaces();
 if (obstacle !== undefined) {
@@ -47,35 +47,9 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
     for (const child of children.splice(0)) child.kill('SIGKILL');
   });
 
-  test.each(users)(
+  test.each(users.slice(-1))(
     '%s can run the tests of the namespace world',
-    async (_, prefix) => {
-      const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'namespace'];
-      const inside = [...typeScriptArguments, 'test/support/process/run-in-namespaces.ts'];
-      const [command = '', ...args] = [
-        ...prefix,
-        process.execPath,
-        ...inside,
-        process.execPath,
-        ...vitest,
-        // Without it, an ordinary user would have to write into node_modules.
-        ...['--configLoader', 'runner'],
-      ];
-      const child = spawn(command, args, {
-        stdio: ['ignore', 'pipe', 'pipe'],
-        env: cleanEnvironment(),
-      });
-      let output = '';
-      for (const stream of [child.stdout, child.stderr]) {
-        stream.on('data', (chunk: Buffer) => {
-          output += chunk.toString();
-        });
-      }
-      const code = await new Promise((ended) => child.once('close', ended));
-      expect(code, output).toBe(0);
-      // CI allows no skip here, and sees only the report of the outer run.
-      if (process.env.CI) expect(output).not.toMatch(/\d+ skipped/);
-    },
+    (_, prefix) => expectNamespaceTestsToPass(prefix),
     INNER_TIMEOUT_MS,
   );
 
@@ -142,14 +116,6 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
     await isGone(started);
   });
 });
-
-/** Vitest's own variables would confuse the inner run. */
-function cleanEnvironment(): NodeJS.ProcessEnv {
-  const own = Object.entries(process.env).filter(
-    ([name]) => !/^(VITEST|VITE|NODE_ENV|TEST)/.test(name),
-  );
-  return { ...Object.fromEntries(own), NO_COLOR: '1' };
-}
 
 function processesWith(mark: string): string[] {
   return readdirSync('/proc').filter((name) => {

@@ -7,7 +7,6 @@ import { type Finished, runDecided, runUmpire } from '../support/cli/command-lin
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-test-command-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const file = join(folder, 'umpire.ts');
 
 const umpire = (...argv: readonly string[]): Promise<Finished> => runUmpire(folder, argv);
 
@@ -30,20 +29,6 @@ test('its test passes', async () => {
   expect(sound.exitCode).toBe(0);
   const replayed = await decided('replay', 'store/latest');
   expect(replayed.output).toMatch(/0 of 1 violated\.$/m);
-});
-
-test('the bug that it offers is found; the stored run can be judged and replayed', async () => {
-  const text = readFileSync(file, 'utf8');
-  writeFileSync(file, text.replace('hasBug = false', 'hasBug = true'));
-  // A crash may come when no write is at risk. This plan has six.
-  const broken = await decided('test', ...short.with(-1, '15s'), '--nemesis', 'kill-all');
-  expect(broken.output).toContain('found by linearizability');
-  expect(broken.exitCode).toBe(1);
-  const checked = await umpire('check', 'store/latest');
-  expect(checked.output).toContain('checked again: still violation');
-  // The timing of real processes differs, so that the violation need not come back.
-  const replayed = await umpire('replay', 'store/latest', '--times', '1');
-  expect(replayed.output).toMatch(/RE-RUN in real processes .*: [01] of 1 violated/);
 });
 
 const mistakes: Readonly<Record<string, readonly [string, string]>> = {

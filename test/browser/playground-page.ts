@@ -1,0 +1,94 @@
+/** Opens the playground in Chromium for the tests of one suite. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect } from 'vitest';
+import { buildPlayground } from '../../src/playground/page.ts';
+import { launch } from './chromium.ts';
+
+const SIZE_MAX = 1_000_000;
+/** Then two frames: the umpire answers from its own thread. */
+export const HALF_A_SECOND = `(async () => {
+  for (let step = 0; step < 5; step++) document.getElementById('step').click();
+  for (let frame = 0; frame < 2; frame++) await new Promise((resolve) => requestAnimationFrame(resolve));
+})()`;
+export const looks = [
+  { colorScheme: 'light', viewport: { width: 1360, height: 850 } },
+  { colorScheme: 'dark', viewport: { width: 400, height: 850 } },
+] as const;
+
+export function usePlayground() {
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-playground-'));
+  const file = join(folder, 'index.html');
+  const address = pathToFileURL(file).href;
+  const complaints: string[] = [];
+  const pages = new Map<(typeof looks)[number], Page>();
+  let browser: Browser;
+
+  beforeAll(async () => {
+    const [html] = await Promise.all([
+      buildPlayground(),
+      launch().then((launched) => {
+        browser = launched;
+      }),
+    ]);
+    expect(html.length).toBeLessThan(SIZE_MAX);
+    writeFileSync(file, html);
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  async function open(fragment: string, look: (typeof looks)[number] = looks[0]): Promise<Page> {
+    complaints.length = 0;
+    const known = pages.get(look);
+    if (known !== undefined) {
+      // The page notices that its address has changed. It has not where a test runs a second time.
+      if (known.url() === address + fragment) await known.reload();
+      else await known.goto(address + fragment);
+      return known;
+    }
+    const context = await browser.newContext(look);
+    const page = await context.newPage();
+    page.on('console', (message) => complaints.push(message.text()));
+    page.on('pageerror', (error) => complaints.push(String(error)));
+    page.on('request', (request) => {
+      const url = request.url();
+      if (!url.startsWith(address) && !/^(data|blob):/.test(url)) complaints.push(url);
+    });
+    await page.goto(address + fragment);
+    await page.waitForSelector('html[data-ready]');
+    pages.set(look, page);
+    return page;
+  }
+
+  return { open, complaints, address, browser: () => browser };
+}
+
+/** Plays on, half a second of the match at a time, until the element's text matches. */
+export async function until(page: Page, selector: string, pattern: RegExp): Promise<void> {
+  const text = () => page.locator(selector).first().textContent();
+  for (let round = 0; round < 50 && !pattern.test((await text()) ?? ''); round++) {
+    await page.evaluate(HALF_A_SECOND);
+  }
+  expect(await text()).toMatch(pattern);
+}
+
+/** In every look the page has its width, and its colours differ. Then it looks as before. */
+export async function expectToFit(page: Page, look: (typeof looks)[number]): Promise<void> {
+  const others = looks.filter((one) => one !== look);
+  const colors = new Set<string>();
+  for (const { colorScheme, viewport } of [...others, look]) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize(viewport);
+    // Servers need some frames to move to their new places.
+    const overflow = 'document.documentElement.scrollWidth - innerWidth';
+    await expect.poll(() => page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
+    colors.add(await page.evaluate('getComputedStyle(document.body).backgroundColor'));
+  }
+  expect(colors.size).toBe(looks.length);
+}
