@@ -47,21 +47,18 @@ export function readSources(folders: readonly string[]): Source[] {
     .map((file) => ({ file, text: readFileSync(join(projectRoot, file), 'utf8') }));
 }
 
-function hashOf({ file, text }: Source): string {
-  return createHash('sha256').update(`${file}\n${text}`).digest('hex').slice(0, 8);
+/** The hash covers the place too, so that a mistyped id plants nothing. */
+export function mutantId({ source: { file, text }, kind, start, end }: Mutation): string {
+  const place = `${kind}-${start}-${end}`;
+  const hash = createHash('sha256').update(`${file}\n${place}\n${text}`).digest('hex');
+  return `${MUTANT_PREFIX}${hash.slice(0, 8)}-${place}`;
 }
 
-export function mutantId({ source, kind, start, end }: Mutation): string {
-  return `${MUTANT_PREFIX}${hashOf(source)}-${kind}-${start}-${end}`;
-}
-
-/** Returns undefined if the id is malformed, or if its file has changed since. */
+/** Returns undefined if the id is mistyped, or if its file has changed since. */
 export function mutationOf(id: string, sources: readonly Source[]): Mutation | undefined {
-  const [, hash, kind, from, to] = /^mutant-(\w+)-(negate|drop|shift)-(\d+)-(\d+)$/.exec(id) ?? [];
-  const source = sources.find((one) => hashOf(one) === hash);
-  const [start, end] = [Number(from), Number(to)];
-  if (source === undefined || start >= end || end > source.text.length) return undefined;
-  return { source, kind: kind as Mutation['kind'], start, end };
+  const [, , kind, from, to] = id.split('-');
+  const place = { kind: kind as Mutation['kind'], start: Number(from), end: Number(to) };
+  return sources.map((source) => ({ source, ...place })).find((one) => mutantId(one) === id);
 }
 
 export function patchOf({ source: { file, text }, kind, start, end }: Mutation): SourcePatch {

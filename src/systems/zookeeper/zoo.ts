@@ -154,7 +154,7 @@ function mutantEntry(id: string): ZooEntry {
     throw new HarnessError(
       'zoo-unknown',
       `The mutant ${id} fits no file of the sources.`,
-      'Check out the commit at which it was drawn; mutants.json names it.',
+      'Copy the id from mutants.json, and check out the commit that this file names.',
       'An id holds only while the text of its file stays the same.',
     );
   }

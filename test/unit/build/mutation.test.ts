@@ -41,5 +41,7 @@ test('an id plants the same mutant, until its file changes', () => {
   expect(patchOf(mutationOf(id, [source])).replacement).toBe('/* ≡ */ f(); ;');
   expect(mutationOf(id, [{ ...source, text: `${source.text} ` }])).toBeUndefined();
   expect(mutationOf(`${id}0`, [source])).toBeUndefined();
+  expect(mutationOf(id.replace('-13-', '-12-'), [source])).toBeUndefined();
+  expect(mutationOf(id.replace('drop', 'shift'), [source])).toBeUndefined();
   expect(() => zooEntries([id])).toThrow(/fits no file/);
 });
