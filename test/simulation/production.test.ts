@@ -51,6 +51,15 @@ test('a run that stalls before one of these faults is not exercised, and no othe
   expect([results[1].verdict, judgeMany(many).verdict]).toEqual(['pass', 'not-exercised']);
 });
 
+test('a fault whose operation is not in the plan has not struck where it should', () => {
+  const plan = boundPlan('pause', [0, 0]);
+  const { result } = simulate({ ...plan, faults: [{ ...plan.faults[0], during: 'c9', at: 500 }] });
+  expect([result.verdict, result.sentence]).toEqual([
+    'not-exercised',
+    expect.stringContaining('f1 (pause) waits for "c9", which is not an operation of the plan'),
+  ]);
+});
+
 /** The disk of a real world reports whether a fault has met the server. Here that takes each fault so long. */
 function meetingAfter(delaysMs) {
   return (world) => {

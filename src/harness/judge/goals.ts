@@ -71,7 +71,9 @@ export function goalsOf(
 function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
   const bound = plan.faults.filter(({ during }) => during !== undefined);
   if (bound.length === 0) return [];
-  const missed = bound.flatMap(({ id, kind }) => {
+  const missed = bound.flatMap(({ id, kind, during }) => {
+    if (!plan.clients.some(({ ops }) => ops.some((op) => op.id === during)))
+      return `${id} (${kind}) waits for "${during}", which is not an operation of the plan`;
     const record = faults.find((one) => one.id === id);
     if (record === undefined) return `${id} (${kind}) never began`;
     const why = record.verified === undefined ? record.evidence : record.whyUnmet;
