@@ -67,7 +67,11 @@ function lives(prng: Prng): Stage[] {
     life([READ_ALL, ...small(1)]),
     // The last write is flushed in the server's own thread.
     life(small(3)),
-    // The last write is flushed in another thread.
+    // Each way of flushing fails. No snapshot is due yet, which could meet the failure before the log does.
+    life(small(1), error, { bytes: 100 }),
+    life(small(1), error, { bytes: medium }),
+    life(small(1), failing('disk-full'), { bytes: 600_000 }),
+    // The last write is flushed in another thread. This loss of power also takes what the failures left only in the page cache.
     life([...small(1), write(medium)]),
     // Writes reach the end of the padding, and snapshots begin. The power fails in the middle of a burst.
     life(
@@ -77,10 +81,6 @@ function lives(prng: Prng): Stage[] {
     ),
     // The server starts from a large snapshot, and cuts its log when it stops.
     life([READ_ALL, ...times(3, pipeline(300, 100))], SIGTERM),
-    // Each way of flushing fails.
-    life(small(1), error, { bytes: 100 }),
-    life(small(1), error, { bytes: medium }),
-    life(small(1), failing('disk-full'), { bytes: 600_000 }),
     // All timers are late.
     { ops: [], strike: { kind: 'pause', heal: { after: 500 } }, end: READ_ALL },
   ];
