@@ -122,6 +122,8 @@ export interface SimulationKnobs {
   readonly lostPerMille: number;
   /** A server is often busy for up to so long, and then handles all its input in one turn. Absent: each event is a turn. */
   readonly busyMs?: number;
+  /** A connection carries so many bytes that its receiver has not read yet. Default: 256 kB. */
+  readonly windowBytes?: number;
 }
 
 export interface PlanKnobs {
@@ -204,6 +206,7 @@ const planSchema = object<Plan>({
       tornPerMille: perMille,
       lostPerMille: perMille,
       busyMs: millis.optional(),
+      windowBytes: count.optional(),
     }),
   }),
   clients: z.array(

@@ -56,6 +56,7 @@ export interface NetworkOptions {
   readonly seed: string;
   readonly latencyUs: readonly [number, number];
   readonly splitPerMille: number;
+  readonly windowBytes?: number | undefined;
   /** Called for each connection. The tap that it returns receives the bytes that both ends send. */
   readonly tap?: (dialler: string, acceptor: string, port: number) => ConnectionTap | undefined;
   readonly watch?: WatchSegment | undefined;
@@ -95,6 +96,7 @@ const PARTIAL_PER_MILLE = 500;
 export class Network {
   readonly queue: EventQueue;
   readonly watch: WatchSegment | undefined;
+  readonly windowBytes: number;
   readonly #options: NetworkOptions;
   readonly #machines = new Map<string, Machine>();
   /** By the names of both machines. */
@@ -109,6 +111,7 @@ export class Network {
   #nextPort = 32768;
 
   constructor(options: NetworkOptions) {
+    this.windowBytes = options.windowBytes ?? WINDOW_BYTES;
     this.#options = options;
     this.#breaks = prngStream(options.seed, 'breaks');
     this.queue = options.queue;
@@ -422,7 +425,7 @@ export class Socket {
     if (!this.isOpen) return;
     const chunks: Uint8Array[] = [];
     let sizeBytes = 0;
-    let room = WINDOW_BYTES - this.#unreadBytes;
+    let room = this.#network.windowBytes - this.#unreadBytes;
     while (room > 0) {
       const next = this.#output[0];
       if (next === undefined) break;

@@ -161,7 +161,7 @@ export class SimulationWorld implements DrivenWorld {
     this.#maxEvents = maxEvents;
     const { seed } = plan;
     const queue = new EventQueue();
-    const { networkLatencyMs, splitPerMille } = plan.knobs.simulation;
+    const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
     if ((isTapped || watch !== undefined) && system.decodeWire !== undefined) {
       const links = Object.keys(system.ports);
@@ -172,6 +172,7 @@ export class SimulationWorld implements DrivenWorld {
       seed,
       latencyUs: rangeUs(networkLatencyMs),
       splitPerMille,
+      windowBytes,
       tap: (...ends) => this.#tapped(...ends),
       watch: watch?.segment,
     });

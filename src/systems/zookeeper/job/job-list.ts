@@ -14,6 +14,7 @@ import { type Draw, type JobRequest, type ListedRun, seedOf } from './listed-run
 import { mixedPlan } from './mixed-plan.ts';
 import { ensembleRun, restartsRun } from './production-plans.ts';
 import { ruleRuns } from './protocol-plans.ts';
+import { rejoinRuns } from './rejoin-plans.ts';
 import { zabRuns } from './zab-plans.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
@@ -24,7 +25,7 @@ const SIMULATED_ZAB_RUNS = 16;
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
 
-/** Runs whose plans come from models, and the workloads `mixed`, `protocol` and `production`. On real servers these are all runs. */
+/** Runs whose plans come from models or aim at one situation. On real servers these are all runs. */
 export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
   const { isFromModel = false, maxRuns, nemesis } = request;
   const isSimulated = draw.world === 'simulation';
@@ -36,7 +37,7 @@ export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
   ].filter(({ plan }) => plan.faults.every(({ kind }) => nemesis.includes(kind)));
   if (isFromModel) return fromModels;
   const own = isSimulated
-    ? [...ruleRuns(draw), { plan: largeTreePlan(draw) }]
+    ? [...ruleRuns(draw), { plan: largeTreePlan(draw) }, ...rejoinRuns(draw, request)]
     : [restartsRun(draw, request), ensembleRun(draw, request)];
   return [{ plan: mixedPlan(draw, request) }, ...fromModels, ...own];
 }

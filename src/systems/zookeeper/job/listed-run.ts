@@ -39,10 +39,11 @@ const seedPrefixes = {
   grid: '00d',
   tree: '00e',
   production: '009',
+  rejoin: '008',
   protocol: '00f',
 } as const;
 
-/** No seed of a portfolio has two zeros and a letter after the dash. */
+/** No seed of a portfolio goes on after a dash and two zeros. */
 export function seedOf(seed: string, group: keyof typeof seedPrefixes, index: number): string {
   return `${seed}-${seedPrefixes[group]}${index.toString(16)}`;
 }

@@ -1,0 +1,36 @@
+/** The main job's plans in which several learners need a snapshot at once. */
+import { expect, test } from 'vitest';
+import { engine } from '../../src/cli/shared/systems/engine.ts';
+import { runSimulated } from '../../src/harness/index.ts';
+import { rejoinRuns } from '../../src/systems/zookeeper/job/rejoin-plans.ts';
+
+const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
+const plansOf = (...nemesis) => rejoinRuns(draw, { nemesis }).map(({ plan }) => plan);
+
+test.each([0, 1])('plan %i commits during snapshots, and cuts one of them off', (index) => {
+  const plan = plansOf('kill', 'partition-one')[index];
+  const settings = { now: () => 0, commit: null };
+  const { result, recording } = runSimulated(plan, engine.workloads.get('tree'), settings);
+  expect(result.verdict, result.sentence).toBe('pass');
+  const events = [...recording.events.values()].flat();
+  const timesOf = (name, own = recording.events.get(1)) =>
+    own.filter(({ act }) => act === name).map(({ time }) => time);
+  const transfers = timesOf('SnapshotInstalled').map((end) => ({
+    begin: timesOf('SyncReceived').findLast((time) => time < end),
+    end,
+  }));
+  const meanwhile = timesOf('ProposalCommitted', events).filter((time) =>
+    transfers.some(({ begin, end }) => begin < time && time < end),
+  );
+  expect(meanwhile.length).toBeGreaterThan(10);
+  const { applied } = result.faults.find(({ kind }) => kind === 'partition-one');
+  const begin = timesOf('SyncReceived').findLast((time) => time <= applied);
+  const end = timesOf('SnapshotInstalled').find((time) => time > begin);
+  expect(end - applied).toBeGreaterThan(0.5e9);
+});
+
+test('the plans have only the faults of the request', () => {
+  expect(plansOf('partition-one')).toEqual([]);
+  const kinds = plansOf('kill').flatMap(({ faults }) => faults.map(({ kind }) => kind));
+  expect([...new Set(kinds)]).toEqual(['kill']);
+});
