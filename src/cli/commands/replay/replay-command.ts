@@ -26,6 +26,7 @@ import { createRunDirectory, RunDirectory } from '../../../harness/store/store.t
 import { changedVersions } from '../../../harness/world/programs/versions.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
+import { isProduction } from '../../../systems/zookeeper/cluster.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
@@ -116,8 +117,9 @@ export async function replayCommand(
 }
 
 /** For a plan without a result. */
-function usualWorldOf({ running, file, system, faults }: Plan): RunResult['world'] {
+function usualWorldOf({ running, file, system, faults, cluster }: Plan): RunResult['world'] {
   if (running !== undefined) return 'running';
+  if (isProduction(cluster)) return 'process';
   const isReal = faults.some(({ kind }) => faultKinds.get(kind)?.isRealOnly);
   if (file === undefined && system === undefined && !isReal) return 'simulation';
   return worldOfProcesses();

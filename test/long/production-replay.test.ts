@@ -1,0 +1,16 @@
+/** A simulation has none of the runtime that a plan of the workload `production` tests. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { engine } from '../../src/cli/shared/systems/engine.ts';
+import { restartsRun } from '../../src/systems/zookeeper/job/production-plans.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { scratchFolder } from '../support/cli/releases.ts';
+
+test('such a plan is replayed on real servers, also without its result', async () => {
+  const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
+  const file = join(scratchFolder(), 'plan.json');
+  writeFileSync(file, JSON.stringify(restartsRun(draw, { nemesis: ['pause'] }).plan));
+  const { exitCode, output } = await runUmpire(scratchFolder(), ['replay', file]);
+  expect([exitCode, output]).toEqual([0, expect.stringContaining('RE-RUN in')]);
+});
