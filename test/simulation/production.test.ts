@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { engine } from '../../src/cli/shared/systems/engine.ts';
 import { runSimulated } from '../../src/harness/index.ts';
 import { judgeMany } from '../../src/harness/runner/many-runs.ts';
+import { runPlan } from '../../src/harness/runner/one-run.ts';
+import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import { ensembleRun, restartsRun } from '../../src/systems/zookeeper/job/production-plans.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
@@ -38,6 +40,18 @@ function boundPlan(kind, pausesMs) {
 test('a slow client gets all of these faults, long after the time limit', () => {
   const { result } = simulate(boundPlan('pause', [0, 15_000, 15_000, 15_000]));
   expect([result.verdict, result.faults.length], result.sentence).toEqual(['pass', 3]);
+});
+
+test('after the time limit, the status says what the run waits for', () => {
+  const plan = boundPlan('pause', [0, 15_000]);
+  const workload = engine.workloads.get('production');
+  const world = new SimulationWorld({ plan, system: workload.system });
+  const status = runPlan(plan, world, workload, { now: () => 0, commit: null }, () => {});
+  const awaited = [3, 10].map((seconds) => {
+    world.drive(() => world.nowNs() > seconds * 1e9);
+    return status().waitingFor;
+  });
+  expect(awaited).toEqual([undefined, 'the remaining faults']);
 });
 
 test('a run that stalls before one of these faults is not exercised, and no other run makes up for it', () => {
@@ -102,6 +116,8 @@ test('each fault begins with its operation, and the plan also passes in simulati
   const { plan } = restartsRun(draw, request, 'no FUSE');
   const { result, recording } = simulate(plan);
   expect(result.verdict, result.sentence).toBe('pass');
+  const stops = result.faults.map(({ evidence }) => evidence).slice(-3, -1);
+  expect(stops).toEqual(['server 1 dead', 'server 1 ended after SIGTERM']);
   const begunNs = (id) => recording.history.find(({ op }) => op === id).time;
   expect(result.faults.map(({ requested }) => requested)).toEqual(
     plan.faults.map(({ during, at = 0 }) => begunNs(during) + at * 1e6),

@@ -51,6 +51,8 @@ export type Expectation =
   | ({
       readonly probe: 'process';
       readonly state: 'running' | 'paused' | 'dead';
+      /** Present if the process was asked to end, and had so long for it. */
+      readonly graceMs?: number;
     } & Party)
   /** The wall clock differs by this offset, within the tolerance. The monotonic clock does not. */
   | ({ readonly probe: 'clock'; readonly offsetMs: number } & Party)

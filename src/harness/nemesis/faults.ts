@@ -120,7 +120,9 @@ function strikingProcesses(
   return {
     nodes: victims,
     injections: victims.map((node) => ({ action, node, ...grace })),
-    expectations: victims.map((node): Expectation => ({ probe: 'process', node, state: 'dead' })),
+    expectations: victims.map(
+      (node): Expectation => ({ probe: 'process', node, state: 'dead', ...grace }),
+    ),
   };
 }
 

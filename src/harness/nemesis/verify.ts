@@ -39,6 +39,8 @@ export function describe(expectation: Expectation): string {
     case 'member':
       return `server ${expectation.node} ${expectation.state} the cluster`;
     case 'process':
+      if (expectation.state === 'dead' && expectation.graceMs !== undefined)
+        return `${nameOf(expectation)} ended after SIGTERM`;
       return `${nameOf(expectation)} ${expectation.state}`;
     case 'clock':
       return `wall clock of ${nameOf(expectation)} off by ${expectation.offsetMs} ms`;

@@ -154,12 +154,17 @@ class Interpreter {
   status(): RunStatus {
     const { entries } = this.#recorder;
     return {
-      waitingFor:
-        this.#waitingFor ?? (this.#isHealing ? undefined : this.#nemesis.clock.waitingFor),
+      waitingFor: this.#waitingFor ?? (this.#isHealing ? undefined : this.#awaitedByNemesis()),
       operations: entries.filter(({ type }) => type === 'invoke').length,
       faults: this.#nemesis.open,
       leftMs: this.#leftMs(),
     };
+  }
+
+  #awaitedByNemesis(): string | undefined {
+    const { clock, hasMore } = this.#nemesis;
+    const isLate = hasMore && clock.nowNs() > this.#workloadNs[1];
+    return clock.waitingFor ?? (isLate ? 'the remaining faults' : undefined);
   }
 
   #leftMs(): number {

@@ -1,4 +1,5 @@
 /** `umpire coverage`: the lines of the cores that no simulated plan of the main job executes. */
+import { counted } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
 import {
   type CodeCoverage,
@@ -52,7 +53,7 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
   const runs = coverage.runs.length;
   const { missed } = sumOf(files);
   shell.print(
-    `\nThese ${missed} lines were never executed in ${runs} runs of seed ${request.seed}.`,
+    `\nThese ${missed} lines were never executed in ${counted(runs, 'run')} of seed ${request.seed}.`,
   );
   const folders = CORES.map((folder) => ({
     folder,

@@ -72,6 +72,9 @@ const cp: RunClaim = {
     `${count('linearizable')} operations, ${count('minorityAcks')} of ${count('minorityWrites')} writes`,
 };
 
+const withNoun = (digits: string, singular: string): string =>
+  `${digits} ${singular}${digits === '1' ? '' : 's'}`;
+
 const noSplitBrain: RunClaim = {
   checkers: ['one-leader-per-epoch', 'one-transaction-per-zxid', 'lonely-leaders'],
   anomaly: 'two-groups-served',
@@ -80,7 +83,7 @@ const noSplitBrain: RunClaim = {
     evenSplits: 'no ensemble was split evenly for as long as an election',
   },
   evidence: (count) =>
-    `${count('leaderChanges')} changes of leader and ${count('evenSplits')} even splits; ` +
+    `${withNoun(count('leaderChanges'), 'change')} of leader and ${withNoun(count('evenSplits'), 'even split')}; ` +
     `each of ${count('epochs')} epochs had one leader, made by a quorum`,
   share: (count) =>
     `${count('leaderChanges')} of the changes, ${count('evenSplits')} of the splits`,

@@ -42,7 +42,9 @@ export function checkLogAgreement(evidence: ServerEvidence): CheckResult {
   return findings.result(
     'log-agreement',
     'log entries',
-    'The logs of all servers agree entry by entry',
+    disks.length === 1
+      ? 'The only log that was read is in order'
+      : 'The logs of all servers agree entry by entry',
   );
 }
 

@@ -45,6 +45,12 @@ test('a whole job passes, and each sentence has its sums and its worlds', () => 
   expect(claims[2].sentence).toMatch(/1, 1, 2, 2 in simulation, and 1, 1 on real processes/);
 });
 
+test('one change of leader and one split are in the singular', () => {
+  const results = [sampleResult('process', { measures: { ...measures, leaderChanges: 1 } })];
+  const [, { sentence }] = judgeClaims({ results, worlds: ['process'] });
+  expect(sentence).toMatch(/^1 change of leader and 1 even split;/);
+});
+
 test.each([
   ['no write to a minority', without('minorityWrites'), [NOT, 'pass', 'pass'], NOT],
   ['no write of a majority', without('majorityAcks'), [NOT, 'pass', 'pass'], NOT],

@@ -61,6 +61,11 @@ const judge = (disks: ReadonlyMap<number, ServerDisk>) => {
   return new Map(results.map((result) => [result.checker, result]));
 };
 
+test('a single log is not said to agree with others', () => {
+  const { summary } = judge(new Map([[1, disk([txn])]])).get('log-agreement');
+  expect(summary).toMatch(/^The only log that was read is in order/);
+});
+
 describe('an entry that stands in a log twice', () => {
   const twice = new Map([1, 2, 3].map((node) => [node, disk([txn, txn])] as const));
 
