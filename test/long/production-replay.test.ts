@@ -13,4 +13,6 @@ test('such a plan is replayed on real servers, also without its result', async (
   writeFileSync(file, JSON.stringify(restartsRun(draw, { nemesis: ['pause'] }).plan));
   const { exitCode, output } = await runUmpire(scratchFolder(), ['replay', file]);
   expect([exitCode, output]).toEqual([0, expect.stringContaining('RE-RUN in')]);
+  const simulated = await runUmpire(scratchFolder(), ['replay', file, '--world', 'simulation']);
+  expect(simulated.output).toContain('A simulation tests only the core');
 });

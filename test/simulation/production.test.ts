@@ -117,7 +117,7 @@ test('each fault begins with its operation, and the plan also passes in simulati
   const { result, recording } = simulate(plan);
   expect(result.verdict, result.sentence).toBe('pass');
   const stops = result.faults.map(({ evidence }) => evidence).slice(-3, -1);
-  expect(stops).toEqual(['server 1 dead', 'server 1 ended after SIGTERM']);
+  expect(stops).toEqual(['server 1 dead', 'server 1 dead (planned as a clean stop)']);
   const begunNs = (id) => recording.history.find(({ op }) => op === id).time;
   expect(result.faults.map(({ requested }) => requested)).toEqual(
     plan.faults.map(({ during, at = 0 }) => begunNs(during) + at * 1e6),

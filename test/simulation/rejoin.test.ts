@@ -7,11 +7,13 @@ import { rejoinRuns } from '../../src/systems/zookeeper/job/rejoin-plans.ts';
 const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
 const plansOf = (...nemesis) => rejoinRuns(draw, { nemesis }).map(({ plan }) => plan);
 
-test.each([0, 1])('plan %i commits during snapshots, and cuts one of them off', (index) => {
+test.each([0, 1])('plan %i commits during snapshots, and stalls one of them', (index) => {
   const plan = plansOf('kill', 'partition-one')[index];
   const settings = { now: () => 0, commit: null };
   const { result, recording } = runSimulated(plan, engine.workloads.get('tree'), settings);
   expect(result.verdict, result.sentence).toBe('pass');
+  const joined = result.checks.find(({ checker }) => checker === 'joined-learners');
+  expect(joined.summary).toMatch(/^None was turned away while no fault was open/);
   const events = [...recording.events.values()].flat();
   const timesOf = (name, own = recording.events.get(1)) =>
     own.filter(({ act }) => act === name).map(({ time }) => time);

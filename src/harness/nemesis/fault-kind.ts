@@ -51,7 +51,7 @@ export type Expectation =
   | ({
       readonly probe: 'process';
       readonly state: 'running' | 'paused' | 'dead';
-      /** Present if the process was asked to end, and had so long for it. */
+      /** Present if the plan asks for a clean stop. The probe does not see how the process ended. */
       readonly graceMs?: number;
     } & Party)
   /** The wall clock differs by this offset, within the tolerance. The monotonic clock does not. */

@@ -40,7 +40,7 @@ export function describe(expectation: Expectation): string {
       return `server ${expectation.node} ${expectation.state} the cluster`;
     case 'process':
       if (expectation.state === 'dead' && expectation.graceMs !== undefined)
-        return `${nameOf(expectation)} ended after SIGTERM`;
+        return `${nameOf(expectation)} dead (planned as a clean stop)`;
       return `${nameOf(expectation)} ${expectation.state}`;
     case 'clock':
       return `wall clock of ${nameOf(expectation)} off by ${expectation.offsetMs} ms`;

@@ -58,7 +58,7 @@ function parsePlanFile(text: string, source: string): PlanFile {
     `${source} is not a plan: ${checked.problem}`,
     isOfOtherVersion
       ? `use Umpire ${umpireVersion}, which wrote it`
-      : 'name the plan.json of a run directory',
+      : 'correct it, or name the plan.json of a run directory',
   );
 }
 

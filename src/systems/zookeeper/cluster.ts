@@ -102,7 +102,7 @@ export function ensembleOf(cluster: ClusterSpec): EnsembleSpec {
     throw new HarnessError(
       'plan-foreign',
       `the plan is not one for ZooKeeper: cluster.${name} is ${value}`,
-      'name the plan.json of a run directory',
+      'correct it, or name the plan.json of a run directory',
     );
   }
   return cluster as EnsembleSpec;

@@ -9,7 +9,10 @@ export function declareReplay(program: Command, act: Act): void {
   output(program.command('replay'))
     .description('run a stored plan again; a simulation repeats exactly')
     .argument('[run]', 'run directory, plan.json, or the link of a match of the playground', LATEST)
-    .option('--world <name>', `${worldNames.join(', ')}; default: where it ran`)
+    .option(
+      '--world <name>',
+      `${worldNames.join(', ')}; default: where it ran, or one that fits a bare plan`,
+    )
     .option(
       '--times <count>',
       'how many times on real servers; default: 10 after a violation, else 1',

@@ -98,6 +98,10 @@ export async function replayCommand(
   if (world === 'simulation') {
     const kinds = faultKindsOf(workload.system);
     plan.faults.flatMap(({ kind }) => kinds.get(kind) ?? []).forEach(requireSimulated);
+    if (isProduction(plan.cluster))
+      shell.print(
+        'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.',
+      );
   }
   await requireInjectable(plan, world as WorldName, context);
   const name = `replay-${basename(resolve(path))}`;

@@ -71,7 +71,13 @@ export function checkJoinedLearners(evidence: Evidence): readonly CheckResult[] 
   }
   for (const [node, own] of events) judgeSilences(findings, evidence, node, own);
   if (findings.looked === 0) return [];
-  return [findings.result('joined-learners', 'servers that joined', 'Each stayed with its leader')];
+  return [
+    findings.result(
+      'joined-learners',
+      'servers that joined',
+      'None was turned away while no fault was open',
+    ),
+  ];
 }
 
 /** Without any fault, an established leader answers each server that has connected to it, also before NEWLEADER. */
