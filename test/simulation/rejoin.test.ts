@@ -17,10 +17,12 @@ test.each([0, 1])('plan %i commits during snapshots, and stalls one of them', (i
   const events = [...recording.events.values()].flat();
   const timesOf = (name, own = recording.events.get(1)) =>
     own.filter(({ act }) => act === name).map(({ time }) => time);
-  const transfers = timesOf('SnapshotInstalled').map((end) => ({
-    begin: timesOf('SyncReceived').findLast((time) => time < end),
-    end,
-  }));
+  const transfers = [...recording.events.values()].flatMap((own) =>
+    timesOf('SnapshotInstalled', own).map((end) => ({
+      begin: timesOf('SyncReceived', own).findLast((time) => time < end),
+      end,
+    })),
+  );
   const meanwhile = timesOf('ProposalCommitted', events).filter((time) =>
     transfers.some(({ begin, end }) => begin < time && time < end),
   );

@@ -21,6 +21,9 @@ const settings = {
   snapshotSizeFactor: -1,
   snapshotChunkBytes: 100,
   peerCreditBytes: 200,
+  // A learner hears nothing while it waits, so the snapshots of all others must fit into this limit.
+  tickTimeMs: 300,
+  initLimit: 10,
 };
 
 /** A snapshot of the small tree takes many round trips, and far less than `initLimit`. */
@@ -59,7 +62,7 @@ function faultsOf(prng: Prng, cutOff: FaultTarget): Omit<PlanFault, 'id' | 'para
     when: { act: 'SyncReceived', node: 1, nth: 1, withinMs: ROUND_MS },
     kind: 'partition-one',
     target: cutOff,
-    heal: { after: prng.int(1000, 5000) },
+    heal: { after: prng.int(2000, 6000) },
   };
   return [...kills, cut];
 }
