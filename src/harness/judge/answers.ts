@@ -86,23 +86,43 @@ function withoutRecoveries(
 }
 
 /**
- * Leaves out the operations that lost their connection, their session or their time in a planned outage. A system that
- * hangs after one still fails, by the operations that begin later.
+ * Leaves out the operations that lost their connection, their session or their time in a planned outage. For a client it lasts
+ * until its next answer. If none comes, it lasts for `patienceNs`, so a system that hangs still fails by later operations.
  */
 function withoutOutages(
   operations: readonly Operation[],
-  { system }: Workload,
+  workload: Workload,
   recording: Recording,
+  patienceNs: number,
 ): readonly Operation[] {
+  const { system } = workload;
   const isLost = ({ completion }: Operation): boolean =>
     ['timeout', ...(system.unansweredErrors ?? [])].includes(completion?.error ?? '');
   if (!operations.some(isLost)) return operations;
-  const outages = [...recording.events.values()].flatMap((events) =>
-    events.filter((event) => system.isPlannedOutage?.(event) === true),
-  );
+  const outages = [...recording.events.values()]
+    .flatMap((events) => events.filter((event) => system.isPlannedOutage?.(event) === true))
+    .flatMap(({ time }) => time ?? []);
+  const answered = operations.filter((operation) => isAnswered(operation, workload));
+  const endOf = (time: number, client: number | undefined): number => {
+    const next = answered.find(({ invoke }) => invoke.client === client && invoke.time > time);
+    return next?.invoke.time ?? time + patienceNs;
+  };
   const spansOutage = ({ invoke, completion }: Operation): boolean =>
-    outages.some(({ time = -1 }) => invoke.time <= time && time <= (completion?.time ?? 0));
+    outages.some(
+      (time) => time <= (completion?.time ?? 0) && invoke.time <= endOf(time, invoke.client),
+    );
   return operations.filter((operation) => !(isLost(operation) && spansOutage(operation)));
+}
+
+/** One event can take the connections of all operations that are under way, so together they are a single attempt. */
+function areLostTogether(operations: readonly Operation[], { system }: Workload): boolean {
+  const lastNs = operations.at(-1)?.invoke.time ?? 0;
+  return operations.every(
+    ({ completion }) =>
+      completion !== undefined &&
+      completion.time > lastNs &&
+      system.unansweredErrors?.includes(completion.error ?? '') === true,
+  );
 }
 
 /**
@@ -118,7 +138,8 @@ export function checkAnswers(
 ): readonly CheckResult[] {
   const phase = recoveryPhase(recording, askedMs);
   if (phase === undefined) return [];
-  const asked = withoutOutages(operationsAsked(recording, workload), workload, recording).filter(
+  const all = operationsAsked(recording, workload);
+  const asked = withoutOutages(all, workload, recording, 2 * phase.timeoutNs).filter(
     // Not the process: a client gets a new one when its old one ends.
     ({ invoke: { client, time } }) =>
       time >= phase.from && (client === undefined || !cutOff.includes(client)),
@@ -136,6 +157,7 @@ export function checkAnswers(
       first === undefined ||
       // One operation alone may wait for a session that must expire first.
       ofKind.length < 2 ||
+      areLostTogether(ofKind, workload) ||
       !isProven ||
       ofKind.some((operation) => isAnswered(operation, workload)) ||
       phase.until - first.time < 2 * phase.timeoutNs
