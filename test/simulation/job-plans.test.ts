@@ -7,6 +7,7 @@ import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { capRun } from '../../src/systems/zookeeper/job/cap-plans.ts';
+import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
 import { familiesOf, gridPlans } from '../../src/systems/zookeeper/job/job-list.ts';
 import { mixedPlan } from '../../src/systems/zookeeper/job/mixed-plan.ts';
 import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
@@ -111,4 +112,14 @@ test('the grid plans every kind of fault, and every family for each workload', (
   }
   const kinds = plans.flatMap(({ faults }) => faults.map(({ kind }) => kind));
   expect(new Set(['none', ...kinds])).toEqual(new Set(usualFaults));
+});
+
+test('the search for a planted bug gets all plans of the job, and then more', () => {
+  const asked = { ...request, seed: draw.seed };
+  const count = defaultPlanCount(asked, draw.workloads);
+  const plans = endlessPlans(asked, draw.workloads);
+  const seeds = Array.from({ length: count + 3 }, () => plans.next().value.seed);
+  const listed = [...gridPlans(asked, draw).map((planOf) => planOf()), mixedPlan(draw, asked)];
+  expect(seeds.slice(0, count)).toEqual(expect.arrayContaining(listed.map(({ seed }) => seed)));
+  expect(new Set(seeds).size).toBe(count + 3);
 });

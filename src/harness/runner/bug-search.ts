@@ -68,13 +68,15 @@ const ONE_RUN_MAX_MS = 900_000;
 
 /**
  * Stops after `maxRuns` runs or `budgetMs`. `bug`: undefined looks for a violation in the sources as they are. `earlier`: a
- * search of the same request that found nothing; its runs are not repeated. Rejects when the context's signal aborts.
+ * search of the same request that found nothing; its runs are not repeated. `plans`: by default the request's portfolio. Rejects when
+ * the context's signal aborts.
  */
 export async function searchBug(
   bug: string | undefined,
   request: Omit<RunRequest, 'zoo'>,
   context: RunContext,
   earlier?: BugSearch,
+  plans?: Iterable<Plan>,
 ): Promise<FoundBug> {
   const { budgetMs = 0, maxRuns = Number.POSITIVE_INFINITY } = request;
   const engine = await context.testbed.importEngine([]);
@@ -86,7 +88,7 @@ export async function searchBug(
   let noticed = earlier?.outcome === 'harness-error' ? earlier : undefined;
   let runs = 0;
   try {
-    for (const plan of portfolioPlans(request, workloads)) {
+    for (const plan of plans ?? portfolioPlans(request, workloads)) {
       if (runs >= maxRuns || performance.now() - startedMs >= budgetMs) break;
       runs++;
       if (runs <= (earlier?.runs ?? 0)) continue;

@@ -16,8 +16,8 @@ export function declareZoo(program: Command, act: Act): void {
       'plant each bug and look for it with the plans of the default job: an hour for all',
     )
     .argument('[ids...]', 'ids of bugs; see list')
-    .option('--budget <duration>', 'time limit for each bug', '60s')
-    .option('--runs <count>', 'how many runs for each bug at most', '200')
+    .option('--budget <duration>', 'time limit for each bug; default: none')
+    .option('--runs <count>', 'how many runs for each bug at most; default: all plans of the job')
     .option('--seed <hex>', 'random seed of the plans', '1')
     .option('--workload <names>', 'only these workloads; default: those of the default job')
     .option('--nemesis <names>', 'only these faults; default: all')

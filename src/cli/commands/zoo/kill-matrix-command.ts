@@ -14,6 +14,7 @@ import { type BugSearch, type FoundBug, searchBug } from '../../../harness/runne
 import { cores } from '../../../harness/runner/context.ts';
 import { keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
+import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
 import { needsRealServers, readZoo, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import {
@@ -29,8 +30,8 @@ import { needSources } from '../../shared/sources.ts';
 import { introductionOf, type MatrixRow, matrixPage } from './kill-matrix-page.ts';
 
 export interface KillMatrixOptions {
-  readonly budget: string;
-  readonly runs: string;
+  readonly budget?: string;
+  readonly runs?: string;
   readonly seed: string;
   readonly workload?: string;
   readonly nemesis?: string;
@@ -57,9 +58,15 @@ export async function killMatrixCommand(
   shell: Shell,
 ): Promise<number> {
   needSources('The kill matrix needs the sources, because it changes them.');
-  const budgetMs = parseDuration(options.budget, '--budget');
-  const maxRuns = parseCount(options.runs, '--runs', 1, 1_000_000);
   const seed = parseSeed(options.seed);
+  const budgetMs =
+    options.budget === undefined
+      ? Number.POSITIVE_INFINITY
+      : parseDuration(options.budget, '--budget');
+  const engine = await shell.testbed.importEngine([]);
+  const jobRuns = defaultPlanCount(defaultRequest(seed), engine.workloads);
+  const maxRuns =
+    options.runs === undefined ? jobRuns : parseCount(options.runs, '--runs', 1, 1_000_000);
   const named =
     options.workload === undefined
       ? undefined
@@ -99,9 +106,10 @@ export async function killMatrixCommand(
       // A campaign has other plans, which do not continue the earlier ones.
       const earlier = isResumed && !isCampaign ? rows[id] : undefined;
       const bug = id === CONTROL ? undefined : id;
+      const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
       const { plan: _, ...search }: FoundBug = isReal(id)
         ? await searchForReal([id], await realPlans(request, shell), shell)
-        : await searchBug(bug, request, shell, earlier);
+        : await searchBug(bug, request, shell, earlier, plans);
       const isNews = !isCampaign || search.outcome === 'violation';
       if (isNews || !(id in rows)) {
         const date = new Date().toISOString();
@@ -130,7 +138,7 @@ export async function killMatrixCommand(
     shell.print(`Interrupted. Go on with ${commandLine('zoo', '--resume')}.`);
     return ExitCode.interrupted;
   }
-  const exitCode = report({ rows, cost }, known, shell);
+  const exitCode = report({ rows, cost }, known, jobRuns, shell);
   // Of all bugs some are known to survive, and the page says why.
   const missed = ids.filter((id) => id !== CONTROL && rows[id]?.outcome !== 'violation');
   const found = ids.filter((id) => id !== CONTROL && !missed.includes(id));
@@ -151,7 +159,7 @@ function describeSearch(id: string, { outcome, runs, seconds, checkers }: BugSea
   return `${id === CONTROL ? '✓' : '✕'} ${id}: nothing found (${after})`;
 }
 
-/** The plans of the default job. */
+/** The request of the default job. */
 export const defaultRequest = (seed: string) => ({
   seed,
   workloads: [...workloads.keys()] as readonly string[],
@@ -166,7 +174,12 @@ export function readStored(file: string): Stored {
   return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
 }
 
-function report({ rows, cost }: Stored, known: readonly string[], shell: Shell): number {
+function report(
+  { rows, cost }: Stored,
+  known: readonly string[],
+  jobRuns: number,
+  shell: Shell,
+): number {
   const bugs = known.filter((id) => id !== CONTROL && id in rows);
   const found = bugs.filter((id) => rows[id]?.outcome === 'violation');
   const missing = known.filter((id) => !(id in rows));
@@ -185,6 +198,7 @@ function report({ rows, cost }: Stored, known: readonly string[], shell: Shell):
     const path = join(projectRoot, PAGE);
     const page = matrixPage([...readZoo().values()], rows, {
       machine,
+      jobRuns,
       cpuSeconds: cost && cost.cpuSeconds / Math.max(1, cost.runs),
       control,
     });

@@ -12,6 +12,8 @@ export interface MatrixRow extends BugSearch {
 
 interface Measured {
   readonly machine: string;
+  /** So many of the first runs are those of the default job. */
+  readonly jobRuns: number;
   /** Seconds of processor time that a run took on average; undefined if it was not measured. */
   readonly cpuSeconds?: number | undefined;
   /** The search without a bug. */
@@ -23,7 +25,10 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   ['model of ZAB', (name) => /conformance$|^tap-|^complaints$/.test(name)],
   [
     'logs, disks, trees',
-    (name) => /^(durab|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(name),
+    (name) =>
+      /^(durab|crash-points|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(
+        name,
+      ),
   ],
   [
     'client contract',
@@ -35,7 +40,7 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   [
     'progress',
     (name) =>
-      /^(answers|availability|servers-lived|session-expiry|kept-connections|lonely-leaders|joined-learners|accepted-clients|timely-service)$|-progress$/.test(
+      /^(answers|availability|servers-lived|session-expiry|kept-connections|lonely-leaders|joined-learners|accepted-clients|idle-servers|timely-service)$|-progress$/.test(
         name,
       ),
   ],
@@ -54,14 +59,12 @@ export function introductionOf(page: string): string {
   return `${introduction.trimEnd() || '# Kill matrix'}\n\n`;
 }
 
-/** The default job has at least so many of these plans. */
-const DEFAULT_RUNS = 100;
 const CAMPAIGN_SECONDS = 2 * 30 * 60;
 
 export function matrixPage(
   zoo: readonly ZooEntry[],
   rows: Readonly<Record<string, MatrixRow>>,
-  { machine, cpuSeconds, control }: Measured,
+  { machine, jobRuns, cpuSeconds, control }: Measured,
 ): string {
   const measured = zoo.flatMap((entry) => {
     const row = rows[entry.id];
@@ -75,7 +78,7 @@ export function matrixPage(
   const campaignRuns = Math.floor(CAMPAIGN_SECONDS / (cpuSeconds ?? 1));
   const isWithin = cpuSeconds !== undefined && found.every(({ row }) => row.runs <= campaignRuns);
   const time = isWithin ? ' within 30 minutes on two cores' : '';
-  const early = found.filter(({ row }) => row.runs <= DEFAULT_RUNS && row.campaign === undefined);
+  const early = found.filter(({ row }) => row.runs <= jobRuns && row.campaign === undefined);
   const dates = measured.map(({ row }) => row.date.slice(0, 10)).sort();
   const unfound = missed.map(({ row }) => row.runs);
   const commits = [...new Set(measured.map(({ row }) => row.commit ?? 'unknown'))];
@@ -89,7 +92,7 @@ export function matrixPage(
     `**${shareText(found.length, countable)} bugs were found${time}.**` +
       (harmless.length === 0 ? '' : ` ${harmless.length} more can do no harm.`),
     '',
-    `* ${shareText(early.length, countable)} were found within the first ${DEFAULT_RUNS} runs. The default job always does more runs than that.`,
+    `* ${shareText(early.length, countable)} were found within the ${jobRuns} plans of one default job.`,
     `* ${shareText(found.length - others.length, countable)} were found by such plans at all.`,
     ...others.map(
       ({ entry, row }) =>

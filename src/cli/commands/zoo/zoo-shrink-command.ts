@@ -6,6 +6,7 @@ import type { Plan } from '../../../harness/index.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { searchBug } from '../../../harness/runner/bug-search.ts';
 import { openPool } from '../../../harness/runner/context.ts';
+import { endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
@@ -47,6 +48,7 @@ export async function zooShrinkCommand(
       `Run ${commandLine('zoo')} first, or name bugs.`,
     );
   }
+  const { workloads } = await shell.testbed.importEngine([]);
   const rows: Row[] = [];
   for (const [index, id] of chosen.entries()) {
     shell.progress.update(`zoo shrink  ${index} of ${chosen.length} bugs done · ${id}`);
@@ -59,7 +61,8 @@ export async function zooShrinkCommand(
       const row = stored[id];
       const earlier = row && { ...row, outcome: 'missed' as const, runs: row.runs - 1 };
       const request = { ...defaultRequest(SEED), budgetMs: SEARCH_MS };
-      const { plan } = await searchBug(id, request, shell, earlier);
+      const plans = endlessPlans(defaultRequest(SEED), workloads);
+      const { plan } = await searchBug(id, request, shell, earlier, plans);
       if (plan === undefined) shell.progress.line(`✕ ${id}: no plan found it`);
       else rows.push(await shrink(id, plan, budgetMs, shell));
     } catch (error) {

@@ -24,16 +24,32 @@ function randomPlans(request: JobRequest, { workloads }: Draw): Generator<Plan, 
   return portfolioPlans(request, named);
 }
 
-/** The random plans come first, because they differ most. With `maxRuns`, there are so many of those and no others. */
+/** The job's plans and then, without end, those that a budget adds. The random plans come first, because they differ most. */
+export function* endlessPlans(
+  request: JobRequest,
+  workloads: Draw['workloads'],
+): Generator<Plan, never> {
+  const { aimed, grid, random } = simulatedList(request, drawOf(request, workloads));
+  for (let count = 0; count < PORTFOLIO_RUNS; count++) yield random.next().value;
+  for (const { plan } of aimed) yield plan;
+  for (const drawPlan of grid) yield drawPlan();
+  return yield* random;
+}
+
+export function defaultPlanCount(request: JobRequest, workloads: Draw['workloads']): number {
+  const { aimed, grid } = simulatedList(request, drawOf(request, workloads));
+  return PORTFOLIO_RUNS + aimed.length + grid.length;
+}
+
+/** The job's plans. With `maxRuns`, there are so many random plans and no others. */
 export function defaultPlans(request: JobRequest, workloads: Draw['workloads']): Plan[] {
-  const draw: Draw = { seed: request.seed, workloads, world: 'simulation' };
-  const take = (plans: Generator<Plan, never>, length: number): Plan[] =>
-    Array.from({ length }, () => plans.next().value);
-  if (request.maxRuns !== undefined) return take(randomPlans(request, draw), request.maxRuns);
-  const { aimed, grid, random } = simulatedList(request, draw);
-  return [
-    ...take(random, PORTFOLIO_RUNS),
-    ...aimed.map(({ plan }) => plan),
-    ...grid.map((drawPlan) => drawPlan()),
-  ];
+  const [plans, length] =
+    request.maxRuns === undefined
+      ? [endlessPlans(request, workloads), defaultPlanCount(request, workloads)]
+      : [randomPlans(request, drawOf(request, workloads)), request.maxRuns];
+  return Array.from({ length }, () => plans.next().value);
+}
+
+function drawOf({ seed }: JobRequest, workloads: Draw['workloads']): Draw {
+  return { seed, workloads, world: 'simulation' };
 }

@@ -34,10 +34,10 @@ test('the page names what found each bug, and what should find the others', () =
       }),
       [third]: row({}),
     },
-    { machine: 'a machine', control: row({ runs: 9 }) },
+    { machine: 'a machine', jobRuns: 222, control: row({ runs: 9 }) },
   );
   expect(page).toContain('**2 of 3 (66 %) bugs were found.**');
-  expect(page).toContain('1 of 3 (33 %) were found within the first 100 runs');
+  expect(page).toContain('1 of 3 (33 %) were found within the 222 plans of one default job');
   expect(page).toContain('found by a campaign of its own: `--workload tree --nodes 5`');
   expect(page).toContain('no violation in 9 runs');
   const lines = page.split('\n');
@@ -53,7 +53,7 @@ test('bugs that can do no harm are counted apart', () => {
   if (first === undefined || second === undefined) throw new Error('the zoo is empty');
   const harmless = { ...first, harmlessBecause: 'a later check refuses it' };
   const rows = { [first.id]: row({}), [second.id]: row({}) };
-  const about = { machine: 'a machine', control: undefined };
+  const about = { machine: 'a machine', jobRuns: 222, control: undefined };
   const page = matrixPage([harmless, second], rows, about);
   expect(page).toContain('**0 of 1 (0 %) bugs were found.** 1 more can do no harm.');
   expect(page).toContain('It does no harm: a later check refuses it');
@@ -61,7 +61,7 @@ test('bugs that can do no harm are counted apart', () => {
 
 test('the introduction stays when the page is written again', () => {
   const introduction = '# Kill matrix\n\nSome text.\n\n';
-  const generated = matrixPage([], {}, { machine: 'a machine', control: undefined });
+  const generated = matrixPage([], {}, { machine: 'a machine', jobRuns: 222, control: undefined });
   expect(introductionOf(introduction + generated)).toBe(introduction);
   expect(introductionOf(introduction)).toBe(introduction);
   expect(introductionOf('')).toBe('# Kill matrix\n\n');
