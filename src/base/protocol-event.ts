@@ -105,8 +105,11 @@ export interface ProtocolActs {
   MembersActivated: { version: string; voters: number[] };
   /** `successor` leads next without an election, because the members have changed. */
   RoleEnded: { role: RoleName; reason: string; successor?: number };
-  /** Once a tick, so that an observer can compare clocks. A stutter of every model. */
-  ClockTicked: Record<string, never>;
+  /**
+   * Once a tick, so that an observer can compare clocks. A stutter of every model. `held` is present if the server serves and has no
+   * client: the counts of all that it still keeps for clients and for unfinished work.
+   */
+  ClockTicked: { held?: Readonly<Record<string, number>> };
 }
 export type ProtocolAct = keyof ProtocolActs;
 

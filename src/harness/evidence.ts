@@ -3,6 +3,7 @@ import type { TracedEvent } from '../base/server-core.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Plan } from './plan/plan.ts';
 import type { FaultRecord } from './result.ts';
+import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
 
@@ -34,5 +35,7 @@ export interface Evidence {
   readonly wires?: WireRecording;
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
+  /** How simulated nodes would have started after a loss of power between two changes of their files. */
+  readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly faults?: readonly FaultRecord[];
 }

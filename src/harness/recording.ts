@@ -1,6 +1,7 @@
 /** Everything that a run observed. Running produces a recording, and judging reads nothing else. */
 import type { Evidence, SessionRecord, TimedEvent } from './evidence.ts';
 import type { FaultRecord } from './result.ts';
+import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
 import type { OutputLine } from './world/timed-output.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
@@ -29,6 +30,8 @@ export interface Recording {
   readonly exits: readonly ServerExit[];
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
+  /** How simulated nodes would have started after a loss of power between two changes of their files. */
+  readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly logs: ReadonlyMap<number, readonly string[]>;
   /** The lines that the nodes printed, with their times; bounded. */
   readonly output?: readonly OutputLine[];

@@ -272,6 +272,8 @@ export interface System {
    * kept with the event. Made anew for each run.
    */
   readonly readsDurableStates?: () => (event: TracedEvent, files: () => DurableFiles) => unknown;
+  /** Simulated nodes are also started on what a loss of power would leave after a change of their files: `Evidence.crashPoints`. */
+  readonly hasTrialStarts?: true;
   /** Decodes what passes between nodes, and between clients and nodes. */
   readonly decodeWire?: DecodeWire;
   /** Adds evidence from the files of the nodes. */

@@ -112,6 +112,7 @@ export function judge(
     events,
     faults,
     logRecords: recording.logRecords,
+    crashPoints: recording.crashPoints,
     ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires }),
   };

@@ -628,6 +628,7 @@ class Interpreter {
         unavailable: this.#unavailable,
         exits: world.exits(),
         logRecords: world.logRecords,
+        crashPoints: world.crashPoints,
         logs: new Map(this.#nodes.map((sid) => [sid, world.logs(sid)] as const)),
         ...(world.output === undefined ? {} : { output: world.output.lines() }),
         problems: this.#problems,

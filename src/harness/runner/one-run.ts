@@ -76,7 +76,9 @@ export function runSimulated(
   settings: SimulatedSettings,
 ): RunOutcome {
   const startedMs = settings.now();
-  const { simulation, world } = simulated(plan, workload, settings);
+  // A caller that makes the servers may count or watch them, so it gets only those of the run.
+  const hasTrialStarts = workload.system.hasTrialStarts && settings.makeServer === undefined;
+  const { simulation, world } = simulated(plan, workload, settings, hasTrialStarts);
   let outcome: RunOutcome | undefined;
   runPlan(plan, world, workload, settings, (ended) => {
     outcome = ended;
@@ -107,10 +109,12 @@ function simulated(
   plan: Plan,
   { system }: Workload,
   { makeServer, maxEvents, watch, wrap }: SimulatedSettings,
+  hasTrialStarts = false,
 ) {
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
-    system.simulation?.(plan) ?? new SimulationWorld({ plan, system, makeServer, watch, ...limit });
+    system.simulation?.(plan) ??
+    new SimulationWorld({ plan, system, makeServer, watch, hasTrialStarts, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
   return { simulation, world };
 }

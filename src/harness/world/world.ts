@@ -6,6 +6,7 @@
 
 import type { TracedEvent } from '../../base/server-core.ts';
 import type { Host, Program, ProgramOutcome, SessionView } from '../../program/program.ts';
+import type { CrashPoint } from './crash-point.ts';
 import type { LogRecord } from './log-record.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { Operator } from './operator.ts';
@@ -289,6 +290,8 @@ export interface World {
   broken?(): string | undefined;
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
+  /** In simulation, if the system asks for them. */
+  readonly crashPoints?: readonly CrashPoint[] | undefined;
   /** Lines that servers logged at `warn` or above, newest last, bounded. */
   logs(node: number): readonly string[];
   /** The lines that the nodes print. The report shows them beside the timeline. */

@@ -8,6 +8,7 @@ import { formatHex, ZXID_NONE } from '../../base/zxid.ts';
 import type { Acl } from '../../wire/client.ts';
 import { ClientPort } from './clients/client-port.ts';
 import type { ServerConfig } from './context/config.ts';
+import type { Holdings } from './context/holdings.ts';
 import { type Host, noHost } from './context/host.ts';
 import { Listener, type ServerEffect, type ServerEvent } from './context/seam.ts';
 import { ServerContext } from './context/server-context.ts';
@@ -90,15 +91,17 @@ export class Server implements Core<ServerEvent, ServerEffect>, WordTarget {
     context.enter(event.now, event.wallMs, effects);
     clientPort.listen();
     this.#boot(this.#life);
-    if (this.config.isTraced) this.#tickClock(context);
+    if (this.config.isTraced) this.#tickClock(this.#life);
     context.leave();
   }
 
   /** Traces the clock once a tick, in every role, so that an observer can compare the clocks of servers. */
-  #tickClock(context: ServerContext): void {
+  #tickClock(life: Life): void {
+    const { context, clientPort } = life;
     context.setTimer('clock-tick', this.config.tickTimeMs, () => {
-      context.trace('ClockTicked', {});
-      this.#tickClock(context);
+      const isIdle = clientPort.isServing && clientPort.connections.size === 0;
+      context.trace('ClockTicked', isIdle ? { held: heldIn(life) } : {});
+      this.#tickClock(life);
     });
   }
 
@@ -281,6 +284,17 @@ export class Server implements Core<ServerEvent, ServerEffect>, WordTarget {
       startedMs: life?.startedMs ?? 0,
     });
   }
+}
+
+function heldIn({ context, replica, clientPort, peer, standalone }: Life): Holdings {
+  const all = {
+    ...context.holdings,
+    ...replica.storage.holdings,
+    ...clientPort.holdings,
+    ...(peer ?? standalone)?.holdings,
+    'views of the tree': Number(replica.database.tree.isViewOpen),
+  };
+  return Object.fromEntries(Object.entries(all).filter(([, count]) => count !== 0));
 }
 
 /** The configuration as it would be read from the files now. */

@@ -9,10 +9,12 @@ import { contractOptions, suspectLog } from './contract-evidence.ts';
 import type { Evidence } from './evidence.ts';
 import { checkModelledEvents } from './modelled-events.ts';
 import { checkComplaints } from './server-checks/complaints.ts';
+import { checkCrashPoints } from './server-checks/crash-points.ts';
 import { checkEndedSessions } from './server-checks/ended-sessions.ts';
 import { checkKeptConnections, checkLonelyLeaders } from './server-checks/exact-time.ts';
 import { checkExceptions } from './server-checks/exceptions.ts';
 import { checkGrantedTimeouts } from './server-checks/granted-timeouts.ts';
+import { checkIdleServers } from './server-checks/idle-servers.ts';
 import { checkServers } from './server-checks/index.ts';
 import { checkMinorityWrites } from './server-checks/minority-writes.ts';
 import { checkResumedSessions, promisesResumedSessions } from './server-checks/resumed-sessions.ts';
@@ -99,6 +101,13 @@ const protocolCheckers: readonly Checker<Evidence>[] = [
     check: checkUndamagedFiles,
   },
   {
+    name: 'crash-points',
+    promise:
+      'after a loss of power between two changes of its files, a server starts with all that was committed: in simulation',
+    layer: 'disk',
+    check: checkCrashPoints,
+  },
+  {
     name: 'conformance',
     promise: 'every event of the servers is explained by the model of ZAB',
     layer: 'protocol',
@@ -167,6 +176,12 @@ const timeCheckers: readonly Checker<Evidence>[] = [
     promise: 'after the heal no client loses its connection: in simulation',
     layer: 'progress',
     check: checkKeptConnections,
+  },
+  {
+    name: 'idle-servers',
+    promise: 'a server without clients and work keeps no request, watch or proposal: in simulation',
+    layer: 'progress',
+    check: checkIdleServers,
   },
 ];
 

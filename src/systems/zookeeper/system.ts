@@ -116,6 +116,7 @@ export const zookeeper: AnsweringSystem = {
   needsMajority: true,
   hasObservers: true,
   readsDurableStates,
+  hasTrialStarts: true,
   causes: serverCheckers,
   checkers: zookeeperCheckers,
   goals: zookeeperGoals,

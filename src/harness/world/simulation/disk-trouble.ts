@@ -26,6 +26,8 @@ const MAX_COPIES = 8;
 export class DiskTrouble {
   /** The files read differently after the last damage than before it. */
   isDamaged = false;
+  /** Files were damaged at some time of the run. */
+  wasDamaged = false;
   readonly #node: TroubledNode;
   /** The files before the damage, until its fault has ended. */
   #undamaged: ServerFiles | undefined;
@@ -111,6 +113,7 @@ export class DiskTrouble {
     const damage = chooseDamage(kind, new Map(exposed), seed, pathPart);
     this.isDamaged = false;
     if (damage === undefined) return;
+    this.wasDamaged = true;
     if (damage.kind === 'wipe') disk.replaceFiles(root, new Map());
     else if (damage.kind === 'older') disk.replaceFiles(root, this.#copies[0] ?? before);
     else {

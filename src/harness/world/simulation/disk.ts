@@ -11,7 +11,13 @@
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
 import { Crash, type LossChances } from '../disk/crash-model.ts';
-import { type DiskFailure, type DurableFile, type DurableFiles, REMOVED_FILES } from '../world.ts';
+import {
+  type DiskFailure,
+  type DurableFile,
+  type DurableFiles,
+  REMOVED_FILES,
+  type ServerFiles,
+} from '../world.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
 import { SimulatedFile } from './simulated-file.ts';
 
@@ -33,6 +39,13 @@ export interface DiskOptions {
   /** Range of a flush, microseconds; everything else costs a fraction of it. */
   readonly flushLatencyUs: readonly [number, number];
   readonly chances: LossChances;
+  /**
+   * Called when a file was created, renamed, removed or shortened. During the call, `filesBelow` returns what a loss of power
+   * leaves if this change alone survives of all that was not flushed.
+   */
+  readonly onChange?:
+    | ((request: FileRequest, filesBelow: (root: string) => ServerFiles) => void)
+    | undefined;
 }
 
 /** Range in microseconds of what only touches the page cache. */
@@ -163,7 +176,7 @@ export class SimulatedDisk {
       const file = new SimulatedFile();
       file.append(bytes);
       file.flush();
-      this.#list(directoryOf(`${root}/${name}`));
+      this.#makeDirectory(directoryOf(`${root}/${name}`));
       this.#names.set(`${root}/${name}`, file);
     }
     this.#durableNames = new Map(this.#names);
@@ -216,7 +229,7 @@ export class SimulatedDisk {
 
   #carryOut(request: FileRequest): FileResult {
     if (request.kind === 'list') return this.#list(request.path);
-    if (request.kind === 'create') return this.#create(request.path);
+    if (request.kind === 'create') return this.#create(request);
     if (request.kind === 'flush-directory') return this.#flushDirectory(request.path);
     const file = this.#names.get(request.path);
     if (file === undefined) return failure('not-found', request.path);
@@ -235,26 +248,29 @@ export class SimulatedDisk {
         file.flush();
         return done;
       case 'truncate':
-        file.truncate(request.sizeBytes);
-        return done;
+        return this.#truncate(request, file, request.sizeBytes);
       case 'rename':
         if (!this.#directories.has(directoryOf(request.to))) {
           return failure('not-found', request.to);
         }
-        return this.#change({ kind: 'rename', path: request.path, to: request.to, file });
+        return this.#change(request, { kind: 'rename', path: request.path, to: request.to, file });
       case 'unlink':
         this.#removed.set(request.path, file);
-        return this.#change({ kind: 'unlink', path: request.path });
+        return this.#change(request, { kind: 'unlink', path: request.path });
     }
   }
 
-  #list(path: string): FileResult {
+  #makeDirectory(path: string): void {
     for (let at = path; at.length > 1; at = directoryOf(at)) {
       if (this.#directories.has(at)) break;
       this.#directories.add(at);
       // The machine came with the directories at the top.
       if (directoryOf(at) !== '') this.#newDirectories.add(at);
     }
+  }
+
+  #list(path: string): FileResult {
+    this.#makeDirectory(path);
     const names: string[] = [];
     for (const other of [...this.#names.keys(), ...this.#directories]) {
       if (other !== path && directoryOf(other) === path) names.push(other.slice(path.length + 1));
@@ -262,19 +278,34 @@ export class SimulatedDisk {
     return { ok: true, names: names.sort(compare) };
   }
 
-  #create(path: string): FileResult {
+  #create(request: FileRequest): FileResult {
+    const { path } = request;
     if (!this.#directories.has(directoryOf(path))) return failure('not-found', path);
     const existing = this.#names.get(path);
     if (existing === undefined) {
-      return this.#change({ kind: 'link', path, file: new SimulatedFile() });
+      return this.#change(request, { kind: 'link', path, file: new SimulatedFile() });
     }
-    existing.truncate(0);
+    return this.#truncate(request, existing, 0);
+  }
+
+  #truncate(request: FileRequest, file: SimulatedFile, sizeBytes: number): FileResult {
+    file.truncate(sizeBytes);
+    if (sizeBytes < file.durable.sizeBytes) {
+      this.#options.onChange?.(request, (root) =>
+        flushedBelow(root, this.#durableNames, (one) => (one === file ? sizeBytes : Infinity)),
+      );
+    }
     return done;
   }
 
-  #change(change: NameChange): FileResult {
+  #change(request: FileRequest, change: NameChange): FileResult {
     applyChange(this.#names, change);
     this.#changes.push(change);
+    this.#options.onChange?.(request, (root) => {
+      const names = new Map(this.#durableNames);
+      applyChange(names, change);
+      return flushedBelow(root, names, () => Infinity);
+    });
     return done;
   }
 
@@ -306,6 +337,21 @@ function directoryOf(path: string): string {
 
 function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
+}
+
+/** The flushed bytes of the files below `root`, by relative name. */
+function flushedBelow(
+  root: string,
+  names: ReadonlyMap<string, SimulatedFile>,
+  maxBytesOf: (file: SimulatedFile) => number,
+): ServerFiles {
+  const below = [...names].filter(([path]) => path.startsWith(`${root}/`));
+  return new Map(
+    below.map(([path, file]) => [
+      path.slice(root.length + 1),
+      file.durable.read(0, maxBytesOf(file)),
+    ]),
+  );
 }
 
 function applyChange(names: Map<string, SimulatedFile>, change: NameChange): void {

@@ -10,6 +10,7 @@ import { HarnessError } from '../../harness-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { MakeServer, NodeAddress, System, TextQuestions } from '../../system.ts';
 import { ClientFaults } from '../client-faults.ts';
+import type { CrashPoint } from '../crash-point.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { Operator } from '../operator.ts';
 import {
@@ -31,6 +32,7 @@ import type {
   WorldClient,
 } from '../world.ts';
 import { ClientHost } from './client-host.ts';
+import { CrashPoints } from './crash-points.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
 import { DiskTrouble } from './disk-trouble.ts';
@@ -40,6 +42,7 @@ import { type Machine, Network, type WatchSegment } from './network.ts';
 import { type ServerClock, ServerHost } from './server-host.ts';
 import { simulatedOperator } from './simulated-operator.ts';
 import { TraceHash } from './trace-hash.ts';
+import type { Trial } from './trial-start.ts';
 
 export interface SimulationOptions {
   readonly plan: Plan;
@@ -48,6 +51,8 @@ export interface SimulationOptions {
   readonly makeServer?: MakeServer | undefined;
   /** A run that takes more queue entries than this is a runaway. */
   readonly maxEvents?: number;
+  /** Fills `crashPoints`; costs time, and changes nothing. */
+  readonly hasTrialStarts?: boolean;
   /** Decodes what passes on the simulated wires; costs time, and changes nothing. */
   readonly isTapped?: boolean;
   /** Follows what passes on the simulated wires as it happens. Changes nothing either. */
@@ -110,6 +115,7 @@ export class SimulationWorld implements DrivenWorld {
   readonly #makeServer: MakeServer;
   readonly #questions: TextQuestions;
   readonly logRecords: LogRecord[] = [];
+  readonly #crashPoints: CrashPoints | undefined;
   readonly #addresses: readonly NodeAddress[];
   readonly #clientPort: number;
   readonly #maxEvents: number;
@@ -161,6 +167,7 @@ export class SimulationWorld implements DrivenWorld {
     this.#maxEvents = maxEvents;
     const { seed } = plan;
     const queue = new EventQueue();
+    if (options.hasTrialStarts === true) this.#crashPoints = new CrashPoints(queue, DATA_DIR);
     const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
     if ((isTapped || watch !== undefined) && system.decodeWire !== undefined) {
@@ -194,6 +201,7 @@ export class SimulationWorld implements DrivenWorld {
       prng: prngStream(seed, `disk/${sid}`),
       flushLatencyUs: rangeUs(knobs.simulation.diskLatencyMs),
       chances: knobs.simulation,
+      onChange: this.#crashPoints?.watch(sid, () => this.#trialOf(sid)),
     });
     this.#nodes.set(sid, {
       sid,
@@ -210,6 +218,17 @@ export class SimulationWorld implements DrivenWorld {
       firstEvent: undefined,
       lastEvent: undefined,
     });
+  }
+
+  /** A node need not start from files that a fault has damaged. */
+  #trialOf(sid: number): Omit<Trial, 'root' | 'files'> | undefined {
+    if (this.#node(sid).trouble.wasDamaged) return undefined;
+    const wallMs = EPOCH_MS + Math.floor(this.#stage.queue.nowUs / 1000);
+    return { core: this.#makeServer(this.#configure(sid)), seed: this.#plan.seed, wallMs };
+  }
+
+  get crashPoints(): readonly CrashPoint[] | undefined {
+    return this.#crashPoints?.tried;
   }
 
   get operator(): Operator {

@@ -8,6 +8,7 @@ import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
 import { textOfBytes } from '../../../base/latin1.ts';
 import type { TransientMap } from '../../../base/transient-map.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { Listener } from '../context/seam.ts';
 import type { ServerMetrics } from '../context/server-metrics.ts';
 import { thresholdsOf } from '../context/thresholds.ts';
@@ -88,6 +89,10 @@ export class ClientPort {
   }
   get outstandingCount(): number {
     return this.#local.waitingCount;
+  }
+
+  get holdings(): Holdings {
+    return { ...this.#table.holdings, ...this.#local.holdings };
   }
 
   listen(): void {

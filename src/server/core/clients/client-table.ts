@@ -2,10 +2,12 @@
  * The open connections of clients, with their watches. All output passes this table, and every connection ends here.
  * Upstream: ServerCnxnFactory.
  */
+
 import type { ConnectionId } from '../../../base/core.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { ServerMetrics } from '../context/server-metrics.ts';
 import { WatchManager } from '../watch/watch-manager.ts';
 import type { ClientConnection } from './client-connection.ts';
@@ -27,6 +29,15 @@ export class ClientTable {
     this.#metrics = context.metrics;
     this.#limits = new ConnectionLimits(context);
     this.throttled = new ThrottledConnections(context);
+  }
+
+  get holdings(): Holdings {
+    return {
+      ...this.watches.holdings,
+      ...this.#limits.holdings,
+      'connections of sessions': this.bySession.size,
+      'throttled connections': this.throttled.size,
+    };
   }
 
   /** Closes the connection and returns false if there are too many. */

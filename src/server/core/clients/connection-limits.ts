@@ -5,6 +5,7 @@
  */
 
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { ClientConnection } from './client-connection.ts';
 
 export class ConnectionLimits {
@@ -14,6 +15,10 @@ export class ConnectionLimits {
 
   constructor(context: CoreContext) {
     this.#context = context;
+  }
+
+  get holdings(): Holdings {
+    return { 'counted connections': this.#count, 'counted addresses': this.#byAddress.size };
   }
 
   /** Counts a connection. Returns false if it must be refused, because there are too many. */

@@ -3,6 +3,7 @@
  * complete. A timer may fire late, because the process was paused or busy. Then waiting input is handled
  * first, before the timer may expire a session or end the role of a leader.
  */
+
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionId, Effects } from '../../../base/core.ts';
 import type { FileEvent, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
@@ -17,6 +18,7 @@ import { TransientMap } from '../../../base/transient-map.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import type { ServerConfig } from './config.ts';
 import type { CoreContext, TraceArgs } from './context.ts';
+import type { Holdings } from './holdings.ts';
 import type { CommandAnswer, LogLevel, ServerEffect } from './seam.ts';
 import { ServerMetrics } from './server-metrics.ts';
 
@@ -66,6 +68,10 @@ export class ServerContext implements CoreContext {
   leave(): void {
     this.#finishStep();
     this.#effects = undefined;
+  }
+
+  get holdings(): Holdings {
+    return { 'open file operations': this.#files.size };
   }
 
   now(): number {

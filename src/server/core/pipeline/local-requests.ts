@@ -8,6 +8,7 @@
 
 import type { ConnectionId } from '../../../base/core.ts';
 import type { ThrottlingSettings } from '../context/config.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { SessionMap } from '../context/session-map.ts';
 import type { Thresholds } from '../context/thresholds.ts';
 import { isListRead, type Request } from './request.ts';
@@ -79,6 +80,15 @@ export class LocalRequests {
     return (
       this.#lists.size > 0 && (this.#lists.get(sessionId) ?? 0) >= this.#thresholds.waitingLists
     );
+  }
+
+  get holdings(): Holdings {
+    return {
+      'waiting requests': this.#count,
+      'bytes of waiting requests': this.#sizeBytes,
+      'queues of sessions': this.#sessions.size,
+      'sessions with waiting lists': this.#lists.size,
+    };
   }
 
   /** Bytes of the waiting requests that are larger than this. */

@@ -12,6 +12,7 @@
 import { TransientMap } from '../../../base/transient-map.ts';
 import type { Acl } from '../../../wire/client.ts';
 import type { NodeSums } from '../../../wire/txn.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { SessionMap } from '../context/session-map.ts';
 import type { Database } from '../tree/database.ts';
 import type { FutureStat } from '../tree/future-stat.ts';
@@ -57,6 +58,14 @@ export class OutstandingChanges {
 
   get count(): number {
     return this.#queue.length - this.#head;
+  }
+
+  get holdings(): Holdings {
+    return {
+      'pending changes': this.count,
+      'nodes with pending changes': this.#newest.size,
+      'owners of pending nodes': this.#owners.size,
+    };
   }
 
   /** The digest of the tree once all of this is applied. */

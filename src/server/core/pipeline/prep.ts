@@ -4,6 +4,7 @@
  * transaction with a zxid of its own, so that all servers answer and count alike.
  * Upstream: PrepRequestProcessor.
  */
+
 import type { Zxid } from '../../../base/zxid.ts';
 import { CreateSessionTxn, OpCode, ReconfigRequest } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
@@ -15,6 +16,7 @@ import {
   type TxnBody,
 } from '../../../wire/txn.ts';
 import { asSuperUser } from '../access/acl.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { Database } from '../tree/database.ts';
 import { stampOf } from '../tree/future-stat.ts';
 import { type Decision, decide, type RequestContext, recordDeletions } from './decide.ts';
@@ -82,6 +84,10 @@ export class Prep {
   /** Pending changes of nodes that are decided and not applied. */
   get outstandingCount(): number {
     return this.#changes.count;
+  }
+
+  get holdings(): Holdings {
+    return { ...this.#changes.holdings, 'closing sessions': this.#closing.size };
   }
 
   /** Returns a node as it will be when all decided transactions are applied. */

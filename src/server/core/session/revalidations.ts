@@ -2,11 +2,17 @@
  * The sessions of reconnecting clients, for which a learner asks the leader whether they still live.
  * Upstream: Learner.validateSession, LearnerZooKeeperServer.
  */
+
 import { encode, JuteReader } from '../../../wire/jute.ts';
 import { RevalidateRequest } from '../../../wire/quorum.ts';
+import type { Holdings } from '../context/holdings.ts';
 
 export class Revalidations {
   readonly #waiting = new Map<bigint, Array<(isValid: boolean) => void>>();
+
+  get holdings(): Holdings {
+    return { 'open revalidations': this.#waiting.size };
+  }
 
   /** Returns the data of the REVALIDATE packet to send. `done` gets the leader's answer. */
   ask(sessionId: bigint, timeoutMs: number, done: (isValid: boolean) => void): Uint8Array {

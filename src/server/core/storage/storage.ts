@@ -8,10 +8,12 @@
  * those operations never run, and the new sequence begins when the disk is idle.
  * Upstream: FileTxnSnapLog, ZKDatabase.
  */
+
 import { assert } from '../../../base/assert.ts';
 import { formatHex, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
 import { maxRecordSizeBytes } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { canHeal } from '../quorum/can-heal.ts';
 import { readCommitted, writeCommitted } from './committed-file.ts';
 import type { CommittedTxn } from './committed-log.ts';
@@ -105,6 +107,10 @@ export class Storage {
   }
   get isSnapshotting(): boolean {
     return this.#isSnapshotting;
+  }
+
+  get holdings(): Holdings {
+    return { ...this.#log.holdings, 'unfinished snapshots': Number(this.#isSnapshotting) };
   }
 
   /** Forgets what is not durable and drops all callbacks; only `recover` may follow. */

@@ -25,6 +25,7 @@ import {
   writeLogSeal,
 } from '../../../wire/storage.ts';
 import type { ServerConfig } from '../context/config.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { type Thresholds, thresholdsOf } from '../context/thresholds.ts';
 import { logDraftName, logName } from './directory.ts';
 import { type Disk, DiskError, flushFile, must, replaceFile, type Sequence } from './disk.ts';
@@ -57,6 +58,9 @@ interface OpenFile {
   /** Including preallocated space. */
   sizeBytes: number;
 }
+
+/** The storage and the role. */
+const LASTING_LISTENERS = 2;
 
 export class TxnLog {
   readonly #disk: Disk;
@@ -95,6 +99,14 @@ export class TxnLog {
   }
   get lastFlushed(): Zxid {
     return this.#lastFlushed;
+  }
+
+  get holdings(): Holdings {
+    return {
+      'bytes for the log': this.#waitingBytes,
+      'changes for the log': this.#changeCount,
+      'further listeners of the log': Math.max(0, this.#listeners.size - LASTING_LISTENERS),
+    };
   }
 
   /** Calls `listener` with each new `lastFlushed`. The returned function removes the listener. */

@@ -9,6 +9,7 @@
  * One connection may have several modes on one path. The root is "/".
  * Upstream: WatchManager, WatchStats, DataTree (its calls of triggerWatch).
  */
+
 import type { ConnectionId } from '../../../base/core.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
 import {
@@ -19,6 +20,7 @@ import {
   WatcherType,
 } from '../../../wire/client.ts';
 import { isPermitted } from '../access/acl.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { clientPath, parentPath } from '../tree/path.ts';
 import type { WatchTrigger } from '../tree/watch-trigger.ts';
 
@@ -65,6 +67,15 @@ export class WatchManager {
     let both = 0;
     for (const path of child.keys()) if (data.has(path)) both++;
     return data.size + child.size - both;
+  }
+
+  get holdings(): Holdings {
+    return {
+      watches: this.#count,
+      'recursive watches': this.#recursiveCount,
+      'watching connections': this.#paths.size,
+      'watched paths': this.pathCount,
+    };
   }
 
   /** Paths in the data table that the connection watches. */

@@ -34,6 +34,7 @@ import { decodeTxn } from '../../../wire/txn.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { thresholdsOf } from '../context/thresholds.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { Request } from '../pipeline/request.ts';
@@ -124,6 +125,15 @@ export class Follower implements Role, ServingRole {
     });
     this.#onEnd = options.onEnd;
     this.#onActivated = options.onActivated;
+  }
+
+  get holdings(): Holdings {
+    return {
+      ...this.#requests.holdings,
+      proposals: this.#pending.all().length,
+      'bytes of committed proposals': this.#pending.committedBytes,
+      'unacknowledged proposals': this.#unacked.length,
+    };
   }
 
   get unapplied(): readonly DecidedTxn[] | undefined {

@@ -3,12 +3,14 @@
  * observers that follow it too.
  * Upstream: Learner, FollowerRequestProcessor, LearnerSessionTracker.
  */
+
 import {
   encodeForwarded,
   encodeTouches,
   PacketType,
   type SentPacket,
 } from '../../../wire/quorum.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { Request } from '../pipeline/request.ts';
 import { Revalidations } from '../session/revalidations.ts';
 import { TouchTable } from '../session/touch-table.ts';
@@ -29,6 +31,10 @@ export class LeaderRequests {
 
   constructor(send: Send) {
     this.#send = send;
+  }
+
+  get holdings(): Holdings {
+    return { ...this.#revalidations.holdings, 'open syncs': this.#syncs.length };
   }
 
   /** From now on, calls name the observer whose client asks. */

@@ -10,6 +10,7 @@
  * of the old and one of the new members (see membership.ts). Its commit may name another server as the next leader.
  * Upstream: Leader, LearnerHandler.
  */
+
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
 import { EPOCH_MAX, epochOf, formatHex, type Zxid, zxidOf } from '../../../base/zxid.ts';
@@ -21,6 +22,7 @@ import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import { peerListenHost } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { HeartbeatTimer, Listener } from '../context/seam.ts';
 import type { Membership } from '../membership/membership.ts';
 import { membersOf } from '../pipeline/reconfig.ts';
@@ -131,6 +133,18 @@ export class Leader implements Role, ServingRole, LeaderSide {
   get unapplied(): readonly DecidedTxn[] | undefined {
     if (this.#phase !== 'broadcast') return undefined;
     return this.#outstanding.all().map(({ decided }) => decided);
+  }
+
+  get holdings(): Holdings {
+    const open = [...this.#handlers.values()];
+    const served = [...this.#forwarding, ...this.#observers];
+    return {
+      ...this.#primary?.holdings,
+      'bytes of proposals': this.#outstanding.sizeBytes,
+      'requests behind a reconfiguration': this.#heldBack.length,
+      'learners behind a reconfiguration': this.#awaitingChange.size,
+      'closed learners': served.filter((one) => !open.includes(one)).length,
+    };
   }
 
   get uncommittedBytes(): number {

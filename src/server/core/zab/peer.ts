@@ -6,6 +6,7 @@
  * A member that has lost data heals before it votes again: see healing.ts.
  * Upstream: QuorumPeer.run.
  */
+
 import { assert } from '../../../base/assert.ts';
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
 import type { RoleName } from '../../../base/protocol-event.ts';
@@ -13,6 +14,7 @@ import { formatHex } from '../../../base/zxid.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import { ALL_ADDRESSES, type ServerAddress } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { Listener } from '../context/seam.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -69,6 +71,10 @@ export class Peer {
   }
   get leader(): Leader | undefined {
     return this.#role instanceof Leader ? this.#role : undefined;
+  }
+
+  get holdings(): Holdings {
+    return this.#role?.holdings ?? {};
   }
 
   /** Joins the ensemble. The server has recovered its state, and has sent nothing to its peers yet. */

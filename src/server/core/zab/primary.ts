@@ -18,6 +18,7 @@ import { intAt } from '../../../wire/jute.ts';
 import { encodeTxn, type Txn } from '../../../wire/txn.ts';
 import { optionalSchemes } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import { thresholdsOf } from '../context/thresholds.ts';
 import { ContainerCheck } from '../pipeline/container-check.ts';
 import { Prep, type SessionCheck } from '../pipeline/prep.ts';
@@ -31,6 +32,7 @@ import { ownerKind } from '../tree/znode.ts';
 export class Primary {
   readonly tracker: SessionTracker;
   readonly #context: CoreContext;
+  readonly #replica: Replica;
   readonly #prep: Prep;
   readonly #submit: (request: Request) => void;
   readonly #containers: ContainerCheck;
@@ -53,6 +55,7 @@ export class Primary {
   ) {
     const { reconfig } = context.config;
     this.#context = context;
+    this.#replica = replica;
     this.#lastZxid = lastZxid;
     this.#lastOfEpoch = this.#lastOf(epochOf(lastZxid));
     this.#submit = submit;
@@ -93,6 +96,14 @@ export class Primary {
   /** The counter of the zxid is used up: the next transaction needs a new epoch. */
   get isExhausted(): boolean {
     return this.#lastZxid >= this.#lastOfEpoch;
+  }
+
+  get holdings(): Holdings {
+    return {
+      ...this.#prep.holdings,
+      'tracked sessions that the database lacks':
+        this.tracker.count - this.#replica.database.sessions.size,
+    };
   }
 
   /** Only for a standalone server. A leader has to be elected for its epoch. */

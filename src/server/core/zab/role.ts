@@ -1,5 +1,6 @@
 /** The role that the peer plays after an election, until the role ends. */
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
 
 export interface Role {
@@ -8,6 +9,7 @@ export interface Role {
    * the tree has exactly the others, so memory can be kept when the role ends.
    */
   readonly unapplied: readonly DecidedTxn[] | undefined;
+  readonly holdings: Holdings;
   start(): void;
   owns(connection: ConnectionId): boolean;
   /** A connection on the quorum port; only a leader listens there. */

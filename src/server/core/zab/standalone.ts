@@ -2,12 +2,14 @@
  * A standalone server: a transaction is committed when it is durable on its disk.
  * Upstream: ZooKeeperServer with Prep → Sync → Final.
  */
+
 import type { Zxid } from '../../../base/zxid.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import { ErrorCode } from '../../../wire/error-code.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
 import type { CoreContext } from '../context/context.ts';
+import type { Holdings } from '../context/holdings.ts';
 import type { Request } from '../pipeline/request.ts';
 import type { DecidedTxn, Replica } from '../replica/replica.ts';
 import type { SessionTracker } from '../session/session-tracker.ts';
@@ -38,6 +40,10 @@ export class Standalone implements ServingRole {
 
   get tracker(): SessionTracker {
     return this.#primary.tracker;
+  }
+
+  get holdings(): Holdings {
+    return { ...this.#primary.holdings, proposals: this.#pending.length };
   }
 
   submitWrite(request: Request): number | undefined {

@@ -7,7 +7,10 @@ import type { CheckResult } from '../../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { isDamage } from '../tuning.ts';
 
-const complaints: readonly string[] = ['snapshot skipped', 'the tree differs from its digest'];
+export const COMPLAINTS_OF_DAMAGE: readonly string[] = [
+  'snapshot skipped',
+  'the tree differs from its digest',
+];
 
 export function checkUndamagedFiles({
   plan,
@@ -27,7 +30,8 @@ export function checkUndamagedFiles({
   }
   for (const { node, message, fields } of reports) {
     const { level: _, time: __, sid: ___, ...details } = fields;
-    if (complaints.includes(message)) add(node, `logged "${message}": ${JSON.stringify(details)}`);
+    if (COMPLAINTS_OF_DAMAGE.includes(message))
+      add(node, `logged "${message}": ${JSON.stringify(details)}`);
   }
   if (findings.looked === 0) return [];
   return [findings.result('undamaged-files', 'log files', 'Only the newest may have a torn end')];
