@@ -1,3 +1,4 @@
+/** The outcome of a start that the simulation has tried beside a run. */
 import type { TracedEvent } from '../../base/server-core.ts';
 
 /** One change to the files of a simulated node, and how the node would start after a loss of power directly after it. */
