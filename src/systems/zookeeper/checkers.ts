@@ -17,6 +17,7 @@ import { checkGrantedTimeouts } from './server-checks/granted-timeouts.ts';
 import { checkIdleServers } from './server-checks/idle-servers.ts';
 import { checkServers } from './server-checks/index.ts';
 import { checkMinorityWrites } from './server-checks/minority-writes.ts';
+import { checkPurge } from './server-checks/purge.ts';
 import { checkResumedSessions, promisesResumedSessions } from './server-checks/resumed-sessions.ts';
 import { checkSessionWrites } from './server-checks/session-writes.ts';
 import { checkSilentPartners } from './server-checks/silent-partners.ts';
@@ -106,6 +107,12 @@ const protocolCheckers: readonly Checker<Evidence>[] = [
       'after a loss of power between two changes of its files, a server starts with all that was committed: in simulation',
     layer: 'disk',
     check: checkCrashPoints,
+  },
+  {
+    name: 'purge',
+    promise: 'a purge keeps as many snapshots as it should, and their logs: in simulation',
+    layer: 'disk',
+    check: checkPurge,
   },
   {
     name: 'conformance',

@@ -4,6 +4,7 @@
  */
 import { REMOVED_FILES, type ServerFiles } from '../../harness/world/world.ts';
 import { LogReader } from '../../wire/storage.ts';
+import type { KeptFiles } from './server-checks/server-disk.ts';
 import { namesByZxid, zxidIn } from './stored-files.ts';
 
 interface Span {
@@ -33,6 +34,20 @@ export function withPurgedLogs(files: ServerFiles, snapshotZxid: bigint): Server
     spans.push(purged);
   }
   return all;
+}
+
+export function keptFiles(files: ServerFiles): KeptFiles {
+  const snapshots = namesByZxid(files, 'snapshot.').map((name) => zxidIn(name, 'snapshot.'));
+  const removed = [...files.keys()].filter(
+    (path) =>
+      path.startsWith(REMOVED_FILES) && zxidIn(path.slice(REMOVED_FILES.length), 'snapshot.') >= 0n,
+  );
+  let [reachedZxid = 0n] = snapshots;
+  for (const name of namesByZxid(files, 'log.')) {
+    const { previous = 0n, last = 0n } = spanOf(files.get(name) as Uint8Array);
+    if (previous <= reachedZxid && last > reachedZxid) reachedZxid = last;
+  }
+  return { snapshots, removedSnapshots: removed.length, reachedZxid };
 }
 
 function spanOf(bytes: Uint8Array): Span {

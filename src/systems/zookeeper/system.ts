@@ -23,6 +23,7 @@ import { zookeeperGoals } from './goals.ts';
 import { measureRun } from './measures.ts';
 import { zookeeperNodes } from './nodes.ts';
 import { readReports } from './production/reports.ts';
+import { keptFiles } from './purged-logs.ts';
 import { WithRawSockets } from './raw-sockets.ts';
 import { isEpochUsedUp } from './server-checks/exact-time.ts';
 import { exceptionsIn } from './server-checks/exceptions.ts';
@@ -89,9 +90,10 @@ export const zookeeper: AnsweringSystem = {
   },
   examine(evidence: AnyEvidence, files): Evidence {
     const hasChroot = evidence.plan.cluster.clientsHaveChroot === 1;
+    const purges = evidence.plan.cluster.purgeIntervalMs !== undefined;
     const disks = new Map(
       [...files].map(([sid, own]) => {
-        const disk = readServerDisk(own);
+        const disk = { ...readServerDisk(own), ...(purges && { kept: keptFiles(own) }) };
         return [sid, hasChroot ? seenThrough(CHROOT, disk) : disk] as const;
       }),
     );

@@ -71,6 +71,7 @@ function roomOf({ knobs, faults, workloadParams, clients }: Plan): Room {
 function storageChoices({ hasFastDisks, scale }: Room): Choices {
   return {
     purgeIntervalMs: [700, 3000],
+    retainedSnapshots: [1, 5],
     // To compress megabytes takes longer than the rest of a run.
     isSnapshotCompressed: scale === 1 ? [1] : [],
     hasLogDirectory: [1],
@@ -123,6 +124,7 @@ function thresholdChoices({
 const sizesAndTimes = [
   'preallocationSizeBytes',
   'purgeIntervalMs',
+  'retainedSnapshots',
   'logSizeLimitBytes',
   'snapSizeLimitBytes',
   'slowFlushMs',

@@ -26,7 +26,7 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   [
     'logs, disks, trees',
     (name) =>
-      /^(durab|crash-points|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(
+      /^(durab|crash-points|purge|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(
         name,
       ),
   ],

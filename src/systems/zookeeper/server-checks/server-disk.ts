@@ -25,6 +25,16 @@ export interface DiskNode {
   readonly ephemeralOwner: bigint;
 }
 
+/** The snapshots and logs that are present. */
+export interface KeptFiles {
+  /** Their zxids, oldest first. */
+  readonly snapshots: readonly bigint[];
+  /** Counted only where the world keeps removed files. */
+  readonly removedSnapshots: number;
+  /** The logs continue the oldest snapshot without a gap up to this transaction. */
+  readonly reachedZxid: bigint;
+}
+
 export interface ServerDisk {
   readonly acceptedEpoch: number | undefined;
   readonly currentEpoch: number | undefined;
@@ -32,6 +42,8 @@ export interface ServerDisk {
   readonly log: readonly LoggedTxn[];
   /** A log file continues a transaction that `log` lacks, as after a purge. */
   readonly hasLogGap?: boolean;
+  /** Present if the server purges. */
+  readonly kept?: KeptFiles;
   /** Log files with a broken end that a later log file follows, each with the place. */
   readonly tornLogs?: readonly string[];
   /** The open sessions that newest snapshot + log give, with their timeouts. */
