@@ -17,7 +17,7 @@ export class LocalSessions {
   constructor(context: CoreContext, onExpired: (sessionId: bigint) => void) {
     this.#context = context;
     this.#onExpired = onExpired;
-    this.tracker = new SessionTracker(context.config.tickTimeMs);
+    this.tracker = new SessionTracker(context.config.tickTimeMs, () => this.#scheduleExpiry());
   }
 
   add(sessionId: bigint, timeoutMs: number): void {

@@ -21,12 +21,15 @@ interface Session {
 
 export class SessionTracker {
   readonly #tickTimeMs: number;
+  readonly #onShortened: (() => void) | undefined;
   readonly #sessions = new SessionMap<Session>();
   /** Sessions by deadline; their number is bounded by the longest timeout over the tick. */
   readonly #buckets = new Map<number, Set<bigint>>();
 
-  constructor(tickTimeMs: number) {
+  /** `onShortened` is called when a deadline moves forward, because a session was resumed with a shorter timeout. */
+  constructor(tickTimeMs: number, onShortened?: () => void) {
     this.#tickTimeMs = tickTimeMs;
+    this.#onShortened = onShortened;
   }
 
   /** Sessions that are known, closing ones included. */
@@ -55,9 +58,11 @@ export class SessionTracker {
     if (session === undefined || session.isClosing) return false;
     const deadlineMs = this.#deadline(timeoutMs, now);
     if (deadlineMs === session.deadlineMs) return true;
+    const isShortened = deadlineMs < session.deadlineMs;
     this.#leave(session.deadlineMs, sessionId);
     session.deadlineMs = deadlineMs;
     this.#enter(deadlineMs, sessionId);
+    if (isShortened) this.#onShortened?.();
     return true;
   }
 

@@ -59,7 +59,7 @@ export class Primary {
     this.#lastZxid = lastZxid;
     this.#lastOfEpoch = this.#lastOf(epochOf(lastZxid));
     this.#submit = submit;
-    this.tracker = new SessionTracker(context.config.tickTimeMs);
+    this.tracker = new SessionTracker(context.config.tickTimeMs, () => this.#scheduleExpiry());
     // Every known session starts with a full timeout, because clients could not reach it while there was no
     // leader.
     for (const [sessionId, timeoutMs] of replica.database.sessions) {
