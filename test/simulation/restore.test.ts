@@ -111,7 +111,7 @@ test.each([1, 3])('the others have the data if server %i fails right after its a
   });
 });
 
-test('without a quorum the outcome is open, also if the server serves reads', () => {
+test('without a quorum the outcome is open, also with read-only mode', () => {
   play(
     function* (world, a, b) {
       const links = [2, 3].flatMap((other) => [
@@ -126,6 +126,24 @@ test('without a quorum the outcome is open, also if the server serves reads', ()
       expect(yield* dataOn(world, 1)).toBe('a');
       expect(yield* restore(world, [1, b])).toMatchObject([{ ok: true }]);
       expect(yield* dataOn(world, 2)).toBe('b');
+    },
+    { readOnlyMode: 1 },
+  );
+});
+
+test('a server without a leader does not show restored data that no quorum has confirmed', () => {
+  play(
+    function* (world, a) {
+      for (const other of [2, 3]) {
+        yield* inject(world, { action: 'cut', from: 1, to: other });
+        yield* inject(world, { action: 'cut', from: other, to: 1 });
+      }
+      expect(yield* restore(world, [1, a])).toMatchObject([{ ok: false }]);
+      function* read(): Program<string> {
+        yield* zk.connected();
+        return `it showed "${Buffer.from((yield* zk.getData('/')).data ?? [])}"`;
+      }
+      expect(yield* inSession(world, [1], read())).not.toMatch(/^it showed/);
     },
     { readOnlyMode: 1 },
   );

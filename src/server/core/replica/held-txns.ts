@@ -91,7 +91,7 @@ export class HeldTxns {
 
   /** A role has ended in its broadcast phase: the tree is committed, and these were logged after it. */
   hold(txns: readonly Txn[]): void {
-    this.#context.cancelTimer(NOTE_TIMER);
+    this.stopNotes();
     this.#txns = [...txns];
     this.#committed = this.#database.lastProcessedZxid;
     this.#note();
@@ -110,6 +110,11 @@ export class HeldTxns {
     this.#committed = this.#database.lastProcessedZxid;
     this.#note();
     this.#context.setTimer(NOTE_TIMER, this.#context.config.tickTimeMs, () => this.startNotes());
+  }
+
+  /** The tree may now get transactions or a snapshot that no quorum has. */
+  stopNotes(): void {
+    this.#context.cancelTimer(NOTE_TIMER);
   }
 
   #note(): void {

@@ -219,6 +219,7 @@ export class Peer {
     this.#roleName = 'looking';
     this.#election.retire();
     this.#endReadOnly();
+    this.#replica.held?.stopNotes();
     this.#context.trace('RoleEnded', { role, reason: 'another history is restored' });
     this.#clientPort.stopServing();
   }
