@@ -21,6 +21,7 @@ import {
   type Task,
   until,
 } from './administration.ts';
+import { Bystanders } from './bystanders.ts';
 
 export const snapshot: FaultKind = {
   ...operatorFault,
@@ -77,7 +78,7 @@ export function restoreDrill(plan: Plan): Drill | undefined {
 
 /**
  * A restore takes every server back to the snapshot, also if its server loses power right after the answer. The ensemble then takes
- * writes, and keeps both over a loss of power.
+ * writes, and keeps both over a loss of power. Sessions that began after the snapshot end.
  */
 function* restore({ seed, cluster }: Plan, world: World): Task<string | undefined> {
   const prng = prngStream(seed, 'restore');
@@ -117,10 +118,15 @@ function* restore({ seed, cluster }: Plan, world: World): Task<string | undefine
     if ((yield* command(world, other, 'restore', file)).ok)
       return `server ${other} restored a snapshot, although it cannot lead`;
   }
+  const bystanders = new Bystanders(world, `/${MARK}dropped`);
+  // A single server has the restored data only for some milliseconds before it answers, and may then lose power.
+  for (const node of nodes) bystanders.add(node, nodes.length === 1 ? 1 : 50);
   const problem =
+    (yield* bystanders.ready()) ??
     (yield* restoreOn(world, target, file)) ??
     (prngStream(seed, 'restore/crash').chance(750) ? yield* loseTarget() : undefined) ??
     (yield* expectAll('before', `after a restore on server ${target}`)) ??
+    (yield* bystanders.ended()) ??
     (yield* write('later'));
   if (problem !== undefined) return problem;
   for (const action of ['power-loss', 'start'] as const) {
