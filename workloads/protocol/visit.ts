@@ -46,14 +46,17 @@ export function expectBetween(what: string, actual: number, least: number, most:
 export class Visit {
   readonly cluster: ClusterSpec;
   readonly prng: Prng;
-  readonly #host: Host;
+  /** The servers that the client can reach. */
+  readonly hosts: readonly Host[];
+  #host: Host;
   readonly #links = new Map<ConnectionId, Link>();
   readonly #effects: ConnectionEffect[] = [];
   readonly #firstConnection: number;
 
-  constructor({ cluster, firstConnection }: Surroundings, host: Host, prng: Prng) {
+  constructor({ cluster, hosts, firstConnection }: Surroundings, host: Host, prng: Prng) {
     this.cluster = cluster;
     this.prng = prng;
+    this.hosts = hosts;
     this.#host = host;
     this.#firstConnection = firstConnection;
   }
@@ -61,6 +64,11 @@ export class Visit {
   /** Real servers may be Apache's, which answer some wrong requests in other ways. */
   get isSimulated(): boolean {
     return this.cluster.hasClientRules === 1;
+  }
+
+  /** Later connections go to this server. */
+  moveTo(host: Host): void {
+    this.#host = host;
   }
 
   /** Begins to connect. */

@@ -1,6 +1,6 @@
 /** The kinds of visits, the clusters in which each can run, and the goals that prove that they ran. */
 import type { Program } from '../../src/client/index.ts';
-import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
+import type { ClusterSpec, Plan } from '../../src/harness/plan/plan.ts';
 import type { SystemGoal } from '../../src/harness/system.ts';
 import { identities, wrongLogins } from './identities.ts';
 import { largeTree } from './large-tree.ts';
@@ -18,6 +18,7 @@ import { racingSessions, sharedWatches } from './races.ts';
 import { checkedWatches, multiRead, slowReading } from './reads.ts';
 import { refuseAlone, refuseInMulti } from './refusals.ts';
 import { audited, words } from './reports.ts';
+import { roamingSession, shortSessions } from './sessions.ts';
 import { silentSession, silentStrangers } from './silence.ts';
 import type { Visit } from './visit.ts';
 
@@ -32,6 +33,8 @@ export interface VisitKind {
   readonly isAlone?: true;
   /** It returns the mode of its server, and has a goal for each of these modes. The final phase runs it on every server. */
   readonly modes?: readonly string[];
+  /** The final phase runs it on this server, if the cluster has it. By default the servers take turns. */
+  readonly server?: number;
 }
 
 /** The value of a visit in the history. */
@@ -149,11 +152,30 @@ export const visits: Readonly<Record<string, VisitKind>> = {
     needs: ['largeTreeNodes'],
     isAlone: true,
   },
+  'short-sessions': {
+    run: shortSessions,
+    goal: 'short sessions expired in time among long ones',
+    needs: simulation,
+    isAlone: true,
+    // The final client of this server has the longest timeout.
+    server: 2,
+  },
+  'roaming-session': {
+    run: roamingSession,
+    goal: 'new session taken to every server',
+    needs: simulation,
+    excludes: 'localSessions',
+  },
 };
 
 export function isPossible({ needs, excludes }: VisitKind, cluster: ClusterSpec): boolean {
   if (excludes !== undefined && cluster[excludes] !== undefined) return false;
   return needs?.some((name) => cluster[name] !== undefined) ?? true;
+}
+
+/** A plan that aims at one visit leaves the others out of its final phase. */
+export function isFinal(name: string, { onlyVisit }: Plan['workloadParams']): boolean {
+  return (onlyVisit ?? name) === name;
 }
 
 function hasMode({ nodes, observers = 0, changesMembers }: ClusterSpec, mode: string): boolean {
@@ -166,12 +188,15 @@ export const visitGoals: readonly SystemGoal[] = Object.entries(visits).flatMap(
   (kind.modes ?? [undefined]).map(
     (mode): SystemGoal => ({
       name: mode === undefined ? kind.goal : `${kind.goal} by the ${mode}`,
-      countIn({ plan: { cluster }, history }) {
+      countIn({ plan: { cluster, workloadParams }, history }) {
         const count = history.filter(({ type, value }) => {
           const { visit, result } = (value ?? {}) as VisitValue;
           return type === 'ok' && visit === name && (mode === undefined || result === mode);
         }).length;
-        const isOwed = isPossible(kind, cluster) && (mode === undefined || hasMode(cluster, mode));
+        const isOwed =
+          isFinal(name, workloadParams) &&
+          isPossible(kind, cluster) &&
+          (mode === undefined || hasMode(cluster, mode));
         return isOwed || count > 0 ? count : undefined;
       },
     }),

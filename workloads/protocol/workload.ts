@@ -21,7 +21,7 @@ import {
 import { protocolAnswers } from './checks.ts';
 import { makeFixtures, ROOT } from './fixtures.ts';
 import { Disturbed, Visit, WrongAnswer } from './visit.ts';
-import { isPossible, type VisitKind, visitGoals, visits } from './visits.ts';
+import { isFinal, isPossible, type VisitKind, visitGoals, visits } from './visits.ts';
 
 const KEPT = `${ROOT}/kept`;
 /** More clients would use up the limits of the servers. */
@@ -118,10 +118,12 @@ export const protocol: Workload = {
   }),
   final: (params) => [
     ...finalReads([KEPT]),
-    ...Object.entries(visits).map(([name, { modes }], index): PlanOperation => {
+    ...Object.entries(visits).flatMap(([name, kind], index): PlanOperation[] => {
+      if (!isFinal(name, params)) return [];
       const op = { id: `final-${name}`, f: `final-${name}`, limitMs: FINAL_LIMIT_MS };
-      const server = ((index + numberParam(params, 'turn')) % numberParam(params, 'nodes')) + 1;
-      return modes === undefined ? Object.assign(op, { value: server }) : op;
+      const nodes = numberParam(params, 'nodes');
+      const { server = ((index + numberParam(params, 'turn')) % nodes) + 1, modes } = kind;
+      return [modes === undefined ? Object.assign(op, { value: Math.min(server, nodes) }) : op];
     }),
   ],
   owedKinds: ['setData'],
