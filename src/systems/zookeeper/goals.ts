@@ -11,6 +11,7 @@ import { type EnsembleSpec, ensembleOf } from './cluster.ts';
 import type { Evidence, TimedEvent } from './evidence.ts';
 import { createsWithLostAnswer } from './lost-answers.ts';
 import { isEpochUsedUp } from './server-checks/exact-time.ts';
+import { deposedLeadersAsked, readersOfUncommittedLogs } from './stale-servers.ts';
 
 type Count = (evidence: Evidence) => number;
 
@@ -100,6 +101,20 @@ export const zookeeperGoals: readonly ZooKeeperGoal[] = [
   {
     name: 'leader gave up because of its disk',
     countIn: scripted(endsOfRoles(/wait for the disk/)),
+  },
+  {
+    name: 'deposed leader asked for a session that it never saw',
+    countIn: (evidence) =>
+      evidence.plan.workloadParams.onlyVisit === 'roaming-session'
+        ? deposedLeadersAsked(evidence)
+        : undefined,
+  },
+  {
+    name: 'reads served over an uncommitted log after a failed synchronization',
+    countIn: where(
+      ({ hasInterruptedReturn }) => hasInterruptedReturn === 1,
+      readersOfUncommittedLogs,
+    ),
   },
   ...featureGoals,
 ];

@@ -15,6 +15,7 @@ import { mixedPlan } from './mixed-plan.ts';
 import { ensembleRun, restartsRun } from './production-plans.ts';
 import { ruleRuns } from './protocol-plans.ts';
 import { rejoinRuns } from './rejoin-plans.ts';
+import { staleServerRuns } from './stale-server-plans.ts';
 import { zabRuns } from './zab-plans.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
@@ -37,7 +38,12 @@ export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
   ].filter(({ plan }) => plan.faults.every(({ kind }) => nemesis.includes(kind)));
   if (isFromModel) return fromModels;
   const own = isSimulated
-    ? [...ruleRuns(draw), { plan: largeTreePlan(draw) }, ...rejoinRuns(draw, request)]
+    ? [
+        ...ruleRuns(draw),
+        { plan: largeTreePlan(draw) },
+        ...rejoinRuns(draw, request),
+        ...staleServerRuns(draw, request),
+      ]
     : [restartsRun(draw, request), ensembleRun(draw, request)];
   return [{ plan: mixedPlan(draw, request) }, ...fromModels, ...own];
 }

@@ -40,6 +40,7 @@ const seedPrefixes = {
   tree: '00e',
   production: '009',
   rejoin: '008',
+  stale: '007',
   protocol: '00f',
 } as const;
 

@@ -1,0 +1,52 @@
+/** The main job's plans in which clients meet a server whose data is no longer valid. */
+import { expect, test } from 'vitest';
+import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
+import { perform } from '../../src/systems/zookeeper/features/administration.ts';
+import { Bystanders } from '../../src/systems/zookeeper/features/bystanders.ts';
+import type { Draw } from '../../src/systems/zookeeper/job/listed-run.ts';
+import { staleServerRuns } from '../../src/systems/zookeeper/job/stale-server-plans.ts';
+import { workloads } from '../../workloads/index.ts';
+
+const draw: Draw = { seed: '1', workloads, world: 'simulation' };
+const plansUnder = (nemesis: string[]): Plan[] =>
+  staleServerRuns(draw, { nemesis }).map(({ plan }) => plan);
+const plans = plansUnder(['kill', 'partition-one']);
+
+function run(plan: Plan, workload = workloads.get(plan.workload) as Workload) {
+  return runSimulated(plan, workload, { now: () => 0, commit: null }).result;
+}
+
+const countOf = (plan: Plan, goal: string): number | undefined =>
+  run(plan).goals.find(({ name }) => name === goal)?.count;
+
+test.each([
+  [0, 'deposed leader asked for a session that it never saw'],
+  [1, 'reads served over an uncommitted log after a failed synchronization'],
+])('plan %i passes and reaches "%s", but not with its first fault alone', (index, goal) => {
+  const plan = plans[index] as Plan;
+  const { verdict, goals } = run(plan);
+  expect(verdict).toBe('pass');
+  expect(goals.find(({ name }) => name === goal)?.count).toBeGreaterThan(0);
+  expect(countOf({ ...plan, faults: plan.faults.slice(0, 1) }, goal)).toBe(0);
+});
+
+test('without faults only the restore remains, and it passes', () => {
+  expect(plansUnder([]).map((plan) => [plan.cluster.restores, run(plan).verdict])).toEqual([
+    [1, 'pass'],
+  ]);
+});
+
+test('a session that outlives the restore fails the drill', () => {
+  const counter = workloads.get('counter') as Workload;
+  const drill: Workload['system']['drill'] = () => ({
+    name: 'restore',
+    run(world, done) {
+      const bystanders = new Bystanders(world, '/');
+      bystanders.add(1, 1000);
+      perform(bystanders.ready(), () => perform(bystanders.ended(), done));
+    },
+  });
+  expect(
+    run(plans[2] as Plan, { ...counter, system: { ...counter.system, drill } }).sentence,
+  ).toContain('a client of server 1 kept its session through the restore');
+});
