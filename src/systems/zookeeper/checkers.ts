@@ -18,6 +18,7 @@ import { checkIdleServers } from './server-checks/idle-servers.ts';
 import { checkServers } from './server-checks/index.ts';
 import { checkMinorityWrites } from './server-checks/minority-writes.ts';
 import { checkPurge } from './server-checks/purge.ts';
+import { checkRefusedSessions } from './server-checks/refused-sessions.ts';
 import { checkResumedSessions, promisesResumedSessions } from './server-checks/resumed-sessions.ts';
 import { checkSessionWrites } from './server-checks/session-writes.ts';
 import { checkSilentPartners } from './server-checks/silent-partners.ts';
@@ -217,6 +218,13 @@ const endedSessions: Checker<Evidence> = {
   check: (evidence) => [checkEndedSessions(evidence)].filter(({ looked }) => looked > 0),
 };
 
+const refusedSessions: Checker<Evidence> = {
+  name: 'refused-sessions',
+  promise: 'a server reports a session as expired only when a leader has ended it: in simulation',
+  layer: 'contract',
+  check: checkRefusedSessions,
+};
+
 const grantedTimeouts: Checker<Evidence> = {
   name: 'granted-timeouts',
   promise: 'a server grants the session timeout that a client asks for, within its limits',
@@ -237,6 +245,7 @@ export const zookeeperCheckers = [
   sessionWrites,
   resumedSessions,
   endedSessions,
+  refusedSessions,
   grantedTimeouts,
   minorityWrites,
   ...timeCheckers,

@@ -395,5 +395,4 @@ export interface Session {
   lastHeardTime: number;
   /** The request that closed the session, once it was answered. */
   closed: Call | undefined;
-  refusedTime: number | undefined;
 }

@@ -79,12 +79,9 @@ export class SessionCollector {
       case 'connected':
         this.#connected(client, record, place);
         return;
-      case 'refused': {
-        const session = this.#sessions.get(record.session);
-        if (session !== undefined) session.refusedTime ??= time;
+      case 'refused':
         client.handshake = undefined;
         return;
-      }
       case 'disconnected':
         client.connection = undefined;
         client.handshake = undefined;
@@ -179,7 +176,6 @@ export class SessionCollector {
         lastAnswerZxid: 0,
         lastHeardTime: handshake.time,
         closed: undefined,
-        refusedTime: undefined,
       };
       this.#sessions.set(id, session);
     }
