@@ -20,6 +20,7 @@ import { limitLog } from './logging/limited-log.ts';
 import type { ServerLog } from './logging/log.ts';
 import { openTraceFile } from './logging/trace-file.ts';
 import { PeerAuth, type PeerAuthSettings } from './net/peer-auth.ts';
+import { PeerLog } from './net/peer-log.ts';
 import type { DialMap } from './net/sockets.ts';
 import { ServerExitCode, StartupError } from './startup-error.ts';
 import { type ServerTls, TlsPorts } from './tls/tls-ports.ts';
@@ -75,6 +76,8 @@ export function runServer(options: RunOptions): RunningServer {
   const { tls = {} } = options;
   const isEncrypted = tls.clients !== undefined || tls.peers !== undefined;
   const encryption = isEncrypted ? new TlsPorts(tls, log) : undefined;
+  const peerAuth = options.peerAuth && new PeerAuth(options.peerAuth, log);
+  const arePeersProtected = tls.peers !== undefined || peerAuth !== undefined;
   const traceFile = tracePath === undefined ? undefined : openTraceFile(tracePath);
   const core = new Server(config, systemHost);
   const end = (code: number, reason: string): void => {
@@ -89,7 +92,8 @@ export function runServer(options: RunOptions): RunningServer {
     urgent,
     ...(options.dialMap === undefined ? {} : { dialMap: options.dialMap }),
     ...(encryption === undefined ? {} : { encryption }),
-    ...(options.peerAuth === undefined ? {} : { peerAuth: new PeerAuth(options.peerAuth, log) }),
+    ...(peerAuth === undefined ? {} : { peerAuth }),
+    ...(arePeersProtected ? { peerLog: new PeerLog(log, peerAuth) } : {}),
     ...(traceFile === undefined ? {} : { traceFile }),
     onHalt: end,
     describeState: () => ({ ...core.status(), config: withoutSecrets(config) }),

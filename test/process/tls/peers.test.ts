@@ -101,10 +101,19 @@ describe.skipIf(!hasOpenssl)('servers with TLS and passwords among themselves', 
     { sslQuorum: true, 'quorum.auth.learnerRequireSasl': false },
   ])('during an upgrade, servers with %j serve, and one can restart', async (stage) => {
     const other = { ...stage, portUnification: true, 'quorum.auth.serverRequireSasl': false };
+    log.length = 0;
     const three = [1, 2, 3].map((sid) => start(sid, 'own.pem', 'shared', other));
     await vi.waitFor(() => {
       expect(three.map((server) => server.isServing())).toEqual([true, true, true]);
     }, 30_000);
+    const accepted = log.find((line) => line.includes('the quorum port accepted a server')) ?? '{}';
+    const { from, to, ...protection } = JSON.parse(accepted.slice(accepted.indexOf('{')));
+    expect(protection).toEqual({
+      tls: stage.sslQuorum ? 'TLSv1.3' : 'none',
+      certificate: stage.sslQuorum ? expect.stringContaining('CN=') : 'none',
+      user: stage['quorum.auth.learnerRequireSasl'] ? 'peer' : 'none',
+    });
+    expect(log.join()).toContain(`connected to a server ${JSON.stringify({ from, to })}`);
     // The smallest id sends its first message and closes, so that the others call back.
     await three[0].abandon();
     await vi.waitFor(() => {

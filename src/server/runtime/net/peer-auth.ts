@@ -35,10 +35,16 @@ const TIMEOUT_MS = 10_000;
 export class PeerAuth {
   readonly #settings: PeerAuthSettings;
   readonly #log: ServerLog;
+  readonly #users = new WeakMap<Socket, string>();
 
   constructor(settings: PeerAuthSettings, log: ServerLog) {
     this.#settings = settings;
     this.#log = log;
+  }
+
+  /** The user that the caller of an accepted connection has proved to be. */
+  userOf(socket: Socket): string | undefined {
+    return this.#users.get(socket);
   }
 
   /** Returns what takes the connections of this listener instead of `accept`; undefined for one of clients. */
@@ -128,7 +134,10 @@ export class PeerAuth {
         return step.problem;
       }
       send(socket, step.type === 'done' ? Status.success : Status.inProgress, step.token);
-      if (step.type === 'done') return undefined;
+      if (step.type === 'done') {
+        this.#users.set(socket, step.user);
+        return undefined;
+      }
       if (!(await take(socket, MAGIC.length)).equals(MAGIC))
         return 'its packets are not those of SASL';
     }

@@ -23,6 +23,7 @@ import { ALL_ADDRESSES } from '../../core/context/config.ts';
 import type { Deliver } from '../deliver.ts';
 import { Link } from './link.ts';
 import type { PeerAuth } from './peer-auth.ts';
+import { type PeerLog, remoteOf } from './peer-log.ts';
 
 /** "host:port" → "host:port". */
 export type DialMap = ReadonlyMap<string, string>;
@@ -88,6 +89,7 @@ export interface SocketOptions {
   readonly dialMap?: DialMap;
   readonly encryption?: Encryption;
   readonly peerAuth?: PeerAuth;
+  readonly peerLog?: PeerLog;
   /** The names of listeners for other servers. Their events do not wait behind those of clients. */
   readonly urgent?: ReadonlySet<string>;
 }
@@ -97,6 +99,7 @@ export class Sockets {
   readonly #dialMap: DialMap;
   readonly #encryption: Encryption | undefined;
   readonly #peerAuth: PeerAuth | undefined;
+  readonly #peerLog: PeerLog | undefined;
   readonly #urgent: ReadonlySet<string>;
   readonly #listeners = new Map<string, Server>();
   readonly #connections = new TransientMap<ConnectionId, Connection>();
@@ -112,6 +115,7 @@ export class Sockets {
     this.#dialMap = options.dialMap ?? new Map();
     this.#encryption = options.encryption;
     this.#peerAuth = options.peerAuth;
+    this.#peerLog = options.peerLog;
     this.#urgent = options.urgent ?? new Set();
   }
 
@@ -179,12 +183,14 @@ export class Sockets {
     if (isProxied) return;
     socket.once(reached, () => {
       if (authenticate === undefined) {
+        this.#peerLog?.dialed(socket);
         this.#established(connection);
         return;
       }
       const ready = (hasSentMessage: boolean): void => {
         connection.skipsFirst = hasSentMessage;
         link.readStream();
+        this.#peerLog?.dialed(socket);
         this.#established(connection);
       };
       authenticate(socket, ready, (why) => this.#lose(connection, why));
@@ -287,8 +293,9 @@ export class Sockets {
     const id = this.#nextAcceptedId as ConnectionId;
     this.#nextAcceptedId += 2;
     this.#acceptedCount++;
-    const remote = formatRemote(socket);
+    const remote = remoteOf(socket);
     const isUrgent = this.#urgent.has(listener);
+    if (isUrgent) this.#peerLog?.accepted(listener, socket);
     const connection = this.#add(id, { isEstablished: true, isUrgent });
     connection.link.useSocket(socket);
     connection.link.readStream();
@@ -415,10 +422,4 @@ export class Sockets {
 
 function wantsInput({ inputBytes, isPausedByCore }: Connection): boolean {
   return inputBytes < INPUT_LIMIT_BYTES && !isPausedByCore;
-}
-
-/** `host:port`. An IPv4 address has its usual form, even on a dual-stack listener. */
-function formatRemote({ remoteAddress = 'unknown', remotePort = 0 }: Socket): string {
-  const address = remoteAddress.replace(/^::ffff:/, '');
-  return `${address.includes(':') ? `[${address}]` : address}:${remotePort}`;
 }
