@@ -7,6 +7,7 @@ import type { Program } from '../program/program.ts';
 import type { Evidence } from './evidence.ts';
 import type { ScriptStep } from './generate/script.ts';
 import type { PlanClient, PlanOperation } from './plan/plan.ts';
+import type { Goal } from './result.ts';
 import type { System } from './system.ts';
 import type { Service } from './world/world.ts';
 
@@ -96,6 +97,8 @@ export interface Workload {
    * history.
    */
   readonly sometimes?: Readonly<Record<string, (history: Evidence['history']) => number>>;
+  /** Further goals, which depend on the plan. A run that misses an owed one is not exercised. */
+  goals?(evidence: Evidence): readonly Goal[];
   /**
    * Mistakes in the workload itself that a history shows. If there are any, the run proves nothing and the checkers do
    * not run.

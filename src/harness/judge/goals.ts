@@ -58,6 +58,7 @@ export function goalsOf(
   }
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
   if (plan.owesFailover === true) goals.push(...leaderChanged(plan, recording));
+  goals.push(...(workload.goals?.(evidence) ?? []));
   for (const goal of workload.system.goals) {
     const count = goal.countIn(evidence);
     if (count !== undefined) goals.push({ name: goal.name, isOwed: false, count });
