@@ -7,6 +7,7 @@
  *   pipeline   {bytes, requests}    sends so many of these writes without waiting
  *   read-all                        reads every large node twice without waiting
  *   restart    {bytes?, requests?}  waits or writes until it loses its server, and ends when that serves again
+ *   snapshot                        orders a snapshot from the admin server
  */
 import type { Prng } from '../../src/base/prng.ts';
 import { messageOf } from '../../src/base/thrown.ts';
@@ -29,6 +30,10 @@ import { RawSession } from '../protocol/raw-session.ts';
 import { Disturbed, Visit, WrongAnswer } from '../protocol/visit.ts';
 import { protocol } from '../protocol/workload.ts';
 import { ensureNode, finalReads, keyOf, numberParam } from '../shared/operations.ts';
+import { askerOf, orderSnapshot, SUPER } from './admin.ts';
+import { productionSettings } from './checks/configuration.ts';
+import { fileGoals, productionFiles } from './checks/files.ts';
+import { peerGoals, productionPeers } from './checks/peers.ts';
 import { visitAsOperator } from './operator.ts';
 
 type ZkRequest = Parameters<typeof zk.pipeline>[0][number];
@@ -39,6 +44,7 @@ const POLL_MS = 15;
 /** The fault of a `restart` has struck by then, or the run has ended before it. */
 const RESTART_LIMIT_MS = 5000;
 const FINAL_LIMIT_MS = 30_000;
+const SNAPSHOT_ATTEMPTS = 20;
 
 /** No two stretches are equal, in one value or in two. So bytes in a wrong place or from an older write change the value. */
 function valueOf(prng: Prng, sizeBytes: number): Uint8Array {
@@ -115,24 +121,48 @@ interface OperatorTask {
   readonly data: Uint8Array;
 }
 
-const operator: Service = (task, _, [host]: readonly RealHost[]) => {
-  const { cluster, data } = task as OperatorTask;
-  if (host === undefined) return { type: 'fail', error: 'NotConnected' };
-  // A simulated server has no TLS and no HTTP.
-  if (!('ports' in host)) return { type: 'ok', value: 'not here' };
-  return visitAsOperator(host, cluster, data).then(
-    () => ({ type: 'ok', value: { visit: 'operator' } }),
-    (error: unknown) =>
-      error instanceof WrongAnswer
-        ? { type: 'ok', value: { visit: 'operator', wrong: error.message } }
-        : { type: 'info', error: messageOf(error) },
-  );
+/** A service that works on the first server of its client. `run` returns further fields of the operation's value. */
+function onRealServer(run: (host: RealHost, task: unknown) => Promise<object>): Service {
+  return (task, _, [host]: readonly RealHost[]) => {
+    if (host === undefined) return { type: 'fail', error: 'NotConnected' };
+    // A simulated server has no TLS and no HTTP.
+    if (!('ports' in host)) return { type: 'ok', value: 'not here' };
+    const node = host.server;
+    return run(host, task).then(
+      (fields) => ({ type: 'ok', node, value: { visit: 'operator', ...fields } }),
+      (error: unknown) =>
+        error instanceof WrongAnswer
+          ? { type: 'ok', node, value: { visit: 'operator', wrong: error.message } }
+          : { type: 'info', error: messageOf(error) },
+    );
+  };
+}
+
+const services: Readonly<Record<string, Service>> = {
+  operator: onRealServer(async (host, task) => {
+    const { cluster, data } = task as OperatorTask;
+    return { shown: await visitAsOperator(host, cluster, data) };
+  }),
+  snapshot: onRealServer(async (host) => {
+    const { zxid } = await orderSnapshot(askerOf(host), SUPER);
+    return { snapshot: `0x${zxid}` };
+  }),
 };
+
+/** The plan counts on each of its snapshots, and a server refuses one while it writes another. */
+function* snapshot(): Program<OperationResult> {
+  for (let attempt = 1; ; attempt++) {
+    const result = (yield* zk.external('snapshot', {})) as OperationResult;
+    if (result.type === 'ok' || attempt === SNAPSHOT_ATTEMPTS) return result;
+    yield* zk.sleep(attempt * POLL_MS);
+  }
+}
 
 const operations: Readonly<Record<string, Operation>> = {
   write,
   pipeline: write,
   restart,
+  snapshot,
   *'read-all'() {
     const paths = [SMALL_NODE, ...LARGE_NODES, ...LARGE_NODES];
     const { zxid: _, ...result } = yield* send(
@@ -164,11 +194,15 @@ export const production: Workload = {
       : protocol.final(params)),
     { id: 'final-operator', f: 'final-operator', limitMs: FINAL_LIMIT_MS },
   ],
-  services: () => new Map([['operator', operator]]),
+  services: () => new Map(Object.entries(services)),
   owedKinds: ['write'],
   idleErrors: [...(protocol.idleErrors ?? []), NO_RESTART],
   killsClient: ['restart'],
+  goals: (evidence) => [...fileGoals(evidence as Evidence), ...peerGoals(evidence as Evidence)],
   checkers: [
+    productionFiles,
+    productionPeers,
+    productionSettings,
     {
       ...protocolAnswers,
       // The audit file of a real server has the lines that a simulated one logs.

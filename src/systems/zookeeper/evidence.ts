@@ -39,6 +39,29 @@ export interface Evidence extends AnyEvidence {
   readonly exceptions?: ReadonlyMap<number, readonly ServerException[]>;
   /** The lines of the logs and audit files of real servers that are set up as in production; absent elsewhere. */
   readonly reports?: readonly ServerReport[];
+  /** Of the same servers. Empty for a run of an earlier version. */
+  readonly setups?: readonly ServerSetup[];
+}
+
+/** The `zoo.cfg` of a server, and the logs and snapshots that it has left. */
+export interface ServerSetup {
+  readonly node: number;
+  readonly settings: ReadonlyMap<string, string>;
+  /** The further lines, which the server cannot use, each as `key (line 7)`. */
+  readonly ignored: readonly string[];
+  readonly stored: readonly StoredFile[];
+}
+
+export interface StoredFile {
+  /** Below the data directory. */
+  readonly path: string;
+  /** The parent of its `version-2`, as `zoo.cfg` would name it. */
+  readonly directory: string;
+  readonly kind: 'log' | 'snapshot';
+  readonly zxid: bigint;
+  readonly sizeBytes: number;
+  /** Both its name and its first bytes are those of gzip. */
+  readonly isCompressed: boolean;
 }
 
 export interface ServerReport {

@@ -18,7 +18,7 @@ import { findApache } from './apache.ts';
 import { isProduction } from './cluster.ts';
 import type { ZooKeeperEngine } from './engine.ts';
 import type { Images } from './image.ts';
-import { inProduction, operatorPorts, productionProgram, UNTRACED } from './production/setup.ts';
+import { inProduction, productionProgram, publishedPorts, UNTRACED } from './production/setup.ts';
 import { RUNTIME } from './source-folders.ts';
 import { APACHE_CLOCK_MISSING, isApache, type SystemName, serversOf, zookeeper } from './system.ts';
 import { patchesOf, zooEntries } from './zoo.ts';
@@ -167,7 +167,7 @@ async function containerHost(
       system: inProduction(zookeeper),
       serverOf: () => server,
       clockMissing: UNTRACED,
-      morePorts: operatorPorts,
+      morePorts: publishedPorts,
     });
   }
   if (system === 'umpire') return host.withServers({ serverOf: () => own });

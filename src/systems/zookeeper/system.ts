@@ -22,6 +22,7 @@ import { wrongLearner } from './features/wrong-learner.ts';
 import { zookeeperGoals } from './goals.ts';
 import { measureRun } from './measures.ts';
 import { zookeeperNodes } from './nodes.ts';
+import { readSetups } from './production/given.ts';
 import { readReports } from './production/reports.ts';
 import { keptFiles } from './purged-logs.ts';
 import { WithRawSockets } from './raw-sockets.ts';
@@ -107,7 +108,7 @@ export const zookeeper: AnsweringSystem = {
       ...(evidence as Omit<Evidence, 'disks'>),
       disks,
       ...(isProduction(evidence.plan.cluster) && evidence.logRecords === undefined
-        ? { reports: readReports(files) }
+        ? { reports: readReports(files), setups: readSetups(files) }
         : {}),
       ...(exceptions.size === 0 ? {} : { exceptions }),
     };

@@ -7,7 +7,7 @@ import { type Prng, prngStream } from '../../../base/prng.ts';
 import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
 import type { ClusterSpec, PlanFault, PlanOperation } from '../../../harness/plan/plan.ts';
 import { whyNoMount } from '../../../harness/world/fuse/mount.ts';
-import { PLAIN_SERVER } from '../production/setup.ts';
+import { PLAIN_SERVER, RETAINED_SNAPSHOTS } from '../production/setup.ts';
 import { LARGE_NODES, SMALL_NODE, type Writes } from '../production/writes.ts';
 import { type Draw, type JobRequest, type ListedRun, seedOf } from './listed-run.ts';
 
@@ -24,6 +24,7 @@ interface Stage {
 const POWER_LOSS: Strike = { kind: 'power-loss' };
 const SIGTERM: Strike = { kind: 'kill', params: { graceMs: 10_000 } };
 const READ_ALL: Op = { f: 'read-all' };
+const SNAPSHOT: Op = { f: 'snapshot', limitMs: 20_000 };
 /** After such a pause a server has time to spare, and flushes a small write in its own thread. */
 const PAUSE_MS = 25;
 const RESTART_LIMIT_MS = 20_000;
@@ -60,9 +61,14 @@ function lives(prng: Prng): Stage[] {
     strike,
     end: restart(during),
   });
+  // Each later start has a snapshot to purge, however slow the server's own snapshots are. The tree is still small.
+  const snapshots = times(RETAINED_SNAPSHOTS + 1, SNAPSHOT).flatMap((op) => [
+    { ...write(20), after: 0 },
+    op,
+  ]);
   return [
     // The log grows to several megabytes, and the last write needs more preallocated space.
-    life(fill(prng, 530_000, 800_000)),
+    life([...snapshots, ...fill(prng, 530_000, 800_000)]),
     // The last write is padded with zeros.
     life([READ_ALL, ...small(1)]),
     // The last write is flushed in the server's own thread.
