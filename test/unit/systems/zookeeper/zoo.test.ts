@@ -19,9 +19,10 @@ import {
 } from '../../../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../../../workloads/index.ts';
 import { mixed } from '../../../../workloads/mixed/workload.ts';
+import { production } from '../../../../workloads/production/workload.ts';
 
 const zoo = readZoo();
-const checkers = checkersIn(workloads.values()).map(({ name }) => name);
+const checkers = checkersIn([...workloads.values(), production]).map(({ name }) => name);
 
 function changedFiles(entry: ZooEntry): Array<{ source: string; patched: string }> {
   const patches = patchesOf([entry]);
