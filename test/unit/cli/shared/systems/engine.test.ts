@@ -44,9 +44,15 @@ describe('engine', () => {
     }
     // Only a partition makes a minority.
     const parted = simulate({ plan: planOf('register', ['partition-one']), keep: 'never' });
-    for (const { checker } of parted.result.checks) seen.add(checker);
+    const plain = planOf('register', []);
+    const purging = { ...plain, cluster: { ...plain.cluster, purgeIntervalMs: 700 } };
+    const purged = simulate({ plan: purging, keep: 'never' });
+    for (const { checker } of [...parted.result.checks, ...purged.result.checks]) seen.add(checker);
     // Sessions that expired and journals that cannot be read take more than a run without faults.
-    for (const name of ['zookeeper-expiry', 'zookeeper-journal']) seen.add(name);
+    for (const name of ['zookeeper-expiry', 'refused-sessions', 'zookeeper-journal'])
+      seen.add(name);
+    // Only real servers have a zoo.cfg.
+    for (const name of ['files', 'peers', 'settings']) seen.add(`production-${name}`);
     // Only a write that loses its answer is judged after a session has moved.
     seen.add('resumed-sessions');
     // A short run may end no role, and draw no operation of a part that only one client uses.
