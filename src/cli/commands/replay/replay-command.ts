@@ -30,6 +30,7 @@ import { isProduction } from '../../../systems/zookeeper/cluster.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
+import { unjudgedFinding } from '../../shared/output/unjudged-finding.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';
 import { noteOtherVersion, workloadOf } from '../../shared/stored/other-version.ts';
@@ -205,8 +206,13 @@ async function replayOnRealServers(
     `violated${wanted === undefined ? '' : `, ${repeated} with the same finding`}.`;
   shell.progress.line(words);
   const summary = summarizeRun(directory, worstRun, shell.signal.aborted);
+  const results = runs.map(({ result }) => result);
+  const isGreen = summary.exitCode === ExitCode.pass;
+  const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
+  const verdict = 'not-exercised';
   return printSummary(shell, {
     ...summary,
+    ...(sentence === undefined ? {} : { verdict, sentence, exitCode: ExitCode[verdict] }),
     reasons: [words, ...summary.reasons],
     counts: { ...summary.counts, replays: runs.length, violations },
   });

@@ -31,6 +31,7 @@ import { reportInput, saveRun } from '../stored/stored-run.ts';
 import { exitCodeOf } from '../verdicts.ts';
 import { reportToGitHub } from './github.ts';
 import type { Summary } from './summary.ts';
+import { needsSimulation } from './unjudged-finding.ts';
 
 export function countsOf(results: readonly RunResult[]): Record<string, number> {
   const counts = { runs: results.length, ok: 0, fail: 0, info: 0, faults: 0, faultsVerified: 0 };
@@ -58,7 +59,11 @@ export function replayCommands(path: string, plan: Plan, result: RunResult): str
     plan.file === undefined
       ? !simulationOnly.has(kind)
       : faultKinds.get(kind)?.family === 'process';
-  if (result.world === 'simulation' && plan.faults.every(isInProcesses)) {
+  if (
+    result.world === 'simulation' &&
+    plan.faults.every(isInProcesses) &&
+    !needsSimulation(result)
+  ) {
     commands.push(commandLine('replay', `${shown} --world process --times 10`));
   }
   if (plan.zoo === undefined) commands.push(commandLine('check', shown));
