@@ -19,7 +19,7 @@ export function checkCrashPoints({ crashPoints = [], events }: Evidence): readon
     if (problem === undefined) continue;
     findings.add({
       kind: 'crash-point',
-      message: `after a loss of power at ${formatTime(time)}, just after ${change}, server ${node} would ${problem}`,
+      message: `if server ${node} lost power at ${formatTime(time)}, just after ${change}, it would ${problem} (tried on a copy of its disk)`,
       entries: [],
       time,
       nodes: [node],

@@ -24,10 +24,10 @@ export function checkIdleServers(evidence: Evidence): readonly CheckResult[] {
     );
     if (kept.length === 0) continue;
     const time = last[0]?.time ?? 0;
-    const counts = kept.map(([name, count]) => `${name}: ${count}`).join(', ');
+    const counts = kept.map(([name, count]) => `${name} = ${count}`).join(', ');
     findings.add({
       kind: 'leak',
-      message: `server ${node} leaks: from ${formatTime(time)} on it had no client and no work, but still counted ${counts}`,
+      message: `server ${node} leaks: from ${formatTime(time)} on it had no client and no work, but these counts stayed: ${counts}`,
       entries: [],
       time,
       nodes: [node],

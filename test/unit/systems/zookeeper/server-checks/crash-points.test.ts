@@ -18,7 +18,7 @@ function messages(steps, point = {}, role = 'following') {
     crashPoints: [{ ...trial, ...point }],
     events: new Map([[1, events]]),
   });
-  return result.anomalies.map(({ message }) => message.replace(/.* would /, ''));
+  return result.anomalies.map(({ message }) => / would (.*) \(tried on a copy/.exec(message)?.[1]);
 }
 
 const LOST = 'have nothing after 0x4, although it had flushed the committed transaction 0x5';
