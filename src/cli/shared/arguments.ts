@@ -101,6 +101,9 @@ const topics: Readonly<Record<string, string>> = {
   spec: 'models',
 };
 
+/** A longer list would bury the hint behind it. */
+const LISTED_MAX = 100;
+
 export function unknownName(name: string, option: string, known: readonly string[]): UsageError {
   const near = nearest(name, known);
   const topic = topics[option];
@@ -109,7 +112,10 @@ export function unknownName(name: string, option: string, known: readonly string
   return new UsageError({
     code: 'unknown-name',
     what: `${option} ${JSON.stringify(name)} is not known.`,
-    why: `There are: ${known.join(', ')}.`,
+    why:
+      known.length > LISTED_MAX
+        ? `There are ${known.length}, such as ${known.slice(0, 3).join(', ')}.`
+        : `There are: ${known.join(', ')}.`,
     next: near === undefined ? help : `Did you mean ${near}?`,
   });
 }

@@ -3,20 +3,28 @@
  * results make the kill matrix, `docs/results/kill-matrix.md`.
  */
 
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { workloads } from '../../../../workloads/index.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import { ExitCode } from '../../../harness/result.ts';
-import { type BugSearch, type FoundBug, searchBug } from '../../../harness/runner/bug-search.ts';
+import { type FoundBug, searchBug } from '../../../harness/runner/bug-search.ts';
+import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { cores } from '../../../harness/runner/context.ts';
-import { keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
+import { createRunDirectory, keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
 import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
-import { needsRealServers, readZoo, zooEntries } from '../../../systems/zookeeper/zoo.ts';
+import {
+  needsRealServers,
+  patchesOf,
+  readZoo,
+  zooEntries,
+} from '../../../systems/zookeeper/zoo.ts';
 import {
   parseCount,
   parseDuration,
@@ -24,10 +32,12 @@ import {
   parseSeed,
   unknownName,
 } from '../../shared/arguments.ts';
+import { saveFinished } from '../../shared/output/outcome.ts';
 import { resolveNemesis } from '../../shared/run-options.ts';
 import { readVersion, type Shell, shownPath } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';
 import { introductionOf, type MatrixRow, matrixPage } from './kill-matrix-page.ts';
+import { CONTROL, describeSearch } from './search-text.ts';
 
 export interface KillMatrixOptions {
   readonly budget?: string;
@@ -39,8 +49,6 @@ export interface KillMatrixOptions {
   readonly resume?: boolean;
 }
 
-/** The run without a bug. It must find nothing. */
-export const CONTROL = 'no-bug';
 const PAGE = 'docs/results/kill-matrix.md';
 const FORMAT: StoredFormat = { name: 'a kill matrix', version: 1 };
 const CONCURRENCY = 5;
@@ -77,7 +85,10 @@ export async function killMatrixCommand(
   const file = matrixFile(shell);
   const stored = readStored(file);
   const isResumed = options.resume === true;
-  const rows: Record<string, MatrixRow> = isResumed || ids.length > 0 ? { ...stored.rows } : {};
+  const isCurrent = ([id, { patchHash }]: [string, MatrixRow]): boolean =>
+    patchHash === undefined || !known.includes(id) || patchHash === patchHashOf(id);
+  const kept = isResumed || ids.length > 0 ? Object.entries(stored.rows).filter(isCurrent) : [];
+  const rows: Record<string, MatrixRow> = Object.fromEntries(kept);
   const isDone = (id: string): boolean => {
     const row = rows[id];
     return isResumed && row !== undefined && (row.outcome === 'violation' || row.runs >= maxRuns);
@@ -97,6 +108,7 @@ export async function killMatrixCommand(
   ].join('');
   const isCampaign = named !== undefined || campaign !== '';
   const count = waiting.length;
+  const next: string[] = [];
   let done = 0;
   let { cost = { cpuSeconds: 0, runs: 0 } } = stored;
   let used = process.cpuUsage();
@@ -107,14 +119,14 @@ export async function killMatrixCommand(
       const earlier = isResumed && !isCampaign ? rows[id] : undefined;
       const bug = id === CONTROL ? undefined : id;
       const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
-      const { plan: _, ...search }: FoundBug = isReal(id)
+      const { plan, ...search }: FoundBug = isReal(id)
         ? await searchForReal([id], await realPlans(request, shell), shell)
         : await searchBug(bug, request, shell, earlier, plans);
       const isNews = !isCampaign || search.outcome === 'violation';
       if (isNews || !(id in rows)) {
         const date = new Date().toISOString();
         const facts = isCampaign ? { date, campaign } : { date };
-        rows[id] = { ...search, ...facts, commit: shell.commit };
+        rows[id] = { ...search, ...facts, commit: shell.commit, patchHash: patchHashOf(id) };
       }
       done++;
       const { user, system } = process.cpuUsage(used);
@@ -126,9 +138,12 @@ export async function killMatrixCommand(
       if (done === 1) keepEarlier(file);
       const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
       new RunDirectory(dirname(file)).write(basename(file), text);
-      shell.progress.line(`${done}/${count} ${describeSearch(id, search)}`);
+      const ofJob = isCampaign || isReal(id) ? undefined : jobRuns;
+      shell.progress.line(`${done}/${count} ${describeSearch(id, search, ofJob)}`);
       if (ids.length > 0 && search.outcome !== 'missed')
         shell.progress.line(`  ${search.sentence}`);
+      if (ids.length > 0 && bug !== undefined && plan !== undefined)
+        next.push(...(await storeFinding(bug, plan, shell)));
     }
   };
   try {
@@ -138,12 +153,10 @@ export async function killMatrixCommand(
     shell.print(`Interrupted. Go on with ${commandLine('zoo', '--resume')}.`);
     return ExitCode.interrupted;
   }
-  const exitCode = report({ rows, cost }, known, jobRuns, shell);
+  const exitCode = report({ rows, cost }, { known, ids, jobRuns }, shell);
+  for (const line of next) shell.print(line);
   // Of all bugs some are known to survive, and the page says why.
   const missed = ids.filter((id) => id !== CONTROL && rows[id]?.outcome !== 'violation');
-  const found = ids.filter((id) => id !== CONTROL && !missed.includes(id));
-  for (const id of found.filter((one) => !isReal(one)))
-    shell.print(`next    ${commandLine('zoo', `shrink ${id}`)}`);
   return missed.length > 0 && exitCode === ExitCode.pass ? ExitCode['harness-error'] : exitCode;
 }
 
@@ -152,11 +165,19 @@ export function isReal(id: string): boolean {
   return id !== CONTROL && zooEntries([id]).some(needsRealServers);
 }
 
-function describeSearch(id: string, { outcome, runs, seconds, checkers }: BugSearch): string {
-  const after = `${runs} runs, ${seconds} s`;
-  if (outcome === 'violation') return `✓ ${id}: ${checkers.join(', ')} (${after})`;
-  if (outcome === 'harness-error') return `○ ${id}: only harness errors (${after})`;
-  return `${id === CONTROL ? '✓' : '✕'} ${id}: nothing found (${after})`;
+/** Changes when the entry plants something else. */
+function patchHashOf(id: string): string {
+  const patches = id === CONTROL ? [] : patchesOf(zooEntries([id]));
+  return createHash('sha256').update(JSON.stringify(patches)).digest('hex').slice(0, 16);
+}
+
+/** Runs the plan that found a bug again, and stores the run. Returns the lines for the user. */
+async function storeFinding(id: string, plan: Plan, shell: Shell): Promise<string[]> {
+  const run = await carryOut({ ...plan, zoo: [id] }, 'simulation', shell);
+  const directory = createRunDirectory(shell.options.out, `zoo-${id}`, Date.now());
+  const { replay } = saveFinished(directory, run);
+  const report = shownPath(directory.file('report.html'));
+  return [`report  ${report}`, ...replay.map((command) => `next    ${command}`)];
 }
 
 /** The request of the default job. */
@@ -174,23 +195,27 @@ export function readStored(file: string): Stored {
   return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
 }
 
-function report(
-  { rows, cost }: Stored,
-  known: readonly string[],
-  jobRuns: number,
-  shell: Shell,
-): number {
+interface Asked {
+  readonly known: readonly string[];
+  /** Empty if all were asked for. */
+  readonly ids: readonly string[];
+  readonly jobRuns: number;
+}
+
+function report({ rows, cost }: Stored, { known, ids, jobRuns }: Asked, shell: Shell): number {
   const bugs = known.filter((id) => id !== CONTROL && id in rows);
   const found = bugs.filter((id) => rows[id]?.outcome === 'violation');
   const missing = known.filter((id) => !(id in rows));
   const control = rows[CONTROL];
   shell.progress.done();
-  shell.print(`\n${found.length} of ${bugs.length} bugs found`);
-  if (missing.length > 0) {
+  const countAsked = (list: readonly string[]): number =>
+    list.filter((id) => ids.length === 0 || ids.includes(id)).length;
+  shell.print(`\n${countAsked(found)} of ${countAsked(bugs)} bugs found`);
+  if (missing.length > 0 && ids.length === 0) {
     shell.print(
       `${PAGE} is written when all are measured; ${missing.length} are left: ${commandLine('zoo', '--resume')}`,
     );
-  } else {
+  } else if (missing.length === 0) {
     const [cpu] = cpus();
     const machine =
       `${cores} cores (${cpu?.model.trim()}), load ${loadavg()[0]?.toFixed(1)}, ` +

@@ -6,6 +6,8 @@ import type { ZooEntry } from '../../../systems/zookeeper/zoo.ts';
 export interface MatrixRow extends BugSearch {
   /** The options of the campaign that found the bug, if the plans of the default job did not. */
   readonly campaign?: string;
+  /** Of the entry's patches. Absent from rows of earlier versions. */
+  readonly patchHash?: string;
   readonly date: string;
   readonly commit: string | null;
 }

@@ -1,0 +1,17 @@
+/** The line that reports the search for one planted bug. */
+import { counted } from '../../../base/counted.ts';
+import type { BugSearch } from '../../../harness/runner/bug-search.ts';
+
+/** The run without a bug. It must find nothing. */
+export const CONTROL = 'no-bug';
+
+/** `jobRuns`: the number of the job's plans, if the search took those. */
+export function describeSearch(id: string, search: BugSearch, jobRuns?: number): string {
+  const { outcome, runs, seconds, checkers } = search;
+  const after = `${counted(runs, 'run')}, ${seconds} s`;
+  if (outcome === 'violation') return `✓ ${id}: ${checkers.join(', ')} (${after})`;
+  if (outcome === 'harness-error') return `○ ${id}: only harness errors (${after})`;
+  const line = `${id === CONTROL ? '✓' : '✕'} ${id}: nothing found (${after})`;
+  if (jobRuns === undefined || runs >= jobRuns) return line;
+  return `${line}. The search was cut short: the job has ${jobRuns} plans. Leave out --runs and --budget to try all.`;
+}
