@@ -6,8 +6,14 @@ import { formatLink } from '../../src/playground/link.ts';
 import { Match } from '../../src/playground/match.ts';
 import { modelScenes } from '../../src/playground/model-scenes.ts';
 import { scenes } from '../../src/playground/scenes.ts';
-import { chromiumPath, explainSkip } from './chromium.ts';
-import { expectToFit, HALF_A_SECOND, looks, until, usePlayground } from './playground-page.ts';
+import { chromiumPath, explainSkip } from '../browser/chromium.ts';
+import {
+  expectToFit,
+  HALF_A_SECOND,
+  looks,
+  until,
+  usePlayground,
+} from '../browser/playground-page.ts';
 
 explainSkip();
 
