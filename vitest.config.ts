@@ -10,6 +10,14 @@ if (!/^-?\d+$/.test(seed)) throw new Error(`UMPIRE_TEST_SEED must be a whole num
 process.env.UMPIRE_TEST_SEED = seed;
 console.error(`Property tests run with UMPIRE_TEST_SEED=${seed}`);
 
+const size = process.env.UMPIRE_TEST_SIZE ?? 'small';
+if (size !== 'small' && size !== 'large') {
+  throw new Error(`UMPIRE_TEST_SIZE must be small or large: "${size}"`);
+}
+
+// No test may ask a registry for an image.
+process.env.UMPIRE_BASE_IMAGE = 'host';
+
 // Node.js reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
@@ -18,7 +26,7 @@ const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) =>
   test: {
     name,
     include: [`${folder}/**/*.test.ts`],
-    testTimeout: timeout,
+    testTimeout: size === 'large' ? 180 * MINUTE : timeout,
     hookTimeout: timeout,
     expect: { poll: { timeout: MINUTE } },
     pool: 'forks' as const,
@@ -55,7 +63,10 @@ export default defineConfig({
       ...(process.env.UMPIRE_NAMESPACE === undefined ? [] : [project('namespace')]),
       withPrograms('container', 10 * MINUTE),
       project('browser'),
-      project('planted'),
+      withPrograms('planted'),
+      withPrograms('bench'),
+      withPrograms('manual', 10 * MINUTE),
+      project('package', 10 * MINUTE),
       withPrograms('long', 180 * MINUTE),
     ],
   },
