@@ -4,7 +4,7 @@ import { type Prng, prngStream } from '../../../base/prng.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
-import { HOME } from './file-calls.ts';
+import { HOME, textOf } from './file-calls.ts';
 import { Guest, type GuestOptions, type Surroundings } from './guest.ts';
 import { runMain } from './loader.ts';
 import { raise } from './process-object.ts';
@@ -73,7 +73,7 @@ export class Computer {
   install(texts: Readonly<Record<string, string>> = {}): void {
     const { files } = this;
     for (const [name, text] of Object.entries(texts)) {
-      const path = posix.join(HOME, name);
+      const path = posix.join(HOME, textOf(name));
       this.#makeFolder(posix.dirname(path));
       const place = files.locate(path);
       if (files.find(place) !== undefined) files.unlink(place);

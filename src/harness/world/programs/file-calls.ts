@@ -3,7 +3,8 @@
  * such as the assets of a package. They can only be read.
  */
 import real from 'node:fs';
-import { posix } from 'node:path';
+import { posix, win32 } from 'node:path';
+import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import { type Inode, type RegularFile, walk } from '../disk/inode.ts';
@@ -36,7 +37,9 @@ interface Descriptor {
   position: number;
 }
 
-const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC, O_DSYNC } = real.constants;
+const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
+/** Windows lacks these two, but a program can ask for them there with the flag `as`. */
+const { O_SYNC = 1 << 20, O_DSYNC = O_SYNC }: Partial<typeof real.constants> = real.constants;
 const WRITES = O_WRONLY | O_RDWR;
 const TYPE_BITS = {
   file: 0o100000,
@@ -51,8 +54,22 @@ const FIRST_DESCRIPTOR = 20;
 
 const descriptors = perGuest(() => new Map<number, Descriptor>());
 const disk = (): FileSystem => guest().options.files;
-const absolute = (path: Path): string =>
-  posix.resolve(HOME, path instanceof URL ? fileURLToPath(path) : path.toString());
+const isWindows = (): boolean => process.platform === 'win32';
+
+/** The path with `/` between its names. On Windows, a program's `node:path` writes `\`. */
+export function textOf(path: Path): string {
+  const windows = isWindows() && !(path instanceof URL && path.pathname.startsWith(HOME));
+  const text = path instanceof URL ? fileURLToPath(path, { windows }) : `${path}`;
+  return windows ? text.replaceAll('\\', '/') : text;
+}
+
+function absolute(path: Path): string {
+  const text = textOf(path);
+  // The simulated disk has no drive letter and is not a network share.
+  const hasDrive = isWindows() && win32.parse(text).root.length > 1;
+  return hasDrive ? textOf(win32.normalize(text)) : posix.resolve(HOME, text);
+}
+
 export const isSimulated = (path: Path): boolean => `${absolute(path)}/`.startsWith(`${HOME}/`);
 export const bytesOf = (
   data: string | ArrayBufferView,
@@ -239,7 +256,7 @@ export function readdir(path: Path, options?: Options): unknown[] {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, entry]) => {
       if (options?.withFileTypes !== true) return name;
-      const { dir, base } = posix.parse(posix.join(`${path}`, name));
+      const { dir, base } = posix.parse(posix.join(textOf(path), name));
       return Reflect.construct(real.Dirent, [base, ENTRY_TYPES[entry.kind], dir]);
     });
 }
@@ -306,7 +323,7 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
   link: (from: Path, to: Path) =>
     atPlace('link', from, (place) => disk().link(placeOf(to), disk().get(place))),
   symlink: (target: Path, path: Path) =>
-    void atPlace('symlink', path, (place) => disk().createSymlink(place, `${target}`)),
+    void atPlace('symlink', path, (place) => disk().createSymlink(place, textOf(target))),
   mkdtemp(prefix: string): string {
     const path = prefix + bytesOf(guest().random.bytes(3)).toString('hex');
     mkdir(path);

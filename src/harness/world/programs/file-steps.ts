@@ -1,7 +1,6 @@
 /** The functions of `node:fs` that make several system calls. In their asynchronous forms anything can happen between two. */
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   bytesOf,
   close,
@@ -18,6 +17,7 @@ import {
   readBytes,
   readdir,
   rmdir,
+  textOf,
   unlink,
   writeBytes,
 } from './file-calls.ts';
@@ -34,7 +34,6 @@ type Given = Options | BufferEncoding | null;
 /** Node reads whole files in pieces of this size, and its promises also write them so. */
 const PIECE_BYTES = 512 * 1024;
 
-const textOf = (path: Path): string => (path instanceof URL ? fileURLToPath(path) : `${path}`);
 const isData = (data: unknown): data is string | ArrayBufferView =>
   typeof data === 'string' || ArrayBuffer.isView(data);
 

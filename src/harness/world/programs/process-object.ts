@@ -10,6 +10,8 @@ import { ENDED, guest, perGuest, refuse } from './guest.ts';
 import type { AnyFunction } from './patches.ts';
 import { refusal, refusing } from './refusals.ts';
 
+/** On every host, because the simulated disk needs the flushes of directories that programs leave out on Windows. */
+const PLATFORM = 'linux';
 const MEMORY = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 0, arrayBuffers: 0 };
 const REFUSED = ['abort', 'chdir', 'dlopen', 'loadEnvFile', 'resourceUsage', 'setgid', 'setuid'];
 
@@ -50,14 +52,15 @@ export const environment = perGuest((owner): object => {
 });
 
 export const processObject = perGuest((owner) => {
-  const { version, versions, release, features, config, platform, arch, execPath } = real;
+  const { version, versions, release, features, config, arch, execPath } = real;
   const runs = (id: number): boolean => owner.options.processes().some((one) => one.pid === id);
   let pid = owner.random.int(100, 30_000);
   while (runs(pid)) pid++;
   owner.pid = pid;
   const refused = Object.fromEntries(REFUSED.map((name) => [name, refusal(`process.${name}`)]));
   return Object.assign(owner.events, refused as object, {
-    ...{ version, versions, release, features, config, platform, arch, execPath, pid },
+    ...{ version, versions, release, features, config, arch, execPath, pid },
+    platform: PLATFORM,
     [Symbol.toStringTag]: 'process',
     title: 'node',
     ppid: 1,
@@ -127,7 +130,7 @@ export const os: object = {
   tmpdir: () => `${HOME}/tmp`,
   homedir: () => HOME,
   userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: HOME, shell: null }),
-  platform: () => real.platform,
+  platform: () => PLATFORM,
   arch: () => real.arch,
   type: () => 'Linux',
   release: () => '6.1.0',
