@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServerConfig } from '../core/context/config.ts';
+import { settingLine } from '../runtime/config/config-entries.ts';
 import { LOGIN_CONFIG } from '../runtime/config/jaas.ts';
 import { type LoadedConfig, parseServerConfig } from '../runtime/config/zoo-cfg.ts';
 import { StartupError } from '../runtime/startup-error.ts';
@@ -119,8 +120,7 @@ function textOf(base: ServerConfig, settings: ServerSettings): string {
       ? {}
       : { dataLogDir: join(`${settings.dataLogDir}`, `server-${base.sid}`) }),
   };
-  // A properties file reads the escapes of JSON.
   return Object.entries(all)
-    .map(([key, value]) => `${key}=${JSON.stringify(`${value}`).slice(1, -1)}\n`)
+    .map(([key, value]) => `${settingLine(key, value)}\n`)
     .join('');
 }

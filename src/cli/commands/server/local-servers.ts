@@ -21,7 +21,7 @@ import { HarnessError } from '../../../harness/harness-error.ts';
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
 import { askSocket, askText } from '../../../harness/world/real/probes.ts';
 import { peerListenHost, type ServerConfig } from '../../../server/core/context/config.ts';
-import { ConfigEntries } from '../../../server/runtime/config/config-entries.ts';
+import { ConfigEntries, settingLine } from '../../../server/runtime/config/config-entries.ts';
 import { loadServerConfig } from '../../../server/runtime/config/zoo-cfg.ts';
 import { HEAP_FLAGS } from '../../../server/runtime/heap-limits.ts';
 import { portProblem } from '../../../server/runtime/net/free-ports.ts';
@@ -194,7 +194,7 @@ export function createServers(
     const dataDir = resolve(directory, `server-${sid}`, 'data');
     mkdirSync(dataDir, { recursive: true });
     const lines = [
-      ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', `dataDir=${dataDir}`],
+      ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', settingLine('dataDir', dataDir)],
       ...['4lw.commands.whitelist=*', 'admin.enableServer=false'],
       ...(count === 1 ? ['clientPortAddress=127.0.0.1', `clientPort=${port}`] : members),
     ];
@@ -301,6 +301,7 @@ function launch(server: LocalServer, programFile: string): Launched {
   const log = openSync(logFile, 'a');
   const child = spawn(process.execPath, [...HEAP_FLAGS, programFile, configFile], {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', log, log],
   });
   closeSync(log);

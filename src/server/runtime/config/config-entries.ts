@@ -9,6 +9,10 @@ import { settingsOfFlags } from './java-flags.ts';
 /** The line number of a setting that a flag gave. */
 const FLAG_LINE = 0;
 
+/** A line of zoo.cfg. It reads the escapes of JSON, which the backslashes of a path on Windows need. */
+export const settingLine = (key: string, value: string | number | boolean): string =>
+  `${key}=${JSON.stringify(`${value}`).slice(1, -1)}`;
+
 export class ConfigEntries {
   readonly #values = new Map<string, Property>();
   readonly #read = new Set<string>();

@@ -10,6 +10,7 @@ import { ZooKeeper } from '../../../../src/client/index.ts';
 import { defaultConfig } from '../../../../src/server/core/context/config.ts';
 import { Database } from '../../../../src/server/core/tree/database.ts';
 import { createServer } from '../../../../src/server/index.ts';
+import { settingLine } from '../../../../src/server/runtime/config/config-entries.ts';
 import { checkData, printFile } from '../../../../src/server/tools/data-files.ts';
 import { OPEN_ACL, OpCode } from '../../../../src/wire/client.ts';
 import { encodeSnapshotFile } from '../../../../src/wire/storage.ts';
@@ -128,7 +129,11 @@ describe('the files of a stopped server', () => {
     writeFileSync(newest('log.'), damaged);
     const [port] = await freePorts(1);
     const cfg = join(dataDir, 'zoo.cfg');
-    const lines = [`dataDir=${dataDir}`, `clientPort=${port}`, 'clientPortAddress=127.0.0.1'];
+    const lines = [
+      settingLine('dataDir', dataDir),
+      `clientPort=${port}`,
+      'clientPortAddress=127.0.0.1',
+    ];
     writeFileSync(cfg, lines.join('\n'));
     const printed: string[] = [];
     const shell = { print: (text: string) => printed.push(text), printJson() {} };

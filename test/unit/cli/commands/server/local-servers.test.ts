@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, win32 } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import {
   createServers,
@@ -21,6 +21,7 @@ import {
 } from '../../../../../src/cli/commands/server/local-servers.ts';
 import { serverStartCommand } from '../../../../../src/cli/commands/server/server-command.ts';
 import { Shell } from '../../../../../src/cli/shared/shell.ts';
+import { settingLine } from '../../../../../src/server/runtime/config/config-entries.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -47,7 +48,7 @@ test('a server is found by its process when its configuration cannot be used any
 test('the data directory is made at the first start, unless the configuration forbids it', async () => {
   const configFile = join(directory, 'zoo.cfg');
   const dataDir = join(directory, 'new', 'data');
-  const lines = [`dataDir=${dataDir}`, 'clientPortAddress=127.0.0.1', 'clientPort=0'];
+  const lines = [settingLine('dataDir', dataDir), 'clientPortAddress=127.0.0.1', 'clientPort=0'];
   // The program ends at once, so only its log shows that it has started.
   const program = join(directory, 'program.mjs');
   writeFileSync(program, "console.log('started');");
@@ -82,4 +83,10 @@ test('new servers whose port is taken leave no files, so that another port can b
     shell.close();
     other.close();
   }
+});
+
+test('a path with backslashes, as on Windows, is read back from zoo.cfg', () => {
+  const folder = join(directory, win32.join('Users', 'nina', 'test'));
+  const [server] = createServers(folder, 1, 2181);
+  expect(server?.config.dataDir).toBe(join(folder, 'server-1', 'data'));
 });
