@@ -1,7 +1,7 @@
 /** Hashes the sources behind a claim, so that saved findings of older models are noticed. */
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chapters } from '../../../../spec/claims/index.ts';
 import { models } from '../../../../spec/index.ts';
@@ -31,7 +31,9 @@ export async function hashClaimSources(): Promise<HashSources> {
   });
   const hashes = new Map(
     outputFiles.map(({ path, contents }) => {
-      const file = relative(join(projectRoot, 'hashed'), path).replace(/\.js$/, '.ts');
+      const file = relative(join(projectRoot, 'hashed'), path)
+        .replaceAll(sep, '/')
+        .replace(/\.js$/, '.ts');
       return [file, createHash('sha256').update(contents).digest('hex')] as const;
     }),
   );
