@@ -11,7 +11,7 @@ import { counted } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
 import { umpireVersion } from '../../../build/umpire-version.ts';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
-import { enterNamespaces, type Plan } from '../../../harness/index.ts';
+import type { Plan } from '../../../harness/index.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { toJson } from '../../../harness/plan/plan-hash.ts';
 import { ExitCode, RESULT_VERSION } from '../../../harness/result.ts';
@@ -22,6 +22,7 @@ import { injectableFaults } from '../../../harness/runner/plan-run.ts';
 import { worldNames } from '../../../harness/runner/testbed.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import {
   type ComparedSystem,
@@ -82,7 +83,7 @@ interface Asked {
 export async function compareCommand(options: CompareOptions, shell: Shell): Promise<number> {
   const asked = await parseCompareOptions(options, shell);
   const { contestants, fault, world, nodes, seed, timeLimitMs } = asked;
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world);
   const plans = contestants.map(({ workload, stamp }): Plan => {
     return { ...comparisonPlan(workload, asked), ...stamp };
   });

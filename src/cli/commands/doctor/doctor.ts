@@ -13,6 +13,7 @@ import type { DockerHost } from '../../../harness/world/container/docker-host.ts
 import { whyNoFuse } from '../../../harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
 import { whyNoTool, whyNotInNamespaces } from '../../../harness/world/namespace/link-tools.ts';
+import { whyNotOnPlatform } from '../../../harness/world/platform.ts';
 import { faketimeLibrary } from '../../../harness/world/real/clock-fault.ts';
 import { isNodeRecent, NODE_NEEDED } from '../../node-version.ts';
 
@@ -107,13 +108,14 @@ async function loopbackPorts(): Promise<Finding> {
 }
 
 function processSignals(): Finding {
+  const obstacle = whyNotOnPlatform('process');
   return {
     name: 'signals',
-    isFound: process.platform !== 'win32',
+    isFound: obstacle === undefined,
     isNeeded: false,
-    what: `${process.platform} ${process.arch}`,
+    what: obstacle?.why ?? `${process.platform} ${process.arch}`,
     purpose: 'process world: kill, kill-all and pause (SIGKILL, SIGSTOP)',
-    remedy: 'use Linux or macOS; the simulation runs everywhere',
+    ...(obstacle === undefined ? {} : { remedy: obstacle.remedy }),
   };
 }
 
@@ -183,7 +185,9 @@ async function containers(): Promise<Finding[]> {
     isNeeded: false,
     what: typeof engine === 'string' ? engine : `engine ${engine.version}`,
     purpose: 'container world: servers in containers',
-    remedy: 'install docker.io and start dockerd, or name its socket in DOCKER_HOST',
+    remedy:
+      whyNotOnPlatform('container')?.remedy ??
+      'install docker.io and start dockerd, or name its socket in DOCKER_HOST',
   };
   if (typeof engine === 'string') return [found];
   try {

@@ -14,6 +14,7 @@ import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/clai
 import { commandLine, isBuilt } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import {
   parseDuration,
   parseNames,
@@ -52,6 +53,7 @@ export async function evidenceCommand(
   const { seed, timeLimit, budget } = options;
   const { evidence = join(shell.options.out, 'evidence') } = options;
   const world = parseWorld(options.world ?? 'simulation');
+  if (world !== 'measure') requireWorld(world);
   const usualMs = world === 'process' || world === 'container' ? REAL_MS : SIMULATED_MS;
   const request: EvidenceRequest = {
     claims: chosenIds(ids),

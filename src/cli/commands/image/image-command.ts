@@ -1,6 +1,7 @@
 /** `umpire image`: the images of the container world, built where they are missing. */
 
 import { commandLine } from '../../../build/installation.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import { EnvironmentError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 
@@ -9,6 +10,7 @@ export interface ImageCommandOptions {
 }
 
 export async function imageCommand(options: ImageCommandOptions, shell: Shell): Promise<number> {
+  requireWorld('container');
   const { findEngine } = await import('../../../harness/world/container/docker.ts');
   const engine = await findEngine();
   if (typeof engine === 'string') {

@@ -14,6 +14,7 @@ import type { FinishedRun, RunContext } from '../../../harness/runner/context.ts
 import { checkRunnable } from '../../../harness/runner/plan-mistakes.ts';
 import { planRun } from '../../../harness/runner/plan-run.ts';
 import { createRunDirectory, type RunDirectory } from '../../../harness/store/store.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import type { TestParams } from '../../../systems/maelstrom/params.ts';
 import { describeRequests } from '../../../systems/maelstrom/protocol/requests.ts';
 import { statisticsOf } from '../../../systems/maelstrom/statistics.ts';
@@ -37,6 +38,7 @@ export async function maelstromCommand(
   shell: Shell,
 ): Promise<number> {
   const { world, testCount, ...request } = parseMaelstromOptions(options, args);
+  requireWorld(world);
   const { workload, params } = request;
   const context = await contextOf(workload, params, world, shell, options);
   const asked = { ...request, workloads: [workload], system: maelstrom.name };
@@ -154,6 +156,7 @@ export async function replayMaelstrom(
 ): Promise<number> {
   const usual = isOnlyModule(paramsIn(plan).bin) ? 'simulation' : 'process';
   const world = (asked ?? earlier?.world ?? usual) === 'simulation' ? 'simulation' : 'process';
+  requireWorld(world);
   const context = await maelstromContext(plan, world, shell);
   checkRunnable(plan, await workloadOf(plan, context.testbed));
   const name = `replay-${basename(resolve(path))}`;

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
 import { requireSimulated } from '../../../harness/generate/generator.ts';
-import { enterNamespaces, type Plan, type RunResult } from '../../../harness/index.ts';
+import type { Plan, RunResult } from '../../../harness/index.ts';
 import { faultKinds, faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
@@ -23,6 +23,7 @@ import { type RealWorldName, worldNames } from '../../../harness/runner/testbed.
 import { signatureOf } from '../../../harness/shrink/shrink.ts';
 import { readPlanFile } from '../../../harness/store/plan-file.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { changedVersions } from '../../../harness/world/programs/versions.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
@@ -92,7 +93,7 @@ export async function replayCommand(
   const world =
     options.world ?? earlier?.world ?? (await worldOfImage(plan, path)) ?? usualWorldOf(plan);
   checkSystem(plan, world);
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world as WorldName, plan.running);
   const context = await contextFor(plan, path, shell);
   const workload = await workloadOf(plan, context.testbed);
   checkRunnable(plan, workload);

@@ -1,9 +1,9 @@
 /** The main job: `umpire run` without options, with `--job` or with `--from-model`. */
 
-import { enterNamespaces } from '../../../harness/index.ts';
 import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import type { JobRequest } from '../../../systems/zookeeper/job/listed-run.ts';
 import { runJob } from '../../../systems/zookeeper/job/run-job.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
@@ -41,7 +41,7 @@ export async function jobCommand(
 ): Promise<number> {
   const request = jobRequest(options, asked);
   const { world, seed, isFromModel } = request;
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world ?? 'process');
   const startedMs = Date.now();
   const directory = createRunDirectory(
     shell.options.out,

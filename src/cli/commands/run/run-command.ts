@@ -1,12 +1,12 @@
 /** `umpire run`. Without options it does the main job. With options it runs exactly the requested part. */
 
-import { enterNamespaces } from '../../../harness/index.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { codeVersion } from '../../../harness/runner/code-version.ts';
 import { runMany } from '../../../harness/runner/jobs.ts';
 import { planRun } from '../../../harness/runner/plan-run.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary, summarizeMany, summarizeRun } from '../../shared/output/outcome.ts';
@@ -30,7 +30,7 @@ export async function runCommand(options: RunOptions & RunFlags, shell: Shell): 
   if (world === undefined || options.job === true || options.fromModel === true) {
     return await jobCommand(options, request, shell);
   }
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world);
   const startedMs = Date.now();
   // Create the directory first, so that the command fails before the run if it cannot write.
   const directoryFor = (name: string) => createRunDirectory(shell.options.out, name, startedMs);

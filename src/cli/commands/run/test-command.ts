@@ -1,12 +1,16 @@
 /** `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
 
-import { enterNamespaces } from '../../../harness/index.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { runMany } from '../../../harness/runner/jobs.ts';
 import { planRun, type RunRequest } from '../../../harness/runner/plan-run.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
-import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
+import {
+  enterWorld,
+  isInNamespaces,
+  whyNoNamespaces,
+} from '../../../harness/world/namespace/enter.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { parseNames, unknownName } from '../../shared/arguments.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
@@ -74,7 +78,8 @@ export async function testCommand(
   const world =
     file === undefined || request.running !== undefined
       ? 'running'
-      : await enterWorld(askedWorld(options.world, file, request), shell);
+      : chooseWorld(askedWorld(options.world, file, request), shell);
+  await enterWorld(world, request.running);
   if (request.running !== undefined && request.nemesis.length === 0) {
     shell.progress.line('without faults: they need a command of yours, such as --kill');
   }
@@ -117,19 +122,19 @@ function askedWorld(
   throw onlyInContainers(file.path);
 }
 
-/** In the namespace world the whole program runs again, inside of the namespaces. */
-async function enterWorld(asked: string | undefined, shell: Shell): Promise<WorldName> {
+/** Without a name it is the best world of processes that this host has. */
+function chooseWorld(asked: string | undefined, shell: Shell): WorldName {
   const world = worlds.find((name) => name === asked);
   if (asked !== undefined && world === undefined) throw unknownName(asked, '--world', worlds);
-  if (world !== undefined && world !== 'namespace') return world;
-  const obstacle = world === undefined && !isInNamespaces() ? whyNoNamespaces() : undefined;
+  if (world !== undefined) return world;
+  requireWorld('process');
+  const obstacle = isInNamespaces() ? undefined : whyNoNamespaces();
   if (obstacle !== undefined) {
     const { why, remedy } = obstacle;
     shell.progress.line(`nodes share one address, so that few systems can have partitions: ${why}`);
     shell.progress.line(`to change that: ${remedy}`);
     return 'process';
   }
-  await enterNamespaces();
   return 'namespace';
 }
 

@@ -2,7 +2,7 @@
 
 import { basename, resolve } from 'node:path';
 import { isBuilt } from '../../../build/installation.ts';
-import { enterNamespaces, type Plan } from '../../../harness/index.ts';
+import type { Plan } from '../../../harness/index.ts';
 import { ExitCode, type Likelihood } from '../../../harness/result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { type FinishedRun, openPool, type RunContext } from '../../../harness/runner/context.ts';
@@ -15,6 +15,8 @@ import {
   signatureOf,
 } from '../../../harness/shrink/shrink.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import type { WorldName } from '../../../harness/world/world.ts';
 import { plural } from '../../../report/format.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { parseDuration } from '../../shared/arguments.ts';
@@ -64,7 +66,7 @@ export async function shrinkCommand(
         ? DEFAULT_BUDGET_MS
         : DEFAULT_REAL_BUDGET_MS
       : parseDuration(options.budget, '--budget');
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world as WorldName, plan.running);
   if (isMaelstrom && world === 'simulation') {
     return await shrinkMaelstrom(path, plan, budgetMs, shell);
   }

@@ -13,6 +13,7 @@ import { toJson } from '../../../harness/plan/plan-hash.ts';
 import { ExitCode, RESULT_VERSION } from '../../../harness/result.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
 import { createRunDirectory, type RunDirectory } from '../../../harness/store/store.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import {
   type ToleranceReportInput,
@@ -180,6 +181,7 @@ async function parseToleranceOptions(options: ToleranceOptions, shell: Shell): P
       : all
         ? await possibleWorlds(shell)
         : (['simulation'] satisfies WorldName[]);
+  for (const name of worlds) requireWorld(name);
   return {
     worlds,
     sizes: parseSizes(sizes),

@@ -17,6 +17,7 @@ import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { cores } from '../../../harness/runner/context.ts';
 import { createRunDirectory, keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
 import {
@@ -94,6 +95,7 @@ export async function killMatrixCommand(
     return isResumed && row !== undefined && (row.outcome === 'violation' || row.runs >= maxRuns);
   };
   const waiting = (ids.length > 0 ? ids : known).filter((id) => !isDone(id));
+  if (waiting.some(isReal)) requireWorld('process');
   const { nemesis, nodes } = options;
   const request = {
     ...defaultRequest(seed),

@@ -1,11 +1,12 @@
 /** `umpire zoo run`: plants known bugs in a copy of the sources, and finds each with a run that was chosen for it. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { enterNamespaces } from '../../../harness/index.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { type Catch, catchBug } from '../../../harness/runner/known-bug.ts';
 import { worldNames } from '../../../harness/runner/testbed.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import {
   type AimedEntry,
@@ -38,7 +39,7 @@ export async function zooCommand(
   const { world: wanted = 'simulation' } = options;
   const world = worldNames.find((name) => name === wanted);
   if (world === undefined) throw unknownName(wanted, '--world', worldNames);
-  if (world === 'namespace') await enterNamespaces();
+  await enterWorld(world);
   const times =
     options.times === undefined
       ? DEFAULT_PROCESS_TIMES
@@ -55,6 +56,7 @@ export async function zooCommand(
     });
   }
   const entries = aimed.filter(({ id }) => ids.length === 0 || ids.includes(id));
+  if (entries.some(needsRealServers)) requireWorld('process');
   const root = createRunDirectory(shell.options.out, `zoo-${world}`, Date.now());
   const catches: EntryCatch[] = [];
   for (const entry of entries) {

@@ -7,6 +7,7 @@
  */
 import type { ClusterSpec } from '../../plan/plan.ts';
 import type { NodeAddress } from '../node-address.ts';
+import { requireWorld } from '../platform.ts';
 import type { RealServer } from '../real/real-server.ts';
 import { type PeerNetwork, RealWorld, type RealWorldOptions } from '../real/real-world.ts';
 import type { Injection, LinkFault, ServerExit } from '../world.ts';
@@ -49,6 +50,7 @@ export class ContainerWorld extends RealWorld {
   #launched: Launched | undefined;
 
   constructor(options: ContainerWorldOptions) {
+    requireWorld('container');
     super(options);
     this.#containerOptions = options;
   }

@@ -7,7 +7,10 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { HarnessError } from '../../harness-error.ts';
+import type { RunningCluster } from '../../plan/plan.ts';
+import { type Obstacle, requireWorld, whyNotOnPlatform } from '../platform.ts';
 import { SCRATCH } from '../temporary-folder.ts';
+import type { WorldName } from '../world.ts';
 
 /** Names the network namespace that was made for the harness. */
 const MARK = 'UMPIRE_NAMESPACE';
@@ -48,11 +51,6 @@ const TRIAL_TIMEOUT_MS = 10_000;
 
 const relayed = ['SIGINT', 'SIGTERM', 'SIGWINCH'] as const;
 
-export interface Obstacle {
-  readonly why: string;
-  readonly remedy: string;
-}
-
 /** Whether this process has network namespaces of its own, in which a `NamespaceWorld` can be made. */
 export function isInNamespaces(): boolean {
   const mark = process.env[MARK];
@@ -70,6 +68,7 @@ export function isInNamespaces(): boolean {
  * Throws HarnessError where this host forbids it.
  */
 export async function enterNamespaces(): Promise<void> {
+  requireWorld('namespace');
   if (isInNamespaces()) return;
   const obstacle = whyNoNamespaces();
   if (obstacle !== undefined) {
@@ -107,6 +106,12 @@ function relay(child: ChildProcess): Promise<never> {
   });
 }
 
+/** A command calls this as soon as it knows its world, before it starts or stores anything. */
+export async function enterWorld(world: WorldName, running?: RunningCluster): Promise<void> {
+  requireWorld(world, running);
+  if (world === 'namespace') await enterNamespaces();
+}
+
 /** Only root may make namespaces without a user namespace, in which an ordinary user is root. */
 function unshareOptions(): readonly string[] {
   const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
@@ -122,6 +127,8 @@ let tried: { readonly obstacle: Obstacle | undefined } | undefined;
 
 /** Tries it out, once. Undefined if the namespace world works. */
 export function whyNoNamespaces(): Obstacle | undefined {
+  const ofPlatform = whyNotOnPlatform('namespace');
+  if (ofPlatform !== undefined) return ofPlatform;
   tried ??= { obstacle: findObstacle() };
   return tried.obstacle;
 }

@@ -5,6 +5,7 @@
  */
 import { HarnessError } from '../../harness-error.ts';
 import type { NodeAddress } from '../../system.ts';
+import { requireWorld } from '../platform.ts';
 import { ChildWorld } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
@@ -20,6 +21,7 @@ export class NamespaceWorld extends ChildWorld {
 
   /** Throws HarnessError outside of the namespaces that `enterNamespaces` makes. */
   constructor(options: RealWorldOptions) {
+    requireWorld('namespace');
     if (!isInNamespaces()) {
       throw new HarnessError(
         'not-in-namespaces',

@@ -3,6 +3,8 @@
  * the harness's process. A user-space proxy stands in every directed link between nodes, and between a client and a
  * server where the wires are tapped. So each node has to take a list of its peers' addresses that is its own.
  */
+
+import { requireWorld } from '../platform.ts';
 import { ChildWorld } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
@@ -22,6 +24,7 @@ export class ProcessWorld extends ChildWorld {
   #links: PeerLinks | undefined;
 
   constructor(options: RealWorldOptions) {
+    requireWorld('process');
     const { linkProbe } = options.system;
     super(options, linkProbe !== undefined, linkProbe === undefined ? { cut: NO_PROXIES } : {});
   }

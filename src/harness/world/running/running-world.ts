@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { HarnessError } from '../../harness-error.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import type { NodeAddress } from '../../system.ts';
+import { requireWorld } from '../platform.ts';
 import { askText, probeMode } from '../real/probes.ts';
 import {
   ASK_MS,
@@ -47,6 +48,7 @@ export class RunningWorld extends RealWorld {
   };
 
   constructor(options: RunningWorldOptions) {
+    requireWorld('running', options.running);
     super(withPlainHosts(options));
     this.#options = options;
     const { kill, pause } = options.running.commands;

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { requireWorld } from '../../../harness/world/platform.ts';
 import { LagMeter } from '../../../harness/world/real/lag-meter.ts';
 import { Watchdog } from '../../../harness/world/real/watchdog.ts';
 import type { Injection } from '../../../harness/world/world.ts';
@@ -33,6 +34,7 @@ export class NodeProcessWorld extends MaelstromWorld {
   readonly #timers = new Set<NodeJS.Timeout | NodeJS.Immediate>();
 
   constructor(options: NodeProcessesOptions) {
+    requireWorld('process');
     super(options);
     this.#options = options;
   }
