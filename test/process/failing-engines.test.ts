@@ -148,7 +148,7 @@ test('missing packages are a reason', async () => {
   vi.spyOn(loader, '_resolveFilename').mockImplementation((name, ...rest) =>
     resolve(name === 'dockerode' ? 'not-installed' : name, ...rest),
   );
-  expect(await why()).toBe('packages are missing: npm install dockerode@4');
+  expect(await why()).toBe('dockerode is not installed: npm install dockerode@4');
 });
 
 test('a user who insists on containers gets advice', async () => {

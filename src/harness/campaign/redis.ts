@@ -2,7 +2,7 @@
 import type * as BullMq from 'bullmq';
 import type { Redis } from 'ioredis';
 import { messageOf } from '../../base/thrown.ts';
-import { missingPackages } from '../../build/optional-packages.ts';
+import { whyNotUsable } from '../../build/optional-packages.ts';
 import { HarnessError } from '../harness-error.ts';
 import { refusalOf } from './refusal.ts';
 
@@ -26,13 +26,13 @@ export async function openRedis(
   signal: AbortSignal,
 ): Promise<CampaignRedis> {
   const shown = withoutPassword(url);
-  const missing = missingPackages(['bullmq', 'ioredis']);
-  if (missing.length > 0) {
+  const unusable = whyNotUsable(['bullmq', 'ioredis']);
+  if (unusable !== undefined) {
     throw new HarnessError(
       'packages-missing',
-      'Campaigns need packages that are not installed.',
-      `npm install ${missing.join(' ')}`,
-      'Umpire does not include them, because only campaigns use Redis.',
+      'Campaigns need packages that Umpire does not include.',
+      unusable.remedy,
+      unusable.why,
     );
   }
   const [bullmq, ioredis] = await Promise.all([import('bullmq'), import('ioredis')]);

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { ImageInfo } from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
-import { missingPackages } from '../../../build/optional-packages.ts';
+import { whyNotUsable } from '../../../build/optional-packages.ts';
+import { whyNotOnPlatform } from '../platform.ts';
 import { addressOf, type EnginePlace, enginePlaces, hostOf } from './engine-address.ts';
 import { limitRequests } from './engine-timeouts.ts';
 import { IMAGE_LABEL, isOwnerAlive, OWNER_LABEL, RUN_LABEL } from './labels.ts';
@@ -19,10 +20,10 @@ export interface Engine {
 export async function findEngine(
   places: readonly EnginePlace[] = enginePlaces(process.env),
 ): Promise<Engine | string> {
-  const missing = missingPackages(['dockerode', 'testcontainers']);
-  if (missing.length > 0 && places.some(isThere)) {
-    return `packages are missing: npm install ${missing.join(' ')}`;
-  }
+  const obstacle = whyNotOnPlatform('container');
+  if (obstacle !== undefined) return obstacle.why;
+  const unusable = whyNotUsable(['dockerode', 'testcontainers']);
+  if (unusable !== undefined && places.some(isThere)) return `${unusable.why}: ${unusable.remedy}`;
   const failures: string[] = [];
   for (const { source, host, problem = '' } of places) {
     const found = host === undefined ? problem : await connect(host);
