@@ -7,12 +7,13 @@
  *   dist/patches.json   the bugs of the zoo, as changes of those programs
  *   dist/report/        script and style of the report page
  *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
+ *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { build, type OutputFile } from 'esbuild';
+import { type BuildOptions, build, type OutputFile } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
 import {
   BUILT_PATCHES,
@@ -24,8 +25,9 @@ import {
 } from '../src/build/bundle.ts';
 import { projectRoot } from '../src/build/installation.ts';
 import { NODE_NEEDED } from '../src/cli/node-version.ts';
-import { builtAssets, pageAssets } from '../src/report/page-assets.ts';
+import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
+import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
 import { patchBetween } from './patch-between.ts';
 import { keepReachable } from './reachable-types.ts';
 
@@ -55,30 +57,30 @@ const programs = [
   'src/harness/world/fuse/disk-main.ts',
 ];
 
+const modules = {
+  ...exported,
+  umpire: 'src/cli/main.ts',
+  'file-worker': 'src/cli/shared/systems/file-worker.ts',
+  'typescript-hooks': 'src/cli/shared/systems/typescript-hooks.ts',
+};
+
+const forNode = {
+  absWorkingDir: projectRoot,
+  outdir: 'dist',
+  bundle: true,
+  splitting: true,
+  chunkNames: 'chunk-[hash]',
+  platform: 'node',
+  target: 'node20',
+  format: 'esm',
+  external: [...Object.keys(manifest.peerDependencies), 'esbuild', 'typescript'],
+  write: false,
+  logLevel: 'warning',
+} satisfies BuildOptions;
+
 async function buildExports(): Promise<void> {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: projectRoot,
-    entryPoints: {
-      ...exported,
-      umpire: 'src/cli/main.ts',
-      'file-worker': 'src/cli/shared/systems/file-worker.ts',
-      'typescript-hooks': 'src/cli/shared/systems/typescript-hooks.ts',
-    },
-    outdir: 'dist',
-    bundle: true,
-    splitting: true,
-    chunkNames: 'chunk-[hash]',
-    platform: 'node',
-    target: 'node20',
-    format: 'esm',
-    external: ['bullmq', 'dockerode', 'esbuild', 'ioredis', 'testcontainers', 'typescript'],
-    metafile: true,
-    write: false,
-    logLevel: 'warning',
-  });
+  const { outputFiles } = await build({ ...forNode, entryPoints: modules });
   for (const { path, text } of outputFiles.map(withRequire)) write(path, await withConstants(text));
-  const licenses = licensesOf(Object.keys(metafile.inputs));
-  for (const file of ['dist/licenses.txt', 'dist/server/licenses.txt']) write(file, licenses);
 }
 
 /**
@@ -97,18 +99,18 @@ function withRequire({ path, text }: OutputFile): { path: string; text: string }
   return { path, text: hasHelpers ? requireForCommonJs + text : text };
 }
 
-function licensesOf(inputs: readonly string[]): string {
-  const folders = inputs.map((input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0]);
-  return [...new Set(folders)]
-    .filter((folder) => folder !== undefined)
-    .sort()
-    .map((folder) => {
-      const name = folder.replace(/^.*node_modules\//, '');
-      const file = readdirSync(join(projectRoot, folder)).find((one) => /^licen[cs]e/i.test(one));
-      if (file === undefined) throw new Error(`${name} has no license file to pass on`);
-      return `${name}\n\n${readFileSync(join(projectRoot, folder, file), 'utf8').trim()}\n`;
-    })
-    .join(`\n${'-'.repeat(80)}\n\n`);
+/** The programs and the report's page are bundled elsewhere, so this follows the imports of all entry points again. */
+async function listLibraries(): Promise<void> {
+  const { metafile } = await build({
+    ...forNode,
+    entryPoints: [...Object.values(modules), ...programs, PAGE_SCRIPT],
+    metafile: true,
+  });
+  const inputs = Object.keys(metafile.inputs).map((input) => resolve(projectRoot, input));
+  const libraries = bundledLibraries(inputs);
+  const licenses = licensesOf(libraries);
+  for (const file of ['dist/licenses.txt', 'dist/server/licenses.txt']) write(file, licenses);
+  write('dist/sbom.cdx.json', sbomOf(libraries));
 }
 
 async function buildPrograms(): Promise<void> {
@@ -117,8 +119,13 @@ async function buildPrograms(): Promise<void> {
     const file =
       entryPoint === IMAGE_CLIENT ? 'dist/server/container/zk-cli.js' : builtProgram(entryPoint);
     const bundle = async (...changes: SourcePatch[]): Promise<string> => {
-      await bundleServer({ entryPoint, patches: changes, outputFile: scratch });
-      return readFileSync(scratch, 'utf8').replace(/\/\/# sourceMappingURL=.*\n?$/, '');
+      await bundleServer({
+        entryPoint,
+        patches: changes,
+        outputFile: scratch,
+        hasSourceMap: false,
+      });
+      return readFileSync(scratch, 'utf8');
     };
     const text = await bundle();
     write(file, text);
@@ -157,6 +164,7 @@ try {
   buildTypes();
   await buildExports();
   await buildPrograms();
+  await listLibraries();
   const { script, style } = pageAssets();
   write(builtAssets.script, script);
   write(builtAssets.style, style);

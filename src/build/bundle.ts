@@ -23,6 +23,8 @@ export interface BundleOptions {
   readonly entryPoint?: string;
   /** Default: a new file in the system's temporary directory. */
   readonly outputFile?: string;
+  /** Default: true. The map takes a third of the time. */
+  readonly hasSourceMap?: boolean;
 }
 
 /** CommonJS packages inside an ES module need a `require` for Node's own modules. */
@@ -35,7 +37,7 @@ const REQUIRE =
  * package has no sources, but the bundles of `builtPrograms`.
  */
 export async function bundleServer(options: BundleOptions = {}): Promise<string> {
-  const { patches = [], entryPoint = 'src/server/main.ts' } = options;
+  const { patches = [], entryPoint = 'src/server/main.ts', hasSourceMap = true } = options;
   const outputFile =
     options.outputFile ?? join(mkdtempSync(join(tmpdir(), 'umpire-bundle-')), 'main.mjs');
   if (isBuilt) {
@@ -52,7 +54,7 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
     bundle: true,
     platform: 'node',
     target: 'node20',
-    sourcemap: 'inline',
+    sourcemap: hasSourceMap && 'inline',
     sourcesContent: false,
     write: false,
     logLevel: 'silent',

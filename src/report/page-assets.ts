@@ -19,6 +19,8 @@ export const builtAssets = {
   style: 'dist/report/page.css',
 } as const;
 
+export const PAGE_SCRIPT = 'src/report/browser/app.ts';
+
 let cached: PageAssets | undefined;
 
 export function pageAssets(): PageAssets {
@@ -33,9 +35,9 @@ function readBuilt(): PageAssets {
 
 function bundle(): PageAssets {
   const { buildSync, transformSync } = createRequire(import.meta.url)('esbuild') as typeof Esbuild;
-  const folder = join(projectRoot, 'src/report/browser');
+  const script = join(projectRoot, PAGE_SCRIPT);
   const built = buildSync({
-    entryPoints: [join(folder, 'app.ts')],
+    entryPoints: [script],
     bundle: true,
     write: false,
     minify: true,
@@ -45,7 +47,7 @@ function bundle(): PageAssets {
     logLevel: 'silent',
     tsconfigRaw: { compilerOptions: { target: 'es2022', verbatimModuleSyntax: true } },
   });
-  const style = transformSync(readFileSync(join(folder, 'style.css'), 'utf8'), {
+  const style = transformSync(readFileSync(join(script, '../style.css'), 'utf8'), {
     loader: 'css',
     minify: true,
     charset: 'utf8',
