@@ -3,7 +3,9 @@ import { type Connection, createConnection, type RowDataPacket } from 'mysql2/pr
 import { checkSetFull } from 'umpire/checker';
 import { defineSystem, defineWorkload, type Node } from 'umpire/harness';
 
-async function open({ host, ports }: Node<'sql'>): Promise<Connection> {
+type Member = Node<'sql' | 'peer' | 'increments' | 'copy'>;
+
+async function open({ host, ports }: Member): Promise<Connection> {
   const db = await createConnection({ host, port: ports.sql, database: 'test' });
   return db.on('error', () => {}); // The query that fails reports it.
 }

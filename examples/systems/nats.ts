@@ -4,7 +4,9 @@ import { connect, type NatsConnection } from 'nats';
 import { checkSetFull } from 'umpire/checker';
 import { defineSystem, defineWorkload, type Node, Refused, type ScriptStep } from 'umpire/harness';
 
-const open = ({ host, ports }: Node<'client'>): Promise<NatsConnection> =>
+type Member = Node<'client' | 'peer'>;
+
+const open = ({ host, ports }: Member): Promise<NatsConnection> =>
   connect({ servers: `${host}:${ports.client}`, reconnect: false, timeout: 2000 });
 
 const system = defineSystem({
@@ -25,7 +27,7 @@ const system = defineSystem({
   }),
   // What exists when the cluster is first ready is durable. A stream from `setup` could vanish as a whole.
   isReady: async (all) => {
-    const client = await open(all[0] as Node<'client'>);
+    const client = await open(all[0] as Member);
     try {
       const { streams } = await client.jetstreamManager({ timeout: 2000 });
       await streams.add({ name: 'numbers', num_replicas: all.length });
