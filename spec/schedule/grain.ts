@@ -13,15 +13,10 @@ import { enabledSteps, falseGuards, Stepper } from '../kernel/step.ts';
 import { record } from '../kernel/value.ts';
 import { change, end, type Sid, type State, sidsOf } from '../models/zab/system-state.ts';
 
-/** The write that one server's log has under way. */
-export interface Writing {
-  /** The group under way reaches to this position; equal to `flushed` when there is none. */
-  readonly upTo: number;
-  /** True if the log has an open file. Then a single transaction starts a group at once. */
-  readonly isOpen: boolean;
-}
-
-export type TurnState = State & { readonly writing: Readonly<Record<Sid, Writing>> };
+export type TurnState = State & {
+  /** For each server, the position in its log where the group under way ends. It equals `flushed` if there is none. */
+  readonly writing: Readonly<Record<Sid, number>>;
+};
 
 /** These steps are taken at once when they are enabled, in the core's order. */
 const IN_THE_SAME_TURN: readonly string[] = [
@@ -73,8 +68,7 @@ function chosen(
 }
 
 export function atRest(s: State): TurnState {
-  const writing = record(sidsOf(s), (i) => ({ upTo: s.servers[i].flushed, isOpen: false }));
-  return { ...s, writing };
+  return { ...s, writing: record(sidsOf(s), (i) => s.servers[i].flushed) };
 }
 
 function turnOf(
@@ -89,7 +83,7 @@ function turnOf(
     ...(guards === undefined ? {} : { when: guards }),
     next: (before, params) => {
       const after = finish(step(before, params)) as TurnState;
-      return { ...after, writing: writingAfter(before, name, after) };
+      return { ...after, writing: writingAfter(before, after) };
     },
   };
   function step(before: TurnState, params: Params): State {
@@ -105,7 +99,7 @@ function turnOf(
   }
   function flushGroup(before: TurnState, params: Params): TurnState {
     const { i } = params as { readonly i: Sid };
-    const { upTo } = before.writing[i];
+    const upTo = before.writing[i];
     let s: State = before;
     while (s.servers[i].flushed < upTo) s = action.next(s, params);
     return s as TurnState;
@@ -125,24 +119,19 @@ const asOurServerRecovers = {
     s.servers[i as Sid].phase !== 'retaining',
   'the disk was given no more': (s: TurnState, params: Params): boolean => {
     const { i, kept } = params as { readonly i: Sid; readonly kept: number };
-    const { upTo } = s.writing[i];
+    const upTo = s.writing[i];
     // Without a crash the disk comes to rest first.
     return s.servers[i].role === 'recovering' ? kept === upTo : kept <= upTo;
   },
 };
 
-function writingAfter(before: TurnState, action: string, s: State): TurnState['writing'] {
-  return record(sidsOf(s), (i): Writing => {
+/** The log begins a group at the end of a turn, with all transactions that wait by then. */
+function writingAfter(before: TurnState, s: State): TurnState['writing'] {
+  return record(sidsOf(s), (i): number => {
     const { flushed, log, phase, role } = s.servers[i];
-    const old = before.writing[i];
-    if (role === 'down' || (role === 'recovering' && phase !== 'retaining')) return old;
-    const isOpen = old.isOpen && !isNewHistory(before, s, i);
-    if (flushed === log.length) return { upTo: flushed, isOpen };
-    if (old.upTo > flushed && isOpen) return old;
-    // Transactions that waited are written together. So are those that arrive at once, or while a file is
-    // created.
-    const isTogether = !isOpen || action === 'TxnFlushed' || action === 'NewLeaderReceived';
-    return { upTo: isTogether ? log.length : flushed + 1, isOpen: true };
+    const upTo = before.writing[i];
+    if (role === 'down' || (role === 'recovering' && phase !== 'retaining')) return upTo;
+    return upTo > flushed && !isNewHistory(before, s, i) ? upTo : log.length;
   });
 }
 

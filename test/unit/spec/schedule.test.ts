@@ -49,7 +49,7 @@ describe('turns', () => {
   test('are fewer states than the small steps of the model, and exactly so many', () => {
     const fine = explore(zabSystem.define(zabSystem.scope));
     const turns = explore(spec);
-    expect([fine.distinct, turns.distinct]).toEqual([809, 569]);
+    expect([fine.distinct, turns.distinct]).toEqual([809, 537]);
     expect(turns.violations).toEqual([]);
     expect(turns.isComplete).toBe(true);
   });
@@ -72,10 +72,10 @@ describe('turns', () => {
   test('write the log in groups: what comes during a flush is flushed together', () => {
     const { spec: two } = specOf({ title: '', scope: { txns: 3, window: 3 } });
     const proposed = reached(two, [...established, 'ProposalSent', 'ProposalSent', 'ProposalSent']);
-    expect(proposed.writing.s2).toEqual({ upTo: 1, isOpen: true });
+    expect(proposed.writing.s2).toBe(1);
     const flush: ScheduleStep = { action: 'TxnFlushed', params: { i: 's2' } };
     const first = take(two, proposed, flush);
-    expect([first.servers.s2.flushed, first.writing.s2.upTo]).toEqual([1, 3]);
+    expect([first.servers.s2.flushed, first.writing.s2]).toEqual([1, 3]);
     expect(take(two, first, flush).servers.s2.flushed).toBe(3);
   });
 
