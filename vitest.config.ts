@@ -1,6 +1,7 @@
-/** One project for each kind of test. The scripts `test`, `test:real` and `long` of package.json choose among them. */
+/** One project for each kind of test. The scripts `test` and `test:real` of package.json share them; `long` runs all. */
 import { randomInt } from 'node:crypto';
 import { defineConfig } from 'vitest/config';
+import { BriefReporter } from './test/support/setup/reporter.ts';
 
 const MINUTE = 60_000;
 
@@ -33,7 +34,7 @@ const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) =>
     // Files share processes: with one for each file, half of the time would pass with loading modules.
     isolate: false,
     restoreMocks: true,
-    setupFiles: ['test/support/setup/seed.ts'],
+    setupFiles: ['test/support/setup/each-file.ts'],
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: ['--import', new URL('test/support/setup/loader.mjs', import.meta.url).href],
   },
@@ -48,15 +49,18 @@ export default defineConfig({
   test: {
     // Vitest would leave one of two cores idle.
     maxWorkers: '100%',
+    reporters: [
+      new BriefReporter(),
+      ...(process.env.GITHUB_ACTIONS ? (['github-actions'] as const) : []),
+    ],
     projects: [
       project('unit'),
       project('property'),
       project('golden'),
-      project('simulation'),
+      withPrograms('simulation'),
       project('examples', 5 * MINUTE, 'examples'),
       withPrograms('smoke'),
-      // Each file has a process of its own and goes through Vite, so only these tests can use `vi.mock`.
-      { test: { ...withPrograms('process').test, isolate: true, experimental: {}, execArgv: [] } },
+      withPrograms('process'),
       withPrograms('systems', 10 * MINUTE),
       withPrograms('conformance'),
       // These tests need network namespaces of their own. test/process/namespaces.test.ts runs them there.
@@ -67,7 +71,6 @@ export default defineConfig({
       withPrograms('bench'),
       withPrograms('manual', 10 * MINUTE),
       project('package', 10 * MINUTE),
-      withPrograms('long', 180 * MINUTE),
     ],
   },
 });

@@ -1,5 +1,5 @@
 # The same check as on any machine: .ci/run. Results are kept as an artifact, failures are annotated with the
-# command that replays them, and each night the harness runs for half an hour with a fresh seed, beside the long tests.
+# command that replays them, and each night the harness runs for half an hour with a fresh seed, beside the tests at their large size.
 name: ci
 on:
   push:
@@ -12,13 +12,15 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         node: [20, 24]
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The test of upgrades builds a released server.
       - name: Allow ordinary users to make user namespaces
         run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/in-debian ${{ matrix.node }} .ci/run
@@ -39,6 +41,8 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run jepsen -- --budget 30m
+        env:
+          UMPIRE_BASE_IMAGE: host
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -54,4 +58,6 @@ jobs:
         shard: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       - run: bash .ci/in-debian 24 .ci/long --shard ${{ matrix.shard }}/8

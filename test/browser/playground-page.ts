@@ -66,7 +66,7 @@ export function usePlayground() {
     return page;
   }
 
-  return { open, complaints, address, browser: () => browser };
+  return { open, complaints };
 }
 
 /** Plays on, half a second of the match at a time, until the element's text matches. */

@@ -1,4 +1,4 @@
-/** The image for users (docker/server). test/long/compose.test.ts starts three of them. */
+/** The image for users (docker/server). compose.test.ts starts three of them. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

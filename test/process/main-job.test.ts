@@ -1,6 +1,12 @@
-/** The verdicts of the main job can fail. `test/long` has a bug for each of them, in both worlds. */
+/** The verdicts of the main job can fail. */
+
 import { expect, test } from 'vitest';
+import { runUmpire } from '../support/cli/command-line.ts';
 import { runMainJob } from '../support/cli/main-job.ts';
+import { sized } from '../support/setup/size.ts';
+
+// The whole job takes minutes. Its plans from the models are a small part of it.
+const JOB = sized('--from-model --runs 1', '--job');
 
 test('half as a quorum refutes all three claims', async () => {
   const job = await runMainJob('--from-model --runs 1 --zoo half-is-enough --world simulation');
@@ -13,7 +19,8 @@ test('half as a quorum refutes all three claims', async () => {
 });
 
 test.each([
-  ['--from-model --nemesis none --world simulation', 3],
+  [`${JOB} --nemesis none --world simulation`, 3],
+  [`${JOB} --nemesis none --world process`, 3],
   ['--workload register --nemesis none --runs 2', 0],
 ])('without faults no claim is green: %s', async (options, exitCode) => {
   const job = await runMainJob(options);
@@ -31,4 +38,33 @@ test('an option that the job would ignore is refused', async () => {
   const job = await runMainJob('--job --nodes 5');
   expect(job.output).toContain('--job does not take --nodes');
   expect(job.exitCode).toBe(64);
+});
+
+test.each([
+  ['leader-commits-alone', 'cp', 'simulation'],
+  ['half-is-enough', 'no-split-brain', 'process'],
+  ...sized(
+    [],
+    [
+      ['leader-commits-alone', 'cp', 'process'],
+      ['half-is-enough', 'no-split-brain', 'simulation'],
+      ['quorum-rounded-up', 'quorum-tolerance', 'simulation'],
+      ['quorum-rounded-up', 'quorum-tolerance', 'process'],
+    ],
+  ),
+])('%s refutes %s in the world %s', async (bug, claim, world) => {
+  const job = await runMainJob(`${JOB} --zoo ${bug} --world ${world}`);
+  expect(job.verdicts[claim], job.output).toBe('violation');
+  expect(job.exitCode).toBe(1);
+});
+
+test('no run that passed answers for a job whose violation is in a pattern', async () => {
+  const job = await runMainJob('--from-model --runs 1 --zoo quorum-rounded-up --world simulation');
+  expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
+  expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
+  for (const command of ['check', 'replay']) {
+    const again = await runUmpire(job.folder, [command, 'store/latest']);
+    expect(again.output).toContain('is in none of its stored runs');
+    expect(again.exitCode).toBe(64);
+  }
 });

@@ -1,6 +1,6 @@
 /**
- * The namespace world. Its tests (test/namespace) run inside of network namespaces, which they are given here: as an
- * ordinary user. test/long runs them as root.
+ * The namespace world. Its tests (test/namespace) run inside of network namespaces, which they are given here. Root gets
+ * them in another way than an ordinary user.
  */
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
@@ -47,7 +47,7 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
     for (const child of children.splice(0)) child.kill('SIGKILL');
   });
 
-  test.each(users.slice(-1))(
+  test.each(users)(
     '%s can run the tests of the namespace world',
     (_, prefix) => expectNamespaceTestsToPass(prefix),
     INNER_TIMEOUT_MS,

@@ -1,11 +1,21 @@
-/** `runTestFile` in simulation, with one short run of a test file that has `uses`. */
+/** The three classic mistakes with node-zookeeper-client in simulation. Their test files have `uses`. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { runTestFile } from '../../src/harness/runner/run-test-file.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
-import { fileOf } from '../support/harness/zookeeper-applications.ts';
+import {
+  applications,
+  fileOf,
+  simulateApplication,
+} from '../support/harness/zookeeper-applications.ts';
+import { isLarge, sized } from '../support/setup/size.ts';
+
+// test/manual runs both programs of the election, as the README of the examples shows them.
+const tested = applications.filter(({ name }) => isLarge || name !== 'leader');
+const SIZE = sized('--time-limit 8s', '--runs 20');
 
 test('a drawn expiry gives the naive election two leaders', async () => {
   const out = mkdtempSync(join(tmpdir(), 'umpire-application-'));
@@ -22,4 +32,16 @@ test('a drawn expiry gives the naive election two leaders', async () => {
   }).catch((error) => error);
   expect(outcome.message).toMatch(/^VIOLATION .*both claimed to lead .* during zk-expire/);
   expect(new RunDirectory(dirname(outcome.report)).readResult().world).toBe('simulation');
+});
+
+test.for(tested)('the mended $name passes under all default faults', async ({ name }) => {
+  const { exitCode, output } = await simulateApplication(name, `--workload mended ${SIZE}`);
+  expect(output).toContain(sized('PASS', 'PASS  Nothing wrong in 20 runs'));
+  expect(exitCode, output).toBe(0);
+});
+
+test.for(tested)('the naive $name fails in its first run', async ({ name, says }) => {
+  const { exitCode, output } = await simulateApplication(name, '--workload naive');
+  expect(output).toMatch(says);
+  expect(exitCode, output).toBe(1);
 });

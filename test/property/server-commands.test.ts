@@ -46,15 +46,11 @@ test('a leader that counts itself before its disk has it is found, and becomes a
     if (error !== '' && first.length === 0) first = story;
     return error === '';
   });
-  const { counterexample, numRuns, numShrinks } = fc.check(property, {
+  const { counterexample } = fc.check(property, {
     seed: SEED,
     numRuns: 500,
   });
   const { story, error } = run(small, makeServer, counterexample?.[0] ?? []);
-  process.stdout.write(
-    `found in run ${numRuns} by ${first.length} steps, shrunk ${numShrinks} times ` +
-      `to ${story.length}:\n  ${story.join(' ')}\n  ${error}\n`,
-  );
   expect(error).toMatch(/the server \[COMMIT 1\.1\]/);
   expect(story.length).toBeLessThanOrEqual(first.length);
   // The shortest way there has 17 steps.

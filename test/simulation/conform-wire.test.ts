@@ -16,9 +16,11 @@ import { prngStream } from '../../src/base/prng.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import type { Recording } from '../../src/harness/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
+import { swarmPlan } from '../../src/harness/runner/portfolio.ts';
 import type { MakeServer } from '../../src/harness/system.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
@@ -29,11 +31,11 @@ import {
   observationsOf,
 } from '../../src/systems/zookeeper/conformance.ts';
 import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { makeUmpireServer } from '../../src/systems/zookeeper/umpire.ts';
 import type { TapRecording } from '../../src/systems/zookeeper/wire-tap/tap-event.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
+import { sized } from '../support/setup/size.ts';
 import { type Mutation, mutations } from './conform-mutations.ts';
 import { mutatedWires } from './wire-mutations.ts';
 
@@ -60,7 +62,12 @@ function record(run: Run, makeServer: MakeServer = makeUmpireServer): Ran {
   const { concurrency = 3, timeLimitMs = 2000 } = run;
   const workload = workloads.get(run.workload ?? 'register') as Workload;
   const plan = generatePlan({ ...run, workload, concurrency, timeLimitMs, world: 'simulation' });
-  const world = new SimulationWorld({ plan, system: zookeeper, makeServer, isTapped: true });
+  return recordPlan(plan, makeServer);
+}
+
+function recordPlan(plan: Plan, makeServer: MakeServer = makeUmpireServer): Ran {
+  const workload = workloads.get(plan.workload) as Workload;
+  const world = new SimulationWorld({ plan, system: workload.system, makeServer, isTapped: true });
   let recording: Recording | undefined;
   interpret(plan, world, workload, (ended) => {
     recording = ended;
@@ -98,6 +105,28 @@ describe('right servers are explained by their messages alone', () => {
     expect(looked).toBeGreaterThan(200);
     expect(findings?.['states at once at most']).toBeLessThan(5);
     expect(findings?.['messages on connections that one side had left']).toBeLessThan(looked / 20);
+  });
+
+  test('under random mixes of all faults', () => {
+    const request = {
+      seed: 'wires',
+      workloads: [...workloads.keys()],
+      nemesis: usualFaults.filter((name) => name !== 'none'),
+      concurrency: 4,
+      timeLimitMs: 3000,
+      isNemesisOwed: false,
+    };
+    const faults = new Set();
+    for (let index = 0; index < sized(10, 400); index++) {
+      const { plan, recording } = recordPlan(swarmPlan(request, [...workloads.values()], index));
+      const [checked] = checkWireConformance({ ...recording, plan });
+      // The wires do not show a single server, or members that change.
+      if (checked === undefined) continue;
+      for (const { kind } of plan.faults) faults.add(kind);
+      expect(checked.verdict, `run ${index}: ${checked.summary}`).not.toBe('violation');
+      expect(checked.findings['messages not followed, for bytes that could not be read']).toBe(0);
+    }
+    expect(faults.size).toBeGreaterThan(10);
   });
 
   test('a stranger at the quorum port is no learner of the model', () => {

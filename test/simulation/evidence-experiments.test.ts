@@ -1,41 +1,33 @@
-/** The quick experiments on claims come to the verdict that is expected; faults: `test/long`. */
+/** All experiments on claims, under several seeds, and all faults that they name. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { isWorseWith } from '../../experiments/evidence-trials.ts';
 import { experiments, measurements, simulateClaim } from '../../experiments/index.ts';
+import { Observations } from '../../experiments/observations.ts';
 import { claims, type RecordedVerdict } from '../../spec/claims/index.ts';
 import { worldsOf } from '../../spec/claims/recorded.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { sized } from '../support/setup/size.ts';
 
-/** The others take seconds each, and run in `test/long`. */
-const quick = [
-  'Q6',
-  'G3',
-  'G6',
-  'C3',
-  'Z13',
-  'Z14',
-  'Z8',
-  'Z9',
-  'G2',
-  'B2',
-  'B3',
-  'D2',
-  'D4',
-  'D5',
-  'D9',
-  'R1',
-  'R12',
-  'R2',
-  'C4',
-  'B1',
-  'B4',
-  'B5',
-  'B6',
-  'C5',
-  'I2',
-  'I3',
-];
+const SEEDS = Array.from({ length: 10 }, (_, index) => `long-${index}`);
+const severity: readonly RecordedVerdict[] = ['holds', 'qualified', 'refuted', 'undecided'];
 
-const expectedOf = (id: string): RecordedVerdict | undefined =>
-  claims.find((claim) => claim.id === id)?.expected;
+const verdicts = new Map();
+
+function verdictOf(claim: string): RecordedVerdict | undefined {
+  if (verdicts.has(claim)) return verdicts.get(claim);
+  const all = new Observations();
+  for (const seed of SEEDS.slice(0, sized(1, 10))) {
+    const ending = simulateClaim(claim, seed);
+    if (!ending.ok) throw new Error(`seed ${seed}: ${ending.error}`);
+    all.add(ending.seen);
+  }
+  verdicts.set(claim, all.verdict());
+  return all.verdict();
+}
 
 const recordedOf = (id: string) => claims.find((claim) => claim.id === id)?.recorded ?? [];
 
@@ -50,11 +42,57 @@ test('each speaks to another claim of the ledger, of the kind that the claim ask
   }
 });
 
-describe('in simulation', () => {
-  test.each(quick)('%s', (claim) => {
-    const ending = simulateClaim(claim, '5eed');
-    if (!ending.ok) throw new Error(ending.error);
-    expect(ending.seen.looked()).toBeGreaterThan(0);
-    expect(ending.seen.verdict()).toBe(expectedOf(claim));
+/** They run with real servers only. */
+const withPrograms = experiments.filter(({ startsPrograms }) => startsPrograms === true);
+const simulated = experiments.filter((one) => !withPrograms.includes(one));
+
+test('experiments with programs of their own come to what is expected', async () => {
+  const claimed = withPrograms.map(({ claim }) => claim);
+  expect(claimed).toEqual(['R9', 'O3', 'O1', 'O2']);
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
+  const argv = ['evidence', ...claimed, '--world', 'process', '--out', folder];
+  const { exitCode, output } = await runUmpire(process.cwd(), argv);
+  rmSync(folder, { recursive: true, force: true });
+  expect(exitCode, output).toBe(0);
+  for (const claim of claimed) expect(output).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
+});
+
+test('D2 sends its large requests to real servers too', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-evidence-'));
+  const argv = ['evidence', 'D2', '--world', 'process', '--out', folder];
+  const { exitCode, output } = await runUmpire(process.cwd(), argv);
+  rmSync(folder, { recursive: true, force: true });
+  expect(exitCode, output).toBe(0);
+  expect(output).toMatch(/D2 +qualified +\d+ obs/);
+});
+
+describe('as expected of the claim, or better where a model knows worse', () => {
+  test.each([...simulated, ...measurements].map(({ claim }) => claim))('%s', (claim) => {
+    const expected = claims.find((one) => one.id === claim)?.expected ?? 'holds';
+    const verdict = verdictOf(claim);
+    if (verdict === undefined) throw new Error('nothing was seen');
+    const hasModel = claims.some((one) => one.id === claim && one.model !== undefined);
+    if (hasModel) expect(severity.indexOf(verdict)).toBeLessThanOrEqual(severity.indexOf(expected));
+    else expect(verdict).toBe(expected);
+  });
+});
+
+describe('worse with the fault', () => {
+  const faulty = experiments.filter(({ without }) => without !== undefined);
+  test.each(faulty.map(({ claim }) => claim))('%s', async (claim) => {
+    const without = experiments.find((one) => one.claim === claim)?.without;
+    const healthy = verdictOf(claim);
+    if (without === undefined || healthy === undefined) throw new Error('nothing to compare');
+    expect(await isWorseWith(claim, without, healthy, SEEDS)).toBe(true);
+  });
+
+  test('but not with a harmless change', async () => {
+    const [one] = faulty.filter(({ without }) => typeof without === 'object');
+    if (one === undefined || typeof one.without !== 'object')
+      throw new Error('no fault is its own');
+    const harmless = { ...one.without, title: 'no fault', replace: one.without.find };
+    expect(await isWorseWith(one.claim, harmless, verdictOf(one.claim) ?? 'holds', SEEDS)).toBe(
+      false,
+    );
   });
 });

@@ -1,4 +1,5 @@
 /** The members of a simulated ensemble change while it runs. */
+
 import { describe, expect, test } from 'vitest';
 import { toText, zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
@@ -7,6 +8,7 @@ import type { Workload } from '../../src/harness/workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { ChangingEnsemble, lineOf } from '../support/server/changing-ensemble.ts';
 import { runRandomly } from '../support/server/random-membership.ts';
+import { sized } from '../support/setup/size.ts';
 
 const read = function* () {
   return toText((yield* zk.getData('/a')).data);
@@ -168,14 +170,16 @@ describe('the members change', () => {
     expect(summary).toContain('Every event is explained by the model');
   });
 
-  test.each([
-    ['a', false],
-    ['b', false],
-    ['g0', true],
-  ])('with crashes and cuts at random moments, run %s, groups: %s', (seed, hasGroups) => {
-    const { problems, changes, writes } = runRandomly(seed, hasGroups);
-    expect(problems).toEqual([]);
-    expect(changes).toBeGreaterThan(0);
-    expect(writes).toBeGreaterThan(10);
+  test('with crashes and cuts at random moments, and every fourth time with groups', () => {
+    const runs = sized(4, 500);
+    const total = { changes: 0, writes: 0 };
+    for (let run = 1; run <= runs; run++) {
+      const { problems, changes, writes } = runRandomly(`${run}`, run % 4 === 0);
+      expect(problems, `run ${run}`).toEqual([]);
+      total.changes += changes;
+      total.writes += writes;
+    }
+    expect(total.changes).toBeGreaterThan(5 * runs);
+    expect(total.writes).toBeGreaterThan(10 * runs);
   });
 });

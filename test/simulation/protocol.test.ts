@@ -1,13 +1,11 @@
-/** The workload `protocol` reaches its goals, and servers that ignore a setting or a timeout are noticed. */
+/** The workload `protocol` notices servers that ignore a setting or a timeout. */
 import { expect, test } from 'vitest';
 import { generatePlan, type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
-import { largeTreePlan } from '../../src/systems/zookeeper/job/large-tree-plan.ts';
 import type { Draw } from '../../src/systems/zookeeper/job/listed-run.ts';
 import { ruleRuns } from '../../src/systems/zookeeper/job/protocol-plans.ts';
 import { forRunningCluster } from '../../src/systems/zookeeper/running.ts';
 import { register, workloads } from '../../workloads/index.ts';
-import { visitGoals } from '../../workloads/protocol/visits.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };
@@ -21,15 +19,6 @@ function run(plan: Plan, workload: Workload, wrong: Partial<ServerConfig> = {}) 
   };
   return runSimulated(plan, { ...workload, system }, { now: () => 0, commit: null }).result;
 }
-
-test("the job's own plans pass and reach every goal of the visits", () => {
-  const results = [...plans, largeTreePlan(draw)].map((plan) => run(plan, protocol));
-  expect(results.flatMap(({ reasons }) => reasons)).toEqual([]);
-  const reached = results.flatMap(({ goals }) =>
-    goals.filter(({ count }) => count > 0).map(({ name }) => name),
-  );
-  expect(visitGoals.map(({ name }) => name).filter((name) => !reached.includes(name))).toEqual([]);
-});
 
 test.each([
   ['identities', { skipsAcl: true }, /was "Ok", and should be "NoAuth"/],

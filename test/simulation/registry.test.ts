@@ -67,7 +67,6 @@ test('an instance that died is listed for up to four and a half minutes', () => 
     yield* untilSecond(registries, 3);
     provider?.drop();
     const seconds = yield* secondsUntilGone(registries, address);
-    console.log(`an instance that died stayed listed for ${seconds} s`);
     expect(seconds).toBeGreaterThan(260);
     expect(seconds).toBeLessThanOrEqual(270);
   });

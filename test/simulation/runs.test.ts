@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
-import { faultKinds } from '../../src/harness/nemesis/faults.ts';
+import { faultKinds, usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import {
   type RunOutcome,
@@ -12,6 +12,7 @@ import { type FailedRun, shrinkPlan, signatureOf } from '../../src/harness/shrin
 import type { Workload } from '../../src/harness/workload.ts';
 import type { World } from '../../src/harness/world/world.ts';
 import { workloads } from '../../workloads/index.ts';
+import { sized } from '../support/setup/size.ts';
 import { crashingAtCommit, spinning, unreachable, withoutFlush } from './broken-servers.ts';
 
 const settings: SimulatedSettings = {
@@ -28,7 +29,7 @@ function planOf(workload: string, nemesis: readonly string[], seed = '5eed', nod
     nemesis,
     nodes,
     concurrency: 4,
-    timeLimitMs: 6000,
+    timeLimitMs: sized(3000, 6000),
     world: 'simulation',
   });
 }
@@ -76,9 +77,12 @@ describe('the unpatched server passes', () => {
       expect(check.looked, check.checker).toBeGreaterThan(0);
   });
 
-  test.each(
-    [...faultKinds.keys()].filter((name) => name !== 'none' && !faultKinds.get(name)?.isRealOnly),
-  )('register under %s', (name) => {
+  // The main job injects and verifies each of the usual faults.
+  const unusual = [...faultKinds].filter(
+    ([name, { isRealOnly }]) => !usualFaults.includes(name) && !isRealOnly,
+  );
+
+  test.each(unusual)('register under %s', (name) => {
     const outcome = run(planOf('register', [name]));
     expect(explain(outcome)).toBe('pass');
     expect(outcome.result.faults.length).toBeGreaterThan(0);

@@ -3,15 +3,21 @@
  * cores. After each step the cores are where the model is: same promises on disk, same logs, same
  * messages on their way.
  */
+
 import { expect, test } from 'vitest';
+import { oneBehind } from '../../spec/models/zab/system-starts.ts';
 import { type ScheduleStep, startOf, take } from '../../spec/schedule/grain.ts';
-import { canBeCutBack, everydayScopes, specOf } from '../../spec/schedule/scopes.ts';
+import { canBeCutBack, everydayScopes, longScopes, specOf } from '../../spec/schedule/scopes.ts';
+import { type TakenTimes, walk } from '../../spec/schedule/walk.ts';
 import { coverOnServers } from '../support/schedule/cover.ts';
 import { runSchedule } from '../support/schedule/run.ts';
+import { sized } from '../support/setup/size.ts';
 
 const seen = new Set<string>();
 
-test.each(everydayScopes.map((scope) => [scope.title, scope] as const))('%s', (_, scope) => {
+const scopes = [...everydayScopes, ...sized([], longScopes)];
+
+test.each(scopes.map((scope) => [scope.title, scope] as const))('%s', (_, scope) => {
   const { cover, actions, refusals } = coverOnServers(scope, '5eed');
   for (const action of actions) seen.add(action);
   expect(refusals).toEqual([]);
@@ -64,4 +70,32 @@ test('a crash before a log is cut, and a leader that hears of a newer epoch', ()
   });
   expect(runSchedule(start, behaviour, { window }).refused).toBeUndefined();
   expect(after.servers.s3?.role).toBe('recovering');
+});
+
+test('walks of three servers with crashes, cuts and timeouts', () => {
+  const many = {
+    servers: 3,
+    txns: 5,
+    epochs: 6,
+    crashes: 5,
+    timeouts: 5,
+    partitions: 2,
+    window: 2,
+  };
+  const starts = [
+    specOf({ title: '', scope: many }),
+    specOf({ title: '', scope: many, start: oneBehind(3) }),
+    specOf({ title: '', scope: many, start: canBeCutBack(3) }),
+  ];
+  const taken: TakenTimes = new Map();
+  const refusals: string[] = [];
+  for (let index = 0; index < sized(60, 600); index++) {
+    const { spec, window } = starts[index % starts.length] as (typeof starts)[number];
+    const start = startOf(spec);
+    const faultPerMille = index % 2 === 0 ? 100 : 1000;
+    const drawn = walk(spec, start, { seed: `5eed-${index}`, taken, faultPerMille });
+    const { refused } = runSchedule(start, drawn, { window });
+    if (refused !== undefined) refusals.push(`walk ${index}, step ${refused.at}: ${refused.why}`);
+  }
+  expect(refusals).toEqual([]);
 });

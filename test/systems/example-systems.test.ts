@@ -1,22 +1,26 @@
-/** The real systems of examples/systems get the verdicts that their first lines promise. `test/long` runs all of them. */
+/** The real systems of examples/systems get the verdicts that their first lines promise. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, test } from 'vitest';
 import { exampleSystems, nameOf, runExample, whyNot } from '../support/harness/example-systems.ts';
+import { sized } from '../support/setup/size.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'umpire-systems-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 
 // They mostly wait, so that all can run at once.
 describe.concurrent('examples/systems', () => {
-  for (const example of exampleSystems.filter(({ isLong }) => isLong !== true)) {
+  for (const example of exampleSystems) {
     const obstacle = whyNot(example);
     if (obstacle !== undefined) console.warn(`${nameOf(example)} is not tested: ${obstacle}`);
     test.skipIf(obstacle !== undefined)(nameOf(example), async ({ expect }) => {
-      const run = await runExample(example, store);
       const { verdict, says } = example;
-      expect(run, run.sentence).toMatchObject({ verdict, sentence: expect.stringMatching(says) });
+      for (let turn = 0; turn < sized(1, 10); turn++) {
+        const run = await runExample(example, store);
+        expect(run, run.sentence).toMatchObject({ verdict, sentence: expect.stringMatching(says) });
+      }
     });
   }
 });

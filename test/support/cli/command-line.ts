@@ -10,10 +10,15 @@ export interface Finished {
   readonly output: string;
 }
 
-export function runUmpire(folder: string, argv: readonly string[]): Promise<Finished> {
+export function runUmpire(
+  folder: string,
+  argv: readonly string[],
+  environment = {},
+): Promise<Finished> {
   const command = [...commandLineArguments, ...argv];
   const child = spawn(process.execPath, command, {
     cwd: folder,
+    env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
@@ -28,8 +33,12 @@ export function runUmpire(folder: string, argv: readonly string[]): Promise<Fini
 }
 
 /** Repeats a run whose verdict is `unknown`, which is exit code 2. */
-export const runDecided = (folder: string, argv: readonly string[]): Promise<Finished> =>
+export const runDecided = (
+  folder: string,
+  argv: readonly string[],
+  environment = {},
+): Promise<Finished> =>
   decided(
-    () => runUmpire(folder, argv),
+    () => runUmpire(folder, argv, environment),
     ({ exitCode }) => exitCode === 2,
   );

@@ -19,8 +19,6 @@ export interface ExampleSystem {
   readonly programs: readonly string[];
   readonly needsNamespaces?: true;
   readonly needsFuse?: true;
-  /** Only `npm run long` runs it. */
-  readonly isLong?: true;
   readonly verdict: 'pass' | 'violation';
   /** Part of the first sentence of the report. */
   readonly says: RegExp;
@@ -51,26 +49,35 @@ const powerLoss = {
 const givesTwice = { verdict: 'violation', says: /\d+ was given to .+ and to / } as const;
 const passes = { verdict: 'pass', says: /^\d+ checks, 0 violations/ } as const;
 const loses = { verdict: 'violation', says: /\blost\b/ } as const;
-const long = { isLong: true, seed: '1', needsNamespaces: true } as const;
-const onDisk = { ...long, needsFuse: true } as const;
+const isolated = { seed: '1', needsNamespaces: true } as const;
+const onDisk = { ...isolated, needsFuse: true } as const;
 const nats = { ...onDisk, file: 'nats', programs: ['nats-server'] };
-const galera = { ...long, file: 'galera', programs: [...mariadb, 'rsync', 'lsof'] };
+const galera = { ...isolated, file: 'galera', programs: [...mariadb, 'rsync', 'lsof'] };
 const sqlite = { ...onDisk, file: 'sqlite-power-loss', programs: ['python3'] };
 const postgresqlOnDisk = { ...postgresql, ...onDisk, file: 'postgresql-power-loss' };
 
+const patroni = {
+  ...postgresql,
+  file: 'patroni',
+  seed: '5eed',
+  programs: [...postgresql.programs, 'patroni', 'etcd'],
+};
+
 export const exampleSystems: readonly ExampleSystem[] = [
+  // Patroni needs half a minute for a failover, so it starts first.
+  { ...patroni, workload: 'asynchronous', verdict: 'violation', says: /\d+ is lost/ },
+  { ...patroni, workload: 'synchronous', verdict: 'pass', says: /1 with a failover/ },
   {
     file: 'antietcd',
     workload: '1.1.4',
-    isLong: true,
     programs: [],
     needsNamespaces: true,
     verdict: 'violation',
     says: /came back after .+ had replaced it/,
   },
   { ...postgresql, workload: 'asynchronous', verdict: 'violation', says: /\d+ is lost/ },
-  { ...postgresql, workload: 'synchronous', isLong: true, ...passes },
-  { ...postgresql, file: 'postgresql-ids', isLong: true, workload: 'ids', ...givesTwice },
+  { ...postgresql, workload: 'synchronous', ...passes },
+  { ...postgresql, file: 'postgresql-ids', workload: 'ids', ...givesTwice },
   {
     file: 'redlock',
     seed: '5eed',
@@ -86,16 +93,15 @@ export const exampleSystems: readonly ExampleSystem[] = [
     verdict: 'violation',
     says: /\d+ is lost/,
   },
-  { file: 'mariadb', workload: 'serializable', isLong: true, programs: mariadb, ...passes },
+  { file: 'mariadb', workload: 'serializable', programs: mariadb, ...passes },
   {
     file: 'mariadb-read-skew',
-    isLong: true,
     workload: 'default',
     programs: mariadb,
     verdict: 'violation',
     says: /read the same state of a key, and all changed it/,
   },
-  { file: 'mariadb-read-skew', isLong: true, workload: 'snapshot', programs: mariadb, ...passes },
+  { file: 'mariadb-read-skew', workload: 'snapshot', programs: mariadb, ...passes },
   { ...powerLoss, workload: 'everysec', verdict: 'violation', says: /\blost\b/ },
   { ...powerLoss, workload: 'always', ...passes },
   { ...nats, workload: 'power-loss', ...loses },
@@ -107,20 +113,19 @@ export const exampleSystems: readonly ExampleSystem[] = [
   { ...postgresqlOnDisk, workload: 'default', ...passes },
   {
     ...postgresql,
-    ...long,
+    ...isolated,
     file: 'postgresql-isolation',
     workload: 'repeatable-read',
     verdict: 'violation',
     says: /write skew/,
   },
   { ...onDisk, file: 'etcd-power-loss', workload: 'default', programs: ['etcd'], ...passes },
-  { ...sentinel, workload: 'plain', isLong: true, verdict: 'violation', says: /\d+ is lost/ },
-  { ...sentinel, workload: 'wait', isLong: true, ...passes },
-  { ...sentinel, file: 'redis-ids', isLong: true, workload: 'ids', ...givesTwice },
+  { ...sentinel, workload: 'plain', verdict: 'violation', says: /\d+ is lost/ },
+  { ...sentinel, workload: 'wait', ...passes },
+  { ...sentinel, file: 'redis-ids', workload: 'ids', ...givesTwice },
   { file: 'etcd', seed: '5eed', workload: 'register', programs: ['etcd'], ...passes },
   {
     file: 'etcd-discovery',
-    isLong: true,
     seed: '5eed',
     workload: 'discovery',
     programs: ['etcd'],
@@ -128,7 +133,6 @@ export const exampleSystems: readonly ExampleSystem[] = [
   },
   {
     file: 'serf',
-    isLong: true,
     seed: '5eed',
     workload: 'discovery',
     command: 'compare',
@@ -139,7 +143,6 @@ export const exampleSystems: readonly ExampleSystem[] = [
   },
   {
     file: 'etcd-lock',
-    isLong: true,
     workload: 'lock',
     programs: ['etcd'],
     verdict: 'violation',
@@ -176,7 +179,6 @@ function isInstalled(program: string): boolean {
 export interface ExampleRun {
   readonly verdict: string;
   readonly sentence: string;
-  readonly seconds: number;
 }
 
 /** Runs the example again where the host was too busy for a verdict. `store`: a folder for the reports. */
@@ -189,7 +191,6 @@ async function runOnce(
   { file, workload, command, seed }: ExampleSystem,
   store: string,
 ): Promise<ExampleRun> {
-  const startMs = performance.now();
   const path = `examples/systems/${file}.ts`;
   const verb = command === undefined ? ['test', path] : [command, '--systems', path];
   const argv = [...verb, '--workload', workload, '--out', store, '--json', '--quiet'];
@@ -203,5 +204,5 @@ async function runOnce(
   });
   await new Promise((ended) => child.once('close', ended));
   const { verdict, sentence } = JSON.parse(output) as ExampleRun;
-  return { verdict, sentence, seconds: (performance.now() - startMs) / 1000 };
+  return { verdict, sentence };
 }

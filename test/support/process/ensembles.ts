@@ -1,17 +1,14 @@
 /**
  * Starts an ensemble, writes and closes it, as often as the argument says. Prints how many files and sockets
- * were open after the first and after the last time, and how long the starts took. The process must end by
+ * were open after the first and after the last time. The process must end by
  * itself: a timer or socket that is left would keep it alive.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { createEnsemble, ZooKeeper } from '../../../src/index.ts';
 
-const startsMs: number[] = [];
 const openFiles: number[] = [];
 for (let round = 0; round < Number(process.argv[2]); round++) {
-  const startedMs = performance.now();
   const ensemble = await createEnsemble({ servers: 3 });
-  startsMs.push(performance.now() - startedMs);
   const client = await ZooKeeper.connect(ensemble.connectString);
   await client.create('/written', `${round}`);
   await client.close();
@@ -19,11 +16,4 @@ for (let round = 0; round < Number(process.argv[2]); round++) {
   // Windows does not have this directory.
   openFiles.push(existsSync('/dev/fd') ? readdirSync('/dev/fd').length : 0);
 }
-startsMs.sort((one, other) => one - other);
-console.log(
-  JSON.stringify({
-    first: openFiles[0],
-    last: openFiles.at(-1),
-    medianStartMs: startsMs[Math.floor(startsMs.length / 2)],
-  }),
-);
+console.log(JSON.stringify({ first: openFiles[0], last: openFiles.at(-1) }));

@@ -14,7 +14,6 @@ export interface CoverOutcome {
   readonly refusals: readonly string[];
 }
 
-/** Prints how many schedules and steps there were, and what they covered. */
 export function coverOnServers(
   scope: ScheduleScope,
   seed: string,
@@ -37,10 +36,5 @@ export function coverOnServers(
     if (refused === undefined) continue;
     refusals.push(`schedule ${index}, step ${refused.at}: ${refused.action}: ${refused.why}`);
   }
-  const { edges, edgesTaken, pairs, schedules, states, steps } = cover;
-  process.stdout.write(
-    `${scope.title}: ${schedules.length} schedules, ${steps} steps; ${pairs} of ${pairs} pairs of ` +
-      `action and abstract state, ${edgesTaken} of ${edges} steps of the graph (${states} states)\n`,
-  );
   return { cover, actions, refusals };
 }

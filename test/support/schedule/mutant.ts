@@ -13,26 +13,12 @@ export interface MutantOutcome {
   readonly wrong: ScheduleOutcome | undefined;
 }
 
-export async function runMutant(name: string, withBug: boolean): Promise<MutantOutcome> {
+export async function runMutant(name: string): Promise<MutantOutcome> {
   const counterexample = counterexampleOf(name);
   const right = runCounterexample(counterexample, ourServer);
-  const hasBug = withBug && serverBugs[name] !== undefined;
+  const hasBug = serverBugs[name] !== undefined;
   const wrong = hasBug ? runCounterexample(counterexample, await serverWithBug(name)) : undefined;
-  printCounterexample(counterexample, right, wrong);
   return { counterexample, right, wrong };
-}
-
-function printCounterexample(
-  { mutant, property, steps }: Counterexample,
-  { refused }: ScheduleOutcome,
-  wrong: ScheduleOutcome | undefined,
-): void {
-  const ours =
-    refused === undefined
-      ? 'ours goes on where the mutant cannot'
-      : `ours refuses at step ${refused.at}, ${refused.action}: ${refused.why}`;
-  const theirs = wrong === undefined ? '' : `; with the mistake: ${wrong.stepCount} steps`;
-  process.stdout.write(`${mutant}: ${property} after ${steps.length} steps; ${ours}${theirs}\n`);
 }
 
 /** Values whose clients are answered although no quorum of disks holds them. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { check, checkModel } from '../../../../spec/kernel/check.ts';
+import { check } from '../../../../spec/kernel/check.ts';
 import type { Model } from '../../../../spec/kernel/model.ts';
 import {
   policies,
@@ -7,6 +7,7 @@ import {
   withoutPartitions,
 } from '../../../../spec/models/cap-register.ts';
 import { models } from '../../../../spec/models/index.ts';
+import { sized } from '../../../support/setup/size.ts';
 
 function model(name: string): Model {
   const found = models.get(name);
@@ -30,6 +31,13 @@ describe('the lock', () => {
   test.each([
     [{}, [1322, 3516, 11]],
     [{ rounds: 2, expiries: 0 }, [2175, 5022, 19]],
+    ...sized(
+      [],
+      [
+        [{ clients: 4 }, [22660, 76368, 14]],
+        [{ clients: 4, expiries: 2 }, [66184, 257424, 15]],
+      ],
+    ),
   ])('%j has its states, transitions and depth', (scope, counts) => {
     expect(countsOf('lock', scope)).toEqual(counts);
   });
@@ -104,25 +112,4 @@ test('CAP: of all policies none is both, each is possible alone, and all is well
   expect(verdicts.some((one) => one.isAvailable)).toBe(true);
   const whole = [...surveyPolicies(1, withoutPartitions)];
   expect(whole.some((one) => one.isConsistent && one.isAvailable)).toBe(true);
-});
-
-test.each([
-  'reads',
-  'timeliness',
-  'cap',
-  'service-registry',
-  'leader-election',
-  'group-membership',
-  'naming',
-  'queue',
-  'barrier',
-  'namenode-failover',
-  'lock',
-  'shared-lock',
-])('%s passes, nothing in it is vacuous, and every mutant dies', (name) => {
-  const result = checkModel(model(name));
-  expect(result.notExercised).toEqual([]);
-  expect(result.mutants.filter(({ isKilled }) => !isKilled)).toEqual([]);
-  expect(result.mutants.length).toBeGreaterThan(0);
-  expect(result.verdict).toBe('pass');
 });

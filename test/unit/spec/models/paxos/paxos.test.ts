@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { check, checkModel, checkMutant } from '../../../../../spec/kernel/check.ts';
+import { check, checkMutant } from '../../../../../spec/kernel/check.ts';
 import { renderTrace } from '../../../../../spec/kernel/explain.ts';
 import { mutate } from '../../../../../spec/kernel/model.ts';
 import { findAsymmetry, findBadQuotient } from '../../../../../spec/kernel/symmetry.ts';
@@ -9,27 +9,30 @@ import { multiPaxos } from '../../../../../spec/models/paxos/multi-paxos.ts';
 import { paxos } from '../../../../../spec/models/paxos/paxos.ts';
 import { voting } from '../../../../../spec/models/paxos/voting.ts';
 import { Prng } from '../../../../../src/base/prng.ts';
+import { sized } from '../../../../support/setup/size.ts';
 
 // TLC's numbers for the specifications of the same names in tlaplus/Examples.
-test('consensus, voting and Paxos have exactly the states that TLC finds', () => {
-  expect(check(consensus)).toMatchObject({ distinct: 4, verdict: 'pass' });
-  expect(check(voting, { symmetry: true })).toMatchObject({ distinct: 77, depth: 11 });
-  expect(check(paxos)).toMatchObject({ distinct: 3_921, depth: 17, verdict: 'pass' });
-  expect(check(paxos, { symmetry: true })).toMatchObject({ distinct: 443, depth: 17 });
+test.each([
+  [consensus, {}, { distinct: 4 }],
+  [voting, { symmetry: true }, { distinct: 77, depth: 11 }],
+  [voting, { scope: { ballots: 3 } }, { distinct: 6_752, depth: 16 }],
+  [paxos, {}, { distinct: 3_921, depth: 17 }],
+  [paxos, { symmetry: true }, { distinct: 443, depth: 17 }],
+  ...sized(
+    [],
+    [
+      [paxos, { scope: { ballots: 3 } }, { distinct: 185_369, depth: 25 }],
+      [paxos, { scope: { ballots: 3 }, symmetry: true }, { distinct: 17_153, depth: 25 }],
+    ],
+  ),
+])('%#: the model has exactly the states that TLC finds', (model, run, counts) => {
+  expect(check(model, run)).toMatchObject({ ...counts, verdict: 'pass' });
 });
 
 test('Paxos refines voting, and voting refines consensus', () => {
   const spec = paxos.define({ acceptors: 3, values: 2, ballots: 2 });
   expect(Object.keys(spec.refines ?? {})).toEqual(['voting']);
   expect(check(paxos).notChecked).toEqual(['deadlock: no terminal states are declared']);
-  expect(checkModel(voting)).toMatchObject({ verdict: 'pass', notExercised: [] });
-  expect(checkModel(consensus)).toMatchObject({ verdict: 'pass', notExercised: [] });
-});
-
-const mutants = Object.keys(paxos.define(paxos.scope).mutants ?? {});
-
-test.each(mutants)('the mutant "%s" of Paxos dies', (name) => {
-  expect(checkMutant(paxos, name)).toMatchObject({ isKilled: true, missing: [] });
 });
 
 test('why an acceptor must look at its promise, in twelve steps', () => {

@@ -1,6 +1,6 @@
-/** ZAB as a server runs it, in a scope of seconds; the larger scopes are in `test/long`. */
+/** ZAB as a server runs it, in a scope of seconds. test/simulation/models.test.ts checks its mutants. */
 import { describe, expect, test } from 'vitest';
-import { check, checkMutant } from '../../../../../spec/kernel/check.ts';
+import { check } from '../../../../../spec/kernel/check.ts';
 import { explore } from '../../../../../spec/kernel/explore.ts';
 import type { Spec } from '../../../../../spec/kernel/model.ts';
 import { fle } from '../../../../../spec/models/zab/fle.ts';
@@ -21,14 +21,6 @@ describe('system-level ZAB', () => {
     expect(result).toMatchObject({ verdict: 'pass', distinct: 809, depth: 45 });
   });
 
-  test('keeps them with any leader', () => {
-    const result = check(zabSystem, {
-      scope: { servers: 3, txns: 3, epochs: 4, crashes: 2, timeouts: 2, election: 'any' },
-      walks: { walks: 30, steps: 200, seed: 'a11' },
-    });
-    expect(result.violations).toEqual([]);
-  });
-
   test('a crash while a snapshot replaces a log may take the end that the snapshot lacks', () => {
     const log = [1, 2].map((value) => ({ zxid: [1, value] as const, value }));
     const following = { role: 'following', leader: 's2', log, flushed: 2 } as const;
@@ -40,21 +32,6 @@ describe('system-level ZAB', () => {
     expect(flushedAfterCrash({ phase: 'synchronization', target: [1, 1] })).toBe(2);
     // So may a crash while the log is cut, one file after the other.
     expect(flushedAfterCrash({ phase: 'truncating', target: [1, 1] })).toBe(1);
-  });
-
-  test.each([
-    'aheadLearnerKept',
-    'zk3911LoggedAfterUpToDate',
-    'zk4646AckBeforeFlush',
-    'zk4785DiffNotLogged',
-    'zk4394CommitForgotten',
-    'zk3701TruncateIgnored',
-    'staleAcksCount',
-    'ackBeforeFlush',
-    'leaderAcksUnflushed',
-    'committedWithoutQuorum',
-  ])('a server that errs breaks a promise: %s', (name) => {
-    expect(checkMutant(zabSystem, name)).toMatchObject({ isKilled: true, missing: [] });
   });
 });
 
@@ -71,10 +48,6 @@ describe('Fast Leader Election', () => {
   test('two servers with crashes and time-outs', () => {
     const result = check(fle, { scope: { servers: 2, crashes: 2, timeouts: 2 } });
     expect(result).toMatchObject({ verdict: 'pass', distinct: 1443, depth: 21 });
-  });
-
-  test.each(['tiesNotBroken', 'historyBeforeEpoch', 'oneFewerIsAQuorum'])('%s', (name) => {
-    expect(checkMutant(fle, name)).toMatchObject({ isKilled: true, missing: [] });
   });
 });
 

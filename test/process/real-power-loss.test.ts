@@ -1,0 +1,63 @@
+/** Whole runs of Umpire's servers under real disk faults. They pass, but not if a system call for flushes is removed. */
+
+import { describe, expect, test } from 'vitest';
+import type { SourcePatch } from '../../src/build/bundle.ts';
+import {
+  generatePlan,
+  ProcessWorld,
+  type RunResult,
+  runPlan,
+  type Workload,
+} from '../../src/harness/index.ts';
+import { bundleOnce } from '../../src/harness/runner/bundles.ts';
+import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
+import { workloads } from '../../workloads/index.ts';
+import { cannotMount } from '../support/disk/disks.ts';
+import { decidedResult } from '../support/harness/decided.ts';
+import { sized } from '../support/setup/size.ts';
+
+async function run(
+  name: string,
+  nemesis: readonly string[],
+  patches: readonly SourcePatch[],
+): Promise<RunResult> {
+  const system = umpireProcesses(
+    await bundleOnce({ name, entryPoint: 'src/server/main.ts', patches: () => patches }),
+  );
+  const workload = workloads.get('counter') as Workload;
+  const plan = generatePlan({
+    seed: '5eed',
+    workload,
+    nemesis,
+    nodes: 3,
+    concurrency: 2,
+    timeLimitMs: sized(4000, 10_000),
+    world: 'process',
+  });
+  return await decidedResult(
+    () =>
+      new Promise<RunResult>((done) => {
+        const world = new ProcessWorld({ system, cluster: plan.cluster, seed: plan.seed });
+        runPlan(plan, world, workload, { now: Date.now }, ({ result }) => done(result));
+      }),
+  );
+}
+
+// They mostly wait.
+describe.concurrent.skipIf(cannotMount)('three servers', () => {
+  test('pass power losses, and full, failing and slow disks', async () => {
+    const faults = ['power-loss', 'power-loss-all', 'disk-full', 'disk-error', 'slow-disk'];
+    const { verdict, sentence } = await run('correct', faults, []);
+    expect(verdict, sentence).toBe('pass');
+  });
+
+  test.each([
+    ['O_DSYNC', 'file-overlay.ts', ' | constants.O_DSYNC'],
+    ['fdatasync', 'file-overlay.ts', 'await this.#handle.datasync();'],
+    ['fsync', 'files.ts', 'await handle.sync();'],
+  ])('fail without %s', async (name, file, find) => {
+    const patch = { file: `src/server/runtime/disk/${file}`, find, replacement: '' };
+    const { verdict, sentence } = await run(name, ['power-loss-all'], [patch]);
+    expect(verdict, sentence).toBe('violation');
+  });
+});

@@ -1,0 +1,97 @@
+/** Three servers of a release are upgraded one by one under load, and all checkers judge the run. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { bundleServer } from '../../src/build/bundle.ts';
+import { projectRoot } from '../../src/build/installation.ts';
+import {
+  defineFault,
+  generatePlan,
+  ProcessWorld,
+  type RunResult,
+  runPlan,
+  type System,
+} from '../../src/harness/index.ts';
+import type { MakeNodeProgram } from '../../src/harness/system.ts';
+import { askText } from '../../src/harness/world/real/probes.ts';
+import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
+import { mixed } from '../../workloads/mixed/workload.ts';
+import { scratchFolder } from '../support/cli/releases.ts';
+import { decidedResult } from '../support/harness/decided.ts';
+
+const RELEASE = 'ca8249e8';
+const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: projectRoot }).status === 0;
+if (!hasRelease) console.log(`rolling-upgrade: skipped, this checkout lacks the commit ${RELEASE}`);
+
+/** Builds the server with the release's own sources and bundler. */
+function releasedServer(folder: string): string {
+  const archive = join(folder, 'release.tar');
+  execFileSync('git', ['archive', '-o', archive, RELEASE, 'src', 'package.json'], {
+    cwd: projectRoot,
+  });
+  execFileSync('tar', ['-xf', archive], { cwd: folder });
+  symlinkSync(join(projectRoot, 'node_modules'), join(folder, 'node_modules'));
+  const outputFile = join(folder, 'old.mjs');
+  const build = `import('./src/harness/bundle.ts').then((one) => one.bundleServer(${JSON.stringify({ outputFile })}))`;
+  execFileSync(process.execPath, ['--import', 'tsx', '-e', build], { cwd: folder });
+  return outputFile;
+}
+
+const processesOf = (file: string): number =>
+  execFileSync('ps', ['-A', '-ww', '-o', 'args='], { encoding: 'utf8' }).split(file).length - 1;
+
+test.skipIf(!hasRelease)(
+  `an ensemble of ${RELEASE} is upgraded under load, with elections between the versions`,
+  async () => {
+    const folder = scratchFolder();
+    const oldFile = releasedServer(folder);
+    const newFile = await bundleServer({ outputFile: join(folder, 'new.mjs') });
+    const upgrade = defineFault<'client'>({
+      name: 'upgrade',
+      async start({ node, stopNode, startNode }) {
+        await stopNode(node);
+        await startNode(node, newFile);
+      },
+      // Both servers report the same version, so the table of processes shows which code runs.
+      verify: async ({ node: { id, host, ports } }) =>
+        /^Mode: /m.test(await askText(host, ports.client, 'srvr')) &&
+        processesOf(newFile) === id &&
+        processesOf(oldFile) === 3 - id,
+    });
+    const system: System = {
+      ...umpireProcesses(oldFile),
+      faults: [upgrade],
+      program: (self, all, cluster, start) =>
+        (umpireProcesses(start?.variant ?? oldFile).program as MakeNodeProgram)(self, all, cluster),
+    };
+    const script = [1, 2, 3].flatMap((target) => [
+      { fault: 'upgrade', target },
+      { fault: 'kill', target: 'leader' } as const,
+    ]);
+    const workload = { ...mixed, system, script };
+    const plan = generatePlan({
+      seed: '5eed',
+      workload,
+      nemesis: [],
+      nodes: 3,
+      concurrency: 2,
+      timeLimitMs: 1000,
+      world: 'process',
+    });
+    const result = await decidedResult(
+      () =>
+        new Promise<RunResult>((done) => {
+          const world = new ProcessWorld({ cluster: plan.cluster, seed: plan.seed, system });
+          runPlan(plan, world, workload, { now: Date.now, commit: null }, (outcome) =>
+            done(outcome.result),
+          );
+        }),
+    );
+    expect(result.verdict, result.reasons.join('\n')).toBe('pass');
+    const met = result.faults.filter(
+      ({ kind, overlappedOperations }) => kind === 'upgrade' && overlappedOperations > 0,
+    );
+    expect(met.map(({ nodes }) => nodes)).toEqual([[1], [2], [3]]);
+  },
+);

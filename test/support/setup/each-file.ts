@@ -1,0 +1,9 @@
+/** Runs before each test file. */
+import fc from 'fast-check';
+import { afterAll, vi } from 'vitest';
+
+// Every property test gets the seed that vitest.config.ts has printed.
+fc.configureGlobal({ seed: Number(process.env.UMPIRE_TEST_SEED) });
+
+// The next file may run in the same process.
+afterAll(() => void vi.unstubAllEnvs());
