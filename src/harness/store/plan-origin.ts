@@ -1,6 +1,6 @@
 /** A plan may name commands, programs and files. This module says whether it does, and whether it is the user's own. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import type { Plan } from '../plan/plan.ts';
 
 /** Marks the directory in which Umpire stored such a plan. */
@@ -25,8 +25,10 @@ export function isOwnPlan(planFile: string, store: string): boolean {
 
 function isRunIn(store: string, directory: string): boolean {
   if (statSync(store, { throwIfNoEntry: false }) === undefined) return false;
-  const [name, time = ''] = relative(realpathSync(store), directory).split(sep);
-  return name !== '..' && /^\d{4}-\d\d-\d\dT/.test(time);
+  // `relative` would not do: for another drive of Windows it gives a path without `..`.
+  const inside = join(realpathSync(store), sep);
+  const [, time = ''] = directory.slice(inside.length).split(sep);
+  return directory.startsWith(inside) && /^\d{4}-\d\d-\d\dT/.test(time);
 }
 
 function isOriginal(directory: string): boolean {
