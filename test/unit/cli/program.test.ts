@@ -109,7 +109,7 @@ describe('command line', () => {
       code: 'store-unwritable',
       exitCode: 5,
     });
-    expect(await failure('--out', join(file, 'x'))).toEqual({
+    expect(await failure('--job', '--world', 'simulation', '--out', join(file, 'x'))).toEqual({
       code: 'store-unwritable',
       exitCode: 5,
     });

@@ -156,9 +156,9 @@ export async function replayMaelstrom(
 ): Promise<number> {
   const usual = isOnlyModule(paramsIn(plan).bin) ? 'simulation' : 'process';
   const world = (asked ?? earlier?.world ?? usual) === 'simulation' ? 'simulation' : 'process';
-  requireWorld(world);
   const context = await maelstromContext(plan, world, shell);
   checkRunnable(plan, await workloadOf(plan, context.testbed));
+  requireWorld(world);
   const name = `replay-${basename(resolve(path))}`;
   const directory = createRunDirectory(shell.options.out, name, Date.now());
   const earlierHash = world === 'simulation' ? earlier?.traceHash : undefined;

@@ -48,8 +48,9 @@ export class RunningWorld extends RealWorld {
   };
 
   constructor(options: RunningWorldOptions) {
+    const checked = withPlainHosts(options);
     requireWorld('running', options.running);
-    super(withPlainHosts(options));
+    super(checked);
     this.#options = options;
     const { kill, pause } = options.running.commands;
     this.missing = new Map<Injection['action'], string>([

@@ -36,7 +36,8 @@ test.each([
   expect(readdirSync(store)).toEqual([]);
 });
 
-test.each(['replay', 'shrink', 'check'])(
+// Windows refuses to run this plan of real processes before it looks for the file.
+test.each(process.platform === 'win32' ? ['check'] : ['replay', 'shrink', 'check'])(
   '%s looks for the test file only with --trust',
   async (command) => {
     const run = unpack('ca8249e8', 'runs/process');

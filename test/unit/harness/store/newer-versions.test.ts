@@ -24,7 +24,8 @@ function withNewer(part: string, file: string): string {
   return path;
 }
 
-const refusalOf = (file: string): RegExp => new RegExp(`${file} is .* of version 99, and this`);
+const refusalOf = (file: string): RegExp =>
+  new RegExp(`${file.replace('/', '[\\\\/]')} is .* of version 99, and this`);
 
 test.each([
   ['runs/lock', 'plan.json', ['check', 'report', 'replay', 'shrink']],

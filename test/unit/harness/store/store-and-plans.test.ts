@@ -1,10 +1,11 @@
-import { mkdtempSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { generatePlan, type PlanOptions } from '../../../../src/harness/generate/generator.ts';
 import { HarnessError } from '../../../../src/harness/harness-error.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
+import { followLatest } from '../../../../src/harness/store/latest-run.ts';
 import { parsePlan, readPlan } from '../../../../src/harness/store/plan-file.ts';
 import { createRunDirectory } from '../../../../src/harness/store/store.ts';
 import { workloads } from '../../../../workloads/index.ts';
@@ -80,7 +81,7 @@ describe('the store', () => {
     const first = createRunDirectory(root, 'register-kill-1', 1_700_000_000_000);
     const second = createRunDirectory(root, 'register-kill-1', 1_700_000_000_000);
     expect(first.path).not.toBe(second.path);
-    expect(join(root, readlinkSync(join(root, 'latest')))).toBe(second.path);
+    expect(realpathSync(followLatest(join(root, 'latest')))).toBe(realpathSync(second.path));
     const plan = generatePlan(options);
     second.writePlan(plan);
     expect(planHash(second.readPlan())).toBe(planHash(plan));

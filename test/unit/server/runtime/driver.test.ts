@@ -168,6 +168,7 @@ describe('driver', () => {
     driver.start(1, 'seed');
     while (core.of('file-completed').length < 100) await pass(1);
     expect(core.of('file-completed').every(({ result }) => result.ok)).toBe(true);
+    await driver.abandon();
     rmSync(directory, { recursive: true });
   });
 
@@ -209,9 +210,13 @@ describe('driver', () => {
     expect(await acceptedInFirstTurn(0)).toBe(8);
   });
 
-  test('a turn ends after two milliseconds, although more connections wait', async () => {
-    expect(await acceptedInFirstTurn(1)).toBe(2);
-  });
+  // On Windows, Node.js accepts all waiting connections in one round of its event loop.
+  test.skipIf(process.platform === 'win32')(
+    'a turn ends after two milliseconds, although more connections wait',
+    async () => {
+      expect(await acceptedInFirstTurn(1)).toBe(2);
+    },
+  );
 
   test('trace lines are in the file before any other effect of their step', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'umpire-driver-'));
@@ -234,6 +239,7 @@ describe('driver', () => {
     driver.start(1, 'seed');
     while (seen === '') await pass(1);
     expect(JSON.parse(seen)).toMatchObject({ n: 1, act: 'ClockTicked' });
+    await driver.abandon();
     rmSync(directory, { recursive: true });
   });
 
@@ -346,7 +352,9 @@ describe('trace file', () => {
     const third = openTraceFile(path);
     third.add({ ...event(1), incarnation: 2 });
     third.close();
-    expect(openTraceFile(path).incarnation).toBe(3);
+    const fourth = openTraceFile(path);
+    fourth.close();
+    expect(fourth.incarnation).toBe(3);
     expect(torn.split('\n')).toHaveLength(3);
     rmSync(directory, { recursive: true });
   });

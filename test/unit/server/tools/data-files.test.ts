@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { serverSalvageCommand } from '../../../../src/cli/commands/server/salvage-command.ts';
@@ -112,7 +112,7 @@ describe('the files of a stopped server', () => {
     isFirst.fill(0, 0, 4);
     writeFileSync(log, isFirst);
     const { refusal = 'none' } = checkData(config);
-    expect(refusal).toContain(`${log} is damaged at 0: bad-header`);
+    expect(refusal).toContain(`${dataDir}/version-2/${basename(log)} is damaged at 0: bad-header`);
     await expect(createServer({ dataDir })).rejects.toThrow(refusal);
     // Zeros that are written ahead follow the last transaction.
     const end = good.findLastIndex((byte) => byte !== 0);

@@ -110,7 +110,8 @@ describe('check', () => {
     expect(certificate).toContain('The order, step by step');
   });
 
-  test('a page escapes what histories say', async () => {
+  // A file name on Windows cannot have angle brackets.
+  test.skipIf(process.platform === 'win32')('a page escapes what histories say', async () => {
     const path = join(folder, 'escaped.html');
     const evil = '<img src=x onerror=alert(1)>';
     const history = file(

@@ -26,7 +26,12 @@ async function listen(at: string | number): Promise<Server> {
 
 let port = 0;
 
+/** Windows has no socket files, and Umpire looks for no engine there. */
+const isWindows = process.platform === 'win32';
+const withSockets = test.skipIf(isWindows);
+
 beforeAll(async () => {
+  if (isWindows) return;
   await listen(live);
   port = ((await listen(0)).address() as AddressInfo).port;
   // What an engine leaves that was killed: a socket without a listener.
@@ -53,23 +58,26 @@ function configure(name: string, host: string | undefined): string {
 
 const none = { DOCKER_CONFIG: join(folder, 'none') };
 
-test('DOCKER_HOST names a socket, with unix:// or without, or a port of this machine', async () => {
-  const elsewhere = { DOCKER_CONFIG: configure('dead', `unix://${dead}`) };
-  const named = [`unix://${live}`, live, `tcp://127.0.0.1:${port}`, `localhost:${port}`];
-  const hosts: unknown[] = [];
-  for (const DOCKER_HOST of named) {
-    const engine = await findEngine(enginePlaces({ ...elsewhere, DOCKER_HOST }));
-    expect(engine).toMatchObject({ version: '1.2.3' });
-    hosts.push((engine as { host: string }).host);
-  }
-  // The one form that testcontainers and the docker command read.
-  expect(hosts).toEqual([
-    ...[`unix://${live}`, `unix://${live}`],
-    ...[`tcp://127.0.0.1:${port}`, `tcp://localhost:${port}`],
-  ]);
-});
+withSockets(
+  'DOCKER_HOST names a socket, with unix:// or without, or a port of this machine',
+  async () => {
+    const elsewhere = { DOCKER_CONFIG: configure('dead', `unix://${dead}`) };
+    const named = [`unix://${live}`, live, `tcp://127.0.0.1:${port}`, `localhost:${port}`];
+    const hosts: unknown[] = [];
+    for (const DOCKER_HOST of named) {
+      const engine = await findEngine(enginePlaces({ ...elsewhere, DOCKER_HOST }));
+      expect(engine).toMatchObject({ version: '1.2.3' });
+      hosts.push((engine as { host: string }).host);
+    }
+    // The one form that testcontainers and the docker command read.
+    expect(hosts).toEqual([
+      ...[`unix://${live}`, `unix://${live}`],
+      ...[`tcp://127.0.0.1:${port}`, `tcp://localhost:${port}`],
+    ]);
+  },
+);
 
-test('the current context, and DOCKER_CONTEXT before it', async () => {
+withSockets('the current context, and DOCKER_CONTEXT before it', async () => {
   const current = { DOCKER_CONFIG: configure('desktop', `unix://${live}`) };
   const found = { host: `unix://${live}` };
   expect(await findEngine(enginePlaces(current, [dead]))).toMatchObject(found);
@@ -80,7 +88,7 @@ test('the current context, and DOCKER_CONTEXT before it', async () => {
   expect(await findEngine(enginePlaces(byDefault, [live]))).toMatchObject(found);
 });
 
-test('the engine that testcontainers prefers, where it answers', async () => {
+withSockets('the engine that testcontainers prefers, where it answers', async () => {
   const HOME = mkdtempSync(join(folder, 'home-'));
   const prefer = (host: string) =>
     writeFileSync(join(HOME, '.testcontainers.properties'), `docker.host=x\ntc.host=${host}\n`);
@@ -96,7 +104,7 @@ test('the engine that testcontainers prefers, where it answers', async () => {
   );
 });
 
-test('a live socket behind dead ones', async () => {
+withSockets('a live socket behind dead ones', async () => {
   const places = enginePlaces(none, [dead, join(folder, 'none.sock'), live]);
   expect(await findEngine(places)).toMatchObject({ host: `unix://${live}` });
   const runtime = enginePlaces({ ...none, XDG_RUNTIME_DIR: '/run/user/7' });
@@ -106,7 +114,7 @@ test('a live socket behind dead ones', async () => {
   ]);
 });
 
-test('says what was tried, and why each failed', async () => {
+withSockets('says what was tried, and why each failed', async () => {
   const missing = join(folder, 'none.sock');
   expect(await findEngine(enginePlaces(none, [dead, missing]))).toBe(
     `no Docker engine answers. Tried ${dead}: nothing listens there; ${missing}: there is no such socket`,

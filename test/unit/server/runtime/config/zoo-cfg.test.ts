@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseProperties } from '../../../../../src/server/core/context/java-properties.ts';
 import {
@@ -81,8 +82,8 @@ describe('zoo.cfg', () => {
     const { config, warnings } = load(['dataDir=/zk', 'clientPort=2181']);
     expect(config).toMatchObject({
       sid: 1,
-      dataDir: '/zk',
-      dataLogDir: '/zk',
+      dataDir: resolve('/zk'),
+      dataLogDir: resolve('/zk'),
       clientHost: '0.0.0.0',
       clientPort: 2181,
       tickTimeMs: 3000,
@@ -116,7 +117,7 @@ describe('zoo.cfg', () => {
       '4lw.commands.whitelist=ruok, mntr',
     ]);
     expect(config).toMatchObject({
-      dataLogDir: '/zk/log',
+      dataLogDir: resolve('/zk/log'),
       clientHost: '127.0.0.1',
       clientPort: 2182,
       tickTimeMs: 200,
@@ -216,7 +217,10 @@ describe('zoo.cfg', () => {
     ]);
 
     const confluent = load(readCase('zoo-confluent'), '2').config;
-    expect(confluent).toMatchObject({ dataLogDir: '/zk/log', maxFrameSizeBytes: 0x9fffff });
+    expect(confluent).toMatchObject({
+      dataLogDir: resolve('/zk/log'),
+      maxFrameSizeBytes: 0x9fffff,
+    });
 
     const dynamic = 'server.1=a:2888:3888:participant;0.0.0.0:2181';
     const operator = load(readCase('zoo-operator'), '1', dynamic);
@@ -241,7 +245,7 @@ describe('zoo.cfg', () => {
       'server.3=c:2888:3888:PARTICIPANT',
     ];
     const { config, warnings } = load([lines.join('\r\n')], ' 1 \r\nsecond line');
-    expect(config).toMatchObject({ dataDir: '/zk', initLimit: 5, syncLimit: 2 });
+    expect(config).toMatchObject({ dataDir: resolve('/zk'), initLimit: 5, syncLimit: 2 });
     expect(config).toMatchObject({ clientHost: '::1', clientPort: 2181 });
     expect(config.servers[0]).toMatchObject({ host: '2001:db8::1', electionPort: 3888 });
     expect(warnings).toEqual([]);

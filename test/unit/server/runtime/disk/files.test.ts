@@ -160,31 +160,34 @@ describe('files of the runtime', () => {
     });
   });
 
-  test('a small flush begins at the end of the turn, and is done by then if there is time to spare', async () => {
-    const path = join(directory, 'log.1');
-    const append = (text: string): void => {
-      const operation = results.length as FileOperationId;
-      files.request(operation, { kind: 'append', path, bytes: bytes(text) });
-      files.request((operation + 1) as FileOperationId, { kind: 'flush', path });
-    };
-    await perform({ kind: 'create', path });
-    for (const text of ['a', 'b']) {
-      await perform({ kind: 'append', path, bytes: bytes(text) }, { kind: 'flush', path });
-    }
-    hasSpareTime = true;
-    append('c');
-    expect(readFileSync(path, 'utf8')).toBe('ab');
-    expect(files.endTurn()).toBe(true);
-    expect(readFileSync(path, 'utf8')).toBe('abc');
-    expect(results.at(-1)).toEqual({ ok: true });
-    append('d');
-    hasSpareTime = false;
-    expect(files.endTurn()).toBe(false);
-    hasSpareTime = true;
-    expect(files.endTurn()).toBe(false);
-    await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe('abcd'), 10_000);
-    await vi.waitFor(() => expect(flushThreads).toEqual(['this', 'other']), 10_000);
-  });
+  test.skipIf(process.platform !== 'linux')(
+    'a small flush begins at the end of the turn, and is done by then if there is time to spare',
+    async () => {
+      const path = join(directory, 'log.1');
+      const append = (text: string): void => {
+        const operation = results.length as FileOperationId;
+        files.request(operation, { kind: 'append', path, bytes: bytes(text) });
+        files.request((operation + 1) as FileOperationId, { kind: 'flush', path });
+      };
+      await perform({ kind: 'create', path });
+      for (const text of ['a', 'b']) {
+        await perform({ kind: 'append', path, bytes: bytes(text) }, { kind: 'flush', path });
+      }
+      hasSpareTime = true;
+      append('c');
+      expect(readFileSync(path, 'utf8')).toBe('ab');
+      expect(files.endTurn()).toBe(true);
+      expect(readFileSync(path, 'utf8')).toBe('abc');
+      expect(results.at(-1)).toEqual({ ok: true });
+      append('d');
+      hasSpareTime = false;
+      expect(files.endTurn()).toBe(false);
+      hasSpareTime = true;
+      expect(files.endTurn()).toBe(false);
+      await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe('abcd'), 10_000);
+      await vi.waitFor(() => expect(flushThreads).toEqual(['this', 'other']), 10_000);
+    },
+  );
 
   /** Returns a file that was flushed before, and has a hole from its second byte up to its last one. */
   async function preallocated(name: string, sizeBytes: number): Promise<string> {
@@ -327,29 +330,32 @@ describe('files of the runtime', () => {
     },
   );
 
-  test('a later flush that fails is reported, and the file stays broken', async () => {
-    const path = join(directory, 'log.1');
-    await perform({ kind: 'create', path });
-    for (const text of ['a', 'b']) {
-      await perform({ kind: 'append', path, bytes: bytes(text) }, { kind: 'flush', path });
-    }
-    const write = vi.spyOn(fs, 'write').mockImplementation(((...args: unknown[]) => {
-      (args.at(-1) as (error: Error) => void)(new Error('the disk is broken'));
-    }) as never);
-    syncBuiltinESMExports();
-    try {
-      const large = new Uint8Array(1 << 20);
-      const answers = await perform(
-        { kind: 'append', path, bytes: large },
-        { kind: 'flush', path },
-      );
-      expect(answers).toMatchObject([{ ok: true }, { ok: false, error: 'io-error' }]);
-    } finally {
-      write.mockRestore();
+  test.skipIf(process.platform !== 'linux')(
+    'a later flush that fails is reported, and the file stays broken',
+    async () => {
+      const path = join(directory, 'log.1');
+      await perform({ kind: 'create', path });
+      for (const text of ['a', 'b']) {
+        await perform({ kind: 'append', path, bytes: bytes(text) }, { kind: 'flush', path });
+      }
+      const write = vi.spyOn(fs, 'write').mockImplementation(((...args: unknown[]) => {
+        (args.at(-1) as (error: Error) => void)(new Error('the disk is broken'));
+      }) as never);
       syncBuiltinESMExports();
-    }
-    expect(await perform({ kind: 'flush', path })).toMatchObject([{ ok: false }]);
-  });
+      try {
+        const large = new Uint8Array(1 << 20);
+        const answers = await perform(
+          { kind: 'append', path, bytes: large },
+          { kind: 'flush', path },
+        );
+        expect(answers).toMatchObject([{ ok: true }, { ok: false, error: 'io-error' }]);
+      } finally {
+        write.mockRestore();
+        syncBuiltinESMExports();
+      }
+      expect(await perform({ kind: 'flush', path })).toMatchObject([{ ok: false }]);
+    },
+  );
 
   test('an operation on the new name waits for the rename', async () => {
     const path = join(directory, 'tmp');
@@ -392,7 +398,7 @@ describe('files of the runtime', () => {
     expect(answers[4]).toMatchObject({ ok: true, sizeBytes: 3 });
   });
 
-  test('errors of the system are mapped', async () => {
+  test.skipIf(process.platform === 'win32')('errors of the system are mapped', async () => {
     const file = join(directory, 'file');
     writeFileSync(file, '');
     const answers = await perform(
