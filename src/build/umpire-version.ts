@@ -14,7 +14,7 @@ const CODE: readonly string[] = isBuilt
 let known: string | null | undefined;
 
 /**
- * The release and a hash of the code, such as `0.1.0+5f0c1d2e3a4b6978`. The files are read at the first call. Null if they
+ * The release and a hash of the code, such as `0.2.0+5f0c1d2e3a4b6978`. The files are read at the first call. Null if they
  * are missing, as in a program that has bundled Umpire.
  */
 export function umpireVersion(): string | null {
