@@ -1,4 +1,4 @@
-# The client and the embedded server on macOS and Windows. Everything else runs on Linux: ci.yml.
+# The client, the server, the checkers and the simulation on macOS and Windows. Everything else runs on Linux: ci.yml.
 name: platforms
 on:
   push:
@@ -8,9 +8,9 @@ on:
 permissions:
   contents: read
 jobs:
-  client-and-server:
+  portable:
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
@@ -24,3 +24,6 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:portable
+      - run: npm test
+      - name: Simulate an ordinary program
+        run: npx tsx src/cli/main.ts test examples/key-value-store/umpire.ts --world simulation --seed 5eed --time-limit 5s
