@@ -1,8 +1,8 @@
 /**
- * `npm run try-package`: installs the package into two empty projects, from the file of `npm pack` and from git, and runs the
- * main job in both. The first project also uses examples/tour.ts, every export, and more commands. With `--quick` there is
- * one project, installed from git, for which npm packs the same file. Its main job has a small budget.
- * For the install from git, npm fetches the packages of the build that its cache lacks.
+ * `npm run try-package`: installs the package into two projects, from the file of `npm pack` and from git, and runs the main
+ * job in both. The first project has an old ioredis, and uses every export and more commands. With `--quick` the zoo is
+ * smaller, and a short simulation replaces the main jobs. npm stays offline, and uses the cache that
+ * `npm ci` filled. The clone is only read.
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
@@ -13,9 +13,9 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -23,19 +23,30 @@ import { parseArgs, promisify } from 'node:util';
 import manifest from '../package.json' with { type: 'json' };
 import { projectRoot } from '../src/build/installation.ts';
 import { ExitCode } from '../src/harness/result.ts';
+import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
+import { entryPoints } from './entry-points.ts';
 
 const PACKAGES_MAX = 20;
 const MEGABYTES_MAX = 20;
-const QUICK_BUDGET = '3s';
 /** A failure must come from the package, and not from the plan that was drawn. */
 const SEED = ['--seed', '5eed'] as const;
+/** The first two replace the same text, and the third changes two files. */
+const BUGS: readonly string[] = ['half-is-enough', 'quorum-rounded-up', 'ack-before-flush'];
 
 const { values: options } = parseArgs({ options: { quick: { type: 'boolean' } } });
 const start = promisify(execFile);
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-try-'));
 const project = join(folder, 'project');
-const gitProject = options.quick === true ? project : join(folder, 'git-project');
+const gitProject = join(folder, 'git-project');
+const repository = join(folder, 'umpire.git');
+
+Object.assign(process.env, {
+  npm_config_offline: 'true',
+  npm_config_update_notifier: 'false',
+  // An npm without `allowScripts` builds optional addons for the install from git. It must not download headers for them.
+  npm_config_nodedir: folder,
+});
 
 /** Runs a program in the project, and returns its standard output. */
 function run(program: string, ...args: readonly string[]): string {
@@ -47,42 +58,48 @@ function expect(condition: boolean, sentence: string, output = ''): void {
   console.log(`✓ ${sentence}`);
 }
 
-async function install(cwd: string, source: string): Promise<void> {
+async function install(cwd: string, ...sources: readonly string[]): Promise<void> {
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{ "private": true, "type": "module" }');
-  await start('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', source], { cwd });
+  await start('npm', ['install', '--no-audit', '--no-fund', ...sources], { cwd });
 }
 
-async function installTarball(): Promise<void> {
-  await start('npm', ['pack', '--pack-destination', folder], { cwd: projectRoot });
-  await install(project, join(folder, `umpire-${manifest.version}.tgz`));
-}
-
-/** Installs from a repository of its own, so that changes count before they are committed. */
-async function installFromGit(): Promise<void> {
-  const repository = join(folder, 'umpire.git');
+/** Both installs come from a repository of their own, so that changes count before they are committed. */
+async function commitClone(): Promise<void> {
   const git = (...args: readonly string[]): Promise<unknown> =>
     start('git', ['--git-dir', repository, '--work-tree', '.', ...args], { cwd: projectRoot });
   await start('git', ['init', '--bare', repository]);
   await git('add', '--all');
+  if (options.quick === true) {
+    // The build bundles the programs again for each bug, which takes most of its time.
+    const unused = aimedEntries().filter(({ id }) => !BUGS.includes(id));
+    await git('rm', '--cached', '--quiet', ...unused.map(({ id }) => `zoo/${id}.json`));
+  }
   const author = ['-c', 'user.name=umpire', '-c', 'user.email=umpire@localhost'];
   await git(...author, 'commit', '--quiet', '--no-gpg-sign', '--message', 'Try the package');
-  await install(gitProject, `git+${pathToFileURL(repository).href}`);
 }
 
-function runMainJob(cwd: string, source: string): void {
-  const args = ['umpire', ...SEED, ...(options.quick === true ? ['--budget', QUICK_BUDGET] : [])];
+async function installTarball(): Promise<void> {
+  const copy = join(folder, 'copy');
+  await start('git', ['clone', '--quiet', repository, copy]);
+  symlinkSync(join(projectRoot, 'node_modules'), join(copy, 'node_modules'), 'junction');
+  await start('npm', ['pack', '--pack-destination', folder], { cwd: copy });
+  // npm and Umpire read only the name and the version of this package.
+  const ioredis = join(folder, 'ioredis');
+  mkdirSync(ioredis);
+  writeFileSync(join(ioredis, 'package.json'), '{ "name": "ioredis", "version": "5.8.0" }');
+  writeFileSync(join(ioredis, 'index.js'), '');
+  await install(project, ioredis, join(folder, `umpire-${manifest.version}.tgz`));
+}
+
+function runToPass(cwd: string, source: string, ...command: readonly string[]): void {
+  const args = ['umpire', ...command, ...SEED];
   const { status, stdout, stderr } = spawnSync('npx', ['--no', '--', ...args], {
     cwd,
     encoding: 'utf8',
   });
-  // The reasons follow the verdict. Earlier lines may name faults that this host leaves out.
-  const isCut =
-    options.quick === true &&
-    status === ExitCode['not-exercised'] &&
-    /NOT EXERCISED.*left out/s.test(stdout);
-  const isGood = isCut || (status === 0 && stdout.includes('PASS'));
-  expect(isGood, `${args.join(' ')}, installed from ${source}: exit ${status}`, stderr + stdout);
+  const isGood = status === 0 && stdout.includes('PASS');
+  expect(isGood, `${args.join(' ')}, installed from ${source}`, stderr + stdout);
 }
 
 interface Installed {
@@ -91,11 +108,11 @@ interface Installed {
 
 function measure(): string {
   const lock = JSON.parse(
-    readFileSync(join(project, 'node_modules/.package-lock.json'), 'utf8'),
+    readFileSync(join(gitProject, 'node_modules/.package-lock.json'), 'utf8'),
   ) as { readonly packages: Readonly<Record<string, Installed>> };
   const packages = Object.values(lock.packages);
-  const sizes = readdirSync(join(project, 'node_modules'), { recursive: true, encoding: 'utf8' })
-    .map((name) => statSync(join(project, 'node_modules', name)))
+  const sizes = readdirSync(join(gitProject, 'node_modules'), { recursive: true, encoding: 'utf8' })
+    .map((name) => statSync(join(gitProject, 'node_modules', name)))
     .filter((file) => file.isFile())
     .map(({ size }) => size);
   const megabytes = sizes.reduce((sum, size) => sum + size, 0) / 1e6;
@@ -107,9 +124,7 @@ function measure(): string {
 }
 
 function importEverything(): void {
-  const names = Object.keys(manifest.exports)
-    .filter((name) => name !== './package.json')
-    .map((name) => name.replace('.', 'umpire'));
+  const names = entryPoints.map(({ entry }) => entry);
   const program = `for (const name of ${JSON.stringify(names)}) {
     if (Object.keys(await import(name)).length === 0) throw new Error(name + ' exports nothing');
   }`;
@@ -119,15 +134,68 @@ function importEverything(): void {
 }
 
 /** The compiler and Node's types are those of the clone, so that nothing has to be downloaded. */
+function compile(cwd: string, compiler: string, module: string, file: string): void {
+  const tsc = join(projectRoot, 'node_modules', compiler, 'bin/tsc');
+  const types = ['--types', 'node', '--typeRoots', join(projectRoot, 'node_modules/@types')];
+  const target = ['--strict', '--module', module, '--target', 'es2023', '--lib', 'es2023'];
+  const args = [tsc, ...target, ...types, '--skipLibCheck', 'false', file];
+  const { status, stdout, stderr } = spawnSync('node', args, { cwd, encoding: 'utf8' });
+  expect(status === 0, `${file} compiles with ${compiler} for ${module}`, stdout + stderr);
+}
+
+/** The project from git has none of the optional packages. */
+function checkTypes(): void {
+  const lines = entryPoints.map(({ entry }, index) => `export * as e${index} from '${entry}';\n`);
+  writeFileSync(join(gitProject, 'every-export.ts'), lines.join(''));
+  const compilers = options.quick === true ? ['typescript-7'] : ['typescript-7', 'typescript'];
+  for (const compiler of compilers) {
+    for (const module of ['nodenext', 'preserve']) {
+      compile(gitProject, compiler, module, 'every-export.ts');
+    }
+  }
+}
+
+function checkLicenses(): void {
+  const dist = join(gitProject, 'node_modules/umpire/dist');
+  const read = (file: string): string => readFileSync(join(dist, file), 'utf8');
+  const { components } = JSON.parse(read('sbom.cdx.json')) as {
+    readonly components: readonly Readonly<Record<'name' | 'version', string>>[];
+  };
+  const listed = components.map(({ name, version }) => `${name} ${version}`);
+  const code = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.js'))
+    .map(read)
+    .join('\n');
+  // Every module stands below a comment with its path, except those that junit-report-builder has bundled itself.
+  const comments = code.matchAll(/^\/\/ \S*node_modules\/((?:@[^/]+\/)?[^/]+)\/\S+$/gm);
+  const names = new Set(Array.from(comments, ([, name]) => name));
+  const unlisted = [...names, 'lodash', 'make-dir', 'semver', 'xmlbuilder'].filter(
+    (name) => !components.some((one) => one.name === name),
+  );
+  expect(names.has('zod') && unlisted.length === 0, 'the SBOM is complete', unlisted.join(', '));
+  const lodash = `lodash ${/var VERSION\d* = "([\d.]+)"/.exec(code)?.[1]}`;
+  expect(listed.includes(lodash), `the SBOM has the version of the copy of ${lodash}`);
+  for (const file of ['licenses.txt', 'server/licenses.txt']) {
+    const lines = read(file).split('\n');
+    const lacking = listed.filter((line) => !lines.includes(line));
+    expect(lacking.length === 0, `${file} has all ${listed.length} libraries`, lacking.join(', '));
+  }
+}
+
+function refuseOldIoredis(): void {
+  const args = ['umpire', 'worker', '--redis', 'redis://127.0.0.1:1'];
+  const { status, stderr } = spawnSync('npx', args, { cwd: project, encoding: 'utf8' });
+  const isRefused =
+    status === ExitCode['harness-error'] && /ioredis 5\.8\.0.*ioredis@6/s.test(stderr);
+  expect(isRefused, 'umpire worker says which ioredis it needs', stderr);
+}
+
 function takeTheTour(): void {
   copyFileSync(join(projectRoot, 'examples/tour.ts'), join(project, 'tour.ts'));
-  const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
-  const types = ['--types', 'node', '--typeRoots', join(projectRoot, 'node_modules/@types')];
-  const target = ['--strict', '--module', 'nodenext', '--target', 'es2023'];
-  run('node', tsc, ...target, ...types, 'tour.ts');
+  compile(project, 'typescript-7', 'nodenext', 'tour.ts');
   const output = run('node', 'tour.js');
   const isRight = output.endsWith('client: hello\nchecker: non-linearizable\nharness: pass\n');
-  expect(isRight, 'examples/tour.ts compiles, and runs as JavaScript', output);
+  expect(isRight, 'examples/tour.ts runs as JavaScript', output);
 }
 
 function useCommands(): void {
@@ -177,9 +245,7 @@ function testOwnSystem(): void {
 
 /** A bug of the zoo is put into a program that was built without it. */
 function catchBug(): void {
-  // The first two replace the same text, and the third changes two files.
-  const bugs = ['half-is-enough', 'quorum-rounded-up', 'ack-before-flush'];
-  const { status, stdout } = spawnSync('npx', ['umpire', 'zoo', 'run', ...bugs], {
+  const { status, stdout } = spawnSync('npx', ['umpire', 'zoo', 'run', ...BUGS], {
     cwd: project,
     encoding: 'utf8',
   });
@@ -208,19 +274,31 @@ async function serveStore(): Promise<void> {
 }
 
 try {
-  const installs = [installFromGit(), ...(options.quick === true ? [] : [installTarball()])];
+  await commitClone();
+  const installs = [install(gitProject, `git+${pathToFileURL(repository).href}`), installTarball()];
   // Both must have ended before a failure removes the folder.
   await Promise.allSettled(installs);
   await Promise.all(installs);
   const size = measure();
+  checkTypes();
+  checkLicenses();
   importEverything();
+  refuseOldIoredis();
   takeTheTour();
   useCommands();
   testOwnSystem();
   catchBug();
   await serveStore();
-  if (options.quick !== true) runMainJob(project, 'a tarball');
-  runMainJob(gitProject, 'git');
+  if (options.quick === true) {
+    runToPass(
+      gitProject,
+      'git',
+      ...'run --world simulation --workload register --time-limit 1s'.split(' '),
+    );
+  } else {
+    runToPass(project, 'a tarball');
+    runToPass(gitProject, 'git');
+  }
   console.log(`\nnpm install umpire: ${size}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
