@@ -11,15 +11,17 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bundleServer } from '../../src/build/bundle.ts';
+import { isFullScale, scaled } from '../scale.ts';
 import { benchGenerated } from './generated.ts';
 import { type Goal, goalText, isMet } from './measure.ts';
+import { OPERATIONS } from './million.ts';
 import type { MillionResult } from './million-run.ts';
 import { benchCores, benchRecorded } from './recorded.ts';
 import { benchSizes } from './sizes.ts';
 import { hiddenAnomalies } from './transactions.ts';
 import type { TransactionsResult } from './transactions-run.ts';
 
-const RUNS = 3;
+const RUNS = scaled(3);
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
@@ -77,7 +79,7 @@ async function million(): Promise<Goal[]> {
     );
     const pushed = pushedMs === undefined ? '' : ` (pushed: ${pushedMs.toFixed(0)} ms)`;
     print(
-      `1 000 000 operations of ${subject}: made and pushed in ${madeMs.toFixed(0)} ms${pushed}, ${verdict} by ${engine} ` +
+      `${OPERATIONS.toLocaleString('en')} operations of ${subject}: made and pushed in ${madeMs.toFixed(0)} ms${pushed}, ${verdict} by ${engine} ` +
         `in ${checkedMs.toFixed(0)} ms (first turn ${firstMs.toFixed(0)} ms), at most ${peakMegabytes.toFixed(0)} MB`,
     );
     const what = `a million operations of ${subject}`;
@@ -153,7 +155,8 @@ for (const name of positionals.length === 0 ? Object.keys(sections) : positional
     process.stderr.write(`no section ${name}; there are ${Object.keys(sections).join(', ')}\n`);
     process.exit(64);
   }
-  goals.push(...(await section()));
+  // A goal with the bound 0 counts wrong answers. The others hold only for the full amount of work.
+  goals.push(...(await section()).filter(({ bound }) => isFullScale || bound === 0));
 }
 const machine = { cores: availableParallelism(), load: loadavg()[0], node: process.version };
 if (flags.json === true) process.stdout.write(`${JSON.stringify({ machine, goals, lines })}\n`);

@@ -3,9 +3,10 @@
  * shorter than the clock can tell is repeated in batches; the least of them counts, of at least three and of as
  * many as fit into 400 ms: others on the same processor come and go.
  */
+import { scaled } from '../scale.ts';
 
-const MIN_BATCHES = 3;
-const ENOUGH_MS = 400;
+const MIN_BATCHES = scaled(3);
+const ENOUGH_MS = scaled(400);
 const BATCH_MS = 40;
 /** Longer ones are run once: their noise is small against them. */
 const LONG_MS = 2_000;

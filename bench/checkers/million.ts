@@ -1,8 +1,9 @@
 /** A million operations of ten clients, pushed event by event, as a recorder would. */
 import { prngStream } from '../../src/base/prng.ts';
 import { type History, HistoryBuilder } from '../../src/checker/index.ts';
+import { scaled } from '../scale.ts';
 
-export const OPERATIONS = 1_000_000;
+export const OPERATIONS = scaled(1_000_000);
 const CLIENTS = 10;
 
 interface Call {

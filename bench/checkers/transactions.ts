@@ -5,8 +5,9 @@
 
 import { type Prng, prngStream } from '../../src/base/prng.ts';
 import type { HistoryEvent } from '../../src/checker/history/builder.ts';
+import { scaled } from '../scale.ts';
 
-const TRANSACTIONS = 10_000;
+const TRANSACTIONS = scaled(10_000, 100);
 const OPERATIONS = 8;
 const CLIENTS = 25;
 const KEYS = 10_000;
@@ -40,7 +41,7 @@ export function snapshotHistory(readPermille: number, anomaly: HiddenAnomaly): H
     }
   };
   for (let now = 1; answered < TRANSACTIONS; now++) {
-    if (!isHidden && answered === TRANSACTIONS / 2) {
+    if (!isHidden && answered === Math.floor(TRANSACTIONS / 2)) {
       isHidden = true;
       const [x = 0, y = 0] = drawKeys(prng);
       const old = [values.get(x) ?? null, values.get(y) ?? null] as const;

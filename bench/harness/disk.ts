@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
 import { MountedDisk } from '../../src/harness/world/fuse/mounted-disk.ts';
 import { makeTemporaryFolder } from '../../src/harness/world/temporary-folder.ts';
+import { isFullScale, scaled } from '../scale.ts';
 
 const GOAL = 1 / 3;
-const TURNS = 5;
-const TURN_MS = 400;
+const TURNS = scaled(5);
+const TURN_MS = scaled(400, 20);
 
 function appendsPerSecond(directory: string, bytes: Uint8Array): number {
   const file = openSync(join(directory, 'log'), 'w');
@@ -44,7 +45,7 @@ for (const sizeBytes of [100, 4096]) {
   console.log(
     `${sizeBytes} bytes: plain ${plain}, mounted ${mounted}, ratio ${(mounted / plain).toFixed(2)}`,
   );
-  if (mounted < GOAL * plain) process.exitCode = 1;
+  if (isFullScale && mounted < GOAL * plain) process.exitCode = 1;
 }
 await disk.close();
 rmSync(folder, { recursive: true });

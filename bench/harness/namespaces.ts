@@ -5,10 +5,11 @@
 import { loadavg } from 'node:os';
 import { enterNamespaces, NamespaceWorld } from '../../src/harness/index.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { isFullScale, scaled } from '../scale.ts';
 
 const STARTED = 'UMPIRE_BENCH_STARTED_MS';
 const START_GOAL_MS = 2000;
-const TURNS = 10;
+const TURNS = scaled(10);
 
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
 process.env[STARTED] ??= `${nowMs()}`;
@@ -58,5 +59,5 @@ for (const nodes of [3, 9]) {
   console.log(
     `${nodes} nodes, median of ${TURNS} in ms: ${JSON.stringify(all)}; slowest start ${worst}`,
   );
-  if (nodes === 3 && (all.start ?? 0) > START_GOAL_MS) process.exitCode = 1;
+  if (isFullScale && nodes === 3 && (all.start ?? 0) > START_GOAL_MS) process.exitCode = 1;
 }

@@ -15,9 +15,10 @@ import {
 } from '../../src/harness/index.ts';
 import type { Recording } from '../../src/harness/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
+import { isFullScale, scaled } from '../scale.ts';
 
 const GOAL = 0.5;
-const ROUNDS = 7;
+const ROUNDS = scaled(7);
 const TURN_MS = 1000;
 
 const connect = (host: string, port: number): Redis => {
@@ -120,5 +121,5 @@ for (concurrency of [1, 5, 20]) {
   console.log(
     `${concurrency} clients: plain loop ${plain}, harness ${harness}, ratio ${ratio.toFixed(2)}`,
   );
-  if (ratio < GOAL) process.exitCode = 1;
+  if (isFullScale && ratio < GOAL) process.exitCode = 1;
 }

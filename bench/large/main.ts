@@ -6,7 +6,7 @@
 import { availableParallelism, cpus, loadavg, totalmem } from 'node:os';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/thrown.ts';
-import { bundleServer } from '../../src/build/bundle.ts';
+import { bundleOnce } from '../../src/harness/runner/bundles.ts';
 import { apacheMissing } from '../../test/support/real-servers/apache.ts';
 import { measureNodes, type NodeFigures } from './nodes.ts';
 import type { Kind } from './servers.ts';
@@ -119,7 +119,7 @@ process.once('SIGTERM', () => process.exit(143));
 const missing = kinds.includes('apache') ? apacheMissing() : undefined;
 if (missing !== undefined) console.error(`Apache ZooKeeper is left out: ${missing}`);
 const measured = kinds.filter((kind) => kind !== 'apache' || missing === undefined);
-const program = await bundleServer();
+const program = await bundleOnce({ name: 'server', entryPoint: 'src/server/main.ts' });
 const lines = [
   `| | ${measured.map((kind) => names[kind]).join(' | ')} |`,
   `|---|${measured.map(() => '--:|').join('')}`,

@@ -5,8 +5,8 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { bundleServer } from '../../src/build/bundle.ts';
 import { ZkError, ZooKeeper } from '../../src/client/index.ts';
+import { bundleOnce } from '../../src/harness/runner/bundles.ts';
 import type { OutageTask } from './outage.ts';
 import { Ensemble, type Kind } from './servers.ts';
 
@@ -35,11 +35,13 @@ const PARENT = '/sessions';
 const LIMIT_MS = 60_000;
 const PAUSE_MS = 20;
 
+/** `watchLimitMs`: a watch that has not fired after so long counts as lost. */
 export async function measureSessions(
   kind: Kind,
   program: string,
   count: number,
   report: (step: string) => void,
+  watchLimitMs = LIMIT_MS,
 ): Promise<SessionFigures> {
   const ensemble = await Ensemble.make(kind, program, Array<string>(3).fill('participant'));
   const clients: ZooKeeper[] = [];
@@ -92,7 +94,7 @@ export async function measureSessions(
     report('changes the node that is watched');
     const early = watchCount - watching.size;
     await judge.setData(WATCHED, 'changed');
-    for (let waited = 0; watching.size > 0 && waited < LIMIT_MS; waited += PAUSE_MS) {
+    for (let waited = 0; watching.size > 0 && waited < watchLimitMs; waited += PAUSE_MS) {
       await sleep(PAUSE_MS);
     }
     const missedCount = early + watching.size;
@@ -120,7 +122,7 @@ export async function measureSessions(
 
 /** Returns the milliseconds between the two. */
 async function killAndWrite(task: OutageTask): Promise<number> {
-  const file = await bundleServer({ entryPoint: 'bench/large/outage.ts' });
+  const file = await bundleOnce({ name: 'outage', entryPoint: 'bench/large/outage.ts' });
   const worker = new Worker(file, { workerData: task });
   const [firstWriteMs] = (await once(worker, 'message')) as [number];
   return firstWriteMs;

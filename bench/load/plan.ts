@@ -1,4 +1,6 @@
 /** The rows of the benchmark, in sections. Each section starts its own servers. */
+
+import { scaled } from '../scale.ts';
 import type { Figures, Load, Target } from './generator.ts';
 import { leaderLast, type Rig, residentMb, withServers } from './servers.ts';
 
@@ -16,9 +18,9 @@ export interface Section {
   measure(run: Run): Promise<void>;
 }
 
-const ROW_WARMUP_SECONDS = 0.7;
-const STARTS = 3;
-const FAILOVERS = 2;
+const ROW_WARMUP_SECONDS = scaled(700, 50) / 1000;
+const STARTS = scaled(3);
+const FAILOVERS = scaled(2);
 
 const single = { sessions: 1, depth: 1 };
 const many = { sessions: 24, depth: 1 };

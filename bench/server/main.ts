@@ -10,6 +10,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundleServer } from '../../src/build/bundle.ts';
+import { isFullScale } from '../scale.ts';
 import { rows, WINDOWS } from './rows.ts';
 
 const USAGE = `Usage: npx tsx bench/server/main.ts [--record | --if-comparable]
@@ -83,10 +84,14 @@ if (unknown !== undefined) {
 }
 const recorded = JSON.parse(readFileSync(RECORDED, 'utf8')) as Recorded;
 const isRecording = process.argv.includes('--record');
+if (isRecording && !isFullScale) {
+  console.log('--record needs the full amount of work. Unset UMPIRE_BENCH_SCALE.');
+  process.exit(64);
+}
 if (spawnSync('vgdb', ['--help']).error !== undefined) {
   skip('valgrind is not installed (Debian: apt-get install valgrind)');
 }
-if (!isRecording && recorded.node !== process.version) {
+if (isFullScale && !isRecording && recorded.node !== process.version) {
   skip(
     `the recorded figures are those of Node.js ${recorded.node}, and this is ${process.version}`,
   );
@@ -110,12 +115,12 @@ const instructions: Record<string, number> = {};
 rows.forEach(({ id, title, counted }, index) => {
   const windows = operations.slice(index * WINDOWS, (index + 1) * WINDOWS);
   const value = Math.round(Math.min(...windows) / counted);
-  const before = recorded.instructions[id] ?? Number.NaN;
+  const before = (isFullScale ? recorded.instructions[id] : undefined) ?? Number.NaN;
   instructions[id] = value;
   const growth = value / before - 1;
   const isGrown = growth > ALLOWED_GROWTH && isSameProcessor;
   const share = Number.isNaN(growth)
-    ? 'new'
+    ? 'not compared'
     : `${growth <= -0.0005 ? '−' : '+'}${Math.abs(growth * 100).toFixed(1)} %`;
   console.log(`${isGrown ? '✕' : '✓'} ${title.padEnd(30)} ${String(value).padStart(8)}  ${share}`);
   if (isGrown && !isRecording) process.exitCode = 1;

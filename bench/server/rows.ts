@@ -1,4 +1,5 @@
 /** The requests that are counted. After the warm-up V8 has compiled the functions that matter. */
+import { scaled } from '../scale.ts';
 export type RequestName = 'getData' | 'setData' | 'create' | 'multi' | 'getChildren';
 
 export interface Row {
@@ -12,11 +13,11 @@ export interface Row {
 }
 
 /** Each row is counted so many times, and the least figure counts: V8 may compile a function again at any time. */
-export const WINDOWS = 4;
+export const WINDOWS = scaled(4);
 
 const solo = { servers: 1, warmUp: 12_000, counted: 480 };
 
-export const rows: readonly Row[] = [
+const fullRows: readonly Row[] = [
   { ...solo, id: 'read', title: 'read of 100 B', request: 'getData' },
   { ...solo, id: 'write', title: 'write of 100 B', request: 'setData' },
   { ...solo, id: 'create', title: 'create with 100 B', request: 'create', warmUp: 6000 },
@@ -34,3 +35,9 @@ export const rows: readonly Row[] = [
     ...{ servers: 3, warmUp: 2400, counted: 240 },
   },
 ];
+
+export const rows: readonly Row[] = fullRows.map((row) => ({
+  ...row,
+  warmUp: scaled(row.warmUp),
+  counted: scaled(row.counted),
+}));

@@ -17,14 +17,15 @@ import {
   PathWatchRequest,
   SetDataRequest,
 } from '../../src/wire/client.ts';
+import { scaled } from '../scale.ts';
 import { Ensemble } from './ensemble.ts';
 import { type RequestName, rows, WINDOWS } from './rows.ts';
 
 const CLIENTS = 12;
 /** Requests that a client sends before it reads an answer. */
 const OUTSTANDING = 20;
-const KEYS = 1000;
-const LARGE_NODE_CHILDREN = 1000;
+const KEYS = scaled(1000);
+const LARGE_NODE_CHILDREN = scaled(1000);
 const MULTI_PARTS = 10;
 
 const isTimed = process.argv.includes('--times');

@@ -7,14 +7,19 @@ import { rmSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { dirname } from 'node:path';
 import { bundleServer } from '../../src/build/bundle.ts';
+import { isFullScale, scaled } from '../scale.ts';
 import type { Speeds } from './run.ts';
 
 /** Simulated seconds for each second of processor time, with all checkers but `conformance`. */
 const PROMISED = 300;
-const WARM_UP_RUNS = 200;
-const DEFAULT_RUNS = 100;
+const WARM_UP_RUNS = scaled(200, 0);
+const DEFAULT_RUNS = scaled(100);
 
 const runs = Number(process.argv[2] ?? DEFAULT_RUNS);
+if (!Number.isInteger(runs) || runs < 1) {
+  console.error(`The number of runs must be a whole number from 1, and not "${process.argv[2]}".`);
+  process.exit(64);
+}
 const file = await bundleServer({ entryPoint: 'bench/simulation/run.ts' });
 const { status, stdout, stderr } = spawnSync(
   process.execPath,
@@ -35,7 +40,7 @@ console.log(
 console.log('Simulated seconds for each second of processor time:');
 for (const [name, speed] of rows)
   console.log(`  ${name.padEnd(34)} ${speed.toFixed(0).padStart(5)}`);
-if (withoutConformance < PROMISED) {
+if (isFullScale && withoutConformance < PROMISED) {
   console.log(`✕ ${PROMISED} are promised with all checkers but conformance.`);
   process.exitCode = 1;
 }

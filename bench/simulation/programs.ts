@@ -11,13 +11,15 @@ import {
   shortRuns,
   storeSimulator,
 } from '../../test/support/programs/test-files.ts';
+import { isFullScale, scaled } from '../scale.ts';
 
 const PROMISED_SPEED = { store: 5, applications: 40 };
 const PROMISED_GROWTH_MB = 10;
-const WARM_UP_RUNS = 22;
-const TIMED_RUNS = 4;
+const WARM_UP_RUNS = scaled(22);
+const TIMED_RUNS = scaled(4);
+const TIME_LIMIT_MS = scaled(10_000, 1500);
 
-const heapRuns = Number(process.argv[2] ?? 200);
+const heapRuns = Number(process.argv[2] ?? scaled(200));
 if (!Number.isInteger(heapRuns) || heapRuns < 1)
   throw new Error(`the number of runs must be a whole number from 1, not "${process.argv[2]}"`);
 
@@ -45,7 +47,7 @@ async function simulateRuns(
 
 function printRow(title: string, value: number, promise: string, isKept: boolean): void {
   console.log(`  ${title.padEnd(68)}${value.toFixed(1).padStart(6)} (${promise})`);
-  if (!isKept) process.exitCode = 1;
+  if (isFullScale && !isKept) process.exitCode = 1;
 }
 
 async function measureHeap(): Promise<void> {
@@ -62,7 +64,8 @@ async function measureSpeed(name: string, run: Simulator, promised: number): Pro
   // The first plan runs twice, under the audit.
   await run('0', { nemesis: [], timeLimitMs: 500 });
   const start = process.cpuUsage();
-  const seconds = await simulateRuns((number) => run(number.toString(16)), 1, TIMED_RUNS);
+  const timed = (number: number) => run(number.toString(16), { timeLimitMs: TIME_LIMIT_MS });
+  const seconds = await simulateRuns(timed, 1, TIMED_RUNS);
   const { user, system } = process.cpuUsage(start);
   const speed = seconds / ((user + system) / 1e6);
   const title = `${name}, simulated seconds per processor second`;

@@ -2,7 +2,7 @@
  * The runs that `main.ts` measures. Prints the simulated seconds for each second of processor time, by variant. The variants
  * take turns with each plan, so that all of them see the same machine.
  */
-import { faultKinds } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { runSimulated, traceHashOf } from '../../src/harness/runner/one-run.ts';
 import { possibleFaults } from '../../src/harness/runner/plan-run.ts';
@@ -42,7 +42,7 @@ const plans = plansOf(
   {
     ...{ seed: '5eed', nodes: SERVERS, concurrency: CLIENTS, isNemesisOwed: false },
     workloads: [...workloads.keys()],
-    nemesis: possibleFaults([...faultKinds.keys()], SERVERS),
+    nemesis: possibleFaults(usualFaults, SERVERS),
   },
   [...workloads.values()],
 );

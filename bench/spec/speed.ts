@@ -8,13 +8,15 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { dirname } from 'node:path';
-import { models } from '../../spec/models/index.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
+import { isFullScale, scaled } from '../scale.ts';
 import type { Measured } from './variant.ts';
 
 interface Case {
   readonly model: string;
   readonly scope: Readonly<Record<string, number>>;
+  /** Replaces parts of `scope` below the full scale. */
+  readonly smaller: Readonly<Record<string, number>>;
   /** Null: all of them. */
   readonly invariants: readonly string[] | null;
   readonly distinct: number;
@@ -27,6 +29,7 @@ const cases: readonly Case[] = [
   {
     model: 'paxos',
     scope: { acceptors: 3, values: 2, ballots: 3 },
+    smaller: { ballots: 2 },
     invariants: ['agreement'],
     distinct: 185_369,
     mostSeconds: 3,
@@ -36,6 +39,7 @@ const cases: readonly Case[] = [
   {
     model: 'zab',
     scope: { servers: 3, timeouts: 1, txns: 2, epochs: 2, restarts: 0 },
+    smaller: { timeouts: 0, txns: 1, epochs: 1 },
     invariants: null,
     distinct: 351_844,
     mostSeconds: 60,
@@ -44,7 +48,7 @@ const cases: readonly Case[] = [
 ];
 
 const LEAST_RATIO = 2;
-const TURNS = 3;
+const TURNS = scaled(3);
 const asJson = process.argv.includes('--json');
 const file = await bundleServer({ entryPoint: 'bench/spec/variant.ts' });
 
@@ -68,8 +72,8 @@ const least = (turns: readonly Measured[]): Measured => ({
 const show = ({ wallSeconds, cpuSeconds, peakMegabytes }: Measured): string =>
   `${wallSeconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} CPU s, ${peakMegabytes.toFixed(0)} MB`;
 
-const known = cases.filter(({ model }) => models.has(model));
-const results = known.map((one) => {
+const results = cases.map((full) => {
+  const one = isFullScale ? full : { ...full, scope: { ...full.scope, ...full.smaller } };
   const turns = Array.from({ length: TURNS }, () => ({
     kernel: measure('kernel', one),
     json: measure('json', one),
@@ -78,14 +82,17 @@ const results = known.map((one) => {
   const json = least(turns.map((turn) => turn.json));
   // CPU time, because it suffers less from what else the machine does.
   const ratio = json.cpuSeconds / kernel.cpuSeconds;
-  const problems = [
+  const missedBounds = [
     ...(kernel.distinct === one.distinct ? [] : [`${kernel.distinct} states, not ${one.distinct}`]),
-    ...(json.distinct === kernel.distinct ? [] : [`the plain search finds ${json.distinct}`]),
     ...(kernel.wallSeconds <= one.mostSeconds ? [] : [`slower than ${one.mostSeconds} s`]),
     ...(kernel.peakMegabytes <= (one.mostMegabytes ?? Number.POSITIVE_INFINITY)
       ? []
       : [`more than ${one.mostMegabytes} MB`]),
     ...(ratio >= LEAST_RATIO ? [] : [`only ${ratio.toFixed(1)} times as fast as the plain search`]),
+  ];
+  const problems = [
+    ...(json.distinct === kernel.distinct ? [] : [`the plain search finds ${json.distinct}`]),
+    ...(isFullScale ? missedBounds : []),
   ];
   if (!asJson) {
     process.stdout.write(
@@ -93,7 +100,7 @@ const results = known.map((one) => {
         `  ${kernel.distinct} states, depth ${kernel.depth}\n` +
         `  kernel      ${show(kernel)}\n` +
         `  plain JSON  ${show(json)}: ${ratio.toFixed(1)} times the CPU time\n` +
-        `  TLC         ${one.tlc}\n` +
+        (isFullScale ? `  TLC         ${one.tlc}\n` : '') +
         problems.map((problem) => `  MISSED: ${problem}\n`).join(''),
     );
   }
