@@ -39,7 +39,7 @@ interface Descriptor {
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
 /** Windows lacks these two, but a program can ask for them there with the flag `as`. */
-const { O_SYNC = 1 << 20, O_DSYNC = O_SYNC }: Partial<typeof real.constants> = real.constants;
+const { O_SYNC, O_DSYNC } = { O_SYNC: 1 << 20, O_DSYNC: 1 << 20, ...(real.constants as object) };
 const WRITES = O_WRONLY | O_RDWR;
 const TYPE_BITS = {
   file: 0o100000,
