@@ -1,5 +1,5 @@
 /** Runs the code blocks of the guide to testing an application, and looks at the film of its violation. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,21 +10,17 @@ import * as services from '../../src/entry/services.ts';
 import type { SimulationRun } from '../../src/harness/runner/engine.ts';
 import { programEngine } from '../../src/harness/runner/program-engine.ts';
 import { inNewTurn } from '../../src/harness/world/programs/simulate.ts';
+import { blocksIn, patched, readPage } from '../support/cli/snippets.ts';
 
 const root = join(import.meta.dirname, '../..');
-const guide = readFileSync(join(root, 'docs/guides/test-your-application.md'), 'utf8');
-const [naive = '', testFile = '', diff = ''] = [
-  ...guide.matchAll(/^```(?:js|diff)\n(.*?)^```$/gms),
-].map(([, code]) => code);
+const [naive = '', testFile = '', diff = ''] = blocksIn(
+  readPage('docs/guides/test-your-application.md'),
+)
+  .filter(({ language }) => language === 'js' || language === 'diff')
+  .map(({ code }) => code);
 const aliases = new Map<string, object>(
   Object.entries({ checker, harness, services }).map(([name, entry]) => [`umpire/${name}`, entry]),
 );
-
-function patched(code: string, hunk: string): string {
-  const without = (lines: RegExp): string => hunk.replace(lines, '').replace(/^./gm, '');
-  expect(code).toContain(without(/^\+.*\n/gm));
-  return code.replace(without(/^\+.*\n/gm), without(/^-.*\n/gm));
-}
 
 /** All nodes lose replies, and then the session of the leader expires. */
 async function run(program: string): Promise<SimulationRun> {
@@ -100,7 +96,7 @@ test('the naive election has two leaders, and the film shows why', async () => {
 });
 
 test('the fixed election passes, and is not filmed', async () => {
-  const { result, recording } = await run(diff.split('@@\n').reduce(patched, naive));
+  const { result, recording } = await run(patched(naive, diff));
   expect(result.verdict, result.sentence).toBe('pass');
   expect(recording?.programFilm).toBeUndefined();
 });

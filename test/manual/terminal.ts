@@ -1,0 +1,138 @@
+/**
+ * One shell for the commands of one page, in Linux namespaces of its own. It has no network but its own loopback, so the
+ * ports of a page are free and no command reaches another host. Every process that it starts ends with it.
+ *
+ * The shell starts in what looks like a new clone: a scratch folder is mounted over the checkout, with the checkout's
+ * folders in it, read-only. So a command that writes beside the sources writes into the scratch folder. The rest of
+ * the root file system is read-only too.
+ */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import manifest from '../../package.json' with { type: 'json' };
+import { projectRoot } from '../../src/build/installation.ts';
+import type { Finished } from '../support/cli/command-line.ts';
+import { commandLineArguments } from '../support/cli/programs.ts';
+
+export const trackedFiles = execFileSync('git', ['ls-files', '-z'], {
+  cwd: projectRoot,
+  encoding: 'utf8',
+})
+  .split('\0')
+  .filter((file) => file !== '' && existsSync(join(projectRoot, file)));
+
+export interface Terminal {
+  run(command: string): Promise<Finished>;
+  /** Starts a command in the background. Returns a function that reads its output so far. */
+  start(command: string): Promise<() => string>;
+  close(): Promise<void>;
+}
+
+export const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** Pages tell the reader to run commands in the folders of the examples, so these are copied. */
+const isCopied = (file: string): boolean => !file.includes('/') || file.startsWith('examples/');
+const mounted = new Set([
+  'node_modules',
+  ...trackedFiles.filter((file) => !isCopied(file)).map((file) => file.replace(/\/.*/, '')),
+]);
+
+/** The bundle of the command line starts seconds faster than its sources. */
+const umpire = [process.execPath, ...commandLineArguments].map(quoted).join(' ');
+
+function makeClone(clone: string): void {
+  for (const file of trackedFiles.filter(isCopied))
+    cpSync(join(projectRoot, file), join(clone, file));
+  for (const folder of mounted) mkdirSync(join(clone, folder));
+  const scripts = Object.fromEntries(
+    Object.entries(manifest.scripts).map(([name, script]) => [
+      name,
+      script.replace('tsx src/cli/main.ts', umpire),
+    ]),
+  );
+  writeFileSync(join(clone, 'package.json'), JSON.stringify({ ...manifest, scripts }));
+}
+
+/** The shell ends if a step of this fails, so no command runs in the checkout itself. */
+const PREPARE = `set -e
+ip link set lo up
+mount --bind "$HOME" "$HOME"
+mount -t tmpfs tmpfs /dev/shm
+# This hides the socket of the Docker engine, which would lead out of the namespace.
+mount -t tmpfs tmpfs /run
+for folder in ${[...mounted].join(' ')}; do mount --bind -o ro "$CLONE/$folder" "$HOME/clone/$folder"; done
+mount --rbind "$HOME/clone" "$CLONE"
+mount -o remount,bind,ro /
+cd "$CLONE"
+npx() { if [ "$1" = umpire ]; then ${umpire} "\${@:2}"; else command npx "$@"; fi; }
+set +e -o pipefail
+`;
+
+export function openTerminal(): Terminal {
+  const home = mkdtempSync(join(tmpdir(), 'umpire-manual-'));
+  // Some servers refuse to run as root, and must reach their files as another user.
+  chmodSync(home, 0o755);
+  mkdirSync(join(home, 'tmp'));
+  makeClone(join(home, 'clone'));
+  const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
+  const namespaces = ['--net', '--mount', '--mount-proc', '--pid', '--fork', '--kill-child'];
+  const shell = spawn('unshare', [...user, ...namespaces, 'bash'], {
+    cwd: home,
+    stdio: ['pipe', 'pipe', 'inherit'],
+    // A reader has none of the variables of CI and vitest.
+    env: {
+      PATH: `${process.env.PATH}:/usr/sbin:/sbin`,
+      HOME: home,
+      TMPDIR: join(home, 'tmp'),
+      // The marks of a page may use these two.
+      CLONE: projectRoot,
+      UMPIRE_TEST_BUILD: process.env.UMPIRE_TEST_BUILD,
+      npm_config_offline: 'true',
+      npm_config_update_notifier: 'false',
+      // Without this, npm repeats the command, and its words could count as output.
+      npm_config_loglevel: 'silent',
+    },
+  });
+  const closed = once(shell, 'close');
+  const exitCodes = createInterface(shell.stdout)[Symbol.asyncIterator]();
+  shell.stdin.on('error', () => {}); // `send` reports that the shell has ended.
+  shell.stdin.write(PREPARE);
+  let count = 0;
+
+  async function send(command: string, ending: '' | '&') {
+    const log = join(home, `output-${++count}`);
+    writeFileSync(log, '');
+    shell.stdin.write(
+      `eval ${quoted(command)} </dev/null >${quoted(log)} 2>&1 ${ending}\necho $?\n`,
+    );
+    const { done, value } = await exitCodes.next();
+    if (done === true) throw new Error(`The shell ended before it had run: ${command}`);
+    return { exitCode: Number(value), read: () => readFileSync(log, 'utf8') };
+  }
+
+  return {
+    async run(command) {
+      const { exitCode, read } = await send(command, '');
+      return { exitCode, output: read() };
+    },
+    start: async (command) => (await send(command, '&')).read,
+    async close() {
+      shell.kill('SIGKILL');
+      await closed;
+      // A process that is being killed may still write.
+      await rm(home, { recursive: true, maxRetries: 5 });
+    },
+  };
+}
