@@ -1,8 +1,8 @@
 /**
  * `npm run try-package`: installs the package into two projects, from the file of `npm pack` and from git, and runs the main
- * job in both. The first project has an old ioredis, and uses every export and more commands. With `--quick` the zoo is
- * smaller, and a short simulation replaces the main jobs. npm stays offline, and uses the cache that
- * `npm ci` filled. The clone is only read.
+ * job in both. The first project has an old ioredis, and uses every export and more commands. With `--quick` there is one
+ * build with a small zoo, and a short simulation replaces the main jobs. npm stays offline, and uses the cache that `npm ci`
+ * filled. The clone is only read.
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
@@ -39,6 +39,7 @@ const start = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'umpire-try-'));
 const project = join(folder, 'project');
 const gitProject = join(folder, 'git-project');
+const tarball = join(folder, `umpire-${manifest.version}.tgz`);
 const repository = join(folder, 'umpire.git');
 
 Object.assign(process.env, {
@@ -79,17 +80,25 @@ async function commitClone(): Promise<void> {
   await git(...author, 'commit', '--quiet', '--no-gpg-sign', '--message', 'Try the package');
 }
 
-async function installTarball(): Promise<void> {
+async function packClone(): Promise<void> {
   const copy = join(folder, 'copy');
   await start('git', ['clone', '--quiet', repository, copy]);
   symlinkSync(join(projectRoot, 'node_modules'), join(copy, 'node_modules'), 'junction');
   await start('npm', ['pack', '--pack-destination', folder], { cwd: copy });
+}
+
+/** For the install from git, npm has packed the same files as `npm pack` does. This saves a second build. */
+async function packInstalled(): Promise<void> {
+  await start('tar', ['-czf', tarball, 'umpire'], { cwd: join(gitProject, 'node_modules') });
+}
+
+async function installTarball(): Promise<void> {
   // npm and Umpire read only the name and the version of this package.
   const ioredis = join(folder, 'ioredis');
   mkdirSync(ioredis);
   writeFileSync(join(ioredis, 'package.json'), '{ "name": "ioredis", "version": "5.8.0" }');
   writeFileSync(join(ioredis, 'index.js'), '');
-  await install(project, ioredis, join(folder, `umpire-${manifest.version}.tgz`));
+  await install(project, ioredis, tarball);
 }
 
 function runToPass(cwd: string, source: string, ...command: readonly string[]): void {
@@ -275,10 +284,9 @@ async function serveStore(): Promise<void> {
 
 try {
   await commitClone();
-  const installs = [install(gitProject, `git+${pathToFileURL(repository).href}`), installTarball()];
-  // Both must have ended before a failure removes the folder.
-  await Promise.allSettled(installs);
-  await Promise.all(installs);
+  await install(gitProject, `git+${pathToFileURL(repository).href}`);
+  await (options.quick === true ? packInstalled() : packClone());
+  await installTarball();
   const size = measure();
   checkTypes();
   checkLicenses();
