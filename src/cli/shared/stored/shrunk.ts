@@ -4,7 +4,7 @@ import type { Plan, RunResult } from '../../../harness/index.ts';
 import { toJson } from '../../../harness/plan/plan-hash.ts';
 import type { ShrinkResult } from '../../../harness/shrink/shrink.ts';
 import { plural } from '../../../report/format.ts';
-import { type ZooEntry, zooEntries } from '../../../systems/zookeeper/zoo.ts';
+import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { UsageError } from '../errors.ts';
 
 export function sizeOf({ clients, faults }: Plan): string {
@@ -29,13 +29,18 @@ export function nothingToShrink({ verdict }: RunResult, where: string): UsageErr
 }
 
 /**
- * A file for `test/regressions`. The test there runs the plan, which fails until the bug is mended. A bug of the zoo is put
- * into the file, because its text is known, unless it has several places.
+ * A file for `test/regressions`. Its test fails until the bug is fixed. A bug of the zoo is put into the file, because its text
+ * is known.
  */
 export function regressionOf({ zoo = [], ...plan }: Plan, { sentence }: RunResult): string {
-  const [bug] = zooEntries(zoo);
-  const planted = bug === undefined || bug.also !== undefined ? {} : { bug: pick(bug) };
-  return `${toJson({ why: sentence, ...planted, plan }, 1)}\n`;
+  const [first, ...also] = zooEntries(zoo)
+    .flatMap((entry) => [entry, ...(entry.also ?? [])])
+    .map(({ file, find, replace }) => ({ file, find, replace }));
+  const bug = also.length === 0 ? first : { ...first, also };
+  return formatRegression({ why: sentence, bug }, plan);
 }
 
-const pick = ({ file, find, replace }: ZooEntry) => ({ file, find, replace });
+/** The plan takes one line, because only programs read it. */
+export function formatRegression(description: object, plan: Plan): string {
+  return `${toJson(description, 2).slice(0, -2)},\n  "plan": ${toJson(plan)}\n}\n`;
+}
