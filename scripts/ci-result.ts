@@ -26,7 +26,7 @@ function reasonOf(messages: readonly string[] | null): string {
 function count({ testResults }: JsonTestResults): void {
   if (testResults.length === 0) throw new Error('it has no tests');
   for (const { name, assertionResults } of testResults) {
-    const file = relative('.', name);
+    const file = relative('.', name).replaceAll('\\', '/');
     for (const { status, fullName, failureMessages } of assertionResults) {
       if (status === 'passed') passed++;
       else if (status === 'failed')

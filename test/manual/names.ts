@@ -5,10 +5,10 @@ import manifest from '../../package.json' with { type: 'json' };
 import { projectRoot } from '../../src/build/installation.ts';
 import { parseUmpire } from '../support/cli/parse-umpire.ts';
 import { readPage } from '../support/cli/snippets.ts';
-import { trackedFiles } from './terminal.ts';
+import { projectFiles } from './terminal.ts';
 
 const scripts: Readonly<Record<string, string>> = manifest.scripts;
-const folders = new Set(trackedFiles.flatMap((file) => /^[^/]+\//.exec(file) ?? []));
+const folders = new Set(projectFiles.flatMap((file) => /^[^/]+\//.exec(file) ?? []));
 
 /** Throws at the first name that does not exist. */
 export async function checkNames(line: string): Promise<void> {

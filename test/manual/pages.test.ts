@@ -8,7 +8,7 @@ import { sized } from '../support/setup/size.ts';
 import { checkNames } from './names.ts';
 import { isRun, runSteps } from './run-page.ts';
 import { stepsIn } from './steps.ts';
-import { openTerminal, trackedFiles } from './terminal.ts';
+import { openTerminal, projectFiles } from './terminal.ts';
 
 const programs = [
   'curl',
@@ -28,7 +28,7 @@ const obstacle =
   (absent.length > 0 ? `these programs are missing: ${absent.join(', ')}` : undefined);
 if (obstacle !== undefined) console.warn(`The commands of the manual are not run: ${obstacle}`);
 
-const pages = trackedFiles
+const pages = projectFiles
   .filter((file) => file.endsWith('.md'))
   .map((page) => [page, stepsIn(page, readPage(page))] as const)
   .filter(([, steps]) => steps.length > 0);

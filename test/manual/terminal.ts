@@ -11,10 +11,10 @@ import { once } from 'node:events';
 import {
   chmodSync,
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  rmSync,
   writeFileSync,
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -26,12 +26,30 @@ import { projectRoot } from '../../src/build/installation.ts';
 import type { Finished } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 
-export const trackedFiles = execFileSync('git', ['ls-files', '-z'], {
-  cwd: projectRoot,
-  encoding: 'utf8',
-})
-  .split('\0')
-  .filter((file) => file !== '' && existsSync(join(projectRoot, file)));
+/** The files that git does not ignore. An empty repository lists them, so new files count, and the checkout needs no `.git`. */
+function listProjectFiles(): string[] {
+  const repository = mkdtempSync(join(tmpdir(), 'umpire-files-'));
+  try {
+    execFileSync('git', ['init', '--quiet', '--bare', repository]);
+    const list = [
+      '--git-dir',
+      repository,
+      '--work-tree',
+      '.',
+      'ls-files',
+      '-z',
+      '--others',
+      '--exclude-standard',
+    ];
+    return execFileSync('git', list, { cwd: projectRoot, encoding: 'utf8' })
+      .split('\0')
+      .filter(Boolean);
+  } finally {
+    rmSync(repository, { recursive: true });
+  }
+}
+
+export const projectFiles = listProjectFiles();
 
 export interface Terminal {
   run(command: string): Promise<Finished>;
@@ -46,14 +64,14 @@ export const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`
 const isCopied = (file: string): boolean => !file.includes('/') || file.startsWith('examples/');
 const mounted = new Set([
   'node_modules',
-  ...trackedFiles.filter((file) => !isCopied(file)).map((file) => file.replace(/\/.*/, '')),
+  ...projectFiles.filter((file) => !isCopied(file)).map((file) => file.replace(/\/.*/, '')),
 ]);
 
 /** The bundle of the command line starts seconds faster than its sources. */
 const umpire = [process.execPath, ...commandLineArguments].map(quoted).join(' ');
 
 function makeClone(clone: string): void {
-  for (const file of trackedFiles.filter(isCopied))
+  for (const file of projectFiles.filter(isCopied))
     cpSync(join(projectRoot, file), join(clone, file));
   for (const folder of mounted) mkdirSync(join(clone, folder));
   const scripts = Object.fromEntries(

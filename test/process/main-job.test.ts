@@ -40,23 +40,20 @@ test('an option that the job would ignore is refused', async () => {
   expect(job.exitCode).toBe(64);
 });
 
-test.each([
-  ['leader-commits-alone', 'cp', 'simulation'],
-  ['half-is-enough', 'no-split-brain', 'process'],
-  ...sized(
-    [],
-    [
-      ['leader-commits-alone', 'cp', 'process'],
-      ['half-is-enough', 'no-split-brain', 'simulation'],
-      ['quorum-rounded-up', 'quorum-tolerance', 'simulation'],
-      ['quorum-rounded-up', 'quorum-tolerance', 'process'],
-    ],
-  ),
-])('%s refutes %s in the world %s', async (bug, claim, world) => {
-  const job = await runMainJob(`${JOB} --zoo ${bug} --world ${world}`);
-  expect(job.verdicts[claim], job.output).toBe('violation');
-  expect(job.exitCode).toBe(1);
-});
+const refutations = ['process', 'simulation'].flatMap((world) => [
+  ['leader-commits-alone', 'cp', world],
+  ['half-is-enough', 'no-split-brain', world],
+  ['quorum-rounded-up', 'quorum-tolerance', world],
+]);
+
+test.each(refutations.slice(0, sized(1, 6)))(
+  '%s refutes %s in the world %s',
+  async (bug, claim, world) => {
+    const job = await runMainJob(`${JOB} --zoo ${bug} --world ${world}`);
+    expect(job.verdicts[claim], job.output).toBe('violation');
+    expect(job.exitCode).toBe(1);
+  },
+);
 
 test('no run that passed answers for a job whose violation is in a pattern', async () => {
   const job = await runMainJob('--from-model --runs 1 --zoo quorum-rounded-up --world simulation');

@@ -13,6 +13,7 @@ import { bundleServer } from '../../src/build/bundle.ts';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
 import { until } from '../support/harness/world-rig.ts';
 import { expectNamespaceTestsToPass } from '../support/process/namespace-tests.ts';
+import { sized } from '../support/setup/size.ts';
 
 const obstacle = whyNoNamespaces();
 if (obstacle !== undefined) {
@@ -49,7 +50,9 @@ describe.skipIf(obstacle !== undefined)('network namespaces', () => {
 
   test.each(users)(
     '%s can run the tests of the namespace world',
-    (_, prefix) => expectNamespaceTestsToPass(prefix),
+    // Root also runs the example systems, so a part is enough for it.
+    (name, prefix) =>
+      expectNamespaceTestsToPass(prefix, name === 'root' ? sized(['bad-links'], []) : []),
     INNER_TIMEOUT_MS,
   );
 

@@ -60,7 +60,7 @@ describe.skipIf(cannotMount)('a real power loss', () => {
   // A removal that no scene notices plays them all, which takes longest.
   const quick = removals().filter(([name]) => !(name in unnoticed));
 
-  test.each(sized([quick[0], quick.at(-1)], removals()))('without %s', async (name, patch) => {
+  test.each(sized(quick.slice(-2), removals()))('without %s', async (name, patch) => {
     const program = await bundleServer({
       patches: [patch],
       outputFile: join(folder, 'patched.mjs'),

@@ -11,10 +11,8 @@ import {
   fileOf,
   simulateApplication,
 } from '../support/harness/zookeeper-applications.ts';
-import { isLarge, sized } from '../support/setup/size.ts';
+import { sized } from '../support/setup/size.ts';
 
-// test/manual runs both programs of the election, as the README of the examples shows them.
-const tested = applications.filter(({ name }) => isLarge || name !== 'leader');
 const SIZE = sized('--time-limit 8s', '--runs 20');
 
 test('a drawn expiry gives the naive election two leaders', async () => {
@@ -34,13 +32,16 @@ test('a drawn expiry gives the naive election two leaders', async () => {
   expect(new RunDirectory(dirname(outcome.report)).readResult().world).toBe('simulation');
 });
 
-test.for(tested)('the mended $name passes under all default faults', async ({ name }) => {
+test.for(applications)('the mended $name passes under all default faults', async ({ name }) => {
   const { exitCode, output } = await simulateApplication(name, `--workload mended ${SIZE}`);
   expect(output).toContain(sized('PASS', 'PASS  Nothing wrong in 20 runs'));
   expect(exitCode, output).toBe(0);
 });
 
-test.for(tested)('the naive $name fails in its first run', async ({ name, says }) => {
+// test/manual runs the naive election, as the README of the examples shows it.
+const others = applications.filter(({ name }) => name !== 'leader');
+
+test.for(others)('the naive $name fails in its first run', async ({ name, says }) => {
   const { exitCode, output } = await simulateApplication(name, '--workload naive');
   expect(output).toMatch(says);
   expect(exitCode, output).toBe(1);

@@ -8,16 +8,20 @@ import { runDecided, runUmpire } from '../support/cli/command-line.ts';
 const folder = mkdtempSync(join(tmpdir(), 'umpire-smoke-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('a register on real processes survives a kill, and its stored run passes again', async () => {
-  const run = await runDecided(folder, [
-    ...['run', '--world', 'process', '--workload', 'register', '--nemesis', 'kill'],
-    ...['--nodes', '3', '--seed', '5eed', '--time-limit', '5s'],
-  ]);
-  expect(run.output).toMatch(/PASS .* [1-9]\d* faults? verified/);
-  expect(run.exitCode).toBe(0);
-  const checked = await runUmpire(folder, ['check', 'store/latest']);
-  expect(checked.exitCode, checked.output).toBe(0);
-});
+// Windows has no world of real processes.
+test.skipIf(process.platform === 'win32')(
+  'a register on real processes survives a kill, and its stored run passes again',
+  async () => {
+    const run = await runDecided(folder, [
+      ...['run', '--world', 'process', '--workload', 'register', '--nemesis', 'kill'],
+      ...['--nodes', '3', '--seed', '5eed', '--time-limit', '5s'],
+    ]);
+    expect(run.output).toMatch(/PASS .* [1-9]\d* faults? verified/);
+    expect(run.exitCode).toBe(0);
+    const checked = await runUmpire(folder, ['check', 'store/latest']);
+    expect(checked.exitCode, checked.output).toBe(0);
+  },
+);
 
 test('a simulated lock survives faults, and its replay is exact', async () => {
   const run = await runUmpire(folder, [

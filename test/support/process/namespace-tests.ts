@@ -3,8 +3,11 @@ import { spawn } from 'node:child_process';
 import { expect } from 'vitest';
 import { typeScriptArguments } from '../cli/programs.ts';
 
-/** `prefix` is a command that changes the user. */
-export async function expectNamespaceTestsToPass(prefix: readonly string[]): Promise<void> {
+/** `prefix` is a command that changes the user. `filters` choose files. */
+export async function expectNamespaceTestsToPass(
+  prefix: readonly string[],
+  filters: readonly string[],
+): Promise<void> {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'namespace'];
   const inside = [...typeScriptArguments, 'test/support/process/run-in-namespaces.ts'];
   const [command = '', ...args] = [
@@ -13,6 +16,7 @@ export async function expectNamespaceTestsToPass(prefix: readonly string[]): Pro
     ...inside,
     process.execPath,
     ...vitest,
+    ...filters,
     // Without it, an ordinary user would have to write into node_modules.
     ...['--configLoader', 'runner'],
   ];

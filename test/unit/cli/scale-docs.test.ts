@@ -37,9 +37,10 @@ function commandsIn(lines: string): string[][] {
 }
 
 describe('docs/guides/scale.md', () => {
-  it('shows commands that exist', async () => {
-    const commands = commandsIn([...blocks('sh'), text.replace(/^```.*?^```$/gms, '')].join('\n'));
-    expect(commands.length).toBeGreaterThan(3);
+  // test/manual runs the blocks of commands.
+  it('names commands that exist in its text', async () => {
+    const commands = commandsIn(text.replace(/^```.*?^```$/gms, ''));
+    expect(commands.length).toBeGreaterThan(0);
     for (const words of commands) await parseUmpire(words);
     await expect(parseUmpire(['run', '--shrad', '1/2'])).rejects.toThrow('unknown option');
   });
