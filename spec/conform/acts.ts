@@ -119,15 +119,14 @@ const discovery = {
 
 /**
  * The leader reads a FOLLOWERINFO of an old connection, and closes the learner's newest one for it. The learner
- * still receives the messages that the leader had sent before.
+ * still receives the messages that the leader had sent before. If the newest one is closed already, nothing changes.
  */
 function isReplaced(a: Attempt, j: Sid): boolean {
+  if (a.server.handlers[j] == null) return a.must(a.server.role === 'leading', 'it does not lead');
   const [one, other] = a.i < j ? [a.i, j] : [j, a.i];
   const sent = a.state.messages[a.i][j];
   const isClosed =
-    a.must(a.server.handlers[j] != null, `it has no newer connection of ${j}`) &&
-    a.silently('Partitioned', { i: one, j: other }) &&
-    a.silently('Healed', { i: one, j: other });
+    a.silently('Partitioned', { i: one, j: other }) && a.silently('Healed', { i: one, j: other });
   if (isClosed) a.state = { ...a.state, messages: putIn(a.state.messages, a.i, j, sent) };
   return isClosed;
 }
