@@ -61,6 +61,8 @@ export default defineConfig({
       project('examples', 5 * MINUTE, 'examples'),
       withPrograms('smoke'),
       withPrograms('process'),
+      // These tests change what a library remembers, so each file has a process of its own.
+      { test: { ...withPrograms('isolated').test, isolate: true } },
       withPrograms('systems', 10 * MINUTE),
       withPrograms('conformance'),
       // These tests need network namespaces of their own. test/process/namespaces.test.ts runs them there.

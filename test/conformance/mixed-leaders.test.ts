@@ -148,7 +148,8 @@ test.skipIf(missing !== undefined)(`${KILLS} leaders of either kind die`, async 
     for (const folder of folders) await first.create(folder);
     await first.close();
     const writers = folders.map((folder) => writeUntil(servers, folder, ending.signal, 15));
-    for (let kill = 1; kill <= KILLS; kill++) {
+    const haveBothLed = (): boolean => leaders.some(isApache) && !leaders.every(isApache);
+    for (let kill = 1; kill <= KILLS || (!haveBothLed() && kill <= 50); kill++) {
       let leader = await replaceDamaged(await untilServing());
       // Otherwise Apache's servers would seldom join a leader of their own kind.
       if (isApache(leader) && leaders.filter(isApache).length % 4 === 0) {
@@ -180,7 +181,7 @@ test.skipIf(missing !== undefined)(`${KILLS} leaders of either kind die`, async 
       expect(tree, `servers 1 and ${index + 1} differ`).toEqual(trees[0]);
     }
     expect(count).toBeGreaterThan(20 * KILLS);
-    expect(leaders.some(isApache) && !leaders.every(isApache)).toBe(true);
+    expect(haveBothLed()).toBe(true);
     rmSync(dir, { recursive: true });
   } finally {
     ending.abort();

@@ -27,7 +27,9 @@ test('a finding is stored, and real servers do not refute it', async () => {
 });
 
 test('--resume searches again only if the patch has changed', async () => {
-  const resume = async () => (await umpire(`zoo ${LEAK} --resume --runs 2`)).output;
+  const resume = async () =>
+    (await umpire(`zoo ${LEAK} --resume --workload counter --nemesis kill --nodes 3 --runs 2`))
+      .output;
   await resume();
   expect(await resume()).not.toContain('1/1');
   const file = join(folder, 'store/kill-matrix.json');

@@ -41,7 +41,7 @@ test.each(['kill', 'pause'])(
   },
 );
 
-describe.concurrent.skipIf(cannotMount)('a real store', () => {
+describe.skipIf(cannotMount)('a real store', () => {
   const flushError = step('disk-error', { params: { operation: 'flush' }, forMs: 700 });
   test.each([
     ['lazy', 'violation', lossDuring('kill'), /lost/],

@@ -18,17 +18,23 @@ import { sized } from '../support/setup/size.ts';
 
 async function run(
   name: string,
-  nemesis: readonly string[],
+  faults: readonly string[],
   patches: readonly SourcePatch[],
 ): Promise<RunResult> {
   const system = umpireProcesses(
     await bundleOnce({ name, entryPoint: 'src/server/main.ts', patches: () => patches }),
   );
-  const workload = workloads.get('counter') as Workload;
+  // In a script each fault meets servers that work. A drawn one may meet a server that still recovers.
+  const script = faults.map((fault) => ({
+    fault,
+    ...(fault.endsWith('-all') ? {} : { target: 'leader' }),
+    forMs: 1500,
+  }));
+  const workload = { ...workloads.get('counter'), script } as Workload;
   const plan = generatePlan({
     seed: '5eed',
     workload,
-    nemesis,
+    nemesis: [],
     nodes: 3,
     concurrency: 2,
     timeLimitMs: sized(4000, 10_000),
@@ -43,15 +49,15 @@ async function run(
   );
 }
 
-// They mostly wait.
-describe.concurrent.skipIf(cannotMount)('three servers', () => {
+describe.skipIf(cannotMount)('three servers', () => {
   test('pass power losses, and full, failing and slow disks', async () => {
-    const faults = ['power-loss', 'power-loss-all', 'disk-full', 'disk-error', 'slow-disk'];
+    const faults = ['slow-disk', 'disk-error', 'disk-full', 'power-loss', 'power-loss-all'];
     const { verdict, sentence } = await run('correct', faults, []);
     expect(verdict, sentence).toBe('pass');
   });
 
-  test.each([
+  // Servers that have lost their files never serve again, so these runs mostly wait.
+  test.concurrent.each([
     ['O_DSYNC', 'file-overlay.ts', ' | constants.O_DSYNC'],
     ['fdatasync', 'file-overlay.ts', 'await this.#handle.datasync();'],
     ['fsync', 'files.ts', 'await handle.sync();'],

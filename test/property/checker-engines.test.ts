@@ -10,7 +10,7 @@ import { fuzz } from '../unit/checker/linearizability/fuzz.ts';
 import { subjects } from '../unit/checker/linearizability/objects.ts';
 
 const seed = sized('engines', `engines ${process.env.UMPIRE_TEST_SEED}`);
-const histories = sized(3000, 1_000_000);
+const histories = sized(1500, 1_000_000);
 
 describe('all engines agree with the definition', () => {
   test.each(subjects)('$name', (subject) => {

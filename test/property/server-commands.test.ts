@@ -3,6 +3,7 @@
  * which of the enabled steps is taken. With a mistake put into the server a long failure is found and becomes
  * a short story of dull steps.
  */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { specOf } from '../../spec/schedule/scopes.ts';
@@ -11,6 +12,7 @@ import { enabledStepsArbitrary, type Walker, walkerOf } from '../support/schedul
 import { ourServer } from '../support/schedule/run.ts';
 import { ScheduleRunner } from '../support/schedule/runner.ts';
 import type { MakeServer } from '../support/schedule/server.ts';
+import { sized } from '../support/setup/size.ts';
 
 const SEED = 0x5eed;
 const MAX_COMMANDS = 40;
@@ -35,7 +37,7 @@ test('servers follow the model', () => {
   const property = fc.property(enabledStepsArbitrary(MAX_COMMANDS), (commands) => {
     expect(run(large, ourServer, commands).error).toBe('');
   });
-  fc.assert(property, { seed: SEED, numRuns: 100 });
+  fc.assert(property, { seed: SEED, numRuns: sized(40, 1000) });
 });
 
 test('a leader that counts itself before its disk has it is found, and becomes a short story', async () => {

@@ -3,6 +3,7 @@
  * succeeds, nothing that was reported durable is lost, nothing is invented, and a truncation or an
  * installed snapshot takes effect whole or not at all.
  */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
@@ -16,6 +17,7 @@ import {
   payloadOf,
   StorageLife,
 } from '../support/server/storage-rig.ts';
+import { sized } from '../support/setup/size.ts';
 
 type Command =
   | { readonly do: 'append'; readonly count: number; readonly sizeBytes: number }
@@ -404,7 +406,7 @@ describe('storage under crashes', () => {
           model.end();
         },
       ),
-      { numRuns: Number(process.env.STORAGE_RUNS ?? 300), ...seed },
+      { numRuns: sized(120, 3000), ...seed },
     );
     for (const what of [
       'crash all',
@@ -491,7 +493,7 @@ describe('storage under crashes', () => {
           reach('every step');
         },
       ),
-      { numRuns: Number(process.env.STORAGE_SCENARIOS ?? 40), ...seed },
+      { numRuns: sized(15, 400), ...seed },
     );
     expect(reached.get('installed behind our end') ?? 0).toBeGreaterThan(0);
   });

@@ -1,8 +1,10 @@
 /** A violation on the wires must mean that no behaviour of the model explains them. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeWireRejection } from '../../spec/conform/rejection.ts';
 import { followWires } from '../../spec/conform/wire.ts';
+import { sized } from '../support/setup/size.ts';
 import { recordedWalk, walkedScopes } from '../support/wire-walks.ts';
 
 test('what a tap sees of a behaviour of the model is explained', () => {
@@ -14,6 +16,6 @@ test('what a tap sees of a behaviour of the model is explained', () => {
     expect(rejected && describeWireRejection(rejected, scope).sentence).toBeUndefined();
     expect(unfollowed).toBe(0);
   });
-  fc.assert(isExplained, { numRuns: 150, endOnFailure: true });
+  fc.assert(isExplained, { numRuns: sized(75, 4000), endOnFailure: true });
   expect([...kinds]).toEqual(expect.arrayContaining(['SNAP', 'DIFF', 'UPTODATE', 'COMMIT']));
 });

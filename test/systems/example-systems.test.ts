@@ -3,12 +3,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, test } from 'vitest';
+import { describe, test } from 'vitest';
 import { exampleSystems, nameOf, runExample, whyNot } from '../support/harness/example-systems.ts';
 import { sized } from '../support/setup/size.ts';
-
-const store = mkdtempSync(join(tmpdir(), 'umpire-systems-'));
-afterAll(() => rmSync(store, { recursive: true, force: true }));
 
 // They mostly wait, so that all can run at once.
 describe.concurrent('examples/systems', () => {
@@ -18,8 +15,13 @@ describe.concurrent('examples/systems', () => {
     test.skipIf(obstacle !== undefined)(nameOf(example), async ({ expect }) => {
       const { verdict, says } = example;
       for (let turn = 0; turn < sized(1, 10); turn++) {
+        const store = mkdtempSync(join(tmpdir(), 'umpire-systems-'));
         const run = await runExample(example, store);
-        expect(run, run.sentence).toMatchObject({ verdict, sentence: expect.stringMatching(says) });
+        expect(run, `${run.sentence} (the run stays in ${store})`).toMatchObject({
+          verdict,
+          sentence: expect.stringMatching(says),
+        });
+        rmSync(store, { recursive: true, force: true });
       }
     });
   }
