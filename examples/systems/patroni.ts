@@ -12,9 +12,12 @@ const settingsOf = ({ id, host, ports }: Member, isSynchronous: boolean): object
   name: `node${id}`,
   watchdog: { mode: 'off' },
   restapi: { listen: `${host}:${ports.api}`, connect_address: `${host}:${ports.api}` },
-  etcd3: { host: `${host}:${ports.client}`, use_proxies: true },
+  // With `etcd3`, Patroni 3.0.2 writes the leader's key without a condition. A deposed leader then takes it back after the heal.
+  etcd: { host: `${host}:${ports.client}`, use_proxies: true },
   bootstrap: {
     initdb: ['no-sync'],
+    // The standbys copy the table with their first backup. A table from `setup` could be lost as a whole.
+    post_init: "/usr/lib/postgresql/15/bin/psql -c 'CREATE TABLE entries (id INT)'",
     dcs: {
       synchronous_mode: isSynchronous,
       synchronous_mode_strict: isSynchronous,
@@ -52,7 +55,7 @@ const patroni = (isSynchronous: boolean) =>
     program: (self, all) => ({
       command: ['sh', '-c', start(self)],
       files: {
-        ...etcd.program(self, all).files,
+        'etcd.yml': `${etcd.program(self, all).files['etcd.yml']}\nenable-v2: true`,
         'patroni.yml': JSON.stringify(settingsOf(self, isSynchronous)),
       },
       refusesRoot: true,
@@ -73,7 +76,6 @@ const patroni = (isSynchronous: boolean) =>
 export const workloads = ['asynchronous', 'synchronous'].map((name) =>
   defineWorkload(patroni(name === 'synchronous'), {
     name,
-    setup: (db) => db.query('CREATE TABLE IF NOT EXISTS entries (id INT)'),
     draw: (_, id) => ({ f: 'add', value: id }),
     pauseMs: 100,
     final: [{ f: 'read' }],
