@@ -73,7 +73,7 @@ function repairAll(names: readonly string[], options: RepairOptions): number {
       const repaired = repair(bug, why === undefined ? [] : sharedPlans(bug, all), options);
       if (repaired === undefined) {
         throw new Error(
-          `None of ${options.runs} plans shows the bug. Try another --seed and more --runs. Other code may hide the bug now: take that out with "also".`,
+          `None of ${options.runs} plans shows the bug. Try another --seed and more --runs. Other code may hide the bug now: take that out with further patches, in the list "also" of the bug.`,
         );
       }
       bug.store(repaired.plan);
@@ -97,6 +97,9 @@ try {
     runs: parseCount(flags.runs, '--runs', 1, 1_000_000),
     shrinkRuns: parseCount(flags.shrinkRuns, '--shrink-runs', 1, 1_000_000),
     onViolation,
+    onTurn: (turn) => {
+      if (turn > 0 && turn % 20 === 0) console.log(`  ${turn} of ${flags.runs} plans tried`);
+    },
   });
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;

@@ -46,6 +46,8 @@ const plans = plansOf(
   },
   [...workloads.values()],
 );
+// One plan for each fault is drawn, so that a short round also notices a fault that cannot be simulated.
+for (let index = 0; index < plans.coverage; index++) plans.planAt(index);
 const nothing = { simulated: 0, unjudged: 0, withoutConformance: 0, judged: 0 };
 const seconds = { ...nothing };
 for (let index = 0; index < warmUp + counted; index++) {

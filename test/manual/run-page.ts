@@ -33,7 +33,9 @@ export async function runSteps(steps: readonly Step[], terminal: Terminal): Prom
 }
 
 function fail({ place, text }: Command, what: string, output: string): never {
-  throw new Error(`${place}: The command ${what}\n$ ${text}\n${output}`);
+  const advice =
+    'Correct the product, the page or the marks above the block: test/manual/steps.ts.';
+  throw new Error(`${place}: The command ${what}\n$ ${text}\n${output}\n${advice}`);
 }
 
 async function run(command: Command, terminal: Terminal): Promise<void> {

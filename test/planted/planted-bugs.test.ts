@@ -10,7 +10,7 @@ const bugs = plantedBugs();
 
 test.each(bugs.map((bug) => [bug.name, bug] as const))('the plan of %s shows its bug', (_, bug) => {
   const why = whyDecayed(bug);
-  if (why !== undefined) expect.fail(`${why}\nFind a new plan with: ${REPAIR}`);
+  if (why !== undefined) expect.fail(`${why}\nFind a new plan with: ${REPAIR} -- ${bug.name}`);
 });
 
 test('each stored plan of the zoo has its entry', () => {

@@ -15,6 +15,8 @@ export interface RepairOptions {
   readonly runs: number;
   /** The shrinker stops after so many plans. */
   readonly shrinkRuns: number;
+  /** Called before each plan of the search, with the number of those before it. */
+  readonly onTurn?: (turn: number) => void;
   /** Gets each plan of the search that fails on the present code too. */
   readonly onViolation?: (plan: Plan, sentence: string) => void;
 }
@@ -47,6 +49,7 @@ export function repair(
   let parentTurn = 0;
   let fewestReasons: number | undefined;
   for (let turn = 0; turn < options.runs; turn++) {
+    options.onTurn?.(turn);
     const seed = `${options.seed}-${turn.toString(16)}`;
     let plan: Plan;
     if (parent === undefined || (turn > SEEDS_FIRST && turn % JOB_PLAN_EVERY === 0)) {
