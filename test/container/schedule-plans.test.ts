@@ -12,6 +12,7 @@ import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { decidedResult } from '../support/harness/decided.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -34,7 +35,7 @@ async function runAll(
   const bad: string[] = [];
   let operations = 0;
   for (const [index, plan] of plans.entries()) {
-    const { counts, sentence, verdict } = await run(plan, makeWorld(plan));
+    const { counts, sentence, verdict } = await decidedResult(() => run(plan, makeWorld(plan)));
     operations += Object.values(counts).reduce((sum, { ok }) => sum + ok, 0);
     const reason = verdict === 'pass' ? verdict : `${verdict}, ${sentence}`;
     const line = `${name} ${index + 1} of ${plans.length}: seed ${plan.seed}: ${reason}`;

@@ -11,6 +11,7 @@ import type { RunOutcome } from '../../src/harness/runner/one-run.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
+import { decided } from '../support/harness/decided.ts';
 import { sized } from '../support/setup/size.ts';
 
 function planWith(kind: 'kill' | 'kill-all', count: number, periodMs: number): Plan {
@@ -62,9 +63,14 @@ function expectNothingLost({ result }: RunOutcome, kills: number): void {
   expect(`${result.verdict}: ${result.sentence}`).toMatch(/^pass/);
 }
 
-test.concurrent.each([
+test.each([
   ['kill', sized(2, 50), 3500],
   ['kill-all', sized(1, 20), 5500],
 ])('%s, %i times', async (kind, count, periodMs) => {
-  expectNothingLost(await run(planWith(kind, count, periodMs)), count);
+  const plan = planWith(kind, count, periodMs);
+  const outcome = await decided(
+    () => run(plan),
+    ({ result }) => result.verdict === 'unknown',
+  );
+  expectNothingLost(outcome, count);
 });
