@@ -182,13 +182,23 @@ export class WireWalk extends Walk {
 
   /**
    * Leader i reads the FOLLOWERINFO of j at once, because j may be gone before the epoch is proposed. With weights,
-   * that may complete a quorum before the learner with the highest epoch has come. Then it is read later.
+   * that may complete a quorum before the learner with the highest epoch has come. Then it is read right after that one.
    */
   count(i: Sid, j: Sid, epoch: number): boolean {
+    if (![0, epoch].includes(this.#epochAfterReading(i, j))) return true;
+    if (!this.take('FollowerInfoReceived', { i, j })) return false;
+    if (this.server(i).epoch !== 0) return true;
+    const waiting = sidsOf(this.state).find((other) => {
+      const isNew = this.server(i).handlers[other]?.phase === 'arriving';
+      return isNew && this.#epochAfterReading(i, other) === epoch;
+    });
+    return waiting === undefined || this.take('FollowerInfoReceived', { i, j: waiting });
+  }
+
+  /** The epoch of leader i if it read the FOLLOWERINFO of j now; -1 if it cannot. */
+  #epochAfterReading(i: Sid, j: Sid): number {
     const early = this.fork();
-    const isFitting =
-      early.take('FollowerInfoReceived', { i, j }) && [0, epoch].includes(early.server(i).epoch);
-    return !isFitting || this.take('FollowerInfoReceived', { i, j });
+    return early.take('FollowerInfoReceived', { i, j }) ? early.server(i).epoch : -1;
   }
 
   /** Leader i gets enough FOLLOWERINFOs to open an epoch, if that epoch is possible. */

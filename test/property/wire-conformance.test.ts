@@ -16,6 +16,8 @@ test('what a tap sees of a behaviour of the model is explained', () => {
     expect(rejected && describeWireRejection(rejected, scope).sentence).toBeUndefined();
     expect(unfollowed).toBe(0);
   });
-  fc.assert(isExplained, { numRuns: sized(75, 4000), endOnFailure: true });
+  // With weights, a learner that waited for the one with the highest epoch connects again before any answer.
+  const examples = [[745108526, walkedScopes[5]]];
+  fc.assert(isExplained, { numRuns: sized(75, 4000), endOnFailure: true, examples });
   expect([...kinds]).toEqual(expect.arrayContaining(['SNAP', 'DIFF', 'UPTODATE', 'COMMIT']));
 });
