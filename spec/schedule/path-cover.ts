@@ -13,13 +13,8 @@ import type { ScheduleStep, TurnState } from './grain.ts';
 
 export interface PathCover {
   readonly schedules: readonly (readonly ScheduleStep[])[];
-  readonly states: number;
-  /** Steps of the graph, and how many of them the schedules take. */
-  readonly edges: number;
-  readonly edgesTaken: number;
   /** Pairs of action and abstract state in the graph; all are taken. */
   readonly pairs: number;
-  readonly steps: number;
 }
 
 interface Edge extends ScheduleStep {
@@ -56,9 +51,7 @@ export function pathCover(
   const prng = prngStream(options.seed, 'path-cover');
   const missing = new Set(graph.flatMap((edges) => edges.map(({ pair }) => pair)));
   const pairs = missing.size;
-  const taken = new Set<Edge>();
   const schedules: (readonly ScheduleStep[])[] = [];
-  let steps = 0;
   while (missing.size > 0) {
     const walked: Edge[] = [];
     for (let at = 0; walked.length < options.maxSteps; ) {
@@ -69,12 +62,9 @@ export function pathCover(
       at = (path.at(-1) as Edge).to;
     }
     assert(walked.length > 0, 'every pair of the graph can be reached from the start');
-    for (const edge of walked) taken.add(edge);
-    steps += walked.length;
     schedules.push(walked.map(({ action, params }) => ({ action, params })));
   }
-  const edges = graph.reduce((sum, own) => sum + own.length, 0);
-  return { schedules, states: graph.length, edges, edgesTaken: taken.size, pairs, steps };
+  return { schedules, pairs };
 }
 
 /** Steps from each state, by its number; the start is 0. */
