@@ -14,7 +14,7 @@ import { planRun } from '../src/harness/runner/plan-run.ts';
 import { runPortfolio } from '../src/harness/runner/portfolio.ts';
 import type { WorldName } from '../src/harness/world/world.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
-import { observeTolerance } from '../src/systems/zookeeper/quorum/observe-tolerance.ts';
+import { observeTolerance } from '../src/systems/zookeeper/scenarios/quorum/observe-tolerance.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import {
   type EvidenceRule,

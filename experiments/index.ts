@@ -2,7 +2,7 @@
  * All experiments, and how one runs in simulation. The bundler also builds this file with a fault in it. So
  * one run uses only one copy of every class.
  */
-import { makeUmpireServer } from '../src/systems/zookeeper/umpire.ts';
+import { makeUmpireServer } from '../src/systems/zookeeper/nodes/umpire.ts';
 import { availabilityExperiments } from './availability.ts';
 import { dataModelExperiments } from './data-model.ts';
 import { discoveryExperiments } from './discovery.ts';

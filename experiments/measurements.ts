@@ -5,7 +5,7 @@
 
 import { acquireLock, releaseLock } from '../src/client/core/recipes/lock.ts';
 import { type HeldLock, type Program, zk } from '../src/client/index.ts';
-import type { TapRecording } from '../src/systems/zookeeper/wire-tap/tap-event.ts';
+import type { TapRecording } from '../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import type { Observations } from './observations.ts';
 

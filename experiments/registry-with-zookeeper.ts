@@ -9,9 +9,9 @@ import type {
 } from '../src/harness/system.ts';
 import { RegistryServer } from '../src/registry/core/server.ts';
 import { registry, registryProcesses } from '../src/systems/registry/system.ts';
-import { drawEnsemble } from '../src/systems/zookeeper/cluster.ts';
+import { drawEnsemble } from '../src/systems/zookeeper/nodes/cluster.ts';
+import { makeUmpireServer } from '../src/systems/zookeeper/nodes/umpire.ts';
 import { umpireProcesses, zookeeper } from '../src/systems/zookeeper/system.ts';
-import { makeUmpireServer } from '../src/systems/zookeeper/umpire.ts';
 
 /** The nodes of the ensemble. All others are servers of the registry. */
 export const KEEPERS = [1, 2, 3];

@@ -8,7 +8,7 @@ import { bundleServer } from '../../src/build/bundle.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
 import { HEAP_FLAGS } from '../../src/server/runtime/heap-limits.ts';
 import { findFreePorts } from '../../src/server/runtime/net/free-ports.ts';
-import { findApache } from '../../src/systems/zookeeper/apache.ts';
+import { findApache } from '../../src/systems/zookeeper/nodes/apache.ts';
 import type { Generate, Target } from './generator.ts';
 
 const HOST = '127.0.0.1';

@@ -22,7 +22,7 @@ import type { OperationResult } from '../harness/workload.ts';
 import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import type { WorldClient } from '../harness/world/world.ts';
 import { QuorumVerifier } from '../server/core/quorum/quorum-verifier.ts';
-import { zookeeperNodes } from '../systems/zookeeper/nodes.ts';
+import { zookeeperNodes } from '../systems/zookeeper/nodes/nodes.ts';
 import { type Act, type Deed, type MatchOptions, REGISTER } from './acts.ts';
 import { Ensemble } from './ensemble.ts';
 import type { Happening, Note } from './notes.ts';

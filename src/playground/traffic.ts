@@ -1,6 +1,6 @@
 /** The messages of a match: each on its way from one end to another, and which write a message belongs to. */
 import type { WireWatcher } from '../harness/world/simulation/simulation-world.ts';
-import type { TapEvent } from '../systems/zookeeper/wire-tap/tap-event.ts';
+import type { TapEvent } from '../systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { REGISTER } from './acts.ts';
 import { countUntil, Track } from './track.ts';
 

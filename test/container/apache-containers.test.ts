@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Plan, runSimulated } from '../../src/harness/index.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { DockerHost } from '../../src/harness/world/container/docker-host.ts';
-import { umpireServer } from '../../src/systems/zookeeper/image.ts';
-import { prepareApacheImage } from '../../src/systems/zookeeper/image-apache.ts';
+import { umpireServer } from '../../src/systems/zookeeper/hosts/image.ts';
+import { prepareApacheImage } from '../../src/systems/zookeeper/hosts/image-apache.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   firstOperations,

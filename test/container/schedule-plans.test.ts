@@ -8,7 +8,7 @@ import { type Plan, type RunResult, runPlan, type Workload } from '../../src/har
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import type { World } from '../../src/harness/world/world.ts';
-import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
+import { zabRuns } from '../../src/systems/zookeeper/scenarios/zab-plans.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';

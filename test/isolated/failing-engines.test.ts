@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { WorldPlan } from '../../src/harness/runner/testbed.ts';
 import type { World } from '../../src/harness/world/world.ts';
 import { makeZooKeeperEngine } from '../../src/systems/zookeeper/engine.ts';
-import type * as RealWorlds from '../../src/systems/zookeeper/real-worlds.ts';
+import type * as RealWorlds from '../../src/systems/zookeeper/hosts/real-worlds.ts';
 import { KERNEL_CLOCKS, MockEngine, type Quirks } from '../support/container/mock-engine.ts';
 import { rigCluster, WorldRig } from '../support/harness/world-rig.ts';
 
@@ -23,7 +23,7 @@ let copies = 0;
 /** A Mac, so that no image is packed from this host, and an ordinary user. */
 async function hostWith(quirks: Quirks, timeoutMs = ''): Promise<Host> {
   // The module remembers its engine, so each test gets a copy.
-  const path = `../../src/systems/zookeeper/real-worlds.ts?copy=${++copies}`;
+  const path = `../../src/systems/zookeeper/hosts/real-worlds.ts?copy=${++copies}`;
   const { whyNoContainers, makeRealWorld } = (await import(path)) as typeof RealWorlds;
   // esbuild has to find its binary before the platform changes.
   await import('esbuild').then(({ transform }) => transform(''));

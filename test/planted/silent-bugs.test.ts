@@ -5,7 +5,7 @@ import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { toJson } from '../../src/harness/plan/plan-hash.ts';
 import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
-import { longEnd } from '../../src/systems/zookeeper/features/scripts.ts';
+import { longEnd } from '../../src/systems/zookeeper/scenarios/features/scripts.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const workload = workloads.get('register');

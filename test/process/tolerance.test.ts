@@ -5,12 +5,12 @@ import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
-import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import { wordOf } from '../../src/systems/zookeeper/quorum/patterns.ts';
+import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers/checkers.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { wordOf } from '../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
+import { observeAll } from '../../src/systems/zookeeper/scenarios/tolerance/run-patterns.ts';
+import { tolerancePlan } from '../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
-import { observeAll } from '../../src/systems/zookeeper/tolerance/run-patterns.ts';
-import { tolerancePlan } from '../../src/systems/zookeeper/tolerance/setting.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 
 let bundle: ServerBundle;

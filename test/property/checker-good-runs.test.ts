@@ -2,11 +2,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/verdict.ts';
-import { checkServers } from '../../src/systems/zookeeper/server-checks/index.ts';
+import { checkServers } from '../../src/systems/zookeeper/checkers/server-checks.ts';
 import { checkCounterWorkload } from '../../workloads/counter/checks.ts';
 import { checkLockWorkload } from '../../workloads/lock/checks.ts';
 import { checkRegisterWorkload } from '../../workloads/register/checks.ts';
-import { goodRun } from '../unit/systems/zookeeper/server-checks/good-run.ts';
+import { goodRun } from '../unit/systems/zookeeper/checkers/good-run.ts';
 
 const options = fc.record({
   servers: fc.integer({ min: 2, max: 5 }),

@@ -1,14 +1,14 @@
 /** The checkers are tested by mutation: every anomaly of the catalogue is found wherever it is injected. */
 import { describe, expect, test } from 'vitest';
-import { checkServers } from '../../src/systems/zookeeper/server-checks/index.ts';
-import { checkSessionWrites } from '../../src/systems/zookeeper/server-checks/session-writes.ts';
+import { checkServers } from '../../src/systems/zookeeper/checkers/server-checks.ts';
+import { checkSessionWrites } from '../../src/systems/zookeeper/checkers/session-writes.ts';
 import { checkCounterWorkload } from '../../workloads/counter/checks.ts';
 import { checkLockWorkload } from '../../workloads/lock/checks.ts';
 import { checkRegisterWorkload } from '../../workloads/register/checks.ts';
 import type { InjectedAnomaly } from '../unit/checker/anomaly-tools.ts';
 import { serverAnomalies } from '../unit/checker/server-anomalies.ts';
 import { workloadAnomalies } from '../unit/checker/workload-anomalies.ts';
-import { goodRun } from '../unit/systems/zookeeper/server-checks/good-run.ts';
+import { goodRun } from '../unit/systems/zookeeper/checkers/good-run.ts';
 
 const checks = {
   register: checkRegisterWorkload,

@@ -4,7 +4,7 @@ import { prngStream } from '../../src/base/prng.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
 import type { Workload } from '../../src/harness/workload.ts';
-import { drawSettings } from '../../src/systems/zookeeper/cluster.ts';
+import { drawSettings } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../workloads/index.ts';
 
 test('some plans have one', () => {

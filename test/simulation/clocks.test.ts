@@ -13,7 +13,7 @@ import type { MakeServer } from '../../src/harness/system.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import type { World } from '../../src/harness/world/world.ts';
 import { Server } from '../../src/server/core/server.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { workloads } from '../../workloads/index.ts';
 import { drivenByWallTime } from './broken-servers.ts';
 

@@ -24,15 +24,15 @@ import { swarmPlan } from '../../src/harness/runner/portfolio.ts';
 import type { MakeServer } from '../../src/harness/system.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
 import {
   checkConformance,
   checkWireConformance,
   observationsOf,
-} from '../../src/systems/zookeeper/conformance.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import { makeUmpireServer } from '../../src/systems/zookeeper/umpire.ts';
-import type { TapRecording } from '../../src/systems/zookeeper/wire-tap/tap-event.ts';
+} from '../../src/systems/zookeeper/checkers/conformance.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
+import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
+import type { TapRecording } from '../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';
@@ -247,7 +247,11 @@ describe('wrong servers are rejected', () => {
   test.each(wrong)('$id', async ({ id, nemesis, nodes, tries }) => {
     const outputFile = join(folder, `${id}.mjs`);
     const patches = patchesOf(zooEntries([id]));
-    await bundleServer({ entryPoint: 'src/systems/zookeeper/umpire.ts', patches, outputFile });
+    await bundleServer({
+      entryPoint: 'src/systems/zookeeper/nodes/umpire.ts',
+      patches,
+      outputFile,
+    });
     const module = (await import(pathToFileURL(outputFile).href)) as {
       readonly makeUmpireServer: MakeServer;
     };

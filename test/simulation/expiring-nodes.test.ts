@@ -7,7 +7,7 @@ import { zk } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
 import type { Workload } from '../../src/harness/workload.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

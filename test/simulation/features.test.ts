@@ -6,7 +6,7 @@ import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
 import { portfolioPlans } from '../../src/harness/runner/portfolio.ts';
-import { zookeeperFeatures } from '../../src/systems/zookeeper/features/features.ts';
+import { zookeeperFeatures } from '../../src/systems/zookeeper/scenarios/features/features.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const counter = workloads.get('counter');

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { CommandEngine } from '../../src/cli/shared/systems/engine.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/workload.ts';
-import { programFile } from '../../src/systems/zookeeper/real-worlds.ts';
+import { programFile } from '../../src/systems/zookeeper/hosts/real-worlds.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const plan = generatePlan({

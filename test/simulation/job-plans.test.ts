@@ -6,11 +6,11 @@ import { coverageOf } from '../../src/harness/judge/coverage.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
-import { capRun } from '../../src/systems/zookeeper/job/cap-plans.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
 import { familiesOf, gridPlans } from '../../src/systems/zookeeper/job/job-list.ts';
-import { mixedPlan } from '../../src/systems/zookeeper/job/mixed-plan.ts';
-import { zabRuns } from '../../src/systems/zookeeper/job/zab-plans.ts';
+import { capRun } from '../../src/systems/zookeeper/scenarios/cap-plans.ts';
+import { mixedPlan } from '../../src/systems/zookeeper/scenarios/mixed-plan.ts';
+import { zabRuns } from '../../src/systems/zookeeper/scenarios/zab-plans.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
 

@@ -4,7 +4,7 @@ import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { type RunOutcome, runSimulated } from '../../src/harness/runner/one-run.ts';
 import type { MakeServer } from '../../src/harness/system.ts';
 import type { Workload } from '../../src/harness/workload.ts';
-import type { EnsembleSpec } from '../../src/systems/zookeeper/cluster.ts';
+import type { EnsembleSpec } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../workloads/index.ts';
 import { votingObservers } from './broken-servers.ts';
 

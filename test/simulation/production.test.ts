@@ -5,7 +5,10 @@ import { runSimulated } from '../../src/harness/index.ts';
 import { judgeMany } from '../../src/harness/runner/many-runs.ts';
 import { runPlan } from '../../src/harness/runner/one-run.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import { ensembleRun, restartsRun } from '../../src/systems/zookeeper/job/production-plans.ts';
+import {
+  ensembleRun,
+  restartsRun,
+} from '../../src/systems/zookeeper/scenarios/production-plans.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
 const request = { nemesis: ['kill', 'pause', 'power-loss'] };

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { generatePlan, type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
-import type { Draw } from '../../src/systems/zookeeper/job/listed-run.ts';
-import { ruleRuns } from '../../src/systems/zookeeper/job/protocol-plans.ts';
-import { forRunningCluster } from '../../src/systems/zookeeper/running.ts';
+import { forRunningCluster } from '../../src/systems/zookeeper/hosts/running.ts';
+import type { Draw } from '../../src/systems/zookeeper/scenarios/listed-run.ts';
+import { ruleRuns } from '../../src/systems/zookeeper/scenarios/protocol-plans.ts';
 import { register, workloads } from '../../workloads/index.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { engine } from '../../src/cli/shared/systems/engine.ts';
 import { runSimulated } from '../../src/harness/index.ts';
-import { rejoinRuns } from '../../src/systems/zookeeper/job/rejoin-plans.ts';
+import { rejoinRuns } from '../../src/systems/zookeeper/scenarios/rejoin-plans.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
 const plansOf = (...nemesis) => rejoinRuns(draw, { nemesis }).map(({ plan }) => plan);

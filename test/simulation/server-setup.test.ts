@@ -5,8 +5,8 @@ import { runSimulated } from '../../src/harness/index.ts';
 import type { ClusterSpec, Plan, PlanFault } from '../../src/harness/plan/plan.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
-import { readServerDisk } from '../../src/systems/zookeeper/disk-evidence.ts';
-import { tune, tunedConfig } from '../../src/systems/zookeeper/tuning.ts';
+import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.ts';
+import { tune, tunedConfig } from '../../src/systems/zookeeper/nodes/tuning.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const workload = workloads.get('unique-ids') as Workload;

@@ -1,10 +1,10 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
 import { expect, test } from 'vitest';
 import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
-import { perform } from '../../src/systems/zookeeper/features/administration.ts';
-import { Bystanders } from '../../src/systems/zookeeper/features/bystanders.ts';
-import type { Draw } from '../../src/systems/zookeeper/job/listed-run.ts';
-import { staleServerRuns } from '../../src/systems/zookeeper/job/stale-server-plans.ts';
+import { perform } from '../../src/systems/zookeeper/scenarios/features/administration.ts';
+import { Bystanders } from '../../src/systems/zookeeper/scenarios/features/bystanders.ts';
+import type { Draw } from '../../src/systems/zookeeper/scenarios/listed-run.ts';
+import { staleServerRuns } from '../../src/systems/zookeeper/scenarios/stale-server-plans.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };

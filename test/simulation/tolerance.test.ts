@@ -9,14 +9,20 @@ import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import type { World } from '../../src/harness/world/world.ts';
-import { tolerancePatterns, wordOf } from '../../src/systems/zookeeper/quorum/patterns.ts';
+import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
+import {
+  tolerancePatterns,
+  wordOf,
+} from '../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
+import { observe } from '../../src/systems/zookeeper/scenarios/tolerance/observe.ts';
+import { patternPlan } from '../../src/systems/zookeeper/scenarios/tolerance/pattern-plan.ts';
+import { observeSimulated } from '../../src/systems/zookeeper/scenarios/tolerance/run-patterns.ts';
+import { tolerancePlan } from '../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
+import {
+  checkWhoServed,
+  withCheck,
+} from '../../src/systems/zookeeper/scenarios/tolerance/who-served.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
-import { observe } from '../../src/systems/zookeeper/tolerance/observe.ts';
-import { patternPlan } from '../../src/systems/zookeeper/tolerance/pattern-plan.ts';
-import { observeSimulated } from '../../src/systems/zookeeper/tolerance/run-patterns.ts';
-import { tolerancePlan } from '../../src/systems/zookeeper/tolerance/setting.ts';
-import { checkWhoServed, withCheck } from '../../src/systems/zookeeper/tolerance/who-served.ts';
-import { makeUmpireServer } from '../../src/systems/zookeeper/umpire.ts';
 import { register } from '../../workloads/register/workload.ts';
 
 const SEED = '5eed';

@@ -12,10 +12,10 @@ import type { Recording } from '../../src/harness/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
 import type { MakeServer } from '../../src/harness/system.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
+import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers/checkers.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
-import { makeUmpireServer } from '../../src/systems/zookeeper/umpire.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { register } from '../../workloads/register/workload.ts';
 
@@ -50,7 +50,7 @@ let bundles = 0;
 /** A server with its sources changed. */
 async function mutant(...patches: SourcePatch[]): Promise<MakeServer> {
   const outputFile = join(folder, `${bundles++}.mjs`);
-  const entryPoint = 'src/systems/zookeeper/umpire.ts';
+  const entryPoint = 'src/systems/zookeeper/nodes/umpire.ts';
   await bundleServer({ entryPoint, patches, outputFile });
   const module = (await import(pathToFileURL(outputFile).href)) as {
     readonly makeUmpireServer: MakeServer;

@@ -8,7 +8,7 @@ import type { HistoryEntry } from '../../src/checker/history.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
 import type { Workload } from '../../src/harness/workload.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { workloads } from '../../workloads/index.ts';
 
 type Entry = { -readonly [K in keyof HistoryEntry]: HistoryEntry[K] };

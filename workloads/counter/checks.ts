@@ -11,8 +11,8 @@ import { callOf, type Model } from '../../src/checker/models/model.ts';
 import { Findings, field } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import type { ServerEvidence } from '../../src/systems/zookeeper/server-checks/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
 import {
   hinted,
   linearizability,

@@ -15,8 +15,8 @@ import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/ch
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import type { ServerEvidence } from '../../src/systems/zookeeper/server-checks/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
 import { checkHoldProgress } from '../shared/checks/hold-progress.ts';
 import { checkHolds, grantsOf, type HoldNames } from '../shared/checks/holds.ts';
 import { layers, promises } from '../shared/checks/promises.ts';

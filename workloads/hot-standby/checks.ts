@@ -24,8 +24,8 @@ import { Findings, field, formatTime, textField } from '../../src/checker/report
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import type { ServerEvidence } from '../../src/systems/zookeeper/server-checks/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
 import { checkHolds, grantsOf, type HoldNames } from '../shared/checks/holds.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';

@@ -3,9 +3,9 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
-import { SUPER_PASSWORD } from '../../src/systems/zookeeper/cluster.ts';
-import type { Credentials } from '../../src/systems/zookeeper/production/certificates.ts';
-import { COMMANDS } from '../../src/systems/zookeeper/production/setup.ts';
+import type { Credentials } from '../../src/systems/zookeeper/nodes/certificates.ts';
+import { SUPER_PASSWORD } from '../../src/systems/zookeeper/nodes/cluster.ts';
+import { COMMANDS } from '../../src/systems/zookeeper/nodes/production-setup.ts';
 import { Disturbed, expectEqual, WrongAnswer } from '../protocol/visit.ts';
 
 export const PATIENCE_MS = 5000;

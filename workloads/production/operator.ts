@@ -10,13 +10,10 @@ import { gunzip } from 'node:zlib';
 import { ZooKeeper } from '../../src/client/index.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
-import { readServerDisk } from '../../src/systems/zookeeper/disk-evidence.ts';
-import {
-  type Credentials,
-  credentialsOf,
-} from '../../src/systems/zookeeper/production/certificates.ts';
-import { settingsIn } from '../../src/systems/zookeeper/production/given.ts';
-import { COMMANDS } from '../../src/systems/zookeeper/production/setup.ts';
+import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.ts';
+import { settingsIn } from '../../src/systems/zookeeper/facts/given-configuration.ts';
+import { type Credentials, credentialsOf } from '../../src/systems/zookeeper/nodes/certificates.ts';
+import { COMMANDS } from '../../src/systems/zookeeper/nodes/production-setup.ts';
 import { ROOT } from '../protocol/fixtures.ts';
 import { Disturbed, expectEqual, WrongAnswer } from '../protocol/visit.ts';
 import { type Ask, askerOf, orderSnapshot, PATIENCE_MS, SUPER } from './admin.ts';

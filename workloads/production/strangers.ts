@@ -3,11 +3,8 @@
  * refuse anything. No call gets as far as the election.
  */
 import { connect } from 'node:tls';
-import {
-  type Credentials,
-  credentialsOf,
-} from '../../src/systems/zookeeper/production/certificates.ts';
-import { PEER_USER } from '../../src/systems/zookeeper/production/setup.ts';
+import { type Credentials, credentialsOf } from '../../src/systems/zookeeper/nodes/certificates.ts';
+import { PEER_USER } from '../../src/systems/zookeeper/nodes/production-setup.ts';
 import { encodeInitialMessage } from '../../src/wire/election.ts';
 import { answerChallenge } from '../../src/wire/sasl-digest.ts';
 import { Disturbed, expectEqual } from '../protocol/visit.ts';

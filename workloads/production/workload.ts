@@ -18,13 +18,13 @@ import type { ClusterSpec, PlanOperation } from '../../src/harness/plan/plan.ts'
 import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
 import type { Service } from '../../src/harness/world/world.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import {
   LARGE_NODES,
   SMALL_NODE,
   type Writes,
-} from '../../src/systems/zookeeper/production/writes.ts';
-import { surroundings } from '../../src/systems/zookeeper/raw-sockets.ts';
+} from '../../src/systems/zookeeper/scenarios/production-writes.ts';
 import { protocolAnswers } from '../protocol/checks.ts';
 import { RawSession } from '../protocol/raw-session.ts';
 import { Disturbed, Visit, WrongAnswer } from '../protocol/visit.ts';

@@ -1,6 +1,6 @@
 /** The nodes that the setup makes. Visits only read them, or send writes that must be refused. */
 import { Permission, type Program } from '../../src/client/index.ts';
-import { APART } from '../../src/systems/zookeeper/session-journal.ts';
+import { APART } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { aclOf } from './requests.ts';

@@ -13,7 +13,7 @@ import {
   type ProgramOutcome,
   ZkError,
 } from '../../src/client/core/program.ts';
-import { SASL_USER } from '../../src/systems/zookeeper/client-rules.ts';
+import { SASL_USER } from '../../src/systems/zookeeper/nodes/client-rules.ts';
 import { Disturbed, type Link, type Visit, WrongAnswer } from './visit.ts';
 
 const MAX_TIMERS = 100;

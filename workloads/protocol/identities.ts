@@ -6,8 +6,8 @@ import {
   SASL_USER,
   SECURE_PORT,
   SUBJECT,
-} from '../../src/systems/zookeeper/client-rules.ts';
-import { SUPER_PASSWORD } from '../../src/systems/zookeeper/cluster.ts';
+} from '../../src/systems/zookeeper/nodes/client-rules.ts';
+import { SUPER_PASSWORD } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import {
   type Acl,
   CreateMode,

@@ -1,6 +1,6 @@
 /** Learners that fall silent or break the protocol. They visit a leader, and a follower that takes observers. */
 import { type Program, zk } from '../../src/client/index.ts';
-import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
+import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { encodeForwarded, PacketType, type SentPacket } from '../../src/wire/quorum.ts';
 import { ROOT } from './fixtures.ts';
 import { learnerPort, RawLearner } from './raw-learner.ts';

@@ -1,6 +1,6 @@
 /** A partner of a server falls silent. The server must wait for its timeout, and not much longer. */
 import { type Program, zk } from '../../src/client/index.ts';
-import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
+import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { handshake, RawSession } from './raw-session.ts';
 import { request } from './requests.ts';

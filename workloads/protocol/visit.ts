@@ -6,7 +6,7 @@ import { StacklessError } from '../../src/base/stackless-error.ts';
 import { type Program, zk } from '../../src/client/index.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import type { Host } from '../../src/program/program.ts';
-import { exchange, type Surroundings } from '../../src/systems/zookeeper/raw-sockets.ts';
+import { exchange, type Surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 
 /** No fault explains the answer. */
 export class WrongAnswer extends StacklessError {}

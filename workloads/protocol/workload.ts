@@ -8,8 +8,8 @@ import { type Program, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
 import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
-import { zookeeperWithRules } from '../../src/systems/zookeeper/client-rules.ts';
-import { surroundings } from '../../src/systems/zookeeper/raw-sockets.ts';
+import { zookeeperWithRules } from '../../src/systems/zookeeper/nodes/client-rules.ts';
+import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import { MalformedError } from '../../src/wire/jute.ts';
 import {
   ensureNode,

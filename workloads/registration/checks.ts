@@ -20,9 +20,9 @@ import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/ch
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import { standingApplications } from '../../src/systems/zookeeper/server-checks/applied.ts';
-import type { ServerEvidence } from '../../src/systems/zookeeper/server-checks/evidence.ts';
+import { standingApplications } from '../../src/systems/zookeeper/facts/applied.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import { momentsOf, type View, viewsOf } from '../shared/checks/views.ts';

@@ -29,8 +29,8 @@ import {
   parentOf,
 } from '../../src/systems/zookeeper/contract/plain-tree.ts';
 import { statDifference } from '../../src/systems/zookeeper/contract/stat-difference.ts';
-import { APART, replyOf, requestOf } from '../../src/systems/zookeeper/session-journal.ts';
-import { KEEPER_ENTRY } from '../../src/systems/zookeeper/test-keeper.ts';
+import { APART, replyOf, requestOf } from '../../src/systems/zookeeper/facts/session-journal.ts';
+import { KEEPER_ENTRY } from '../../src/systems/zookeeper/nodes/test-keeper.ts';
 import { formatQuota, limitsPath, parseQuota, statsPath } from '../../src/wire/quota.ts';
 
 type Prng = OperationContext['prng'];

@@ -1,8 +1,8 @@
 /** Checks of the tree workload that the contract does not have. */
 import type { Checker } from '../../src/checker/checker.ts';
 import { Findings } from '../../src/checker/report.ts';
-import type { Evidence } from '../../src/systems/zookeeper/evidence.ts';
-import { knownInApache } from '../../src/systems/zookeeper/known-bugs.ts';
+import { knownInApache } from '../../src/systems/zookeeper/checkers/known-bugs.ts';
+import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';
 import type { OwnWatchesValue } from './own-watches.ts';
 import { passingNodes } from './passing-nodes-checks.ts';

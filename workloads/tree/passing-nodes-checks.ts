@@ -5,8 +5,8 @@
  */
 import type { Checker } from '../../src/checker/checker.ts';
 import { Findings, formatTime } from '../../src/checker/report.ts';
-import { ensembleOf } from '../../src/systems/zookeeper/cluster.ts';
-import type { Evidence, TimedEvent } from '../../src/systems/zookeeper/evidence.ts';
+import type { Evidence, TimedEvent } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { quietReigns } from '../shared/checks/session-expiry.ts';
 
 export const TTL_MS = 1500;

@@ -26,7 +26,7 @@ import type {
   OperationResult,
   WorkloadParams,
 } from '../../src/harness/workload.ts';
-import { APART } from '../../src/systems/zookeeper/session-journal.ts';
+import { APART } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, operationsOf } from '../shared/operations.ts';
 import { alone, aloneWithQuota, hasQuotas } from './alone.ts';

@@ -4,6 +4,10 @@ export {
   /** @deprecated Use `describeVerdict`. */
   describeVerdict as tellVerdict,
 } from '../../checker/index.ts';
+export {
+  /** @deprecated Import it from `umpire/systems`. */
+  checkServers,
+} from '../../systems/zookeeper/checkers/server-checks.ts';
 export type {
   /** @deprecated Not in the documented API. */ ContractOptions,
 } from '../../systems/zookeeper/contract/contract.ts';
@@ -44,14 +48,10 @@ export {
   /** @deprecated Not in the documented API. */ checkFinalReads,
 } from '../../systems/zookeeper/contract/rules/final-reads.ts';
 export type {
-  /** @deprecated Not in the documented API. */ ServerEvidence,
-} from '../../systems/zookeeper/server-checks/evidence.ts';
-export {
-  /** @deprecated Import it from `umpire/systems`. */
-  checkServers,
-} from '../../systems/zookeeper/server-checks/index.ts';
-export type {
   /** @deprecated Not in the documented API. */ DiskNode,
   /** @deprecated Not in the documented API. */ LoggedTxn,
   /** @deprecated Not in the documented API. */ ServerDisk,
-} from '../../systems/zookeeper/server-checks/server-disk.ts';
+} from '../../systems/zookeeper/facts/server-disk.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ServerEvidence,
+} from '../../systems/zookeeper/facts/server-evidence.ts';

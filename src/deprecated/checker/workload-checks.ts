@@ -14,7 +14,7 @@ import type { WorkloadCheckOptions } from '../../../workloads/shared/checks/line
 import { withOperations } from '../../../workloads/shared/checks/with-operations.ts';
 import { checkUniqueIdsWorkload as uniqueIds } from '../../../workloads/unique-ids/checks.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { ServerEvidence } from '../../systems/zookeeper/server-checks/evidence.ts';
+import type { ServerEvidence } from '../../systems/zookeeper/facts/server-evidence.ts';
 import { checkPrefixContract } from './prefix-contract.ts';
 import { checkWriteOrder } from './write-order.ts';
 

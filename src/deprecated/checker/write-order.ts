@@ -7,7 +7,7 @@ import { formatHex } from '../../base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { clientOf, Findings, whenAndWhere } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import { acknowledgedWrites } from '../../systems/zookeeper/server-checks/acknowledged.ts';
+import { acknowledgedWrites } from '../../systems/zookeeper/facts/acknowledged.ts';
 
 /** @deprecated Use `checkZooKeeper` of `umpire/systems`, which judges the journal of the sessions. */
 export function checkWriteOrder(

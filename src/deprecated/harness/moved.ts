@@ -1,14 +1,14 @@
 /** The parts of `umpire/harness` that are specific to ZooKeeper. */
-import type { ServerDisk } from '../../systems/zookeeper/server-checks/server-disk.ts';
+import type { ServerDisk } from '../../systems/zookeeper/facts/server-disk.ts';
 
 export {
   /** @deprecated Use the `disks` of a run's `ZooKeeperEvidence`. */
   readServerDisk,
-} from '../../systems/zookeeper/disk-evidence.ts';
+} from '../../systems/zookeeper/facts/disk-evidence.ts';
 export type {
   /** @deprecated Not in the documented API. */ LoggedTxn,
   /** @deprecated Not in the documented API. */ ServerDisk,
-} from '../../systems/zookeeper/server-checks/server-disk.ts';
+} from '../../systems/zookeeper/facts/server-disk.ts';
 export type {
   /** @deprecated `Plan.system` may be any string. */
   SystemName,

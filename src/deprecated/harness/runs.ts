@@ -17,7 +17,7 @@ import {
 import type { SimulationOptions } from '../../harness/world/simulation/simulation-world.ts';
 import { SimulationWorld as CurrentSimulationWorld } from '../../harness/world/simulation/simulation-world.ts';
 import type { World } from '../../harness/world/world.ts';
-import type { Evidence } from '../../systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../systems/zookeeper/system.ts';
 import { type AnyWorkload, currentWorkload, type LegacyWorkload } from './workload.ts';
 

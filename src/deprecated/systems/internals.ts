@@ -48,10 +48,10 @@ export {
   /** @deprecated Not in the documented API. */ checkFinalReads,
 } from '../../systems/zookeeper/contract/rules/final-reads.ts';
 export type {
-  /** @deprecated Not in the documented API. */ ServerEvidence,
-} from '../../systems/zookeeper/server-checks/evidence.ts';
-export type {
   /** @deprecated Not in the documented API. */ DiskNode,
   /** @deprecated Not in the documented API. */ LoggedTxn,
   /** @deprecated Not in the documented API. */ ServerDisk,
-} from '../../systems/zookeeper/server-checks/server-disk.ts';
+} from '../../systems/zookeeper/facts/server-disk.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ServerEvidence,
+} from '../../systems/zookeeper/facts/server-evidence.ts';

@@ -11,10 +11,15 @@ import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts
 import { ProcessWorld } from '../../harness/world/process/process-world.ts';
 import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import type { World } from '../../harness/world/world.ts';
-import { isProduction } from './cluster.ts';
-import { inProduction } from './production/setup.ts';
+import { isProduction } from './nodes/cluster.ts';
+import { inProduction } from './nodes/production-setup.ts';
+import {
+  type Observation,
+  observeAll,
+  observeSimulated,
+  type Pattern,
+} from './scenarios/tolerance/index.ts';
 import { apacheProcesses, type SystemName, umpireProcesses, zookeeper } from './system.ts';
-import { type Observation, observeAll, observeSimulated, type Pattern } from './tolerance/index.ts';
 
 type Options<All> = Omit<All, 'system'>;
 

@@ -10,26 +10,26 @@ import type {
   System,
 } from '../../harness/system.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
-import { serverCheckers, zookeeperCheckers } from './checkers.ts';
-import { CHROOT, isProduction, zooFiles } from './cluster.ts';
-import { readServerDisk, seenThrough } from './disk-evidence.ts';
-import { readsDurableStates } from './durable-state.ts';
-import type { Evidence } from './evidence.ts';
-import { restoreDrill, snapshot } from './features/backup.ts';
-import { zookeeperFeatures } from './features/features.ts';
-import { reconfig } from './features/reconfig.ts';
-import { wrongLearner } from './features/wrong-learner.ts';
-import { zookeeperGoals } from './goals.ts';
-import { measureRun } from './measures.ts';
-import { zookeeperNodes } from './nodes.ts';
-import { readSetups } from './production/given.ts';
-import { readReports } from './production/reports.ts';
-import { keptFiles } from './purged-logs.ts';
-import { WithRawSockets } from './raw-sockets.ts';
-import { isEpochUsedUp } from './server-checks/exact-time.ts';
-import { exceptionsIn } from './server-checks/exceptions.ts';
-import { ZooKeeperJournal } from './session-journal.ts';
-import { tune } from './tuning.ts';
+import { serverCheckers, zookeeperCheckers } from './checkers/checkers.ts';
+import { isEpochUsedUp } from './checkers/exact-time.ts';
+import { exceptionsIn } from './checkers/exceptions.ts';
+import { zookeeperGoals } from './checkers/goals.ts';
+import { measureRun } from './checkers/measures.ts';
+import { readServerDisk, seenThrough } from './facts/disk-evidence.ts';
+import { readsDurableStates } from './facts/durable-state.ts';
+import type { Evidence } from './facts/evidence.ts';
+import { readSetups } from './facts/given-configuration.ts';
+import { keptFiles } from './facts/purged-logs.ts';
+import { readReports } from './facts/server-reports.ts';
+import { ZooKeeperJournal } from './facts/session-journal.ts';
+import { CHROOT, isProduction, zooFiles } from './nodes/cluster.ts';
+import { zookeeperNodes } from './nodes/nodes.ts';
+import { WithRawSockets } from './nodes/raw-sockets.ts';
+import { tune } from './nodes/tuning.ts';
+import { restoreDrill, snapshot } from './scenarios/features/backup.ts';
+import { zookeeperFeatures } from './scenarios/features/features.ts';
+import { reconfig } from './scenarios/features/reconfig.ts';
+import { wrongLearner } from './scenarios/features/wrong-learner.ts';
 
 /** Every server is this project's, or every server is Apache's, or every second one is Apache's. */
 export type SystemName = 'umpire' | 'apache' | 'mixed';

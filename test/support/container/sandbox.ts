@@ -14,7 +14,7 @@ import {
   type Images,
   prepareImages,
   umpireServer,
-} from '../../../src/systems/zookeeper/image.ts';
+} from '../../../src/systems/zookeeper/hosts/image.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 
 const found = await findEngine();

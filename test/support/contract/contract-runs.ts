@@ -10,8 +10,8 @@ import {
 } from '../../../src/systems/zookeeper/contract/contract.ts';
 import type { JournalRecord } from '../../../src/systems/zookeeper/contract/journal/journal.ts';
 import type { Expiry } from '../../../src/systems/zookeeper/contract/rules/expiry.ts';
-import { contractOptions } from '../../../src/systems/zookeeper/contract-evidence.ts';
-import type { Evidence } from '../../../src/systems/zookeeper/evidence.ts';
+import { contractOptions } from '../../../src/systems/zookeeper/facts/contract-evidence.ts';
+import type { Evidence } from '../../../src/systems/zookeeper/facts/evidence.ts';
 import { treeWorkload } from '../../../workloads/tree/workload.ts';
 
 export interface GoodRun {

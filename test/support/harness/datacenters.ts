@@ -10,8 +10,8 @@ import { type RunOutcome, runSimulated } from '../../../src/harness/runner/one-r
 import type { Workload } from '../../../src/harness/workload.ts';
 import { defaultConfig } from '../../../src/server/core/context/config.ts';
 import { electionBoundMs } from '../../../src/server/core/zab/election/fast-leader-election.ts';
-import { ensembleOf } from '../../../src/systems/zookeeper/cluster.ts';
 import type { JournalRecord } from '../../../src/systems/zookeeper/contract/journal/journal.ts';
+import { ensembleOf } from '../../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../../workloads/index.ts';
 
 /** Milliseconds after the start of the workload. */

@@ -6,7 +6,7 @@ import type { Plan } from '../../../src/harness/index.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
 import type { World } from '../../../src/harness/world/world.ts';
 import { registry } from '../../../src/systems/registry/system.ts';
-import { tolerancePlan } from '../../../src/systems/zookeeper/tolerance/setting.ts';
+import { tolerancePlan } from '../../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
 
 export type RegistryScript = (registries: Ensemble) => Script<void>;
 

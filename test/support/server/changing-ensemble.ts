@@ -8,8 +8,8 @@ import type { Injection, WorldClient } from '../../../src/harness/world/world.ts
 import type { ServerConfig } from '../../../src/server/core/context/config.ts';
 import { parseProperties } from '../../../src/server/core/context/java-properties.ts';
 import { parseQuorumGroups } from '../../../src/server/core/quorum/quorum-groups.ts';
-import { simulatedConfig } from '../../../src/systems/zookeeper/cluster.ts';
-import { zookeeperNodes } from '../../../src/systems/zookeeper/nodes.ts';
+import { simulatedConfig } from '../../../src/systems/zookeeper/nodes/cluster.ts';
+import { zookeeperNodes } from '../../../src/systems/zookeeper/nodes/nodes.ts';
 
 const TICK_MS = 200;
 /** Of the user `super` with the password `test`. */

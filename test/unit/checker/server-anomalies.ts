@@ -4,7 +4,7 @@
  */
 
 import { formatHex, parseHex } from '../../../src/base/zxid.ts';
-import type { LoggedTxn } from '../../../src/systems/zookeeper/server-checks/server-disk.ts';
+import type { LoggedTxn } from '../../../src/systems/zookeeper/facts/server-disk.ts';
 import {
   all,
   editArgs,

@@ -5,7 +5,7 @@
 
 import { formatHex, parseHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
-import type { Run } from '../systems/zookeeper/server-checks/good-run.ts';
+import type { Run } from '../systems/zookeeper/checkers/good-run.ts';
 import { editEntry, type InjectedAnomaly, okOf, valueOf } from './anomaly-tools.ts';
 
 /** The newest acknowledged write of each key, and a read after it. */

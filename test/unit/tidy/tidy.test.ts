@@ -110,8 +110,8 @@ const pureFolders = [
   'src/systems/maelstrom/protocol/',
   'src/registry/core/',
   'src/systems/zookeeper/contract/',
-  'src/systems/zookeeper/server-checks/',
-  'src/systems/zookeeper/wire-tap/',
+  'src/systems/zookeeper/checkers/',
+  'src/systems/zookeeper/nodes/wire-tap/',
   'src/systems/registry/client.ts',
   'spec/',
 ];

@@ -1,5 +1,5 @@
 /** Finds what the operator has seen in the history. */
-import type { Evidence } from '../../../src/systems/zookeeper/evidence.ts';
+import type { Evidence } from '../../../src/systems/zookeeper/facts/evidence.ts';
 
 /** The settings that a server reported or used during a visit. */
 export interface Shown {

@@ -2,7 +2,11 @@
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
 import type { Goal } from '../../../src/harness/result.ts';
-import type { Evidence, ServerSetup, StoredFile } from '../../../src/systems/zookeeper/evidence.ts';
+import type {
+  Evidence,
+  ServerSetup,
+  StoredFile,
+} from '../../../src/systems/zookeeper/facts/evidence.ts';
 import { shownIn, snapshotsIn } from './answers.ts';
 
 const NAME = 'production-files';

@@ -9,8 +9,8 @@ import type {
   Evidence,
   ServerReport,
   ServerSetup,
-} from '../../../src/systems/zookeeper/evidence.ts';
-import { PEER_USER } from '../../../src/systems/zookeeper/production/setup.ts';
+} from '../../../src/systems/zookeeper/facts/evidence.ts';
+import { PEER_USER } from '../../../src/systems/zookeeper/nodes/production-setup.ts';
 
 const NAME = 'production-peers';
 const ACCEPTED = /^the (\w+) port accepted a server$/;

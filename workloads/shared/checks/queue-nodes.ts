@@ -9,10 +9,7 @@ import type { Operation } from '../../../src/checker/history.ts';
 import type { RecoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import type { PlainWrite } from '../../../src/systems/zookeeper/contract/plain-tree.ts';
-import type {
-  LoggedTxn,
-  ServerDisk,
-} from '../../../src/systems/zookeeper/server-checks/server-disk.ts';
+import type { LoggedTxn, ServerDisk } from '../../../src/systems/zookeeper/facts/server-disk.ts';
 import type { Grant } from './holds.ts';
 
 export interface QueueNode {

@@ -15,7 +15,7 @@ import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { CRASHED } from '../../../src/harness/run/client-runner.ts';
 import { faultWindows } from '../../../src/systems/zookeeper/contract/fault-windows.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
-import type { ServerEvidence } from '../../../src/systems/zookeeper/server-checks/evidence.ts';
+import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 
 /** Nanoseconds on the harness's clock. */
 interface Stretch {

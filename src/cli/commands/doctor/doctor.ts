@@ -191,7 +191,7 @@ async function containers(): Promise<Finding[]> {
   };
   if (typeof engine === 'string') return [found];
   try {
-    const { openDockerHost } = await import('../../../systems/zookeeper/real-worlds.ts');
+    const { openDockerHost } = await import('../../../systems/zookeeper/hosts/real-worlds.ts');
     const { images, host } = await openDockerHost(engine, () => {});
     return [found, ...containerFindings(images.base, host)];
   } catch (error) {

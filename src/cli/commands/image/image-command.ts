@@ -21,7 +21,7 @@ export async function imageCommand(options: ImageCommandOptions, shell: Shell): 
       next: `Install or start Docker. See: ${commandLine('doctor')}`,
     });
   }
-  const { prepareImages } = await import('../../../systems/zookeeper/image.ts');
+  const { prepareImages } = await import('../../../systems/zookeeper/hosts/image.ts');
   const images = await prepareImages(engine, {
     ...options,
     say: (text) => shell.progress.line(text),

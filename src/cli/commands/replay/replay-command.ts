@@ -27,7 +27,7 @@ import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { changedVersions } from '../../../harness/world/programs/versions.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
-import { isProduction } from '../../../systems/zookeeper/cluster.ts';
+import { isProduction } from '../../../systems/zookeeper/nodes/cluster.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';

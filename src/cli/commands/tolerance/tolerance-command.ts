@@ -23,12 +23,12 @@ import {
   LARGEST_SIZE,
   observeTolerance,
   type ToleranceRequest,
-} from '../../../systems/zookeeper/quorum/observe-tolerance.ts';
+} from '../../../systems/zookeeper/scenarios/quorum/observe-tolerance.ts';
 import {
   type PatternPlansRequest,
   runPatternPlans,
-} from '../../../systems/zookeeper/quorum/run-pattern-plans.ts';
-import type { WorldObservations } from '../../../systems/zookeeper/tolerance/index.ts';
+} from '../../../systems/zookeeper/scenarios/quorum/run-pattern-plans.ts';
+import type { WorldObservations } from '../../../systems/zookeeper/scenarios/tolerance/index.ts';
 import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';
 import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeMany } from '../../shared/output/outcome.ts';

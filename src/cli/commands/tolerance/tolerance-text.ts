@@ -1,5 +1,8 @@
 /** The tolerance tables as a terminal shows them: worlds side by side, one row a size. */
-import type { TableCell, ToleranceTable } from '../../../systems/zookeeper/tolerance/index.ts';
+import type {
+  TableCell,
+  ToleranceTable,
+} from '../../../systems/zookeeper/scenarios/tolerance/index.ts';
 
 const signs: Readonly<Record<TableCell['outcome'], string>> = {
   served: '●',

@@ -1,6 +1,6 @@
 /** The conformance line of `run`: how much was explained, and at what cost. */
 import type { RunResult } from '../../../harness/index.ts';
-import { partlyFollowed } from '../../../systems/zookeeper/modelled-events.ts';
+import { partlyFollowed } from '../../../systems/zookeeper/checkers/modelled-events.ts';
 
 /** What the servers reported, and the messages between them. */
 const checkers: ReadonlySet<string> = new Set(['conformance', 'wire-conformance']);

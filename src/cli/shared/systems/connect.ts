@@ -11,7 +11,7 @@ import {
   forRunningCluster,
   makeRunningWorld,
   TEST_PREFIX,
-} from '../../../systems/zookeeper/running.ts';
+} from '../../../systems/zookeeper/hosts/running.ts';
 import { UsageError } from '../errors.ts';
 
 export const connectOptions = {

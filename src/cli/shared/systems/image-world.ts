@@ -6,7 +6,7 @@ import { ContainerWorld } from '../../../harness/world/container/container-world
 import { findEngine } from '../../../harness/world/container/docker.ts';
 import { requireImage } from '../../../harness/world/container/user-image.ts';
 import type { RealWorldOptions } from '../../../harness/world/real/real-world.ts';
-import { openEngineOnce } from '../../../systems/zookeeper/real-worlds.ts';
+import { openEngineOnce } from '../../../systems/zookeeper/hosts/real-worlds.ts';
 
 export async function makeImageWorld(
   options: RealWorldOptions,

@@ -15,7 +15,7 @@ import {
   makeRealWorld,
   programFile,
   whyNoContainers,
-} from '../../../systems/zookeeper/real-worlds.ts';
+} from '../../../systems/zookeeper/hosts/real-worlds.ts';
 import { aimedEntries, readZoo, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import type { CommandEngine } from './engine.ts';
 

@@ -1,8 +1,8 @@
 /** The simulated plans of the main job. The job and the commands that measure it both take them from here. */
 import type { Plan, Workload } from '../../../harness/index.ts';
 import { portfolioPlans } from '../../../harness/runner/portfolio.ts';
+import type { Draw, JobRequest, ListedRun } from '../scenarios/listed-run.ts';
 import { aimedRuns, gridPlans, PORTFOLIO_RUNS } from './job-list.ts';
-import type { Draw, JobRequest, ListedRun } from './listed-run.ts';
 
 export interface SimulatedList {
   readonly aimed: readonly ListedRun[];

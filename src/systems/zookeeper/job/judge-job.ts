@@ -6,11 +6,11 @@ import type { Claim, JobDetails, PartTime } from '../../../harness/judge/job-res
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
-import { wordOf } from '../quorum/patterns.ts';
-import { judgeTolerance, type WorldObservations } from '../tolerance/index.ts';
+import type { JobRequest } from '../scenarios/listed-run.ts';
+import { wordOf } from '../scenarios/quorum/patterns.ts';
+import { judgeTolerance, type WorldObservations } from '../scenarios/tolerance/index.ts';
 import { judgeClaims, placeOf } from './claims.ts';
 import { familiesOf, missingModelFaults } from './job-list.ts';
-import type { JobRequest } from './listed-run.ts';
 import { type CheckedModels, describeModels } from './models.ts';
 import type { RealPart } from './real-part.ts';
 import type { SimulatedPart } from './simulated-part.ts';

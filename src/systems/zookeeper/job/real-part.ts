@@ -5,12 +5,12 @@ import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../../../harness/runner/context.ts';
 import type { RealWorldName } from '../../../harness/runner/testbed.ts';
-import { observeForReal } from '../quorum/observe-tolerance.ts';
-import { wordOf } from '../quorum/patterns.ts';
-import { judgeTolerance, type Observation } from '../tolerance/index.ts';
+import { compareWithModel, type JobRequest, type ListedRun } from '../scenarios/listed-run.ts';
+import { observeForReal } from '../scenarios/quorum/observe-tolerance.ts';
+import { wordOf } from '../scenarios/quorum/patterns.ts';
+import { judgeTolerance, type Observation } from '../scenarios/tolerance/index.ts';
 import { REAL_SIZES, realPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { compareWithModel, type JobRequest, type ListedRun } from './listed-run.ts';
 
 export interface RealPart {
   readonly world: RealWorldName;

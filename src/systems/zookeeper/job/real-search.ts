@@ -3,8 +3,8 @@ import type { Plan } from '../../../harness/index.ts';
 import { type BugSearch, findingOf, NOTHING_FOUND } from '../../../harness/runner/bug-search.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import type { RunContext } from '../../../harness/runner/context.ts';
+import type { JobRequest } from '../scenarios/listed-run.ts';
 import { aimedRuns } from './job-list.ts';
-import type { JobRequest } from './listed-run.ts';
 
 /**
  * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The shortest plan

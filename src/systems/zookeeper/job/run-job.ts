@@ -3,11 +3,11 @@
 import type { RunContext } from '../../../harness/runner/context.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
+import type { Draw, JobRequest } from '../scenarios/listed-run.ts';
 import { simulatedList } from './default-plans.ts';
 import { aimedRuns } from './job-list.ts';
 import { type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
-import type { Draw, JobRequest } from './listed-run.ts';
 import { checkModels } from './models.ts';
 import { runRealPart } from './real-part.ts';
 import { runSimulatedPart } from './simulated-part.ts';

@@ -10,11 +10,11 @@ import {
 } from '../../../harness/runner/self-check.ts';
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
-import type { Observation } from '../tolerance/index.ts';
+import { compareWithModel, type JobRequest, type ListedRun } from '../scenarios/listed-run.ts';
+import type { Observation } from '../scenarios/tolerance/index.ts';
 import type { SimulatedList } from './default-plans.ts';
 import { PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { compareWithModel, type JobRequest, type ListedRun } from './listed-run.ts';
 
 export interface SimulatedPart {
   readonly checked: readonly CheckedItem[];

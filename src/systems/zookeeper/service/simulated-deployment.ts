@@ -5,7 +5,7 @@ import { type Endpoint, LinkCore } from '../../../server/link/link-core.ts';
 import { embeddedConfig } from '../../../server/tools/embedded-server.ts';
 import { applySettings, type ServerSettings } from '../../../server/tools/embedded-settings.ts';
 import type { RunningLink } from '../../../server/tools/link.ts';
-import { makeUmpireServer } from '../umpire.ts';
+import { makeUmpireServer } from '../nodes/umpire.ts';
 import { controlsOf, type SimulatedEnsemble } from './controls.ts';
 import {
   accessThrough,

@@ -10,8 +10,8 @@ import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { Recording } from '../../../../src/harness/recording.ts';
 import type { Workload } from '../../../../src/harness/workload.ts';
 import type { JournalRecord } from '../../../../src/systems/zookeeper/contract/journal/journal.ts';
-import type { Evidence } from '../../../../src/systems/zookeeper/evidence.ts';
-import { createsWithLostAnswer } from '../../../../src/systems/zookeeper/lost-answers.ts';
+import type { Evidence } from '../../../../src/systems/zookeeper/facts/evidence.ts';
+import { createsWithLostAnswer } from '../../../../src/systems/zookeeper/facts/lost-answers.ts';
 import { zookeeper } from '../../../../src/systems/zookeeper/system.ts';
 
 type Line = readonly [

@@ -9,7 +9,7 @@ import type {
 } from '../../../../src/harness/tolerance/observation.ts';
 import { crashPatterns, type Pattern } from '../../../../src/harness/tolerance/pattern.ts';
 import { renderToleranceReport } from '../../../../src/report/tolerance/render-tolerance.ts';
-import { wordOf } from '../../../../src/systems/zookeeper/quorum/patterns.ts';
+import { wordOf } from '../../../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
 import { readSources, resolveImport } from '../../tidy/imports.ts';
 
 function group(members: readonly number[], outcome: Outcome): GroupObservation {
@@ -155,7 +155,10 @@ describe('tables as terminal and report show them', () => {
 });
 
 test('the observing code knows no quorum: it imports none, and counts none', () => {
-  const sources = readSources(['src/harness/tolerance', 'src/systems/zookeeper/tolerance']);
+  const sources = readSources([
+    'src/harness/tolerance',
+    'src/systems/zookeeper/scenarios/tolerance',
+  ]);
   expect(sources.length).toBeGreaterThan(6);
   for (const { path, code, imports } of sources) {
     const resolved = imports.map((specifier) => resolveImport(path, specifier));

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { type Finding, relationOf } from '../../../../src/checker/findings.ts';
 import { loadRun } from '../../../../src/cli/shared/stored/stored-run.ts';
-import { readServerDisk } from '../../../../src/systems/zookeeper/disk-evidence.ts';
-import { zookeeperGoals } from '../../../../src/systems/zookeeper/goals.ts';
+import { zookeeperGoals } from '../../../../src/systems/zookeeper/checkers/goals.ts';
+import { readServerDisk } from '../../../../src/systems/zookeeper/facts/disk-evidence.ts';
 import { OpCode } from '../../../../src/wire/client.ts';
 import { encodeLogEntry, encodeLogHeader } from '../../../../src/wire/storage.ts';
 import { encodeTxn } from '../../../../src/wire/txn.ts';

@@ -1,10 +1,10 @@
 /** The checks of real servers that are set up as in production, on evidence that is written here. */
 import { describe, expect, test } from 'vitest';
+import { readSetups } from '../../../../src/systems/zookeeper/facts/given-configuration.ts';
 import {
   GIVEN_FILE,
   IGNORED_HEADING,
-  readSetups,
-} from '../../../../src/systems/zookeeper/production/given.ts';
+} from '../../../../src/systems/zookeeper/nodes/stored-files.ts';
 import { productionSettings } from '../../../../workloads/production/checks/configuration.ts';
 import { fileGoals, productionFiles } from '../../../../workloads/production/checks/files.ts';
 import { peerGoals, productionPeers } from '../../../../workloads/production/checks/peers.ts';

@@ -4,7 +4,7 @@ import { unjudgedFinding } from '../../../../../src/cli/shared/output/unjudged-f
 import {
   serverCheckers,
   zookeeperCheckers,
-} from '../../../../../src/systems/zookeeper/checkers.ts';
+} from '../../../../../src/systems/zookeeper/checkers/checkers.ts';
 
 const resultOf = (verdict, ...names) => ({
   verdict,

@@ -6,7 +6,7 @@ import { mergeRecordings } from '../../../../../src/harness/world/wire-tap/wire-
 import type {
   TapEvent,
   TapRecording,
-} from '../../../../../src/systems/zookeeper/wire-tap/tap-event.ts';
+} from '../../../../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { goodExchange } from './exchange.ts';
 
 const LEARNER = '172.18.0.2:40000';

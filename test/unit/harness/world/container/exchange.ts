@@ -5,7 +5,7 @@ import type {
   TapEvent,
   TapLink,
   TapMessage,
-} from '../../../../../src/systems/zookeeper/wire-tap/tap-event.ts';
+} from '../../../../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 
 /** Appends events with their numbers. */
 export class Exchange {

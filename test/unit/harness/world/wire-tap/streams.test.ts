@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../../../../src/base/prng.ts';
 import { zxidOf } from '../../../../../src/base/zxid.ts';
 import { WireTap } from '../../../../../src/harness/world/wire-tap/wire-tap.ts';
-import { decodeZooKeeper } from '../../../../../src/systems/zookeeper/wire-tap/decode.ts';
+import { decodeZooKeeper } from '../../../../../src/systems/zookeeper/nodes/wire-tap/decode.ts';
 import type {
   TapEvent,
   TapLink,
   TapMessage,
   TapRecording,
-} from '../../../../../src/systems/zookeeper/wire-tap/tap-event.ts';
+} from '../../../../../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import {
   ConnectRequest,
   ConnectResponse,

@@ -8,7 +8,7 @@ import type { JournalRecord } from '../../../../../src/systems/zookeeper/contrac
 import type {
   LoggedTxn,
   ServerDisk,
-} from '../../../../../src/systems/zookeeper/server-checks/server-disk.ts';
+} from '../../../../../src/systems/zookeeper/facts/server-disk.ts';
 import { checkQueue } from '../../../../../workloads/queue/checks.ts';
 import { checkHoldProgress } from '../../../../../workloads/shared/checks/hold-progress.ts';
 import type { HoldNames } from '../../../../../workloads/shared/checks/holds.ts';

@@ -1,0 +1,120 @@
+/**
+ * Checks the transactions that servers report as applied: the same transactions in the same order, each with
+ * the same resulting tree. Digests are compared by zxid, across servers and across incarnations of one
+ * server.
+ */
+
+import { formatHex } from '../../../base/zxid.ts';
+import { Findings } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { hexOf } from '../contract/hex.ts';
+import { standingApplications } from '../facts/applied.ts';
+import type { ServerEvidence } from '../facts/server-evidence.ts';
+
+interface Applied {
+  readonly node: number;
+  readonly op: string;
+  readonly digest: string;
+}
+
+export function checkAppliedAgreement({ events }: ServerEvidence): CheckResult {
+  const findings = new Findings();
+  const first = new Map<bigint, Applied>();
+  for (const [node, sequence] of events) {
+    for (const event of sequence) {
+      if (event.act !== 'TxnApplied') continue;
+      const zxid = hexOf(event.args.zxid);
+      if (zxid === undefined) continue;
+      findings.looked++;
+      const { op, digest } = event.args;
+      const applied = { node, op, digest };
+      const known = first.get(zxid);
+      if (known === undefined) first.set(zxid, applied);
+      else compare(findings, zxid, known, applied);
+    }
+  }
+  const standing = new Set<bigint>();
+  for (const sequence of events.values()) {
+    for (const { args } of standingApplications(sequence)) {
+      const zxid = hexOf(args.zxid);
+      if (zxid !== undefined) standing.add(zxid);
+    }
+  }
+  const all = [...standing].sort((a, b) => (a < b ? -1 : 1));
+  judgeOrder(findings, events, all);
+  return findings.result(
+    'applied-agreement',
+    'applied transactions',
+    'All servers applied the same transactions in one order and got the same trees',
+  );
+}
+
+function compare(findings: Findings, zxid: bigint, one: Applied, other: Applied): void {
+  if (one.op === other.op && one.digest === other.digest) return;
+  const anomaly = { entries: [], nodes: [one.node, other.node], zxid: formatHex(zxid) };
+  const servers = `server ${one.node} and server ${other.node}`;
+  if (one.op !== other.op) {
+    findings.add({
+      ...anomaly,
+      kind: 'applied-divergence',
+      message: `split brain: zxid ${formatHex(zxid)} is ${one.op} and ${other.op} on ${servers}`,
+    });
+  } else if (one.digest !== other.digest && one.digest !== '' && other.digest !== '') {
+    findings.add({
+      ...anomaly,
+      kind: 'digest-mismatch',
+      message:
+        `after ${one.op} zxid ${formatHex(zxid)} the trees of ${servers} differ: ` +
+        `digests ${one.digest} and ${other.digest}`,
+    });
+  }
+}
+
+/** Each incarnation applies growing zxids, and skips no transaction that another server applied. */
+function judgeOrder(
+  findings: Findings,
+  events: ServerEvidence['events'],
+  all: readonly bigint[],
+): void {
+  const place = new Map(all.map((zxid, index) => [zxid, index]));
+  for (const [node, sequence] of events) {
+    let incarnation = -1;
+    let base: bigint | undefined;
+    for (const event of sequence) {
+      if (event.incarnation !== incarnation) base = undefined;
+      incarnation = event.incarnation;
+      const zxid = event.act === 'TxnApplied' ? hexOf(event.args.zxid) : undefined;
+      if (zxid !== undefined && base !== undefined) {
+        const index = place.get(zxid);
+        judgeStep(findings, node, base, zxid, index === undefined ? undefined : all[index - 1]);
+      }
+      base = zxid ?? hexOf(event.post.lastApplied) ?? base;
+    }
+  }
+}
+
+function judgeStep(
+  findings: Findings,
+  node: number,
+  base: bigint,
+  zxid: bigint,
+  before: bigint | undefined,
+): void {
+  if (zxid > base && (before === undefined || before <= base)) return;
+  const anomaly = { entries: [], nodes: [node], zxid: formatHex(zxid) };
+  if (zxid <= base) {
+    findings.add({
+      ...anomaly,
+      kind: 'applied-out-of-order',
+      message: `server ${node} applied zxid ${formatHex(zxid)} when it was at ${formatHex(base)}`,
+    });
+  } else if (before !== undefined && before > base) {
+    findings.add({
+      ...anomaly,
+      kind: 'applied-with-gap',
+      message:
+        `server ${node} went from ${formatHex(base)} to zxid ${formatHex(zxid)} without ` +
+        `${formatHex(before)}, which another server applied`,
+    });
+  }
+}

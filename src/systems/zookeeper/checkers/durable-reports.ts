@@ -1,0 +1,82 @@
+/** Compares what servers report as durable with what a loss of power at that moment would have left on their disks. */
+import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import { Findings, formatTime } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { hexOf } from '../contract/hex.ts';
+import type { DurableState } from '../facts/durable-state.ts';
+import type { ServerEvidence } from '../facts/server-evidence.ts';
+
+/** Nothing to look at where the disks were not read during the run. */
+export function checkDurableReports({ events }: ServerEvidence): readonly CheckResult[] {
+  const findings = new Findings();
+  /** The last transaction of the synchronization that a server is in, or was in last. */
+  const synced = new Map<number, string>();
+  for (const event of [...events.values()].flat()) {
+    const { durable, node, time = 0 } = event;
+    if (event.act === 'SyncReceived') synced.set(node, event.args.zxid);
+    else if (event.act === 'ElectionStarted') synced.delete(node);
+    if (durable === undefined) continue;
+    findings.looked++;
+    const missing = missingIn(event, durable, synced.get(node));
+    if (missing === undefined) continue;
+    findings.add({
+      kind: 'reported-before-durable',
+      message:
+        `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
+        `power would have left ${missing.left}`,
+      entries: [],
+      time,
+      nodes: [node],
+    });
+  }
+  if (findings.looked === 0) return [];
+  return [findings.result('durable-reports', 'reports', 'All that was reported was durable')];
+}
+
+interface Missing {
+  /** Continues `server 1 …`. */
+  readonly did: string;
+  readonly reported: string;
+  readonly left: string;
+}
+
+function missingIn(
+  event: ProtocolEvent,
+  durable: DurableState,
+  synced: string | undefined,
+): Missing | undefined {
+  switch (event.act) {
+    case 'TxnFlushed':
+      return missingTxn('took a transaction as flushed', event.args.zxid, durable);
+    case 'Recovered':
+    case 'Retained':
+      return missingTxn('began an election', event.args.lastZxid, durable);
+    case 'AcceptedEpochSaved':
+      return missingEpoch('accepted', event.args.epoch, durable.acceptedEpoch);
+    case 'CurrentEpochSaved':
+      // With the new epoch this server wins elections. So it must have the history that belongs to it.
+      return (
+        missingEpoch('current', event.args.epoch, durable.currentEpoch) ??
+        (synced === undefined
+          ? undefined
+          : missingTxn(`saved current epoch ${event.args.epoch}`, synced, durable))
+      );
+    default:
+      return undefined;
+  }
+}
+
+function missingTxn(did: string, zxid: string, durable: DurableState): Missing | undefined {
+  const last = hexOf(durable.lastZxid) ?? -1n;
+  if (last >= (hexOf(zxid) ?? 0n)) return undefined;
+  // Without any transaction or snapshot it is −1.
+  const hasNone = last < 0n || last === 0xffffffffffffffffn;
+  const left = hasNone ? 'neither a log nor a snapshot' : `nothing after ${durable.lastZxid}`;
+  return { did, reported: `transaction ${zxid}`, left };
+}
+
+function missingEpoch(name: string, epoch: number, left: number): Missing | undefined {
+  if (left >= epoch) return undefined;
+  const did = `took ${name} epoch ${epoch} as saved`;
+  return { did, reported: 'it', left: `${name} epoch ${left}` };
+}

@@ -1,0 +1,67 @@
+/**
+ * Names the bugs of Apache ZooKeeper that its developers know, where a run shows one. Source of the versions: the release notes
+ * of 3.9.2 and 3.9.3.
+ */
+import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import type { Evidence } from '../facts/evidence.ts';
+
+/** By the class and the method that throws. */
+const byFrame: Readonly<Record<string, string>> = {
+  'Learner.syncWithLeader': ' (ZOOKEEPER-4394, mended in 3.9.3)',
+  'SendAckRequestProcessor.flush': ' (ZOOKEEPER-4409, mended in 3.9.3)',
+};
+/** It acknowledged a new leader before the transactions of its synchronization were on disk. */
+const LOST_BY_CRASH = ' (ZOOKEEPER-4646, mended in 3.9.2)';
+/** Its role ended while transactions waited for the disk, and it went on without them. */
+const LOST_BY_ROLE = ' (ZOOKEEPER-4712, mended in 3.9.3)';
+/** It took the acknowledgement of a proposal for that of NEWLEADER. */
+const EARLY_ACK = ' (ZOOKEEPER-4685)';
+
+/** What clients see of Apache's servers. Source of the versions: `test/conformance` and the release notes. */
+const byBehaviour = {
+  'exists without permission': ' (ZOOKEEPER-2590, mended in 3.8.4)',
+  'several kinds of watches on a node': ' (ZOOKEEPER-4466, mended in 3.9.0)',
+} as const;
+
+/** The end of a sentence about it. Empty if the run tested only our own servers. */
+export function knownInApache(behaviour: keyof typeof byBehaviour, { plan }: Evidence): string {
+  const { system = 'umpire' } = plan;
+  return system === 'umpire' ? '' : byBehaviour[behaviour];
+}
+
+/** The end of a sentence about an exception. */
+export function knownByFrame(frame: string): string {
+  return byFrame[frame] ?? '';
+}
+
+/** `result`: of `wire-conformance`, which stops at the first message that the model does not explain. */
+export function namingKnownBug(result: CheckResult, evidence: Evidence): CheckResult {
+  const [anomaly, ...others] = result.anomalies;
+  const [node = 0] = anomaly?.nodes ?? [];
+  if (anomaly === undefined || evidence.exceptions?.has(node) !== true) return result;
+  const message = anomaly.message + knownByMessage(node, anomaly, evidence);
+  return { ...result, summary: message, anomalies: [{ ...anomaly, message }, ...others] };
+}
+
+function knownByMessage(node: number, anomaly: Anomaly, evidence: Evidence): string {
+  if (anomaly.message.includes('came back with nothing after')) {
+    return knownLoss(node, anomaly, evidence);
+  }
+  return anomaly.message.includes('does not send UPTODATE now') ? EARLY_ACK : '';
+}
+
+function knownLoss(node: number, { time = 0 }: Anomaly, { faults = [], wires }: Evidence): string {
+  const lastAck = (wires?.events ?? []).findLast(
+    (event) => event.message === 'ACK' && event.from === node && (event.time ?? 0) < time,
+  );
+  const wasKilled = faults.some(({ kind, nodes, applied = 0 }) => {
+    const isBetween = applied > (lastAck?.time ?? 0) && applied < time;
+    return kind.startsWith('kill') && nodes.includes(node) && isBetween;
+  });
+  if (wasKilled) return LOST_BY_CRASH;
+  // Counter 0 acknowledges a new leader, and with it all transactions of the synchronization.
+  const isNewLeaders = lastAck?.message === 'ACK' && lastAck.zxid.endsWith('00000000');
+  return isNewLeaders
+    ? `${LOST_BY_ROLE}; it had acknowledged its leader too early${LOST_BY_CRASH}`
+    : LOST_BY_ROLE;
+}

@@ -1,0 +1,217 @@
+/**
+ * Checks that at most one leader is established per epoch. The evidence is the servers' events, the clients'
+ * replies (no two writes have the same zxid), and the epochs on the disks.
+ */
+
+import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
+import { formatHex } from '../../../base/zxid.ts';
+import {
+  clientOf,
+  Findings,
+  formatTime,
+  serversOf,
+  whenAndWhere,
+} from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { hexOf } from '../contract/hex.ts';
+import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
+import { quorumsOf } from '../facts/quorums.ts';
+import { knownServers, type ServerEvidence } from '../facts/server-evidence.ts';
+
+export function checkLeaders(evidence: ServerEvidence): CheckResult {
+  const findings = new Findings();
+  const all = establishments(evidence);
+  findings.looked = all.length;
+  const lacking = new Set(all.filter(({ rule, voters }) => !isQuorum(rule, voters)));
+  const reported = new Set<Establishment>();
+  for (const [index, one] of all.entries()) {
+    for (const other of all.slice(index + 1)) {
+      const problem = conflict(one, other);
+      if (problem === undefined) continue;
+      const pair = [one, other];
+      // The split brain includes these steps, and says more than each of them.
+      const causes = pair.filter((leader) => lacking.has(leader));
+      for (const leader of causes) reported.add(leader);
+      const causeTime = Math.min(...causes.map(({ time }) => time ?? Infinity));
+      const cause = Number.isFinite(causeTime) ? { causeTime } : {};
+      const nodes = pair.map(({ node }) => node);
+      findings.add({ ...problem, ...since(one, other), ...cause, entries: [], nodes });
+    }
+  }
+  for (const one of lacking) {
+    if (!reported.has(one)) findings.add(withoutQuorum(one, evidence));
+  }
+  return findings.result(
+    'one-leader-per-epoch',
+    'established leaders',
+    'Each epoch had at most one established leader, made by a quorum',
+  );
+}
+
+interface Establishment {
+  readonly node: number;
+  readonly epoch: number;
+  /** Milliseconds of the server's own clock. */
+  readonly now: number;
+  /** Nanoseconds since the run began. */
+  readonly time: number | undefined;
+  readonly voters: ReadonlySet<number>;
+  readonly lastLogged: bigint;
+  /** The members at the end of its history. */
+  readonly rule: QuorumRule;
+}
+
+function establishments(evidence: ServerEvidence): Establishment[] {
+  const found: Establishment[] = [];
+  const quorums = quorumsOf(evidence);
+  for (const [node, sequence] of evidence.events) {
+    for (const event of sequence) {
+      if (event.act !== 'LeaderEstablished') continue;
+      const { epoch, quorum } = event.args;
+      const lastLogged = hexOf(event.post.lastLogged) ?? 0n;
+      const { now, time } = event;
+      found.push({
+        node,
+        epoch,
+        now,
+        time,
+        voters: knownServers(quorum, evidence),
+        lastLogged,
+        rule: quorums.at(lastLogged),
+      });
+    }
+  }
+  return found;
+}
+
+/** The time from which all of these leaders were established. */
+function since(...leaders: readonly Establishment[]): { readonly time?: number } {
+  const time = Math.max(...leaders.map((leader) => leader.time ?? Number.NaN));
+  return Number.isNaN(time) ? {} : { time };
+}
+
+/** A leader with less than a quorum is a split brain as soon as another leader continues without it. */
+function withoutQuorum(one: Establishment, evidence: ServerEvidence) {
+  const { node, epoch, voters, lastLogged } = one;
+  const established =
+    `server ${node} was established as leader of epoch ${epoch} by ${serversOf(voters)} only, which ` +
+    `is not a quorum of ${describeRule(one.rule)}`;
+  const unknown = commitUnknownTo(one, evidence);
+  if (unknown === undefined) {
+    const kind = 'leader-without-quorum';
+    return { kind, message: established, ...since(one), entries: [], nodes: [node] };
+  }
+  return {
+    kind: 'split-brain',
+    message:
+      `split brain: ${established}, while server ${unknown.node} as leader of epoch ` +
+      `${unknown.zxid >> 32n} committed up to zxid ${formatHex(unknown.zxid)}, of which server ` +
+      `${node} had nothing after ${formatHex(lastLogged)}`,
+    ...since(one),
+    entries: [],
+    nodes: [node, unknown.node],
+    zxid: formatHex(unknown.zxid),
+  };
+}
+
+/**
+ * The last commit of an earlier epoch that another server made and that this leader did not have at its
+ * start.
+ */
+function commitUnknownTo(
+  leader: Establishment,
+  { events }: ServerEvidence,
+): { readonly node: number; readonly zxid: bigint } | undefined {
+  let unknown: { readonly node: number; readonly zxid: bigint } | undefined;
+  for (const [node, sequence] of events) {
+    if (node === leader.node) continue;
+    for (const event of sequence) {
+      if (event.act !== 'ProposalCommitted') continue;
+      const zxid = hexOf(event.args.zxid) ?? 0n;
+      if (zxid >> 32n >= BigInt(leader.epoch) || zxid <= leader.lastLogged) continue;
+      if (unknown === undefined || zxid > unknown.zxid) unknown = { node, zxid };
+    }
+  }
+  return unknown;
+}
+
+/**
+ * True for two leaders of one epoch, or two whose quorums share no server: the second could not learn of the
+ * first.
+ */
+function conflict(
+  one: Establishment,
+  other: Establishment,
+): { readonly kind: string; readonly message: string } | undefined {
+  if (one.epoch === other.epoch) {
+    return { kind: 'two-leaders', message: twoLeaders(one, other) };
+  }
+  // The later leader has the change of the members that lies between them, so it has learned of the earlier one.
+  const [earlier, later] = one.epoch < other.epoch ? [one, other] : [other, one];
+  if (earlier.rule !== later.rule && later.lastLogged > earlier.lastLogged) return undefined;
+  if ([...one.voters].some((sid) => other.voters.has(sid))) return undefined;
+  const led = ({ node, epoch, voters }: Establishment): string =>
+    `server ${node} led epoch ${epoch} by ${serversOf(voters)}`;
+  return {
+    kind: 'split-brain',
+    message: `split brain: ${led(one)}, ${led(other)}, and the two have no server in common`,
+  };
+}
+
+function twoLeaders(one: Establishment, other: Establishment): string {
+  const { epoch } = one;
+  const at = ({ node, now }: Establishment): string =>
+    `server ${node} (at ${formatTime(now * 1e6)} of its own clock)`;
+  if (one.node === other.node) {
+    return `epoch ${epoch} was led twice: by ${at(one)} and again by ${at(other)}`;
+  }
+  return `split brain: ${at(one)} and ${at(other)} were both established as leader of epoch ${epoch}`;
+}
+
+/** The check from outside: the zxids that clients received, and the epochs on the disks. */
+export function checkEpochs(evidence: ServerEvidence): CheckResult {
+  const findings = new Findings();
+  const first = new Map<bigint, AcknowledgedWrite>();
+  for (const write of acknowledgedWrites(evidence.history)) {
+    findings.looked++;
+    const known = first.get(write.zxid);
+    first.set(write.zxid, known ?? write);
+    if (known !== undefined) findings.add(sharedZxid(known, write));
+  }
+  for (const [node, disk] of evidence.disks) {
+    const { acceptedEpoch, currentEpoch, lastZxid } = disk;
+    if (currentEpoch === undefined) continue;
+    findings.looked++;
+    if (acceptedEpoch !== undefined && currentEpoch > acceptedEpoch) {
+      findings.add({
+        kind: 'epoch-order',
+        message: `server ${node} is in epoch ${currentEpoch} but accepted only ${acceptedEpoch}`,
+        entries: [],
+        nodes: [node],
+      });
+    }
+    // This is allowed for the moment between writing a leader's snapshot and writing its epoch.
+    if (Number(lastZxid >> 32n) > currentEpoch) findings.count('disks ahead of their epoch');
+  }
+  return findings.result(
+    'one-transaction-per-zxid',
+    'acknowledged zxids and epochs',
+    'No two writes were acknowledged under one zxid, and epochs on disk are in order',
+  );
+}
+
+function sharedZxid(one: AcknowledgedWrite, other: AcknowledgedWrite) {
+  const describe = ({ op, path, entry }: AcknowledgedWrite): string =>
+    `${[op, path].filter(Boolean).join(' ')} (${clientOf(entry)}, ${whenAndWhere(entry)})`;
+  const nodes = [one.entry.node, other.entry.node].filter((node) => node !== undefined);
+  return {
+    kind: 'zxid-acknowledged-twice',
+    message:
+      `split brain: zxid ${formatHex(one.zxid)} was acknowledged for ${describe(one)} and for ` +
+      `${describe(other)}`,
+    entries: [one.entry.index, other.entry.index],
+    time: other.entry.time,
+    nodes,
+    zxid: formatHex(one.zxid),
+  };
+}

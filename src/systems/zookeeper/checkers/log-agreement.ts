@@ -1,0 +1,183 @@
+/**
+ * The logs of all servers are beginnings of one sequence of transactions. Only tails that were never committed may
+ * differ.
+ *
+ *  - One zxid belongs to one transaction, on all servers and at all times. This also holds for uncommitted tails,
+ *    because no two leaders share an epoch.
+ *  - Zxids grow within a log. Within an epoch their counters have no gaps, except where a snapshot of the leader
+ *    replaced transactions that the server had missed.
+ *  - Log matching: a server that accepts (e,n) has followed the leader of e, so it has everything that the leader had
+ *    before. So two logs that both contain a transaction agree on everything before it.
+ *  - If a client saw a transaction acknowledged, or a server applied it, every log that continues after it must
+ *    contain it.
+ *
+ * Recovery does not read a log below its newest snapshot. That part may still contain a tail that the snapshot
+ * replaced. So the check counts only transactions there that are known to be committed.
+ */
+
+import { formatHex } from '../../../base/zxid.ts';
+import { Findings } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { hexOf } from '../contract/hex.ts';
+import { acknowledgedWrites } from '../facts/acknowledged.ts';
+import { standingApplications } from '../facts/applied.ts';
+import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
+import type { LoggedTxn } from '../facts/server-disk.ts';
+import type { ServerEvidence } from '../facts/server-evidence.ts';
+
+export function checkLogAgreement(evidence: ServerEvidence): CheckResult {
+  const findings = new Findings();
+  const disks = indexDisks(evidence.disks).filter((disk) => !disk.isUnreadable);
+  for (const disk of disks) {
+    findings.looked += disk.disk.log.length;
+    const hasEvents = (evidence.events.get(disk.node)?.length ?? 0) > 0;
+    judgeOrder(findings, disk, hasEvents ? 'ours' : 'foreign');
+  }
+  judgeFingerprints(findings, disks);
+  const committed = committedZxids(evidence);
+  for (const [index, one] of disks.entries()) {
+    for (const other of disks.slice(index + 1)) judgePair(findings, one, other, committed);
+  }
+  for (const disk of disks) judgeCommitted(findings, disk, committed);
+  return findings.result(
+    'log-agreement',
+    'log entries',
+    disks.length === 1
+      ? 'The only log that was read is in order'
+      : 'The logs of all servers agree entry by entry',
+  );
+}
+
+const describeTxn = ({ op, paths, zxid }: LoggedTxn): string =>
+  `${[op, ...paths.slice(0, 3)].join(' ')} zxid ${formatHex(zxid)}`;
+
+const epochOf = (zxid: bigint): bigint => zxid >> 32n;
+
+/**
+ * Checks the order of a log. When Apache's followers meet a leader again, they keep their memory. They log
+ * again the transactions that they had logged but not applied. Recovery skips the duplicates. Our servers
+ * read back their log instead, so they never do this.
+ */
+function judgeOrder(findings: Findings, { node, disk }: DiskIndex, kind: 'ours' | 'foreign'): void {
+  let before: LoggedTxn | undefined;
+  const fingerprints = new Map<bigint, string>();
+  for (const txn of disk.log) {
+    const { zxid, fingerprint } = txn;
+    if (kind === 'foreign' && fingerprints.get(zxid) === fingerprint) {
+      findings.count('entries that stand in a log twice');
+      continue;
+    }
+    fingerprints.set(zxid, fingerprint);
+    const anomaly = { entries: [], nodes: [node], zxid: formatHex(zxid) };
+    if (before !== undefined && zxid <= before.zxid) {
+      findings.add({
+        ...anomaly,
+        kind: 'log-order',
+        message: `in the log of server ${node}, ${describeTxn(txn)} stands after ${describeTxn(before)}`,
+      });
+    }
+    // Recovery starts from the entry before, or from the snapshot if that is newer.
+    const from =
+      before === undefined || before.zxid < disk.snapshotZxid ? disk.snapshotZxid : before.zxid;
+    const next = epochOf(from) === epochOf(zxid) ? from + 1n : (epochOf(zxid) << 32n) + 1n;
+    // Recovery does not read the log below the snapshot, so a gap there does not matter.
+    if (zxid > from && zxid > next) {
+      findings.add({
+        ...anomaly,
+        kind: 'log-hole',
+        message:
+          `in the log of server ${node}, ${describeTxn(txn)} follows zxid ${formatHex(from)}: ` +
+          `${formatHex(next)} is missing`,
+      });
+    }
+    before = txn;
+  }
+}
+
+function judgeFingerprints(findings: Findings, disks: readonly DiskIndex[]): void {
+  const first = new Map<bigint, { readonly node: number; readonly txn: LoggedTxn }>();
+  for (const { node, disk } of disks) {
+    for (const txn of disk.log) {
+      const known = first.get(txn.zxid);
+      if (known === undefined) {
+        first.set(txn.zxid, { node, txn });
+      } else if (known.txn.fingerprint !== txn.fingerprint) {
+        findings.add({
+          kind: 'divergent-log',
+          message:
+            `split brain: zxid ${formatHex(txn.zxid)} is ${describeTxn(known.txn)} in the log of ` +
+            `server ${known.node} and another ${describeTxn(txn)} in the log of server ${node}`,
+          entries: [],
+          nodes: [known.node, node],
+          zxid: formatHex(txn.zxid),
+        });
+      }
+    }
+  }
+}
+
+/** Known to be committed: a client saw it acknowledged, or a server applied it. */
+function committedZxids({ history, events }: ServerEvidence): ReadonlySet<bigint> {
+  const committed = new Set(acknowledgedWrites(history).map(({ zxid }) => zxid));
+  for (const sequence of events.values()) {
+    for (const { args } of standingApplications(sequence)) {
+      const zxid = hexOf(args.zxid);
+      if (zxid !== undefined) committed.add(zxid);
+    }
+  }
+  return committed;
+}
+
+/** Log matching below the last transaction that both logs hold. */
+function judgePair(
+  findings: Findings,
+  one: DiskIndex,
+  other: DiskIndex,
+  committed: ReadonlySet<bigint>,
+): void {
+  let common = -1n;
+  for (const { zxid } of one.disk.log) {
+    if (zxid > common && other.logged(zxid) !== undefined) common = zxid;
+  }
+  for (const [having, lacking] of [
+    [one, other],
+    [other, one],
+  ] as const) {
+    for (const txn of having.disk.log) {
+      const { zxid } = txn;
+      const isReal = zxid > having.disk.snapshotZxid || committed.has(zxid);
+      if (!isReal || zxid >= common || zxid <= lacking.disk.snapshotZxid) continue;
+      if (lacking.logged(zxid) !== undefined) continue;
+      findings.add({
+        kind: 'log-prefix-mismatch',
+        message:
+          `${describeTxn(txn)} is in the log of server ${having.node} but not in that of server ` +
+          `${lacking.node}, though both go on together at ${formatHex(common)}`,
+        entries: [],
+        nodes: [having.node, lacking.node],
+        zxid: formatHex(zxid),
+      });
+    }
+  }
+}
+
+function judgeCommitted(
+  findings: Findings,
+  index: DiskIndex,
+  committed: ReadonlySet<bigint>,
+): void {
+  const { node, disk } = index;
+  for (const zxid of committed) {
+    if (zxid <= disk.snapshotZxid || zxid > disk.lastZxid) continue;
+    if (index.logged(zxid) !== undefined) continue;
+    findings.add({
+      kind: 'committed-transaction-missing',
+      message:
+        `the committed zxid ${formatHex(zxid)} is missing on server ${node}, ` +
+        `whose log goes on to ${formatHex(disk.lastZxid)}`,
+      entries: [],
+      nodes: [node],
+      zxid: formatHex(zxid),
+    });
+  }
+}

@@ -1,0 +1,79 @@
+/** The data that the checkers of a ZooKeeper run may use. */
+import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import type { Evidence as AnyEvidence } from '../../../harness/evidence.ts';
+import type { JournalRecord } from '../contract/journal/journal.ts';
+import type { TapRecording } from '../nodes/wire-tap/tap-event.ts';
+import type { DurableState } from './durable-state.ts';
+import type { ServerDisk } from './server-disk.ts';
+
+declare module '../../../checker/history.ts' {
+  interface HistoryEntry {
+    /** Hex. */
+    readonly session?: string;
+    /** Hex; zxid in the reply header. */
+    readonly zxid?: string;
+  }
+}
+
+declare module '../../../checker/verdict.ts' {
+  interface Anomaly {
+    readonly path?: string;
+    readonly zxid?: string;
+  }
+}
+
+/** See the type of the same name in `src/harness/evidence.ts`. */
+export type TimedEvent = ProtocolEvent & {
+  readonly time?: number;
+  readonly durable?: DurableState;
+};
+
+/** The evidence of a run of ZooKeeper, with the journal of its sessions and the disks of its servers. */
+export interface Evidence extends AnyEvidence {
+  readonly sessions?: readonly JournalRecord[];
+  readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
+  readonly wires?: TapRecording;
+  /** Evidence from outside the servers: the files on each server's disk after the run. */
+  readonly disks: ReadonlyMap<number, ServerDisk>;
+  /** Of each of Apache's servers; absent where there are none. */
+  readonly exceptions?: ReadonlyMap<number, readonly ServerException[]>;
+  /** The lines of the logs and audit files of real servers that are set up as in production; absent elsewhere. */
+  readonly reports?: readonly ServerReport[];
+  /** Of the same servers. Empty for a run of an earlier version. */
+  readonly setups?: readonly ServerSetup[];
+}
+
+/** The `zoo.cfg` of a server, and the logs and snapshots that it has left. */
+export interface ServerSetup {
+  readonly node: number;
+  readonly settings: ReadonlyMap<string, string>;
+  /** The further lines, which the server cannot use, each as `key (line 7)`. */
+  readonly ignored: readonly string[];
+  readonly stored: readonly StoredFile[];
+}
+
+export interface StoredFile {
+  /** Below the data directory. */
+  readonly path: string;
+  /** The parent of its `version-2`, as `zoo.cfg` would name it. */
+  readonly directory: string;
+  readonly kind: 'log' | 'snapshot';
+  readonly zxid: bigint;
+  readonly sizeBytes: number;
+  /** Both its name and its first bytes are those of gzip. */
+  readonly isCompressed: boolean;
+}
+
+export interface ServerReport {
+  readonly node: number;
+  /** `audit` for a line of the audit file. */
+  readonly message: string;
+  readonly fields: Readonly<Record<string, unknown>>;
+}
+
+export interface ServerException {
+  /** Without its package. */
+  readonly name: string;
+  /** The class and the method of ZooKeeper where it was thrown. */
+  readonly frame: string;
+}

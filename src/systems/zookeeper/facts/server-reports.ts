@@ -1,0 +1,36 @@
+/** The logs and audit files of real servers, which are all that servers without a trace file report. */
+import type { ServerFiles } from '../../../harness/world/world.ts';
+import type { ServerReport } from './evidence.ts';
+
+const AUDIT_LINE = /^\S+ \S+ (?:INFO|ERROR) audit\.Slf4jAuditLogger: (.*)$/;
+
+export function readReports(files: ReadonlyMap<number, ServerFiles>): ServerReport[] {
+  return [...files].flatMap(([node, own]) => {
+    const linesOf = (name: string): string[] => new TextDecoder().decode(own.get(name)).split('\n');
+    const logged = linesOf('server.log').flatMap(logFields);
+    const audited = linesOf('zookeeper_audit.log').flatMap(auditFields);
+    return [
+      ...logged.map(({ msg, ...fields }) => ({ node, message: `${msg}`, fields })),
+      ...audited.map((fields) => ({ node, message: 'audit', fields })),
+    ];
+  });
+}
+
+/** Empty for a line of a crash dump or of an error at the start. The exit of that server is reported by itself. */
+function logFields(line: string): ServerReport['fields'][] {
+  try {
+    return line.startsWith('{') ? [JSON.parse(line)] : [];
+  } catch {
+    return [];
+  }
+}
+
+/** Empty for a line that a loss of power has torn. */
+function auditFields(line: string): ServerReport['fields'][] {
+  const pairs = AUDIT_LINE.exec(line)?.[1]?.split('\t');
+  if (pairs === undefined) return [];
+  // The runtime adds its own user to the lines in which the core names none.
+  const isOfClient = pairs.some((pair) => pair.startsWith('ip='));
+  const ofCore = pairs.filter((pair) => isOfClient || !pair.startsWith('user='));
+  return [Object.fromEntries(ofCore.map((pair) => pair.split(/=(.*)/, 2)))];
+}

@@ -1,0 +1,193 @@
+/** ZooKeeper's servers on this host: as processes, in network namespaces, and in containers. */
+
+import { messageOf } from '../../../base/thrown.ts';
+import type { SourcePatch } from '../../../build/bundle.ts';
+import { commandLine } from '../../../build/installation.ts';
+import { HarnessError } from '../../../harness/harness-error.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
+import { bundleOnce } from '../../../harness/runner/bundles.ts';
+import type { RealWorldName, WorldPlan } from '../../../harness/runner/testbed.ts';
+import { allEnded } from '../../../harness/world/container/all-ended.ts';
+import type { ContainerHost } from '../../../harness/world/container/container-world.ts';
+import type { Engine as DockerEngine } from '../../../harness/world/container/docker.ts';
+import type { DockerHost } from '../../../harness/world/container/docker-host.ts';
+import type { ServerImage } from '../../../harness/world/container/server-container.ts';
+import { diskProgram } from '../../../harness/world/fuse/mounted-disk.ts';
+import type { World } from '../../../harness/world/world.ts';
+import type { ZooKeeperEngine } from '../engine.ts';
+import { findApache } from '../nodes/apache.ts';
+import { isProduction } from '../nodes/cluster.ts';
+import {
+  inProduction,
+  productionProgram,
+  publishedPorts,
+  UNTRACED,
+} from '../nodes/production-setup.ts';
+import { RUNTIME } from '../source-folders.ts';
+import {
+  APACHE_CLOCK_MISSING,
+  isApache,
+  type SystemName,
+  serversOf,
+  zookeeper,
+} from '../system.ts';
+import { patchesOf, zooEntries } from '../zoo.ts';
+import type { Images } from './image.ts';
+
+const WATCHDOG = 'src/harness/world/container/watchdog-main.ts';
+
+type Say = (text: string) => void;
+
+/** A file that workers or `node` run. It may contain bugs of the zoo, other than those of the server's runtime. */
+export function programFile(
+  name: string,
+  entryPoint: string,
+  zoo: readonly string[] = [],
+): Promise<string> {
+  return bundleWith(name, entryPoint, zoo, [RUNTIME]);
+}
+
+function serverFile(zoo: readonly string[]): Promise<string> {
+  return bundleWith('server', 'src/server/main.ts', zoo, ['src/client/', 'workloads/']);
+}
+
+/** Leaves out patches of the `foreign` folders, because the bundler refuses a patch whose file is not in the bundle. */
+function bundleWith(
+  name: string,
+  entryPoint: string,
+  zoo: readonly string[],
+  foreign: readonly string[],
+): Promise<string> {
+  const patchesFor = (ids: readonly string[]): SourcePatch[] =>
+    patchesOf(zooEntries(ids)).filter(
+      ({ file }) => !foreign.some((folder) => file.startsWith(folder)),
+    );
+  const bugs = zoo.filter((id) => patchesFor([id]).length > 0);
+  return bundleOnce({ name, entryPoint, bugs, patches: () => patchesFor(bugs) });
+}
+
+interface UnderTest {
+  readonly system: SystemName;
+  readonly zoo: readonly string[];
+  /** Where Apache's servers are; default: Debian's package. */
+  readonly jars?: string | undefined;
+}
+
+export async function makeRealWorld(
+  name: RealWorldName,
+  engine: ZooKeeperEngine,
+  plan: WorldPlan,
+  say: Say,
+): Promise<World> {
+  const { cluster, seed, zoo = [], systemFolder: jars } = plan;
+  const system = serversOf(plan);
+  const tested = { zoo, system, jars };
+  const options = { cluster, seed, diskProgram: diskProgram() };
+  if (name === 'container') {
+    return engine.makeContainerWorld({
+      ...options,
+      host: await containerHost(tested, cluster, say),
+    });
+  }
+  const make = name === 'process' ? engine.makeProcessWorld : engine.makeNamespaceWorld;
+  const servers = { system, serverFile: await serverFile(zoo) };
+  return make(
+    options,
+    system === 'umpire' ? servers : { ...servers, apache: findApache(jars).command },
+  );
+}
+
+/** Why processes are the better world here; undefined if containers can have all their faults. Never rejects. */
+export async function whyNoContainers(say: Say): Promise<string | undefined> {
+  try {
+    const { missing } = (await openEngineOnce(say)).host;
+    return missing.get('cut') ?? missing.get('pause');
+  } catch (error) {
+    return (error instanceof HarnessError ? error.why : undefined) ?? messageOf(error);
+  }
+}
+
+interface OpenEngine {
+  readonly engine: DockerEngine;
+  readonly images: Images;
+  /** Runs this project's server without bugs. */
+  readonly host: DockerHost;
+}
+
+let opening: Promise<OpenEngine> | undefined;
+/** By the folder of their jars. */
+const apacheImages = new Map<string | undefined, Promise<ServerImage>>();
+
+/** The engine, the images and the possible faults are looked up once for the whole process. */
+export function openEngineOnce(say: Say): Promise<OpenEngine> {
+  opening ??= openEngine(say);
+  return opening;
+}
+
+/** Loads Docker's packages only when they are needed. */
+async function openEngine(say: Say): Promise<OpenEngine> {
+  const { findEngine } = await import('../../../harness/world/container/docker.ts');
+  const found = await findEngine();
+  const refusal = (code: string, remedy: string, why: string): HarnessError =>
+    new HarnessError(
+      code,
+      'Servers cannot run in containers here.',
+      `${remedy}, or use --world process. See: ${commandLine('doctor')}`,
+      why,
+    );
+  if (typeof found === 'string')
+    throw refusal('no-docker-engine', 'Install or start Docker', found);
+  try {
+    return await openDockerHost(found, say);
+  } catch (error) {
+    if (error instanceof HarnessError) throw error;
+    const why = `the engine at ${found.host} fails: ${messageOf(error).trim()}`;
+    throw refusal('engine-fails', 'Repair the engine', why);
+  }
+}
+
+export async function openDockerHost(engine: DockerEngine, say: Say): Promise<OpenEngine> {
+  const { prepareImages, umpireServer } = await import('./image.ts');
+  const [images, watchdogFile, { DockerHost }] = await allEnded([
+    prepareImages(engine, { say }),
+    programFile('watchdog', WATCHDOG),
+    import('../../../harness/world/container/docker-host.ts'),
+  ]);
+  const host = await DockerHost.open({
+    engine,
+    system: zookeeper,
+    toolsImage: images.tools,
+    serverOf: () => umpireServer(images.server),
+    watchdogFile,
+  });
+  return { engine, images, host };
+}
+
+async function containerHost(
+  { zoo, system, jars }: UnderTest,
+  cluster: ClusterSpec,
+  say: Say,
+): Promise<ContainerHost> {
+  const { engine, images, host } = await openEngineOnce(say);
+  const { umpireServer } = await import('./image.ts');
+  // A bug of the zoo has a bundle of its own, which replaces the image's bundle.
+  const own = umpireServer(images.server, zoo.length === 0 ? undefined : await serverFile(zoo));
+  if (system === 'umpire' && isProduction(cluster)) {
+    const server = { ...own, program: productionProgram(own.program), isTraced: false };
+    return host.withServers({
+      system: inProduction(zookeeper),
+      serverOf: () => server,
+      clockMissing: UNTRACED,
+      morePorts: publishedPorts,
+    });
+  }
+  if (system === 'umpire') return host.withServers({ serverOf: () => own });
+  const { prepareApacheImage } = await import('./image-apache.ts');
+  const preparing = apacheImages.get(jars) ?? prepareApacheImage(engine.docker, say, jars);
+  apacheImages.set(jars, preparing);
+  const apache = await preparing;
+  return host.withServers({
+    serverOf: (sid) => (isApache(system, sid) ? apache : own),
+    clockMissing: APACHE_CLOCK_MISSING,
+  });
+}

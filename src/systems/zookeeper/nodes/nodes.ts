@@ -1,0 +1,89 @@
+/**
+ * How ZooKeeper's servers and clients run and what they say, without the checks: enough to simulate an ensemble, also in
+ * a browser.
+ */
+
+import { ClientCore } from '../../../client/core/client-core.ts';
+import { ZkError } from '../../../client/core/program.ts';
+import { zk } from '../../../client/core/zk.ts';
+import type { AnsweringSystem } from '../../../harness/system.ts';
+import type { Mode } from '../../../harness/world/world.ts';
+import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
+import {
+  CHROOT,
+  drawEnsemble,
+  drawSettings,
+  roleOf,
+  SUPER_PASSWORD,
+  simulatedConfig,
+} from './cluster.ts';
+import { damageRules } from './damage-rules.ts';
+import { makeUmpireServer } from './umpire.ts';
+import { decodeZooKeeper } from './wire-tap/decode.ts';
+
+/**
+ * A protocol version that no peer uses. V1 is -65536 and V2 is -65535; other values are a sid in the oldest
+ * format.
+ */
+const unknownVersion = new Uint8Array(8).fill(0xff);
+
+export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goals'> = {
+  name: 'zookeeper',
+  ports: { client: 2181, quorum: 2888, election: 3888 },
+  cluster: drawEnsemble,
+  settings: drawSettings,
+  configure: simulatedConfig,
+  damageRules,
+  makeServer: makeUmpireServer,
+  questions: {
+    alive: 'ruok',
+    mode: 'srvr',
+    modeOf(answer) {
+      const mode = /^Mode: (leader|follower|observer|standalone)$/m.exec(answer)?.[1];
+      if (mode !== undefined) return mode as Mode;
+      const isWithoutLeader = /not currently serving|^Mode: read-only$/m.test(answer);
+      return isWithoutLeader ? 'not-serving' : 'unreachable';
+    },
+    versionOf: (answer) => /^Zookeeper version: (\w[\w.]*(?:-\w[\w.]*)*)/m.exec(answer)?.[1],
+  },
+  members: {
+    *change({ node, host, clientHost, ports }, isMember, cluster) {
+      yield* zk.addAuth('digest', `super:${SUPER_PASSWORD}`);
+      const peer = `${host}:${ports.quorum}:${ports.election}:${roleOf(node, cluster)}`;
+      const joining = `server.${node}=${peer};${clientHost}:${ports.client}`;
+      yield* zk.reconfig(isMember ? { joining } : { leaving: `${node}` });
+      yield* zk.close();
+    },
+    question: 'conf',
+    listed(answer) {
+      const { version, members } = parseQuorumVerifier(answer.split('membership: ')[1] ?? '');
+      return { version, nodes: [...members.keys()] };
+    },
+  },
+  linkProbe: { port: 'election', bytes: unknownVersion },
+  awaitsProxies: true,
+  client: (
+    options,
+    observed,
+    { clientsHaveChroot, readOnlyMode, highWaterBytes, watchBatchCharacters },
+  ) => {
+    const chroot = clientsHaveChroot === 1 ? { chroot: CHROOT } : {};
+    return new ClientCore(
+      {
+        ...options,
+        ...chroot,
+        highWaterBytes,
+        watchBatchCharacters,
+        canBeReadOnly: readOnlyMode === 1,
+      },
+      observed,
+    );
+  },
+  *close() {
+    return yield { call: 'request', request: { op: 'close' } };
+  },
+  errorOf: (error) =>
+    error instanceof ZkError ? { code: error.code, isDefinite: error.definite } : undefined,
+  unansweredErrors: ['ConnectionLoss', 'SessionExpired'],
+  decodeWire: decodeZooKeeper,
+};

@@ -1,0 +1,188 @@
+/** Promises about time and about the reasons of servers: each is kept, and then broken. */
+import { describe, expect, test } from 'vitest';
+import type { CheckResult } from '../../../../../src/checker/verdict.ts';
+import { checkComplaints } from '../../../../../src/systems/zookeeper/checkers/complaints.ts';
+import {
+  checkExceptions,
+  exceptionsIn,
+} from '../../../../../src/systems/zookeeper/checkers/exceptions.ts';
+import { checkGrantedTimeouts } from '../../../../../src/systems/zookeeper/checkers/granted-timeouts.ts';
+import { namingKnownBug } from '../../../../../src/systems/zookeeper/checkers/known-bugs.ts';
+import {
+  checkTimelyFlushes,
+  checkTimelyService,
+} from '../../../../../src/systems/zookeeper/checkers/timely.ts';
+import { passingNodes, TTL_MS } from '../../../../../workloads/tree/passing-nodes-checks.ts';
+
+const cluster = {
+  ...{ nodes: 3, tickTimeMs: 500, syncLimit: 2, initLimit: 2, snapCount: 9, commitLogCount: 9 },
+  containerCheckMs: 1000,
+};
+const plan = { cluster, faults: [] };
+const kindsIn = (results: readonly CheckResult[]): readonly string[] =>
+  results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
+
+test('a log that waits for nothing is reported, and not one that is written', () => {
+  const kinds = (flushed: (tick: number) => string) => {
+    const events = Array.from({ length: 10 }, (_, tick) => {
+      const post = { lastLogged: '0x1000000ff', lastFlushed: flushed(tick) };
+      return { act: 'ClockTicked', time: tick * 5e8, incarnation: 1, durable: {}, post };
+    });
+    const first = { ...events[0], act: 'TxnFlushed' };
+    return kindsIn(
+      checkTimelyFlushes({ plan, events: new Map([[1, [first, ...events]]]) } as never),
+    );
+  };
+  expect(kinds(() => '0x100000001')).toEqual(['log-not-flushed']);
+  expect(kinds((tick) => `0x10000000${tick}`)).toEqual([]);
+});
+
+test.each([
+  ['RoleEnded ticks Recovered', []],
+  ['RoleEnded ticks Retained', ['log-not-flushed']],
+  ['RoleEnded ticks', ['log-not-flushed']],
+  ['RoleEnded Recovered ticks', ['log-not-flushed']],
+])('a log does not wait while its server reads the disk back: %s', (steps, kinds) => {
+  const post = { lastLogged: '0x100000002', lastFlushed: '0x100000001' };
+  const own = `TxnFlushed ${steps}`
+    .split(' ')
+    .flatMap((act) => (act === 'ticks' ? Array(10).fill('ClockTicked') : act))
+    .map((act) => ({ act, incarnation: 1, durable: {}, post }));
+  expect(kindsIn(checkTimelyFlushes({ plan, events: new Map([[1, own]]) }))).toEqual(kinds);
+});
+
+describe('a server that starts', () => {
+  /** Server 1 starts at 1 s and serves at `servesMs`. */
+  const kinds = (servesMs: number, faults: readonly object[] = []) => {
+    const events = [
+      { act: 'Recovered', time: 1e9, incarnation: 1, durable: {} },
+      { act: 'LearnerActivated', time: servesMs * 1e6, incarnation: 1 },
+    ];
+    const history = [{ time: 60e9 }];
+    const evidence = { plan, history, faults, events: new Map([[1, events]]) };
+    return kindsIn(checkTimelyService(evidence as never));
+  };
+  const fault = (kind: string, nodes: readonly number[]) => {
+    return { kind, nodes, requested: 2e9, applied: 2e9, healed: 20e9, healVerified: 20e9 };
+  };
+
+  test('soon serves', () => {
+    expect(kinds(3000)).toEqual([]);
+    expect(kinds(20_000)).toEqual(['server-does-not-serve']);
+  });
+
+  test('has time while a quorum is missing, and while it is cut off', () => {
+    expect(kinds(21_000, [fault('kill-all', [2, 3])])).toEqual([]);
+    expect(kinds(21_000, [fault('partition-one', [1])])).toEqual([]);
+    expect(kinds(21_000, [fault('kill', [1])])).toEqual([]);
+    expect(kinds(21_000, [fault('kill', [3])])).toEqual(['server-does-not-serve']);
+  });
+});
+
+test('only the loss of a leader is a good reason to leave it', () => {
+  const kinds = (reason: string) => {
+    const events = new Map([[2, [{ act: 'RoleEnded', args: { reason }, time: 1e9 }]]]);
+    return kindsIn(checkComplaints({ plan, history: [], events } as never));
+  };
+  expect(kinds('leader 1 was silent for 2500 ms')).toEqual([]);
+  expect(kinds('COMMIT of 0x100000002 matches no proposal')).toEqual(['protocol-broken']);
+});
+
+test("an exception in the log of one of Apache's servers is reported once, with the issue that is known for it", () => {
+  const log = [
+    '12 [SyncThread:1] ERROR org.apache.zookeeper.server.ZooKeeperCriticalThread - Severe unrecoverable error',
+    'java.lang.NullPointerException: Cannot invoke "java.net.Socket.isClosed()" because "this.learner.sock" is null',
+    '\tat java.base/java.util.Objects.requireNonNull(Objects.java:208)',
+    '\tat org.apache.zookeeper.server.quorum.SendAckRequestProcessor.flush(SendAckRequestProcessor.java:67)',
+    '\tat org.apache.zookeeper.server.SyncRequestProcessor.flush(SyncRequestProcessor.java:248)',
+    '13 [main] WARN org.apache.zookeeper.server.NIOServerCnxn - Close of session 0x0',
+    'java.io.IOException: ZooKeeperServer not running',
+    '\tat org.apache.zookeeper.server.NIOServerCnxn.readLength(NIOServerCnxn.java:554)',
+  ];
+  const frame = 'SendAckRequestProcessor.flush';
+  const thrown = exceptionsIn([...log, ...log].join('\n'));
+  expect(thrown).toEqual(Array(2).fill({ name: 'NullPointerException', frame }));
+  const exceptions = new Map([
+    [1, thrown],
+    [2, exceptionsIn(log.slice(5).join('\n'))],
+  ]);
+  const [result] = checkExceptions({ exceptions } as never);
+  expect(result?.anomalies.map(({ message }) => message)).toEqual([
+    `server 1 threw a NullPointerException in ${frame} (ZOOKEEPER-4409, mended in 3.9.3)`,
+  ]);
+  expect(checkExceptions({} as never)).toEqual([]);
+});
+
+test("one of Apache's servers that lost what it had acknowledged has a bug that is known", () => {
+  const message =
+    'server 2 had 0x200000003 on its disk and came back with nothing after 0x100000001';
+  const result = { anomalies: [{ message, nodes: [2], time: 9e9 }] } as never;
+  const exceptions = new Map([[2, []]]);
+  const named = (
+    appliedMs: number,
+    more: object = { exceptions },
+    zxid = '0x200000003',
+  ): string => {
+    const wires = { events: [{ message: 'ACK', from: 2, time: 5e9, zxid }] };
+    const faults = [{ kind: 'kill', nodes: [2], applied: appliedMs * 1e6 }];
+    const evidence = { faults, wires, ...more } as never;
+    return namingKnownBug(result, evidence).anomalies[0]?.message.slice(message.length) ?? '';
+  };
+  expect(named(7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
+  expect(named(4000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
+  expect(named(7000, {})).toBe('');
+  // It was not killed, but it had acknowledged what was not on its disk yet.
+  const both = named(4000, { exceptions }, '0x200000000');
+  expect(both).toMatch(/^ \(ZOOKEEPER-4712, .*\(ZOOKEEPER-4646, /);
+});
+
+test('a client leaves no server because of a wrong message', () => {
+  const kinds = (why: { readonly complaint?: string }) => {
+    const sessions = [{ client: 'client/1', time: 1e9, type: 'disconnected', ...why }];
+    return kindsIn(checkComplaints({ plan, history: [], events: new Map(), sessions } as never));
+  };
+  expect(kinds({})).toEqual([]);
+  expect(kinds({ complaint: 'answers out of order' })).toEqual(['protocol-broken']);
+});
+
+test('a session timeout is that which the client asked for, within 2 and 20 ticks', () => {
+  const kinds = (askedMs: number, timeoutMs: number) => {
+    const about = { client: 'client/1', session: '0x1', time: 1e9 };
+    const sessions = [
+      { ...about, type: 'connecting', askedMs, node: 1 },
+      { ...about, type: 'connected', timeoutMs },
+    ];
+    return kindsIn(checkGrantedTimeouts({ plan, sessions } as never));
+  };
+  expect([...kinds(3000, 3000), ...kinds(1, 1000), ...kinds(99_000, 10_000)]).toEqual([]);
+  expect(kinds(99_000, 99_000)).toEqual(['wrong-timeout']);
+});
+
+describe('a node with a TTL', () => {
+  /** The leader decides the create at 1 s, and the deletion at that time, if ever. */
+  const kinds = (deletedMs?: number) => {
+    const led = { node: 1, incarnation: 1 };
+    const decided = (zxid: string, ms: number) => {
+      return { ...led, act: 'ProposalSent', args: { zxid }, time: ms * 1e6, wallMs: ms };
+    };
+    const tick = (ms: number) => ({ ...led, act: 'ClockTicked', args: {}, time: ms * 1e6 });
+    const events = [
+      { ...led, act: 'LeaderEstablished', args: {}, time: 5e8 },
+      decided('0x100000001', 1000),
+      ...(deletedMs === undefined ? [] : [decided('0x100000002', deletedMs)]),
+      ...Array.from({ length: 20 }, (_, index) => tick(5000 + 500 * index)),
+    ];
+    const log = [{ zxid: 0x100000001n, op: 'createTTL', paths: ['/a'] }];
+    if (deletedMs !== undefined)
+      log.push({ zxid: 0x100000002n, op: 'deleteContainer', paths: ['/a'] });
+    const disks = new Map([[1, { log }]]);
+    const evidence = { plan, disks, history: [], events: new Map([[1, events]]) };
+    return kindsIn(passingNodes.check(evidence as never));
+  };
+
+  test('is deleted when it is due', () => {
+    expect(kinds(1000 + TTL_MS + 1)).toEqual([]);
+    expect(kinds(1000 + TTL_MS / 2)).toEqual(['node-deleted-early']);
+    expect(kinds()).toEqual(['node-stays']);
+  });
+});

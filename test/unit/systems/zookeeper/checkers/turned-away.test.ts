@@ -1,0 +1,152 @@
+/** Servers and clients that were accepted and lost their connections, without a fault. */
+import { describe, expect, test } from 'vitest';
+import type { CheckResult } from '../../../../../src/checker/verdict.ts';
+import {
+  checkAcceptedClients,
+  checkJoinedLearners,
+} from '../../../../../src/systems/zookeeper/checkers/turned-away.ts';
+import type { Evidence } from '../../../../../src/systems/zookeeper/facts/evidence.ts';
+
+const cluster = {
+  nodes: 3,
+  tickTimeMs: 500,
+  syncLimit: 5,
+  initLimit: 5,
+  snapCount: 9,
+  commitLogCount: 9,
+};
+const SYNC_LIMIT_MS = 2500;
+
+type Timed = readonly [ms: number, record: object];
+const timed = (records: readonly Timed[]): readonly object[] =>
+  records.map(([ms, record]) => ({ time: ms * 1e6, incarnation: 1, durable: {}, ...record }));
+
+function evidenceOf(
+  events: Readonly<Record<number, readonly Timed[]>>,
+  more: Partial<Record<keyof Evidence, unknown>> = {},
+): Evidence {
+  const own = Object.entries(events).map(([node, list]) => [Number(node), timed(list)] as const);
+  return {
+    plan: { cluster, faults: [] },
+    history: [],
+    events: new Map(own),
+    ...more,
+  } as unknown as Evidence;
+}
+
+const kindsOf = (results: readonly CheckResult[]): readonly string[] =>
+  results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
+
+const fault = (
+  kind: string,
+  nodes: readonly number[],
+  fromMs: number,
+  untilMs: number,
+): object => ({
+  kind,
+  nodes,
+  applied: fromMs * 1e6,
+  healed: untilMs * 1e6,
+});
+
+describe('a server that has joined its leader', () => {
+  const JOINED_MS = 5000;
+  const leader: readonly Timed[] = [
+    [1000, { act: 'LeaderEstablished', args: {} }],
+    [9000, { act: 'RoleEnded', args: {} }],
+  ];
+  const joining = (
+    endMs: number,
+    last = 'NewLeaderReceived',
+    reason = 'the connection ended',
+  ): readonly Timed[] => [
+    [JOINED_MS, { act: 'Connected', args: { leader: 1 } }],
+    [JOINED_MS + 1, { act: last, args: {} }],
+    [endMs, { act: 'RoleEnded', args: { reason } }],
+  ];
+  const check = (own: readonly Timed[], faults: readonly object[] = [], leads = leader) =>
+    kindsOf(checkJoinedLearners(evidenceOf({ 1: leads, 2: own }, { faults })));
+
+  test('does not lose it again at once', () => {
+    expect(check(joining(JOINED_MS + SYNC_LIMIT_MS - 1))).toEqual(['learner-turned-away']);
+  });
+
+  test('may lose it by silence, by a fault, or because the leader gave up', () => {
+    expect(check(joining(JOINED_MS + SYNC_LIMIT_MS))).toEqual([]);
+    expect(check(joining(5100), [fault('partition-one', [3], 5050, 6000)])).toEqual([]);
+    expect(check(joining(5100), [], [leader[0] as Timed, [5050, { act: 'RoleEnded' }]])).toEqual(
+      [],
+    );
+    expect(check(joining(5100), [fault('kill', [2], 3000, 4000)])).toHaveLength(1);
+    expect(check(joining(5100), [fault('slow-disk', [2], 3000, 6000)])).toHaveLength(1);
+  });
+
+  test('hears from it before NEWLEADER too, unless a fault is open', () => {
+    const ignored = joining(7500, 'EpochAccepted', 'leader 1 was silent for 2500 ms');
+    const greeted = leader.toSpliced(1, 0, [
+      5010,
+      { act: 'FollowerInfoReceived', args: { from: 2 } },
+    ]);
+    expect(check(ignored, [], greeted)).toEqual(['learner-ignored']);
+    const slow = { ...fault('slow-disk', [1], 3000, 6000), requested: 3e9, healVerified: 6e9 };
+    expect(check(ignored, [slow], greeted)).toEqual([]);
+  });
+
+  test('may leave it for the role that a change of the members has given it', () => {
+    const reason = 'the members have changed, and this server has another role';
+    expect(check(joining(5100, 'NewLeaderReceived', reason))).toEqual([]);
+  });
+
+  test('may lose it when a late handshake of an earlier connection arrives', () => {
+    const handshake = (ms: number): Timed => [
+      ms,
+      { act: 'FollowerInfoReceived', args: { from: 2 } },
+    ];
+    const [established, ended] = leader as [Timed, Timed];
+    const withHandshakes = (...times: number[]) => [established, ...times.map(handshake), ended];
+    expect(check(joining(5100), [], withHandshakes(5001))).toHaveLength(1);
+    expect(check(joining(5100), [], withHandshakes(5001, 5050))).toEqual([]);
+  });
+
+  test('may be refused before it has joined', () => {
+    expect(check(joining(5100, 'EpochKnown'))).toEqual([]);
+  });
+});
+
+describe('a client that was accepted', () => {
+  const refused = (ms: number, node: number, more: readonly object[] = []): readonly Timed[] =>
+    [
+      { type: 'connecting', node },
+      { type: 'connected', timeoutMs: 4000 },
+      { type: 'request' },
+      ...more,
+      { type: 'disconnected' },
+    ].map((record, index) => [ms + index, { client: 'client/1/0', ...record }]);
+  const check = (
+    records: readonly Timed[],
+    faults: readonly object[] = [],
+    own: readonly Timed[] = [],
+  ) => {
+    const events = { 1: [[1, { act: 'Recovered' }], ...own] as readonly Timed[] };
+    return kindsOf(checkAcceptedClients(evidenceOf(events, { sessions: timed(records), faults })));
+  };
+  const three = [...refused(5000, 1), ...refused(5100, 2), ...refused(5200, 1)];
+
+  test('is answered by one of three servers', () => {
+    expect(check(three)).toEqual(['client-turned-away']);
+    const answered = refused(5100, 2, [{ type: 'reply' }]);
+    expect(check([...refused(5000, 1), ...answered, ...refused(5200, 1)])).toEqual([]);
+  });
+
+  test('may leave a server that is silent', () => {
+    const last = refused(5200, 1).slice(0, -1);
+    const left: Timed = [7300, { client: 'client/1/0', type: 'disconnected' }];
+    expect(check([...refused(5000, 1), ...refused(5100, 2), ...last, left])).toEqual([]);
+  });
+
+  test('may lose its connections by a fault, or because a server gave up', () => {
+    expect(check(three, [fault('client-cut', [], 5150, 6000)])).toEqual([]);
+    expect(check(three, [fault('client-clock-bump', [], 5150, 6000)])).toHaveLength(1);
+    expect(check(three, [], [[5201, { act: 'RoleEnded' }]])).toEqual([]);
+  });
+});
