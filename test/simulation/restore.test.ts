@@ -13,7 +13,7 @@ import {
   perform,
   type Task,
   until,
-} from '../../src/systems/zookeeper/scenarios/features/administration.ts';
+} from '../../src/systems/zookeeper/nodes/operator/administration.ts';
 import { workloads } from '../../workloads/index.ts';
 
 /** Runs a script on three servers. `/` has the data "newest", and the backups have "a" and "b". */

@@ -1,8 +1,8 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
 import { expect, test } from 'vitest';
 import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
-import { perform } from '../../src/systems/zookeeper/scenarios/features/administration.ts';
-import { Bystanders } from '../../src/systems/zookeeper/scenarios/features/bystanders.ts';
+import { perform } from '../../src/systems/zookeeper/nodes/operator/administration.ts';
+import { Bystanders } from '../../src/systems/zookeeper/nodes/operator/bystanders.ts';
 import type { Draw } from '../../src/systems/zookeeper/scenarios/listed-run.ts';
 import { staleServerRuns } from '../../src/systems/zookeeper/scenarios/stale-server-plans.ts';
 import { workloads } from '../../workloads/index.ts';

@@ -24,12 +24,12 @@ import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
 import { CHROOT, isProduction, zooFiles } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
+import { restoreDrill, snapshot } from './nodes/operator/backup.ts';
+import { reconfig } from './nodes/operator/reconfig.ts';
+import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
 import { tune } from './nodes/tuning.ts';
-import { restoreDrill, snapshot } from './scenarios/features/backup.ts';
 import { zookeeperFeatures } from './scenarios/features/features.ts';
-import { reconfig } from './scenarios/features/reconfig.ts';
-import { wrongLearner } from './scenarios/features/wrong-learner.ts';
 
 /** Every server is this project's, or every server is Apache's, or every second one is Apache's. */
 export type SystemName = 'umpire' | 'apache' | 'mixed';

@@ -3,6 +3,7 @@
 import type { Feature } from '../../../../harness/feature.ts';
 import type { FaultKind } from '../../../../harness/nemesis/fault-kind.ts';
 import { OBSERVER_MASTER_PORT } from '../../nodes/cluster.ts';
+import { drawWeights } from '../../nodes/weights.ts';
 import {
   arrivalDuringChange,
   companions,
@@ -15,7 +16,6 @@ import {
   stalledDisk,
   unheardEpochs,
 } from './scripts.ts';
-import { drawWeights } from './weights.ts';
 
 /** A fault that takes a server out of the ensemble, or damages its data, counts on a majority of the others. */
 const sparesVoters = ({ family, needs }: FaultKind): boolean =>

@@ -3,7 +3,7 @@
 import type { Prng } from '../../../../base/prng.ts';
 import type { Feature } from '../../../../harness/feature.ts';
 import type { ClusterSpec, PlanFault } from '../../../../harness/plan/plan.ts';
-import { reconfig } from './reconfig.ts';
+import { reconfig } from '../../nodes/operator/reconfig.ts';
 
 /** Settings that go with any feature, so that features also meet each other. */
 export function companions(prng: Prng): Partial<ClusterSpec> {

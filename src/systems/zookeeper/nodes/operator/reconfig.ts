@@ -8,10 +8,10 @@ import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
 import type { Operator } from '../../../../harness/world/operator.ts';
 import type { World } from '../../../../harness/world/world.ts';
 import type { Program } from '../../../../program/program.ts';
-import { groupLines, SUPER_PASSWORD } from '../../nodes/cluster.ts';
+import { groupLines, SUPER_PASSWORD } from '../cluster.ts';
+import { drawWeights } from '../weights.ts';
 import { inSession, insist, operatorFault, stepsOf, type Task, until } from './administration.ts';
 import { strikeAtChange } from './change-strikes.ts';
-import { drawWeights } from './weights.ts';
 
 interface Target extends Members {
   /** This server has other ports for its peers. */

@@ -1,5 +1,5 @@
 /** Weights and groups whose quorums differ from majorities. */
-import type { Prng } from '../../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 
 /** By the number of voters: layouts, each with the weights in each group. */
 const layouts: Readonly<Record<number, readonly (readonly (readonly number[])[])[]>> = {
