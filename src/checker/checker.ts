@@ -2,6 +2,15 @@
 import { checkSafely } from './compose.ts';
 import type { CheckResult, Layer } from './verdict.ts';
 
+/** A kind of evidence that only some runs have. */
+export interface Need<Evidence> {
+  /** A stable id in kebab-case, such as `simulation`. */
+  readonly name: string;
+  /** It completes "the checker needs …". */
+  readonly description: string;
+  isMetBy(evidence: Evidence): boolean;
+}
+
 /** A named check of the evidence of a run, with the promise that it checks. */
 export interface Checker<Evidence> {
   /** The name of its results. */
@@ -10,8 +19,23 @@ export interface Checker<Evidence> {
   readonly promise: string;
   /** Default: `application`. */
   readonly layer?: Layer;
+  /** A run that lacks some of this evidence is not judged by the checker, and its result says so. */
+  readonly needs?: readonly Need<Evidence>[];
   /** Has several results only if a checker has no verdict and gives the reason under another name. */
   check(evidence: Evidence): readonly CheckResult[];
+}
+
+/** Returns the checkers with these further needs. They return no result if they are called without that evidence. */
+export function needing<Evidence>(
+  needs: readonly Need<NoInfer<Evidence>>[],
+  checkers: readonly Checker<Evidence>[],
+): readonly Checker<Evidence>[] {
+  return checkers.map((checker) => ({
+    ...checker,
+    needs: [...(checker.needs ?? []), ...needs],
+    check: (evidence) =>
+      needs.every((need) => need.isMetBy(evidence)) ? checker.check(evidence) : [],
+  }));
 }
 
 /**

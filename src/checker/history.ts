@@ -24,6 +24,10 @@ export interface HistoryEntry {
   readonly time: number;
   /** Name of an error of the system, or `timeout`. */
   readonly error?: string;
+  /** On a `fail`: true if a server refused the operation, and false if no answer came. */
+  readonly isAnswered?: boolean;
+  /** On a `fail`: the operation sent no request, such as the release of a lock that is not held. */
+  readonly isIdle?: true;
   /** The server that answered. */
   readonly node?: number;
   /** Name of that server, if the recorder gave it one. */

@@ -19,45 +19,63 @@ export class HistoryError extends Error {
   }
 }
 
+export interface Pairing {
+  readonly operations: readonly Operation[];
+  /** The first inconsistency of the history. */
+  readonly error: HistoryError | undefined;
+}
+
 /** Operations in the order of their invocation, without the entries of the nemesis. */
 export function pairOperations(history: readonly HistoryEntry[]): readonly Operation[] {
+  const { operations, error } = pairLeniently(history);
+  if (error !== undefined) throw error;
+  return operations;
+}
+
+/** Goes on after an inconsistency, so that a report can show a broken history. */
+export function pairLeniently(history: readonly HistoryEntry[]): Pairing {
   const operations: Draft<Operation>[] = [];
-  const pending = new Map<number, number>();
+  const pending = new Map<number, Draft<Operation>>();
   const crashed = new Set<number>();
-  let before: HistoryEntry | undefined;
+  let error: HistoryError | undefined;
   history.forEach((entry, place) => {
-    validateEntry(entry, place, before);
-    before = entry;
-    const { process, index } = entry;
+    const { process, index, type, f, key } = entry;
+    const open = process === 'nemesis' ? undefined : pending.get(process);
+    if (error === undefined) {
+      const why = whyMalformed(entry, history[place - 1]) ?? whyUnpaired(entry, open, crashed);
+      if (why !== undefined) {
+        error = new HistoryError(Number.isSafeInteger(index) ? index : place, why);
+      }
+    }
     if (process === 'nemesis') return;
-    const open = pending.get(process);
-    if (entry.type === 'invoke') {
-      if (open !== undefined) {
-        const since = operations[open]?.invoke.index;
-        throw new HistoryError(index, `process ${process} is busy since entry ${since}`);
-      }
-      if (crashed.has(process)) {
-        throw new HistoryError(index, `process ${process} ended as info and must not come back`);
-      }
-      pending.set(process, operations.length);
-      const { f, key } = entry;
-      operations.push({ process, f, key, invoke: entry, completion: undefined });
+    if (type === 'invoke') {
+      const operation = { process, f, key, invoke: entry, completion: undefined };
+      pending.set(process, operation);
+      operations.push(operation);
       return;
     }
-    const operation = open === undefined ? undefined : operations[open];
-    if (operation === undefined) {
-      throw new HistoryError(index, `process ${process} completes what it never invoked`);
-    }
-    const isOtherKey = entry.key !== undefined && entry.key !== operation.key;
-    if (operation.f !== entry.f || isOtherKey) {
-      const was = `${operation.f} ${operation.key ?? ''}`.trim();
-      throw new HistoryError(index, `it completes ${was} as ${entry.f} ${entry.key ?? ''}`.trim());
-    }
-    operation.completion = entry;
+    if (open !== undefined) open.completion = entry;
     pending.delete(process);
-    if (entry.type === 'info') crashed.add(process);
+    if (type === 'info') crashed.add(process);
   });
-  return operations;
+  return { operations, error };
+}
+
+function whyUnpaired(
+  { process, type, f, key }: HistoryEntry,
+  open: Operation | undefined,
+  crashed: ReadonlySet<number>,
+): string | undefined {
+  if (process === 'nemesis') return undefined;
+  if (type === 'invoke') {
+    if (open !== undefined) return `process ${process} is busy since entry ${open.invoke.index}`;
+    return crashed.has(process)
+      ? `process ${process} ended as info and must not come back`
+      : undefined;
+  }
+  if (open === undefined) return `process ${process} completes what it never invoked`;
+  if (open.f === f && (key === undefined || key === open.key)) return undefined;
+  return `it completes ${`${open.f} ${open.key ?? ''}`.trim()} as ${f} ${key ?? ''}`.trim();
 }
 
 /**
@@ -99,18 +117,16 @@ function nodeFields(node: number | string): Pick<HistoryEntry, 'node' | 'nodeNam
 
 const types: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
 
-function validateEntry(entry: HistoryEntry, place: number, before: HistoryEntry | undefined): void {
+function whyMalformed(entry: HistoryEntry, before: HistoryEntry | undefined): string | undefined {
   const { index, process, time } = entry;
-  if (!Number.isSafeInteger(index)) throw new HistoryError(place, 'its index is not an integer');
-  if (!types.includes(entry.type)) throw new HistoryError(index, `unknown type "${entry.type}"`);
+  if (!Number.isSafeInteger(index)) return 'its index is not an integer';
+  if (!types.includes(entry.type)) return `unknown type "${entry.type}"`;
   if (process !== 'nemesis' && !Number.isSafeInteger(process)) {
-    throw new HistoryError(index, `process ${String(process)} is neither a number nor the nemesis`);
+    return `process ${String(process)} is neither a number nor the nemesis`;
   }
-  if (typeof entry.f !== 'string') throw new HistoryError(index, 'it has no f');
-  if (!Number.isSafeInteger(time)) throw new HistoryError(index, 'its time is not an integer');
-  if (before === undefined) return;
-  if (index <= before.index) {
-    throw new HistoryError(index, `it does not come after entry ${before.index}`);
-  }
-  if (time < before.time) throw new HistoryError(index, 'time goes backwards');
+  if (typeof entry.f !== 'string') return 'it has no f';
+  if (!Number.isSafeInteger(time)) return 'its time is not an integer';
+  if (before === undefined) return undefined;
+  if (index <= before.index) return `it does not come after entry ${before.index}`;
+  return time < before.time ? 'time goes backwards' : undefined;
 }

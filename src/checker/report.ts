@@ -15,6 +15,7 @@ export class Findings {
   readonly #anomalies: Anomaly[] = [];
   readonly #byKind = new Map<string, number>();
   readonly #counted = new Map<string, number>();
+  readonly #excused = new Map<string, number>();
   readonly #unknown: string[] = [];
 
   /** Adds a violation. */
@@ -32,6 +33,11 @@ export class Findings {
   /** Counts something that is allowed but interesting. */
   count(name: string, by = 1): void {
     this.#counted.set(name, (this.#counted.get(name) ?? 0) + by);
+  }
+
+  /** Counts a case that looks wrong, or cannot be judged, and is not held against the system. */
+  excuse(reason: string, by = 1): void {
+    if (by > 0) this.#excused.set(reason, (this.#excused.get(reason) ?? 0) + by);
   }
 
   /** Adds a reason why the checker cannot reach a verdict. */
@@ -52,6 +58,7 @@ export class Findings {
       anomalies: this.#anomalies,
       ...(this.#loss === undefined ? {} : { loss: this.#loss }),
       ...(this.#counted.size > 0 ? { findings } : {}),
+      ...(this.#excused.size > 0 ? { excused: Object.fromEntries(this.#excused) } : {}),
       ...(details === undefined ? {} : { details }),
     };
   }

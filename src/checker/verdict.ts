@@ -89,5 +89,9 @@ export interface CheckResult {
   readonly loss?: Loss;
   /** Counted findings that are allowed (stale plain reads …). */
   readonly findings?: Readonly<Record<string, number>>;
+  /** How many cases the checker did not hold against the system, by reason. */
+  readonly excused?: Readonly<Record<string, number>>;
+  /** The names of the evidence that the checker needs; see `Checker.needs`. */
+  readonly needs?: readonly string[];
   readonly details?: unknown;
 }

@@ -26,6 +26,8 @@ export interface SessionRecord {
 
 export interface Evidence {
   readonly plan: Plan;
+  /** Absent in runs of earlier releases. */
+  readonly isSimulated?: boolean | undefined;
   readonly history: readonly HistoryEntry[];
   /** Everything that passed between clients and servers, where the system's clients record it. */
   readonly sessions?: readonly SessionRecord[];

@@ -2,9 +2,11 @@
  * Classifies the end of an operation. An error is a `fail` only if the system calls it definite; any other is
  * `info`. A refusal that the workload recognises itself is a result, not an error.
  */
+import type { HistoryEntry } from '../checker/history.ts';
+import { field, textField } from '../checker/report.ts';
 import type { ProgramOutcome } from '../program/program.ts';
 import type { System } from './system.ts';
-import type { OperationResult } from './workload.ts';
+import type { OperationResult, Workload } from './workload.ts';
 
 /** The error of an operation whose program threw an unexpected error. */
 export const PROGRAM_FAILED = 'ProgramFailed';
@@ -18,7 +20,34 @@ export interface Ending {
   readonly problem?: string;
 }
 
-/** True if a node was reached and refused the operation. */
+/** The errors of the harness and of the network after which no server has answered. */
+export const NO_ANSWER_ERRORS: ReadonlySet<string> = new Set([
+  ...['timeout', 'NotConnected', 'ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'EPIPE'],
+  ...['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ENETDOWN', 'EADDRNOTAVAIL'],
+  ...['ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_SOCKET'],
+]);
+
+/** Returns the members of a history entry that say whether a server answered. Only a `fail` needs them. */
+export function answerMarks(
+  { type, error = '' }: Ending,
+  { system, idleErrors }: Pick<Workload, 'system' | 'idleErrors'>,
+): Pick<HistoryEntry, 'isAnswered' | 'isIdle'> {
+  if (type !== 'fail') return {};
+  if (idleErrors?.includes(error) === true) return { isAnswered: false, isIdle: true };
+  return { isAnswered: !NO_ANSWER_ERRORS.has(error) && !system.unansweredErrors?.includes(error) };
+}
+
+/** A client library may wrap the error of its socket in one of its own. */
+function isNetworkError(error: unknown): boolean {
+  const seen = new Set<unknown>();
+  for (let cause = error; cause !== undefined && !seen.has(cause); cause = field(cause, 'cause')) {
+    if (NO_ANSWER_ERRORS.has(textField(cause, 'code') ?? '')) return true;
+    seen.add(cause);
+  }
+  return false;
+}
+
+/** True if the client was open and the operation certainly did not happen. A node may do that to the final operations. */
 export function isRefusal({ type, error }: Ending): boolean {
   return type === 'fail' && error !== 'NotConnected';
 }
@@ -35,7 +64,13 @@ export function endingOf(
   if (known !== undefined) {
     const { code, isDefinite, reason } = known;
     const type = isDefinite || !hasBegun ? 'fail' : 'info';
-    return { type, error: code, ...(reason === undefined ? {} : { reason }) };
+    const isLost = type === 'fail' && isNetworkError(error);
+    return {
+      type,
+      error: code,
+      ...(reason === undefined ? {} : { reason }),
+      ...(isLost ? { isAnswered: false } : {}),
+    };
   }
   return { type: 'info', error: PROGRAM_FAILED, problem: withPlace(error) };
 }
@@ -44,7 +79,7 @@ export function endingOf(
 const RESERVED = ['index', 'process', 'f', 'key', 'time', 'client', 'op'];
 
 function endingOfResult(result: OperationResult): Ending {
-  const name = RESERVED.find((field) => field in result);
+  const name = RESERVED.find((member) => member in result);
   if (name === undefined) return result;
   const problem = `its result has the field "${name}", which the history needs for itself. Rename it, or put it into "value".`;
   return { type: 'info', error: PROGRAM_FAILED, problem };

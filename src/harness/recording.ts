@@ -15,6 +15,8 @@ export interface Unavailability {
 }
 
 export interface Recording {
+  /** Absent in runs of earlier releases. */
+  readonly isSimulated?: boolean;
   readonly history: Evidence['history'];
   readonly sessions?: readonly SessionRecord[];
   readonly events: ReadonlyMap<number, readonly TimedEvent[]>;

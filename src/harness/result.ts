@@ -73,6 +73,8 @@ export interface RunResult {
     Record<string, { readonly ok: number; readonly fail: number; readonly info: number }>
   >;
   readonly checks: readonly CheckResult[];
+  /** The checkers that did not judge the run, each with the reason. Absent if all did. */
+  readonly notJudged?: Readonly<Record<string, string>>;
   readonly faults: readonly FaultRecord[];
   readonly goals: readonly Goal[];
   /** Counts that verdicts on many runs rest on; see `System.measure`. */

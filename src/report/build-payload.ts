@@ -2,13 +2,15 @@
 
 import { printable } from '../base/plain-text.ts';
 import type { HistoryEntry } from '../checker/history.ts';
+import { isAnswered } from '../harness/facts/answered.ts';
 import type { Film, ProgramFilm } from '../harness/recording.ts';
 import type { FaultRecord } from '../harness/result.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';
 import { openingOf, payloadLoss } from './lost-writes.ts';
-import { isAnswered, pairOperations, type ReportOperation, valueWords } from './operations.ts';
+import { type ReportOperation, reportOperations, valueWords } from './operations.ts';
 import {
+  IDLE,
   type OperationColumns,
   operationTypes,
   PAYLOAD_VERSION,
@@ -36,7 +38,7 @@ class Dictionary {
 
 export function buildPayload(input: ReportInput): Payload {
   const dictionary = new Dictionary();
-  const operations = pairOperations(input.history);
+  const operations = reportOperations(input);
   const end = endOfRun(input);
   const anomalies = payloadAnomalies(input, operations);
   const { spans, marks } = serverTimeline(input.events, end);
@@ -145,7 +147,7 @@ function operationColumns(
     columns.duration.push(completion === undefined ? -1 : completion.time - invoke.time);
     columns.client.push(client);
     columns.type.push(operationTypes.indexOf(outcome));
-    columns.answered.push(isAnswered(completion) ? 1 : 0);
+    columns.answered.push(completion?.isIdle ? IDLE : Number(isAnswered(completion)));
     columns.f.push(dictionary.add(invoke.f));
     columns.key.push(dictionary.add(invoke.key));
     columns.value.push(dictionary.add(valueWords(invoke.value)));

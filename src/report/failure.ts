@@ -11,7 +11,7 @@ import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import { formatTime, plural } from './format.ts';
 import type { ReportInput } from './input.ts';
 import { spreadSentence } from './lost-writes.ts';
-import { pairOperations, type ReportOperation, valueWords } from './operations.ts';
+import { type ReportOperation, reportOperations, valueWords } from './operations.ts';
 import { type PayloadCut, type ServerSpan, twoSided } from './payload.ts';
 import { serverTimeline } from './server-spans.ts';
 import { anomalyTimes, endOfRun } from './times.ts';
@@ -35,7 +35,7 @@ export function failureOf(input: ReportInput): Failure | undefined {
   const { check, anomaly } = violationsIn(result.checks)[0] ?? {};
   if (check === undefined || anomaly === undefined) return undefined;
   const mentioned = new Set(anomaly.entries);
-  const operations = pairOperations(input.history).filter(
+  const operations = reportOperations(input).filter(
     ({ invoke, completion }) =>
       mentioned.has(invoke.index) || (completion !== undefined && mentioned.has(completion.index)),
   );

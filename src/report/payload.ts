@@ -4,6 +4,9 @@
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
 
+/** See `OperationColumns.answered`. */
+export const IDLE = 2;
+
 export const PAYLOAD_VERSION = 1;
 
 /** Order of `OperationColumns.type`. */
@@ -22,7 +25,7 @@ export interface OperationColumns {
   readonly duration: readonly number[];
   readonly client: readonly number[];
   readonly type: readonly number[];
-  /** 1 if a server answered, even with an error. Availability counts these. */
+  /** 1 if a server answered, even with an error. Availability counts these. `IDLE` if no request was sent. */
   readonly answered: readonly number[];
   readonly f: readonly number[];
   readonly key: readonly number[];

@@ -2,6 +2,8 @@
 
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import { availability } from '../harness/facts/answered.ts';
+import { factsOf } from '../harness/facts/facts.ts';
 import type { FaultRecord, RunResult } from '../harness/result.ts';
 import {
   clientLabel,
@@ -13,7 +15,7 @@ import {
 } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
-import { availability, pairOperations, type ReportOperation, valueText } from './operations.ts';
+import { type ReportOperation, reportOperations, valueText } from './operations.ts';
 import { commandBox } from './page.ts';
 import { anomalyTimes } from './times.ts';
 import { verdictBadge } from './verdict-badge.ts';
@@ -26,7 +28,7 @@ const OPERATIONS_PER_ANOMALY_MAX = 12;
 
 export function whySection(input: ReportInput): Html {
   const { result } = input;
-  const operations = pairOperations(input.history);
+  const operations = reportOperations(input);
   const byEntry = new Map<number, ReportOperation>();
   for (const operation of operations) {
     byEntry.set(operation.invoke.index, operation);
@@ -147,24 +149,32 @@ export function checkersSection(result: RunResult): Html {
   const hasTimes = result.checks.some(({ checker }) => times[checker] !== undefined);
   const rows = result.checks.map((check) => {
     const ms = times[check.checker];
-    const findings = Object.entries(check.findings ?? {});
+    const { findings = {}, excused = {} } = check;
+    const allowed = Object.entries(findings).filter(([name]) => !Object.hasOwn(excused, name));
     return html`<tr><th scope="row">${check.checker}${
       check.promise === undefined ? '' : html`<br><span class="quiet">${check.promise}</span>`
     }</th><td>${verdictBadge(check.verdict)}</td>
 <td class="number">${formatCount(check.looked)}</td><td>${check.items}</td>
 ${hasTimes ? html`<td class="number">${ms === undefined ? '—' : (ms / 1000).toFixed(2)}</td>` : ''}
-<td>${check.summary}${
-      findings.length === 0
-        ? ''
-        : html`<br><span class="quiet">Allowed, counted: ${findings
-            .map(([name, count]) => `${formatCount(count)} ${name}`)
-            .join(', ')}</span>`
-    }</td></tr>`;
+<td>${check.summary}${countsLine('Allowed, counted', allowed)}${countsLine('Excused', Object.entries(excused))}</td></tr>`;
   });
   return html`<section id="checkers"><h2>Checkers</h2><div class="scroll"><table>
 <thead><tr><th>Checker</th><th>Verdict</th><th class="number">Looked at</th><th>Items</th>
 ${hasTimes ? html`<th class="number">Seconds</th>` : ''}<th>Summary</th></tr></thead>
-<tbody>${rows}</tbody></table></div></section>`;
+<tbody>${rows}</tbody></table></div>${notJudgedList(result)}</section>`;
+}
+
+function countsLine(title: string, counts: readonly (readonly [string, number])[]): Html | string {
+  if (counts.length === 0) return '';
+  const text = counts.map(([name, count]) => `${formatCount(count)} ${name}`).join(', ');
+  return html`<br><span class="quiet">${title}: ${text}</span>`;
+}
+
+function notJudgedList({ notJudged = {} }: RunResult): readonly Html[] {
+  return [...new Set(Object.values(notJudged))].map((reason) => {
+    const names = Object.keys(notJudged).filter((name) => notJudged[name] === reason);
+    return html`<p class="quiet">Not judged (${reason}): ${names.join(', ')}.</p>`;
+  });
 }
 
 function step(fault: FaultRecord, time: number | undefined, name: string): Html {
@@ -223,7 +233,7 @@ export function goalsSection(result: Pick<RunResult, 'goals'>, id = 'goals'): Ht
 
 export function operationsSection(input: ReportInput): Html {
   const counts = Object.entries(input.result.counts);
-  const { share, longestGapNs, gapStart } = availability(pairOperations(input.history));
+  const { share, longestGapNs, gapStart } = availability(factsOf(input).operations);
   const rows = counts.map(
     ([f, { ok, fail, info }]) => html`<tr><th scope="row">${f}</th>
 <td class="number">${formatCount(ok)}</td><td class="number">${formatCount(fail)}</td>

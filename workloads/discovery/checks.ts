@@ -9,6 +9,7 @@ import {
   type FaultSpan,
 } from '../../src/checker/discovery/check.ts';
 import type { Evidence } from '../../src/harness/evidence.ts';
+import { factsOf } from '../../src/harness/facts/facts.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';
 
@@ -49,11 +50,10 @@ export function discoveryCheckers(promises: RegistryPromises): readonly Checker<
   ];
 }
 
-export function faultSpans({ faults = [] }: Evidence): readonly FaultSpan[] {
-  return faults.map(({ kind, nodes, requested, healVerified }) => ({
+function faultSpans(evidence: Evidence): readonly FaultSpan[] {
+  return factsOf(evidence).timeline.faults.map(({ nodes, open, effects }) => ({
+    ...open,
     nodes,
-    from: requested,
-    until: healVerified ?? Number.POSITIVE_INFINITY,
-    stopsNodes: !kind.startsWith('partition') && !kind.startsWith('clock'),
+    stopsNodes: effects.some((effect) => effect !== 'cut' && effect !== 'clock'),
   }));
 }

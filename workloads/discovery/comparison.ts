@@ -9,7 +9,7 @@
 import { prngStream } from '../../src/base/prng.ts';
 import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/discovery/measure.ts';
 import type { HistoryEntry } from '../../src/checker/history.ts';
-import { pairOperations } from '../../src/checker/pairing.ts';
+import { factsOf } from '../../src/harness/facts/facts.ts';
 import { generatePlan, type Plan, type RunResult } from '../../src/harness/index.ts';
 import { faultKinds } from '../../src/harness/nemesis/faults.ts';
 import type { FaultTarget, PlanFault } from '../../src/harness/plan/plan.ts';
@@ -124,15 +124,14 @@ export function numbersOf(
   { faults }: Pick<RunResult, 'faults'>,
   history: readonly HistoryEntry[],
 ): DiscoveryNumbers | undefined {
-  const startOf = (phase: string): number | undefined =>
-    history.find(({ f, value }) => f === 'phase' && value === phase)?.time;
-  const from = startOf('workload');
-  const until = startOf('heal');
+  const facts = factsOf({ history, faults });
+  const from = facts.startOf('workload');
+  const until = facts.startOf('heal');
   if (from === undefined || until === undefined) return undefined;
   const [fault] = faults;
   const cut =
     fault?.applied === undefined || fault.healed === undefined
       ? undefined
       : { kind: fault.kind, nodes: fault.nodes, from: fault.applied, until: fault.healed };
-  return measureDiscovery(pairOperations(history), { from, until }, cut);
+  return measureDiscovery(facts.operations, { from, until }, cut);
 }

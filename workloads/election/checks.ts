@@ -45,11 +45,10 @@ export const electionCheckers = checkersOf<Evidence>(
 );
 
 export function checkElectionWorkload(evidence: ServerEvidence): readonly CheckResult[] {
-  const { history } = evidence;
   return withOperations(evidence, (operations) => [
     checkTerms(operations),
     checkRecords(operations),
-    ...checkHolds(history, grantsOf(operations, names), names),
+    ...checkHolds(evidence, grantsOf(operations, names), names),
     ...checkHoldProgress(evidence, operations, names),
     checkSessionExpiry(evidence),
     checkFinalReads(operations, { nodes: evidence.disks.keys() }),

@@ -57,7 +57,7 @@ export function checkHotStandbyWorkload(evidence: ServerEvidence): readonly Chec
   return withOperations(evidence, (operations) => [
     checkEditLog(operations),
     checkFencing(operations),
-    ...checkHolds(evidence.history, grantsOf(operations, names), names).slice(0, 1),
+    ...checkHolds(evidence, grantsOf(operations, names), names).slice(0, 1),
     ...checkFailover(evidence, operations),
     checkSessionExpiry(evidence),
     checkFinalReads(operations, { nodes: evidence.disks.keys() }),

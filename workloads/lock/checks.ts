@@ -90,7 +90,10 @@ export function checkLock(
   operations: readonly Operation[],
 ): readonly CheckResult[] {
   const grants = grantsOf(operations, names);
-  return [checkFencedStore(grants, storesOf(operations)), ...checkHolds(history, grants, names)];
+  return [
+    checkFencedStore(grants, storesOf(operations)),
+    ...checkHolds({ history }, grants, names),
+  ];
 }
 
 function storesOf(operations: readonly Operation[]): readonly Store[] {

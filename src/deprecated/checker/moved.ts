@@ -12,10 +12,6 @@ export type {
   /** @deprecated Not in the documented API. */ ContractOptions,
 } from '../../systems/zookeeper/contract/contract.ts';
 export {
-  /** @deprecated Not in the documented API. */ type FaultWindow,
-  /** @deprecated Not in the documented API. */ faultWindows,
-} from '../../systems/zookeeper/contract/fault-windows.ts';
-export {
   /** @deprecated Not in the documented API. */ JournalError,
   /** @deprecated Not in the documented API. */ type JournalRecord,
   /** @deprecated Not in the documented API. */ type JournalReply,
@@ -55,3 +51,7 @@ export type {
 export type {
   /** @deprecated Not in the documented API. */ ServerEvidence,
 } from '../../systems/zookeeper/facts/server-evidence.ts';
+export {
+  /** @deprecated Not in the documented API. */ type FaultWindow,
+  /** @deprecated Not in the documented API. */ faultWindows,
+} from './fault-windows.ts';

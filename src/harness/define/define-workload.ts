@@ -2,6 +2,7 @@
  * Describes a workload by async functions of a client library. Its operations are drawn into the plan as data, so that a
  * run can be repeated and made smaller.
  */
+
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker } from '../../checker/checker.ts';
@@ -10,10 +11,10 @@ import { plainValue } from '../../checker/history/plain-value.ts';
 import type { Operation } from '../../checker/history.ts';
 import { checkModel } from '../../checker/linearizability/check-model.ts';
 import type { Model } from '../../checker/models/model.ts';
-import { pairOperations } from '../../checker/pairing.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { ClientCall, Program } from '../../program/program.ts';
 import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
 import type { ScriptStep } from '../generate/script.ts';
 import { HarnessError } from '../harness-error.ts';
 import { mistakesIn } from '../judge/workload-mistakes.ts';
@@ -250,14 +251,14 @@ function checkerOf(check: Check): Checker<Evidence> {
     return {
       name: check.name === '' || check.name === 'check' ? 'operations' : check.name,
       promise: 'the answers of all operations fit together',
-      check: ({ history }) => resultsOf(check(pairOperations(history))),
+      check: (evidence) => resultsOf(check(factsOf(evidence).operations)),
     };
   }
   const model = check;
   return {
     name: 'linearizability',
     promise: `the operations have one order in which they behave like one ${model.name}`,
-    check: ({ history }) => [checkModel(pairOperations(history), model)],
+    check: (evidence) => [checkModel(factsOf(evidence).operations, model)],
   };
 }
 

@@ -1,59 +1,48 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
 import type { Operation } from '../../checker/history.ts';
-import { pairOperations } from '../../checker/pairing.ts';
-import { formatTime } from '../../checker/report.ts';
-import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
+import { Findings, formatTime } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+import type { Evidence } from '../evidence.ts';
+import { isAnswered } from '../facts/answered.ts';
+import { factsOf } from '../facts/facts.ts';
+import { contains } from '../facts/spans.ts';
 import { CANCELLED, PROGRAM_FAILED } from '../outcome.ts';
-import type { Plan } from '../plan/plan.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
-import type { Recording } from '../recording.ts';
 import type { Goal } from '../result.ts';
 import type { Workload } from '../workload.ts';
-import { quorumTimes } from './quorum-spans.ts';
 import { recoveryPhase } from './recovery-phase.ts';
 
-/** Errors of the harness for an operation that no server answered. */
-const noAnswer: readonly string[] = ['timeout', 'NotConnected'];
-
-/** `fail` says that nothing happened; that may be because no server answered. */
-function isAnswered({ completion }: Operation, { system }: Workload): boolean {
-  if (completion === undefined || completion.type === 'info') return false;
-  const unanswered = [...noAnswer, ...(system.unansweredErrors ?? [])];
-  return completion.type === 'ok' || !unanswered.includes(completion.error ?? '');
-}
+const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);
 
 /** Operations of the plan that sent requests to the system. Programs that threw an error or were cancelled are left out. */
-function operationsAsked(
-  recording: Recording,
-  { idleErrors = [] }: Workload,
-): readonly Operation[] {
+function operationsAsked(evidence: Evidence, { idleErrors = [] }: Workload): readonly Operation[] {
   const isAsked = ({ f, completion }: Operation): boolean =>
     !f.startsWith('final-') &&
     ![...idleErrors, PROGRAM_FAILED, CANCELLED].includes(completion?.error ?? '');
-  return pairOperations(recording.history).filter(isAsked);
+  return factsOf(evidence).operations.filter(isAsked);
 }
 
 /**
  * Every run must reach this goal. If most operations get no answer, the run tests little, even if all checks
  * pass.
  */
-export function answersGoal(plan: Plan, workload: Workload, recording: Recording): Goal {
+export function answersGoal(workload: Workload, evidence: Evidence): Goal {
+  const { plan, faults = [] } = evidence;
   const rule = quorumRuleOf(plan.cluster);
   // How many nodes a described system needs is not known.
   const isMajorityEnough = workload.system.mayBeMisdescribed !== true;
-  const hasQuorum = quorumTimes(recording.history, rule, isMajorityEnough ? 1 : rule.voters.length);
-  const connected = operationsAsked(recording, workload).filter(({ invoke }) =>
-    hasQuorum(invoke.time),
+  const { timeline } = factsOf(evidence);
+  const spans = timeline.withQuorum(rule, isMajorityEnough ? 1 : rule.voters.length);
+  const connected = operationsAsked(evidence, workload).filter(({ invoke }) =>
+    spans.some((span) => contains(span, invoke.time)),
   );
-  const mayBeSlow = workload.system.failover !== undefined && recording.faults.length > 0;
-  const asked = mayBeSlow ? withoutRecoveries(connected, recording) : connected;
+  const mayBeSlow = workload.system.failover !== undefined && faults.length > 0;
+  const asked = mayBeSlow ? withoutRecoveries(connected, evidence) : connected;
   const { timeoutErrors = [] } = workload;
-  const answered = asked.filter((operation) => {
-    return (
-      isAnswered(operation, workload) && !timeoutErrors.includes(operation.completion?.error ?? '')
-    );
-  }).length;
+  const answered = asked.filter(
+    ({ completion }) => isAnswered(completion) && !timeoutErrors.includes(completion?.error ?? ''),
+  ).length;
   const isReached = 2 * answered >= asked.length;
   const help =
     mayBeSlow && !isReached ? '; --nemesis-interval 30s leaves more time between faults' : '';
@@ -71,7 +60,7 @@ export function answersGoal(plan: Plan, workload: Workload, recording: Recording
  */
 function withoutRecoveries(
   operations: readonly Operation[],
-  { faults }: Recording,
+  { faults = [] }: Evidence,
 ): readonly Operation[] {
   const heals = faults.flatMap(({ healed }) => healed ?? []).sort((a, b) => a - b);
   const gapOf = ({ invoke }: Operation): number =>
@@ -92,17 +81,17 @@ function withoutRecoveries(
 function withoutOutages(
   operations: readonly Operation[],
   workload: Workload,
-  recording: Recording,
+  evidence: Evidence,
   patienceNs: number,
 ): readonly Operation[] {
   const { system } = workload;
   const isLost = ({ completion }: Operation): boolean =>
     ['timeout', ...(system.unansweredErrors ?? [])].includes(completion?.error ?? '');
   if (!operations.some(isLost)) return operations;
-  const outages = [...recording.events.values()]
+  const outages = [...evidence.events.values()]
     .flatMap((events) => events.filter((event) => system.isPlannedOutage?.(event) === true))
     .flatMap(({ time }) => time ?? []);
-  const answered = operations.filter((operation) => isAnswered(operation, workload));
+  const answered = operations.filter(hasAnswer);
   const endOf = (time: number, client: number | undefined): number => {
     const next = answered.find(({ invoke }) => invoke.client === client && invoke.time > time);
     return next?.invoke.time ?? time + patienceNs;
@@ -132,72 +121,71 @@ function areLostTogether(operations: readonly Operation[], { system }: Workload)
  */
 export function checkAnswers(
   workload: Workload,
-  recording: Recording,
+  evidence: Evidence,
   askedMs?: number,
   cutOff: readonly number[] = [],
 ): readonly CheckResult[] {
-  const phase = recoveryPhase(recording, askedMs);
+  const phase = recoveryPhase(evidence, askedMs);
   if (phase === undefined) return [];
-  const all = operationsAsked(recording, workload);
-  const asked = withoutOutages(all, workload, recording, 2 * phase.timeoutNs).filter(
-    // Not the process: a client gets a new one when its old one ends.
-    ({ invoke: { client, time } }) =>
-      time >= phase.from && (client === undefined || !cutOff.includes(client)),
-  );
+  const findings = new Findings();
+  const all = operationsAsked(evidence, workload);
+  const isAfterHeal = ({ invoke }: Operation): boolean => invoke.time >= phase.from;
+  const kept = withoutOutages(all, workload, evidence, 2 * phase.timeoutNs).filter(isAfterHeal);
+  // The client counts, and not its process: a client gets a new process when its old one ends.
+  const asked = kept.filter(({ invoke: { client } }) => !cutOff.some((id) => id === client));
   if (asked.length === 0) return [];
-  const anomalies: Anomaly[] = [];
+  findings.looked = asked.length;
+  findings.excuse(
+    'operations lost in a planned outage',
+    all.filter(isAfterHeal).length - kept.length,
+  );
+  findings.excuse(
+    'operations of a client whose only server stays down',
+    kept.length - asked.length,
+  );
+  // One operation alone may wait for a session that must expire first.
+  const isStarved = (some: readonly Operation[]): boolean =>
+    some.length >= 2 &&
+    !some.some(hasAnswer) &&
+    phase.until - (some[0] as Operation).invoke.time >= 2 * phase.timeoutNs;
+  const report = (kind: string, some: readonly Operation[], what: string, who: string): void => {
+    const { time } = (some[0] as Operation).invoke;
+    findings.add({
+      kind,
+      message:
+        `none of ${some.length} ${what} was answered from ${formatTime(time)} to ` +
+        `${formatTime(phase.until)}, though ${who} served without a fault`,
+      entries: some.map(({ invoke }) => invoke.index).slice(0, 20),
+      time,
+    });
+  };
+  // A user may have described the operations or the clients of a system wrongly.
+  const isTrusted = workload.system.mayBeMisdescribed !== true;
   for (const f of workload.owedKinds) {
     const ofKind = asked.filter((operation) => operation.f === f);
-    const first = ofKind[0]?.invoke;
-    // Of a described system, a kind that has never succeeded may be a mistake.
-    const isProven =
-      workload.system.mayBeMisdescribed !== true ||
-      recording.history.some((entry) => entry.f === f && entry.type === 'ok');
-    if (
-      first === undefined ||
-      // One operation alone may wait for a session that must expire first.
-      ofKind.length < 2 ||
-      areLostTogether(ofKind, workload) ||
-      !isProven ||
-      ofKind.some((operation) => isAnswered(operation, workload)) ||
-      phase.until - first.time < 2 * phase.timeoutNs
+    if (!isStarved(ofKind)) continue;
+    if (areLostTogether(ofKind, workload)) {
+      findings.excuse('operations that lost their connections at once', ofKind.length);
+    } else if (
+      !isTrusted &&
+      !evidence.history.some((entry) => entry.f === f && entry.type === 'ok')
     ) {
-      continue;
-    }
-    anomalies.push({
-      kind: 'no-answer-after-heal',
-      message:
-        `none of ${ofKind.length} ${f} operations was answered from ${formatTime(first.time)} to ` +
-        `${formatTime(phase.until)}, though every server served without a fault`,
-      entries: ofKind.map(({ invoke }) => invoke.index).slice(0, 20),
-      time: first.time,
-    });
+      findings.excuse('operations of a kind that never succeeded', ofKind.length);
+    } else report('no-answer-after-heal', ofKind, `${f} operations`, 'every server');
   }
-  // The clients of a described system may be described wrongly.
-  const clients = workload.system.mayBeMisdescribed === true ? [] : asked;
-  for (const client of new Set(clients.map(({ invoke }) => invoke.client))) {
+  for (const client of new Set(
+    isTrusted ? asked.flatMap(({ invoke }) => invoke.client ?? []) : [],
+  )) {
     const own = asked.filter(({ invoke }) => invoke.client === client);
-    const first = own[0]?.invoke;
-    if (first === undefined || client === undefined || own.length < 2) continue;
-    if (phase.until - first.time < 2 * phase.timeoutNs) continue;
-    if (own.some((operation) => isAnswered(operation, workload))) continue;
-    anomalies.push({
-      kind: 'client-without-answers',
-      message:
-        `none of ${own.length} operations of client ${client} was answered from ${formatTime(first.time)} to ` +
-        `${formatTime(phase.until)}, though every server that was up served without a fault`,
-      entries: own.map(({ invoke }) => invoke.index).slice(0, 20),
-      time: first.time,
-    });
+    if (!isStarved(own)) continue;
+    report(
+      'client-without-answers',
+      own,
+      `operations of client ${client}`,
+      'every server that was up',
+    );
   }
-  return [
-    {
-      checker: 'answers',
-      verdict: anomalies.length > 0 ? 'violation' : 'pass',
-      looked: asked.length,
-      items: 'operations after the heal',
-      summary: anomalies[0]?.message ?? 'everything was answered again after the heal',
-      anomalies,
-    },
-  ];
+  const result = findings.result('answers', 'operations after the heal', '');
+  const summary = result.anomalies[0]?.message ?? 'everything was answered again after the heal';
+  return [{ ...result, summary }];
 }

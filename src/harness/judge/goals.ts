@@ -5,6 +5,7 @@
  */
 
 import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
 import type { Goal } from '../result.ts';
@@ -32,7 +33,7 @@ export function goalsOf(
     goals.push(detail === '' ? goal : { ...goal, detail });
   }
   goals.push(...unansweredFinals(workload, evidence));
-  const answers = answersGoal(plan, workload, recording);
+  const answers = answersGoal(workload, evidence);
   // Otherwise it would look like a goal that many runs must reach together.
   if (answers.isOwed) goals.push(answers);
   const kinds = [...new Set(plan.faults.map((fault) => fault.kind))];
@@ -57,7 +58,7 @@ export function goalsOf(
     });
   }
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
-  if (plan.owesFailover === true) goals.push(...leaderChanged(plan, recording));
+  if (plan.owesFailover === true) goals.push(...leaderChanged(evidence));
   goals.push(...(workload.goals?.(evidence) ?? []));
   for (const goal of workload.system.goals) {
     const count = goal.countIn(evidence);
@@ -100,11 +101,11 @@ export function workAtStake(plan: Plan, { history, faults }: Recording): readonl
 }
 
 /** Counts the nodes that led after the first one. Empty if no node ever led, or no fault ran. */
-function leaderChanged(plan: Plan, { history, faults }: Recording): readonly Goal[] {
+function leaderChanged(evidence: Evidence): readonly Goal[] {
+  const { plan, faults = [] } = evidence;
   const leaders = new Set<number>(faults.flatMap(({ newLeader }) => newLeader ?? []));
-  for (const { process, f, value } of history) {
-    if (process !== 'nemesis' || f !== 'modes') continue;
-    for (const [node, mode] of Object.entries(value as object)) {
+  for (const { value } of factsOf(evidence).notes('modes')) {
+    for (const [node, mode] of Object.entries(value)) {
       if (mode === 'leader') leaders.add(Number(node));
     }
   }

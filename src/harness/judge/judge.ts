@@ -6,10 +6,12 @@ import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import { type Finding, relationOf, violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import { HistoryError, pairOperations } from '../../checker/pairing.ts';
 import { sentenceCase } from '../../checker/report.ts';
 import { type CheckResult, verdicts } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
+import { OWN_CLUSTER } from '../facts/needs.ts';
+import { overlaps, spanOf } from '../facts/spans.ts';
 import { PROGRAM_FAILED } from '../outcome.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
@@ -20,13 +22,14 @@ import { checkAvailability, checkServersLived } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { goalsOf } from './goals.ts';
 import { lossExample, lossHeadline } from './losses.ts';
-import { withOverlaps } from './overlap.ts';
 
 export interface Judgement {
   readonly verdict: Verdict;
   readonly sentence: string;
   readonly reasons: readonly string[];
   readonly checks: readonly CheckResult[];
+  /** The checkers that lacked their evidence, each with the reason. Absent if there are none. */
+  readonly notJudged?: Readonly<Record<string, string>>;
   readonly goals: readonly Goal[];
   readonly faults: readonly FaultRecord[];
   readonly evidence: Evidence;
@@ -41,16 +44,17 @@ interface Run {
   readonly plan: Plan;
   readonly workload: Workload;
   readonly recording: Recording;
+  readonly evidence: Evidence;
 }
 const answers: Checker<Run> = {
   name: 'answers',
   promise: 'after the heal every client gets answers again, to every kind of operation',
   layer: 'progress',
-  check: ({ plan, workload, recording }) => {
+  check: ({ plan, workload, evidence }) => {
     const { missing } = plan.final;
     const cutOff = plan.clients.filter(({ node }) => node !== undefined && node === missing);
     const ids = cutOff.map(({ id }) => id);
-    return checkAnswers(workload, recording, plan.knobs.sessionTimeoutMs, ids);
+    return checkAnswers(workload, evidence, plan.knobs.sessionTimeoutMs, ids);
   },
 };
 const lives: readonly Checker<Run>[] = [
@@ -58,9 +62,8 @@ const lives: readonly Checker<Run>[] = [
     name: 'servers-lived',
     promise: 'no server ends without being killed',
     layer: 'protocol',
-    // The harness does not see the processes of a cluster that it did not start.
-    check: ({ plan, recording }) =>
-      plan.running === undefined ? [checkServersLived(recording)] : [],
+    needs: [OWN_CLUSTER],
+    check: ({ recording }) => [checkServersLived(recording)],
   },
   {
     name: 'availability',
@@ -70,10 +73,10 @@ const lives: readonly Checker<Run>[] = [
   },
 ];
 
+type CheckerInfo = Pick<Checker<never>, 'name' | 'promise' | 'needs'>;
+
 /** All checkers that runs of these workloads report, without duplicates, in the order of the reports. */
-export function checkersIn(
-  workloads: Iterable<Workload>,
-): readonly Pick<Checker<never>, 'name' | 'promise'>[] {
+export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[] {
   const all = [...workloads];
   const systems = [...new Set(all.map(({ system }) => system))];
   const found = [
@@ -83,7 +86,7 @@ export function checkersIn(
     ...systems.flatMap(({ checkers }) => checkers),
     ...lives,
   ];
-  const byName = new Map<string, Pick<Checker<never>, 'name' | 'promise'>>();
+  const byName = new Map<string, CheckerInfo>();
   for (const checker of found) if (!byName.has(checker.name)) byName.set(checker.name, checker);
   return [...byName.values()];
 }
@@ -96,7 +99,7 @@ export function judge(
   now: () => number,
 ): Judgement {
   const { system } = workload;
-  const faults = withOverlaps(recorded.faults, recorded.history, workload.partOf);
+  const faults = withOverlaps(recorded, workload);
   if (recorded.isInterrupted === true) return interrupted(plan, { ...recorded, faults });
   const mistakes = workload.mistakes?.(recorded.history) ?? [];
   // If servers ended by themselves, this is usually why no operation succeeded.
@@ -108,6 +111,7 @@ export function judge(
   const { history, events, sessions, wires, files } = recording;
   const seen: Evidence = {
     plan,
+    isSimulated: recording.isSimulated,
     history,
     events,
     faults,
@@ -119,16 +123,25 @@ export function judge(
   const evidence = system.examine?.(seen, files) ?? seen;
   const checkMs: Record<string, number> = {};
   const checks: CheckResult[] = [];
+  const notJudged: Record<string, string> = {};
   const run = <About>(checkers: readonly Checker<About>[], about: About): void => {
     for (const checker of checkers) {
+      const { name, promise, layer = 'application', needs = [] } = checker;
+      const lacking = needs.find((need) => !need.isMetBy(about));
+      if (lacking !== undefined) {
+        notJudged[name] = `needs ${lacking.description}`;
+        continue;
+      }
       const startMs = now();
-      const { name, promise, layer = 'application' } = checker;
+      const needed = needs.length === 0 ? {} : { needs: needs.map((need) => need.name) };
       const results = checkSafely(name, (known) => checker.check(known), about);
-      checks.push(...results.map((result) => ({ ...withShortTexts(result), promise, layer })));
+      checks.push(
+        ...results.map((result) => ({ ...withShortTexts(result), promise, layer, ...needed })),
+      );
       if (results.length > 0) checkMs[name] = Math.round(now() - startMs);
     }
   };
-  const about: Run = { plan, workload, recording };
+  const about: Run = { plan, workload, recording, evidence };
   const isReached = recording.workloadNs[1] > 0;
   // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
@@ -156,6 +169,7 @@ export function judge(
     sentence: sentenceOf(verdict, reasons, checks, recording),
     reasons: [...found.values(), diskNotes(recording, verdict === 'pass')].flat(),
     checks,
+    ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),
     goals,
     faults,
     evidence,
@@ -179,6 +193,20 @@ function interrupted(plan: Plan, { history, events, faults, problems }: Recordin
   };
 }
 
+/** Returns the faults, each with the operations that were under way or invoked while it held. */
+function withOverlaps(recording: Recording, { partOf }: Workload): readonly FaultRecord[] {
+  const { operations, timeline } = factsOf(recording);
+  return recording.faults.map((record) => {
+    const held = timeline.faults.find(({ id }) => id === record.id)?.held;
+    if (held === undefined) return record;
+    const met = operations.filter((operation) => overlaps(held, spanOf(operation)));
+    const parts = partOf && {
+      overlappedParts: [...new Set(met.map(({ invoke }) => partOf(invoke)))],
+    };
+    return { ...record, overlappedOperations: met.length, ...parts };
+  });
+}
+
 /** Messages quote values of any size. The history has them whole. */
 function withShortTexts(result: CheckResult): CheckResult {
   const anomalies = result.anomalies.map((anomaly) => ({
@@ -190,14 +218,10 @@ function withShortTexts(result: CheckResult): CheckResult {
 }
 
 /** The harness writes the history. If that breaks its own rules, nothing can be judged. */
-function brokenRules({ history }: Recording): readonly string[] {
-  try {
-    pairOperations(history);
-    return [];
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    return [`the harness recorded a broken history (${error.message}); please report it`];
-  }
+function brokenRules(recording: Recording): readonly string[] {
+  const { historyError } = factsOf(recording);
+  if (historyError === undefined) return [];
+  return [`the harness recorded a broken history (${historyError.message}); please report it`];
 }
 
 const hasBrokenProgram = ({ error }: HistoryEntry): boolean => error === PROGRAM_FAILED;

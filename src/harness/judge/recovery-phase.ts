@@ -1,7 +1,8 @@
 /** The phase after all faults, in which clients must make progress. The harness records it in the history. */
 
-import type { HistoryEntry } from '../../checker/history.ts';
 import type { SessionRecord } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
+import type { FactSource } from '../facts/faults.ts';
 
 /** In nanoseconds. */
 export interface RecoveryPhase {
@@ -18,21 +19,12 @@ export interface RecoveryPhase {
  * `askedMs`: the requested session timeout, used if the system keeps no journal of the granted ones.
  */
 export function recoveryPhase(
-  {
-    history,
-    sessions,
-  }: {
-    readonly history: readonly HistoryEntry[];
-    readonly sessions?: readonly SessionRecord[] | undefined;
-  },
+  evidence: FactSource & { readonly sessions?: readonly SessionRecord[] | undefined },
   askedMs = 0,
 ): RecoveryPhase | undefined {
-  const startOf = (phase: string): number | undefined =>
-    history.find(({ process, f, value }) => {
-      return process === 'nemesis' && f === 'phase' && value === phase;
-    })?.time;
-  const from = startOf('recovery');
-  const until = startOf('final');
+  const { sessions } = evidence;
+  const from = factsOf(evidence).startOf('recovery');
+  const until = factsOf(evidence).startOf('final');
   let timeoutMs = sessions === undefined ? askedMs : 0;
   for (const session of sessions ?? []) {
     if (session.time <= (until ?? 0)) timeoutMs = Math.max(timeoutMs, session.timeoutMs ?? 0);

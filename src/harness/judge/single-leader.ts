@@ -2,28 +2,30 @@
 import type { Checker } from '../../checker/checker.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
 import type { Evidence } from '../evidence.ts';
-import type { LeadersSeen } from '../recording.ts';
-import type { FaultRecord } from '../result.ts';
+import { factsOf } from '../facts/facts.ts';
+import type { Fault } from '../facts/faults.ts';
+import { overlaps, type Span } from '../facts/spans.ts';
 
 const CATCH_UP_NS = 2e9;
 
 export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
   name: 'single-leader',
   promise: 'no two nodes claim to lead at the same time',
-  check({ history, faults = [] }) {
+  check(evidence) {
     const findings = new Findings();
-    for (const { process, f, value, time, index } of history) {
-      if (process !== 'nemesis' || f !== 'leaders') continue;
+    const facts = factsOf(evidence);
+    const { faults } = facts.timeline;
+    for (const { value, time, index } of facts.notes('leaders')) {
       findings.looked++;
-      const { nodes, sinceNs, answers } = value as LeadersSeen;
+      const { nodes, sinceNs, answers } = value;
       if (nodes.length < 2) continue;
-      if (nodes.some((node) => isExcused(node, sinceNs, time, faults))) {
+      const span = { from: sinceNs, until: time };
+      if (nodes.some((node) => isExcused(node, span, faults))) {
         findings.count('two leaders after a pause');
+        findings.excuse('two leaders after a pause');
         continue;
       }
-      const during = faults
-        .filter(({ applied = Infinity, healed = Infinity }) => applied < time && healed > sinceNs)
-        .map(({ kind }) => kind);
+      const during = faults.filter(({ held }) => overlaps(held, span)).map(({ kind }) => kind);
       findings.add({
         kind: 'two-leaders',
         message:
@@ -41,20 +43,12 @@ export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
 };
 
 /** A paused node cannot step down. It needs some time afterwards, and other faults of that time may keep the news from it. */
-function isExcused(
-  node: number,
-  fromNs: number,
-  toNs: number,
-  faults: readonly FaultRecord[],
-): boolean {
-  return faults.some(({ kind, nodes, requested, healed: resumedNs = Infinity }) => {
-    if (kind !== 'pause' || !nodes.includes(node) || requested > toNs) return false;
-    return faults.some(
-      ({ nodes: struck, requested: begunNs, applied, healed = Infinity }) =>
-        applied !== undefined &&
-        struck.includes(node) &&
-        begunNs <= resumedNs &&
-        fromNs < healed + CATCH_UP_NS,
-    );
-  });
+function isExcused(node: number, { from, until }: Span, faults: readonly Fault[]): boolean {
+  const own = faults.filter(({ nodes }) => nodes.includes(node));
+  return own.some(
+    ({ effects, open: paused }) =>
+      effects.includes('pause') &&
+      paused.from <= until &&
+      own.some(({ open }) => open.from <= paused.until && from < open.until + CATCH_UP_NS),
+  );
 }

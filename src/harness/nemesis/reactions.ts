@@ -1,7 +1,6 @@
 /** Waits for the system to react: to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
 import type { HistoryRecorder } from '../history.ts';
-import { isRefusal } from '../outcome.ts';
 import { awaitServing, probeModes } from '../world/ensemble.ts';
 import type { World } from '../world/world.ts';
 
@@ -72,7 +71,7 @@ export class Reactions {
   #areClientsServed(sinceNs: number): boolean {
     const openSinceNs = new Map<number, number>();
     let troubleNs = sinceNs;
-    for (const { process, type, time, error = '' } of this.#recorder.entries) {
+    for (const { process, type, time, isAnswered } of this.#recorder.entries) {
       if (process === 'nemesis') continue;
       if (type === 'invoke') {
         openSinceNs.set(process, time);
@@ -81,7 +80,7 @@ export class Reactions {
       openSinceNs.delete(process);
       if (time < sinceNs) continue;
       if (type === 'ok') return true;
-      if (!isRefusal({ type, error })) troubleNs = time;
+      if (isAnswered !== true) troubleNs = time;
     }
     const fromNs = this.#world.nowNs() - ANSWERED_MS * 1e6;
     return troubleNs <= fromNs && [...openSinceNs.values()].every((time) => time > fromNs);

@@ -7,7 +7,7 @@ import { prngStream } from '../../base/prng.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history.ts';
-import { CANCELLED, type Ending, endingOf } from '../outcome.ts';
+import { answerMarks, CANCELLED, type Ending, endingOf } from '../outcome.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { SessionJournal } from '../system.ts';
 import type { OperationResult, Workload } from '../workload.ts';
@@ -183,6 +183,7 @@ export class ClientRunner {
       type,
       ...valueOf(value),
       ...(error === undefined ? {} : { error }),
+      ...answerMarks(ending, workload),
       ...(node === undefined ? {} : { node }),
       ...(view.sessionId === 0n
         ? {}

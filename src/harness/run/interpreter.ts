@@ -619,6 +619,7 @@ class Interpreter {
       const wires = world.wires?.();
       this.#done({
         ...cause,
+        isSimulated: world.name === 'simulation',
         ...(wires === undefined ? {} : { wires }),
         history: this.#recorder.entries,
         ...(this.#journal === undefined ? {} : { sessions: this.#journal.records }),

@@ -1,4 +1,5 @@
 /** The lower panels: availability, latency on a logarithmic scale, and rate; same axis as above. */
+import { IDLE } from '../payload.ts';
 import { lowerBound } from './columns.ts';
 import { gutterText, panelTitle, type Scene, TITLE_HEIGHT } from './scene.ts';
 import { tickStep } from './view.ts';
@@ -46,7 +47,7 @@ export function drawAvailability(scene: Scene): void {
   const answered = new Uint32Array(bins);
   const [first, last] = rowsAround(scene);
   for (let row = first; row < last; row++) {
-    if (operations.type[row] === 3) continue;
+    if (operations.type[row] === 3 || operations.answered[row] === IDLE) continue;
     const position = Math.floor((operations.end[row] as number) / bin) - firstBin;
     if (position < 0 || position >= bins) continue;
     completed[position] = (completed[position] as number) + 1;

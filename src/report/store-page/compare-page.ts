@@ -1,10 +1,12 @@
 /** Two runs side by side: what differs is marked. */
+
 import type { HistoryEntry } from '../../checker/history.ts';
+import { availability } from '../../harness/facts/answered.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
 import type { FaultRecord, RunResult } from '../../harness/result.ts';
 import { formatCount, formatDuration, formatShare, formatTime } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { missingStep } from '../junit.ts';
-import { availability, pairOperations } from '../operations.ts';
 import { verdictBadge } from '../verdict-badge.ts';
 import { type Latency, latenciesOf } from './latency.ts';
 import { page } from './page.ts';
@@ -164,7 +166,7 @@ function operations(a: ComparedRun, b: ComparedRun): Html {
       : `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   };
   const served = ({ history }: ComparedRun): string => {
-    const { share, longestGapNs } = availability(pairOperations(history));
+    const { share, longestGapNs } = availability(factsOf({ history }).operations);
     return share === null
       ? '—'
       : `${formatShare(share)} answered, longest gap ${formatDuration(longestGapNs)}`;

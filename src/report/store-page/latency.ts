@@ -1,6 +1,7 @@
 /** How long the operations of a run took, by kind, for two runs side by side. */
+
 import type { HistoryEntry } from '../../checker/history.ts';
-import { pairOperations } from '../operations.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
 
 export interface Latency {
   readonly f: string;
@@ -15,8 +16,8 @@ export interface Latency {
 
 export function latenciesOf(history: readonly HistoryEntry[]): Latency[] {
   const durations = new Map<string, number[]>();
-  for (const { invoke, completion, outcome } of pairOperations(history)) {
-    if (outcome !== 'ok' || completion === undefined) continue;
+  for (const { invoke, completion } of factsOf({ history }).operations) {
+    if (completion?.type !== 'ok') continue;
     const list = durations.get(invoke.f) ?? [];
     list.push(completion.time - invoke.time);
     durations.set(invoke.f, list);

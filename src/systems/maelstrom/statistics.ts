@@ -1,21 +1,16 @@
 /** What a run cost: messages for each operation, and how long a value took to every node. */
 
 import { canonicalText } from '../../checker/history/values.ts';
-import { type Operation, pairOperations } from '../../checker/index.ts';
+import type { Operation } from '../../checker/index.ts';
 import { listOf } from '../../checker/jepsen/elements.ts';
-import { HistoryError } from '../../checker/pairing.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
 import type { Recording } from '../../harness/recording.ts';
 
 /** One line each, for people. */
-export function statisticsOf({ history, wires }: Recording): readonly string[] {
-  let operations: readonly Operation[];
-  try {
-    operations = pairOperations(history);
-  } catch (error) {
-    if (error instanceof HistoryError) return [];
-    throw error;
-  }
-  const sent = (wires?.events ?? []).filter(({ link }) => link !== 'clients').length;
+export function statisticsOf(recording: Recording): readonly string[] {
+  const { operations, historyError } = factsOf(recording);
+  if (historyError !== undefined) return [];
+  const sent = (recording.wires?.events ?? []).filter(({ link }) => link !== 'clients').length;
   if (operations.length === 0) return [];
   const each = (sent / operations.length).toFixed(2);
   const lines = [`${each} messages between nodes and services for each operation (${sent} in all)`];

@@ -3,7 +3,7 @@ import type { HistoryEntry } from '../../../src/checker/history.ts';
 import type { Anomaly } from '../../../src/checker/verdict.ts';
 import { buildPayload } from '../../../src/report/build-payload.ts';
 import type { ReportInput } from '../../../src/report/input.ts';
-import { availability, isAnswered, pairOperations } from '../../../src/report/operations.ts';
+import { reportOperations } from '../../../src/report/operations.ts';
 import { operationTypes, type Payload, type PayloadAnomaly } from '../../../src/report/payload.ts';
 import { serverTimeline } from '../../../src/report/server-spans.ts';
 import { sampleRun } from './sample-run.ts';
@@ -34,37 +34,16 @@ const complete = (
 
 describe('pairing', () => {
   it('keeps the order of invocation and what never completed', () => {
-    const operations = pairOperations([
-      invoke(0, 0, 10),
-      invoke(1, 1, 20),
-      { index: 2, process: 'nemesis', type: 'info', f: 'kill', time: 25 },
-      complete(3, 1, 30, 'ok'),
-    ]);
+    const operations = reportOperations({
+      history: [
+        invoke(0, 0, 10),
+        invoke(1, 1, 20),
+        { index: 2, process: 'nemesis', type: 'info', f: 'kill', time: 25 },
+        complete(3, 1, 30, 'ok'),
+      ],
+    });
     expect(operations.map(({ outcome }) => outcome)).toEqual(['pending', 'ok']);
     expect(operations[1]?.completion?.index).toBe(3);
-  });
-
-  it('counts a refusal by the data as an answer, and a lost connection as none', () => {
-    expect(isAnswered(complete(1, 0, 1, 'fail', 'BadVersion'))).toBe(true);
-    expect(isAnswered(complete(1, 0, 1, 'fail', 'ConnectionLoss'))).toBe(false);
-    expect(isAnswered(complete(1, 0, 1, 'info', 'BadVersion'))).toBe(false);
-    expect(isAnswered(undefined)).toBe(false);
-  });
-
-  it('finds the longest time without an answer', () => {
-    const operations = pairOperations([
-      invoke(0, 0, 0),
-      complete(1, 0, 100, 'ok'),
-      invoke(2, 0, 150),
-      complete(3, 0, 300, 'info'),
-      invoke(4, 1, 900),
-      complete(5, 1, 1_000, 'ok'),
-    ]);
-    expect(availability(operations)).toEqual({
-      share: 2 / 3,
-      longestGapNs: 900,
-      gapStart: 100,
-    });
   });
 });
 
@@ -72,7 +51,7 @@ describe('payload', () => {
   it('gives back every operation', () => {
     const input = sampleRun({ operations: 500 });
     const { operations: columns, texts } = buildPayload(input);
-    const operations = pairOperations(input.history);
+    const operations = reportOperations(input);
     expect(columns.start.length).toBe(operations.length);
     let time = 0;
     let index = 0;
@@ -89,7 +68,7 @@ describe('payload', () => {
 
   it('links anomalies to rows, whether they name invocation or completion', () => {
     const input = sampleRun({ operations: 500 });
-    const operations = pairOperations(input.history);
+    const operations = reportOperations(input);
     const [anomaly] = buildPayload(input).anomalies;
     const wanted = input.result.checks[0]?.anomalies[0]?.entries[0];
     const row = anomaly?.rows[0] as number;

@@ -16,10 +16,9 @@ import { formatHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, whenAndWhere } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
-import {
-  type FaultWindow,
-  faultWindows,
-} from '../../../src/systems/zookeeper/contract/fault-windows.ts';
+import { factsOf } from '../../../src/harness/facts/facts.ts';
+import type { FactSource } from '../../../src/harness/facts/faults.ts';
+import type { Timeline } from '../../../src/harness/facts/timeline.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 
 /** Names of the workload's operations. */
@@ -129,11 +128,11 @@ function noteBelief(grant: Grant, entry: HistoryEntry): void {
 
 /** `<name>-grants` and `<name>-beliefs`. */
 export function checkHolds(
-  history: readonly HistoryEntry[],
+  evidence: FactSource,
   grants: readonly Grant[],
   { name }: HoldNames,
 ): readonly CheckResult[] {
-  return [checkTokens(grants, name), checkBeliefs(grants, faultWindows(history), name)];
+  return [checkTokens(grants, name), checkBeliefs(grants, factsOf(evidence).timeline, name)];
 }
 
 function checkTokens(grants: readonly Grant[], name: string): CheckResult {
@@ -186,11 +185,7 @@ function addPair(findings: Findings, one: Grant, other: Grant, kind: string, why
 const describe = ({ token, entry }: Grant): string =>
   `${clientOf(entry)} got token ${formatHex(token)}`;
 
-function checkBeliefs(
-  grants: readonly Grant[],
-  faults: readonly FaultWindow[],
-  name: string,
-): CheckResult {
+function checkBeliefs(grants: readonly Grant[], timeline: Timeline, name: string): CheckResult {
   const findings = new Findings();
   const holds = grants.flatMap((grant) => beliefsOf(grant).map((belief) => ({ grant, belief })));
   holds.sort((a, b) => a.belief.fromMs - b.belief.fromMs);
@@ -208,7 +203,7 @@ function checkBeliefs(
         fromMs: other.belief.fromMs,
         untilMs: Math.min(one.belief.untilMs, other.belief.untilMs),
       };
-      judgeOverlap(findings, one.grant, other.grant, overlap, faults, slackMs);
+      judgeOverlap(findings, one.grant, other.grant, overlap, timeline, slackMs);
     }
   }
   return findings.result(
@@ -223,15 +218,17 @@ function judgeOverlap(
   one: Grant,
   other: Grant,
   overlap: Interval,
-  faults: readonly FaultWindow[],
+  timeline: Timeline,
   slackMs: number,
 ): void {
-  const excuse = faults.find(({ from, until }) => {
-    return from <= overlap.untilMs * 1e6 && until >= (overlap.fromMs - slackMs) * 1e6;
+  const [excuse] = timeline.openDuring({
+    from: (overlap.fromMs - slackMs) * 1e6,
+    until: overlap.untilMs * 1e6,
   });
   const areProven = one.isProven && other.isProven;
   if (excuse !== undefined && !areProven) {
     findings.count(`belief overlaps under ${excuse.kind}`);
+    findings.excuse(`belief overlaps under ${excuse.kind}`);
     return;
   }
   const lengthMs = overlap.untilMs - overlap.fromMs;

@@ -8,12 +8,13 @@
  * expiry without a stable leader is not a violation. A leader is stable while its own events show that it ticked all
  * the time and no fault was active.
  */
+
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { factsOf } from '../../../src/harness/facts/facts.ts';
 import { CRASHED } from '../../../src/harness/run/client-runner.ts';
-import { faultWindows } from '../../../src/systems/zookeeper/contract/fault-windows.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 
@@ -25,6 +26,7 @@ interface Stretch {
 }
 
 const droppedBy: ReadonlySet<string> = new Set(['timeout', CRASHED]);
+const NO_QUIET = 'dropped sessions that no leader had the quiet to expire';
 const GRACE_NS = 500e6;
 /** If the events of a leader are further apart than this, it was not running all the time. */
 const MAX_GAP_NS = 2e9;
@@ -42,7 +44,8 @@ export function checkSessionExpiry(evidence: ServerEvidence): CheckResult {
     const boundNs = 1.5 * timeoutNs + GRACE_NS;
     const judge = stretches.find(({ from, until }) => Math.max(from, time) + boundNs <= until);
     if (judge === undefined) {
-      findings.count('dropped sessions that no leader had the quiet to expire');
+      findings.count(NO_QUIET);
+      findings.excuse(NO_QUIET);
       continue;
     }
     const dueNs = Math.max(judge.from, time) + boundNs;
@@ -113,19 +116,12 @@ function lastLoggedBy(sequence: readonly ProtocolEvent[], timeNs: number): bigin
 }
 
 /** Stretches in which one server led and ticked, without a fault. */
-export function quietReigns({ history, events }: ServerEvidence): readonly Stretch[] {
-  let stretches = [...events].flatMap(([node, sequence]) => reigns(node, sequence));
-  for (const fault of faultWindows(history)) {
-    stretches = stretches.flatMap(({ leader, from, until }) => {
-      if (fault.from > until || fault.until < from) return [{ leader, from, until }];
-      const parts = [
-        { leader, from, until: fault.from },
-        { leader, from: fault.until, until },
-      ];
-      return parts.filter((part) => part.from < part.until);
-    });
-  }
-  return stretches.sort((a, b) => a.from - b.from);
+export function quietReigns(evidence: ServerEvidence): readonly Stretch[] {
+  const { timeline } = factsOf(evidence);
+  return [...evidence.events]
+    .flatMap(([node, sequence]) => reigns(node, sequence))
+    .flatMap((term) => timeline.withoutFaults(term).map((span) => ({ ...term, ...span })))
+    .sort((a, b) => a.from - b.from);
 }
 
 /** Stretches of a node's events in which it led and ticked without a pause. */

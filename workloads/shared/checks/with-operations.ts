@@ -2,29 +2,27 @@
  * Pairs a run's operations for its checkers. If the history breaks its own rules, it cannot be used as
  * evidence.
  */
-import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
-import { HistoryError, pairOperations } from '../../../src/checker/pairing.ts';
+
+import type { Operation } from '../../../src/checker/history.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { factsOf } from '../../../src/harness/facts/facts.ts';
+import type { FactSource } from '../../../src/harness/facts/faults.ts';
 
 export function withOperations(
-  { history }: { readonly history: readonly HistoryEntry[] },
+  evidence: FactSource,
   check: (operations: readonly Operation[]) => readonly CheckResult[],
 ): readonly CheckResult[] {
-  let operations: readonly Operation[];
-  try {
-    operations = pairOperations(history);
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    return [
-      {
-        checker: 'history',
-        verdict: 'unknown',
-        looked: history.length,
-        items: 'history entries',
-        summary: error.message,
-        anomalies: [],
-      },
-    ];
-  }
-  return check(operations);
+  const { operations, historyError } = factsOf(evidence);
+  if (historyError === undefined) return check(operations);
+  const [looked, summary] = [evidence.history.length, historyError.message];
+  return [
+    {
+      checker: 'history',
+      verdict: 'unknown',
+      looked,
+      items: 'history entries',
+      summary,
+      anomalies: [],
+    },
+  ];
 }

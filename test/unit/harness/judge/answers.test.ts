@@ -1,11 +1,9 @@
 /** When a quorum was connected, how much was answered then, and which creates lost their answer. */
 
 import { describe, expect, test } from 'vitest';
-import { majorityOf } from '../../../../src/base/quorum-rule.ts';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import { answersGoal, checkAnswers } from '../../../../src/harness/judge/answers.ts';
 import { goalsOf } from '../../../../src/harness/judge/goals.ts';
-import { quorumTimes } from '../../../../src/harness/judge/quorum-spans.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { Recording } from '../../../../src/harness/recording.ts';
 import type { Workload } from '../../../../src/harness/workload.ts';
@@ -36,40 +34,8 @@ const step = (ms: number, op: string, name: string, injections?: readonly unknow
 ];
 
 const kill = (node: number) => ({ action: 'kill', node });
-const cut = (from: number, to: number) => ({ action: 'cut', from, to });
 
-describe('a quorum is connected', () => {
-  const during = (nodes: number, ...injections: readonly unknown[]): boolean =>
-    quorumTimes(historyOf([step(1, 'f1', 'applied', injections)]), majorityOf(nodes))(2e6);
-
-  test.each([
-    ['one of three was killed', 3, [kill(1)], true],
-    ['two of three were killed', 3, [kill(1), kill(2)], false],
-    ['one is not heard by the others', 3, [cut(1, 2), cut(1, 3)], true],
-    ['every link is cut one way', 3, [cut(1, 2), cut(2, 3), cut(3, 1)], false],
-    ['two of four are cut off', 4, [cut(1, 3), cut(1, 4), cut(2, 3), cut(2, 4)], false],
-    ['a clock is wrong', 1, [{ action: 'set-clock', node: 1, offsetMs: 1 }], true],
-  ] as const)('where %s (%i servers): %j %s', (_, nodes, injections, expected) => {
-    expect(during(nodes, ...injections)).toBe(expected);
-  });
-
-  test('again when the heal is verified, and not while faults that overlap leave too few', () => {
-    const hasQuorum = quorumTimes(
-      historyOf([
-        step(10, 'f1', 'applied', [kill(1)]),
-        step(20, 'f2', 'applied', [cut(2, 3)]),
-        step(30, 'f1', 'healed'),
-        step(40, 'f1', 'heal verified'),
-      ]),
-      majorityOf(3),
-    );
-    expect([5, 15, 25, 35, 45].map((ms) => hasQuorum(ms * 1e6))).toEqual([
-      ...[true, true, false, false, true],
-    ]);
-  });
-});
-
-const plan = { cluster: { nodes: 3 }, clients: [{}] } as unknown as Plan;
+const plan = { cluster: { nodes: 3 }, clients: [{}], faults: [] } as unknown as Plan;
 const workload = {
   system: zookeeper,
   owedKinds: ['write'],
@@ -77,7 +43,7 @@ const workload = {
   timeoutErrors: ['LockTimeout'],
 } as unknown as Workload;
 const recordingOf = (lines: readonly Line[], sessions: readonly JournalRecord[] = []): Recording =>
-  ({ history: historyOf(lines), sessions, events: new Map() }) as unknown as Recording;
+  ({ plan, history: historyOf(lines), sessions, events: new Map() }) as unknown as Recording;
 const write = (ms: number, type: 'ok' | 'fail' | 'info', error?: string, process = 1): Line[] => [
   [ms, process, 'invoke', 'write'],
   [ms + 1, process, type, 'write', error === undefined ? {} : { error }],
@@ -94,18 +60,17 @@ describe('half of the operations must be answered', () => {
       step(20, 'f1', 'applied', [kill(1), kill(2)]),
       ...write(21, 'info', 'timeout'),
     ];
-    const goal = answersGoal(plan, workload, recordingOf(lines));
+    const goal = answersGoal(workload, recordingOf(lines));
     expect(goal).toMatchObject({ isOwed: true, count: 2, detail: '2 of 4' });
     const worse = recordingOf([...write(0, 'fail', 'NotConnected'), ...lines]);
-    expect(answersGoal(plan, workload, worse)).toMatchObject({ count: 0, detail: '2 of 5' });
+    expect(answersGoal(workload, worse)).toMatchObject({ count: 0, detail: '2 of 5' });
   });
 
   test('is no goal of a run that asked nothing', () => {
-    const calm = { ...plan, faults: [] };
     const goalsFor = (lines: readonly Line[]): readonly string[] => {
       const quiet = { ...workload, owedKinds: [], system: { ...zookeeper, goals: [] } };
       const recording = { ...recordingOf(lines), faults: [] };
-      return goalsOf(quiet, recording, { plan: calm } as never).map(({ name }) => name);
+      return goalsOf(quiet, recording, recording).map(({ name }) => name);
     };
     expect(goalsFor(write(1, 'ok'))).toHaveLength(1);
     expect(goalsFor([])).toEqual([]);

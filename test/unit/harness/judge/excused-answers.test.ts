@@ -5,18 +5,27 @@ import { checkAnswers } from '../../../../src/harness/judge/answers.ts';
 const system = { unansweredErrors: ['Lost'], isPlannedOutage: () => true };
 
 /** Each operation is `[client, f, begin, end, error]`, in seconds. */
-function verdictOf(outages, ...operations) {
+function resultOf(outages, ...operations) {
   const phase = (value, time) => ({ process: 'nemesis', type: 'info', f: 'phase', value, time });
   const entries = operations.flatMap(([client, f, begin, end, error]) => [
     { process: client, client, f, type: 'invoke', time: begin * 1e9 },
-    { process: client, client, f, type: error ? 'fail' : 'ok', error, time: end * 1e9 },
+    {
+      process: client,
+      client,
+      f,
+      type: error ? 'fail' : 'ok',
+      isAnswered: !error,
+      error,
+      time: end * 1e9,
+    },
   ]);
   const history = [phase('recovery', 0), ...entries, phase('final', 30e9)]
     .sort((one, other) => one.time - other.time)
     .map((entry, index) => Object.assign(entry, { index }));
   const events = new Map([[1, outages.map((seconds) => ({ time: seconds * 1e9 }))]]);
-  return checkAnswers({ system, owedKinds: ['write'] }, { history, events }, 1000)[0]?.verdict;
+  return checkAnswers({ system, owedKinds: ['write'] }, { history, events }, 1000)[0];
 }
+const verdictOf = (...given) => resultOf(...given)?.verdict;
 
 const lost = [
   [1, 'write', 4, 5, 'Lost'],
@@ -41,4 +50,13 @@ test.each([
 ])('the only two writes %s', (_, begin, error, verdict) => {
   const second = [2, 'write', begin, begin + 2, error];
   expect(verdictOf([], [1, 'write', 1, 2, error], second)).toBe(verdict);
+});
+
+test('the result counts what it excused', () => {
+  expect(resultOf([1], ...lost, read(1, 8)).excused).toEqual({
+    'operations lost in a planned outage': 2,
+  });
+  expect(resultOf([], [1, 'write', 1, 2, 'Lost'], [2, 'write', 1, 3, 'Lost']).excused).toEqual({
+    'operations that lost their connections at once': 2,
+  });
 });

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { HistoryRecorder } from '../../../../src/harness/history.ts';
 import { singleLeader } from '../../../../src/harness/judge/single-leader.ts';
-import type { FaultRecord } from '../../../../src/harness/result.ts';
 import { watchLeaders } from '../../../../src/harness/run/leader-watch.ts';
 import { EventQueue } from '../../../../src/harness/world/simulation/event-queue.ts';
 import type { World } from '../../../../src/harness/world/world.ts';
+import { type GivenFault, recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
 type Leads = (node: number, atMs: number) => boolean;
 
 /** Watches three nodes for 20 s. A node decides at once, and its answer takes `answerMs`. */
-function verdictOf(leads: Leads, faults: FaultRecord[] = [], answerMs = [1, 1, 1]) {
+function verdictOf(leads: Leads, given: GivenFault[] = [], answerMs = [1, 1, 1]) {
   const queue = new EventQueue();
   const world = {
     nowNs: () => queue.nowUs * 1000,
@@ -23,7 +23,8 @@ function verdictOf(leads: Leads, faults: FaultRecord[] = [], answerMs = [1, 1, 1
   const recorder = new HistoryRecorder(world, 0);
   watchLeaders(world, [1, 2, 3], recorder);
   for (let next = queue.take(20e6); next !== undefined; next = queue.take(20e6)) next();
-  return singleLeader.check({ history: recorder.entries, faults })[0]?.verdict;
+  const { history, faults } = recordOfFaults(given, 0);
+  return singleLeader.check({ history: [...history, ...recorder.entries], faults })[0]?.verdict;
 }
 
 /** Node 2 leads from 5 s on, and node 1 until this time. */
@@ -32,9 +33,9 @@ const until =
   (node, atMs) =>
     node === 1 ? atMs < endMs : node === 2 && atMs >= 5000;
 
-function fault(kind: string, node: number, fromMs: number, toMs: number): FaultRecord {
-  const times = { requested: fromMs * 1e6, applied: fromMs * 1e6, healed: toMs * 1e6 };
-  return { id: kind, kind, nodes: [node], evidence: '', overlappedOperations: 0, ...times };
+function fault(kind: string, node: number, fromMs: number, toMs: number): GivenFault {
+  const at = [fromMs, fromMs, fromMs, toMs, toMs, toMs].map((ms) => ms * 1e6);
+  return { kind, nodes: [node], at, injections: kind === 'pause' ? [{ action: kind, node }] : [] };
 }
 
 test('finds two leaders for a second, also while a third node is slow', () => {

@@ -1,0 +1,43 @@
+/** Whether a server answered an operation, and how available the system was. */
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { NO_ANSWER_ERRORS } from '../outcome.ts';
+
+/** Histories of earlier releases lack the mark `isAnswered`. In those, these errors mean that no server answered. */
+const UNMARKED_ERRORS: ReadonlySet<string> = new Set([
+  ...NO_ANSWER_ERRORS,
+  'ConnectionLoss',
+  'SessionExpired',
+]);
+
+/** A refusal by a server, such as a lost compare-and-set, is an answer. An operation that ended as `info` has none. */
+export function isAnswered(completion: HistoryEntry | undefined): boolean {
+  if (completion?.type !== 'fail') return completion?.type === 'ok';
+  return completion.isAnswered ?? !UNMARKED_ERRORS.has(completion.error ?? '');
+}
+
+export interface Availability {
+  /** The share of the completed operations that were answered, from 0 to 1. Null if none completed. */
+  readonly share: number | null;
+  /** The longest time without any answer between the first and the last request. */
+  readonly longestGapNs: number;
+  readonly gapStart: number;
+}
+
+/** Operations that sent no request are left out. */
+export function availability(operations: readonly Operation[]): Availability {
+  const asked = operations.filter(({ completion }) => completion?.isIdle !== true);
+  const completions = asked.flatMap(({ completion }) => completion ?? []);
+  const answers = completions
+    .filter(isAnswered)
+    .map(({ time }) => time)
+    .sort((a, b) => a - b);
+  let previous = asked[0]?.invoke.time ?? 0;
+  let gap = { longestGapNs: 0, gapStart: previous };
+  for (const time of [...answers, asked.at(-1)?.invoke.time ?? 0]) {
+    if (time - previous > gap.longestGapNs) {
+      gap = { longestGapNs: time - previous, gapStart: previous };
+    }
+    previous = Math.max(previous, time);
+  }
+  return { share: completions.length === 0 ? null : answers.length / completions.length, ...gap };
+}

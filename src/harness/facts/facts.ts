@@ -1,0 +1,66 @@
+/** The facts of a run: what every checker and the report derive from its evidence. Each is derived once, on first use. */
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { LeadersSeen } from '../recording.ts';
+import type { FactSource } from './faults.ts';
+import { Timeline } from './timeline.ts';
+
+/** The values of the entries that the harness adds to a history beside the steps of faults, by their `f`. */
+interface Notes {
+  readonly phase: string;
+  /** The role that each node reported, by its id. */
+  readonly modes: Readonly<Record<number, string>>;
+  readonly leaders: LeadersSeen;
+}
+
+export class Facts {
+  readonly #source: FactSource;
+  #pairing: Pairing | undefined;
+  #timeline: Timeline | undefined;
+
+  constructor(source: FactSource) {
+    this.#source = source;
+  }
+
+  /** The operations in the order of their invocation. They are not evidence if there is a `historyError`. */
+  get operations(): readonly Operation[] {
+    return this.#paired().operations;
+  }
+
+  /** The first entry that breaks the rules of a history. */
+  get historyError(): HistoryError | undefined {
+    return this.#paired().error;
+  }
+
+  get timeline(): Timeline {
+    this.#timeline ??= new Timeline(this.#source);
+    return this.#timeline;
+  }
+
+  /** The phases of the run, or the roles that the harness saw. */
+  notes<Kind extends keyof Notes>(kind: Kind): readonly (HistoryEntry & { value: Notes[Kind] })[] {
+    return this.#source.history.filter(
+      (entry): entry is HistoryEntry & { value: Notes[Kind] } =>
+        entry.process === 'nemesis' && entry.f === kind && entry.op === undefined,
+    );
+  }
+
+  /** The time at which a phase of the run began, if it did. */
+  startOf(phase: string): number | undefined {
+    return this.notes('phase').find(({ value }) => value === phase)?.time;
+  }
+
+  #paired(): Pairing {
+    this.#pairing ??= pairLeniently(this.#source.history);
+    return this.#pairing;
+  }
+}
+
+const derived = new WeakMap<FactSource, Facts>();
+
+/** Returns the same facts for the same object, which must not change afterwards. */
+export function factsOf(source: FactSource): Facts {
+  const facts = derived.get(source) ?? new Facts(source);
+  derived.set(source, facts);
+  return facts;
+}

@@ -1,0 +1,130 @@
+/** The faults of a run, each with its effects and with the times in which it had them. */
+
+import type { HistoryEntry } from '../../checker/history.ts';
+import { field, textField } from '../../checker/report.ts';
+import type { Evidence } from '../evidence.ts';
+import type { HeldInjection } from '../nemesis/fault-kind.ts';
+import type { FaultRecord } from '../result.ts';
+import type { Span } from './spans.ts';
+
+/** Evidence, a recording, or only a history. */
+export type FactSource = Pick<Evidence, 'history'> & Partial<Pick<Evidence, 'plan' | 'faults'>>;
+
+/**
+ * What a fault does to the system.
+ *
+ * - `cut`: messages between two servers do not arrive.
+ * - `stop`, `pause`: a server is dead, or stands still.
+ * - `disk`: the disk of a server fails or is damaged. The server may stop or go on.
+ * - `members`: a server has left the cluster.
+ * - `delay`: a link or a disk is slow.
+ * - `clock`: the wall clock of a server or a client is wrong.
+ * - `client`: a client is paused or has no network.
+ * - `unknown`: the fault has steps of its own, which may do anything.
+ */
+export type Effect =
+  | 'cut'
+  | 'stop'
+  | 'pause'
+  | 'disk'
+  | 'members'
+  | 'delay'
+  | 'clock'
+  | 'client'
+  | 'unknown';
+
+const EFFECTS: Readonly<Record<HeldInjection['action'], Effect>> = {
+  cut: 'cut',
+  kill: 'stop',
+  'power-loss': 'stop',
+  pause: 'pause',
+  'fail-disk': 'disk',
+  damage: 'disk',
+  leave: 'members',
+  delay: 'delay',
+  'slow-disk': 'delay',
+  'set-clock': 'clock',
+  disconnect: 'client',
+};
+
+export function effectOf(injection: HeldInjection): Effect {
+  const effect = EFFECTS[injection.action];
+  return 'client' in injection && effect !== 'clock' ? 'client' : effect;
+}
+
+/** A fault that was applied. A checker excuses the system while the fault is `open`, and blames it only while it is `certain`. */
+export interface Fault extends FaultRecord {
+  readonly applied: number;
+  /** From its request until its heal was verified. It may act before its injector returns, and after it is undone. */
+  readonly open: Span;
+  /** From its injection until it was undone. Reports show this span. */
+  readonly held: Span;
+  /** From its injection until its heal began. Undefined if it was not verified, or alternates between two states. */
+  readonly certain: Span | undefined;
+  readonly injections: readonly HeldInjection[];
+  readonly effects: readonly Effect[];
+}
+
+export const hasEffect = ({ effects }: Fault, wanted: readonly Effect[]): boolean =>
+  effects.some((effect) => wanted.includes(effect));
+
+/** Returns the faults that were applied, in the order of their requests. */
+export function faultsIn({ history, plan, faults }: FactSource): readonly Fault[] {
+  const stepsById = stepsIn(history);
+  return (faults ?? recordsIn(history)).flatMap((record): Fault[] => {
+    const { id, requested, applied, verified, healRequested, healed, healVerified } = record;
+    if (applied === undefined) return [];
+    const value = stepsById.get(id)?.get('applied')?.value;
+    const injections = (field(value, 'injections') ?? []) as readonly HeldInjection[];
+    const effects = new Set(injections.map(effectOf));
+    if (field(value, 'hasSteps') === true) effects.add('unknown');
+    const isSteady = (plan?.faults.find((fault) => fault.id === id)?.params.periodMs ?? 0) === 0;
+    // Earlier releases did not record when a heal began.
+    const isEndKnown = healRequested !== undefined || healed === undefined;
+    const isCertain = verified !== undefined && isSteady && isEndKnown;
+    return [
+      {
+        ...record,
+        applied,
+        open: { from: requested, until: healVerified ?? Infinity },
+        held: { from: applied, until: healed ?? Infinity },
+        certain: isCertain ? { from: applied, until: healRequested ?? Infinity } : undefined,
+        injections,
+        effects: [...effects],
+      },
+    ];
+  });
+}
+
+/** The newest entry of each step, by the id of its fault. */
+function stepsIn(history: FactSource['history']): Map<string, Map<unknown, HistoryEntry>> {
+  const stepsById = new Map<string, Map<unknown, HistoryEntry>>();
+  for (const entry of history) {
+    const step = entry.process === 'nemesis' ? field(entry.value, 'step') : undefined;
+    if (step === undefined) continue;
+    const id = textField(entry.value, 'fault') ?? entry.op ?? entry.f;
+    stepsById.set(id, (stepsById.get(id) ?? new Map()).set(step, entry));
+  }
+  return stepsById;
+}
+
+/** The records of the faults, for a caller that has only a history. That history may leave out steps that succeeded. */
+export function recordsIn(history: FactSource['history']): readonly FaultRecord[] {
+  return [...stepsIn(history)].map(([id, steps]) => {
+    const entries = [...steps.values()];
+    const { f: kind, time: requested } = entries[0] as HistoryEntry;
+    const victims = entries.map(({ value }) => (field(value, 'nodes') ?? []) as readonly number[]);
+    const nodes = victims.findLast(({ length }) => length > 0) ?? [];
+    const timeOf = (member: keyof FaultRecord, step: string = member): Partial<FaultRecord> =>
+      steps.has(step) ? { [member]: steps.get(step)?.time } : {};
+    return {
+      ...{ id, kind, nodes, requested, evidence: '', overlappedOperations: 0 },
+      ...(steps.has('failed') ? {} : { applied: requested }),
+      ...timeOf('applied'),
+      ...timeOf('verified'),
+      ...timeOf('healed'),
+      ...(steps.has('heal not verified') ? {} : timeOf('healVerified', 'healed')),
+      ...timeOf('healVerified', 'heal verified'),
+    };
+  });
+}
