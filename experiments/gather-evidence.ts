@@ -7,11 +7,9 @@ import type { EvidenceWorld } from '../spec/claims/index.ts';
 import type { RunResult } from '../src/harness/index.ts';
 import { faultKinds } from '../src/harness/nemesis/faults.ts';
 import { toJson } from '../src/harness/plan/plan-hash.ts';
-import { carryOut } from '../src/harness/runner/carry-out.ts';
-import { openPool, type RunContext } from '../src/harness/runner/context.ts';
+import type { RunContext } from '../src/harness/runner/context.ts';
+import { runMany } from '../src/harness/runner/jobs.ts';
 import { catchBug } from '../src/harness/runner/known-bug.ts';
-import { planRun } from '../src/harness/runner/plan-run.ts';
-import { runPortfolio } from '../src/harness/runner/portfolio.ts';
 import type { WorldName } from '../src/harness/world/world.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
 import { observeTolerance } from '../src/systems/zookeeper/scenarios/quorum/observe-tolerance.ts';
@@ -129,23 +127,11 @@ async function runsOf(
     timeLimitMs,
     concurrency: CONCURRENCY,
   };
-  if (world !== 'simulation') {
-    const results: RunResult[] = [];
-    const deadline = performance.now() + budgetMs;
-    do {
-      const own = { ...request, nemesis: REAL_NEMESIS, seed: `${seed}-${results.length}` };
-      const plan = await planRun(own, workload, world, context);
-      results.push((await carryOut(plan, world, context)).result);
-    } while (performance.now() < deadline && !context.signal.aborted);
-    return results;
-  }
-  const pool = await openPool(context);
-  try {
-    const nemesis = [...faultKinds.keys()].filter((name) => !faultKinds.get(name)?.isRealOnly);
-    return (await runPortfolio({ ...request, nemesis, twicePerMille: 0 }, pool, context)).results;
-  } finally {
-    await pool.close();
-  }
+  const nemesis =
+    world === 'simulation'
+      ? [...faultKinds.keys()].filter((name) => !faultKinds.get(name)?.isRealOnly)
+      : REAL_NEMESIS;
+  return (await runMany({ ...request, nemesis, twicePerMille: 0 }, world, context)).results;
 }
 
 async function isCaught(id: string, context: Context): Promise<boolean> {

@@ -49,7 +49,7 @@ const programs = [
   'src/server/main.ts',
   'src/server/container/main.ts',
   'src/registry/main.ts',
-  'src/cli/shared/systems/engine.ts',
+  'src/pipeline/systems/engine.ts',
   'src/playground/match.ts',
   'src/cli/commands/spec/spec-worker.ts',
   'src/harness/world/container/agent.ts',
@@ -60,8 +60,8 @@ const programs = [
 const modules = {
   ...exported,
   umpire: 'src/cli/main.ts',
-  'file-worker': 'src/cli/shared/systems/file-worker.ts',
-  'typescript-hooks': 'src/cli/shared/systems/typescript-hooks.ts',
+  'file-worker': 'src/pipeline/systems/file-worker.ts',
+  'typescript-hooks': 'src/pipeline/systems/typescript-hooks.ts',
 };
 
 const forNode = {

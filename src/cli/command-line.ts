@@ -3,8 +3,8 @@
 import { plainLines } from '../base/plain-text.ts';
 import { HarnessError } from '../harness/harness-error.ts';
 import { ExitCode } from '../harness/result.ts';
+import { CommandError, describeError, EnvironmentError } from '../pipeline/errors.ts';
 import { runProgram } from './program.ts';
-import { CommandError, describeError, EnvironmentError } from './shared/errors.ts';
 
 function commandErrorOf(thrown: unknown): CommandError | undefined {
   if (thrown instanceof CommandError) return thrown;

@@ -4,6 +4,7 @@ import { nearest } from '../base/nearest.ts';
 import { messageOf } from '../base/thrown.ts';
 import { commandLine, helpLine, readVersion } from '../build/installation.ts';
 import { ExitCode } from '../harness/result.ts';
+import { UsageError } from '../pipeline/errors.ts';
 import { declareCampaign } from './commands/campaign/declare.ts';
 import { declareCheck } from './commands/check/declare.ts';
 import { declareClaims } from './commands/claims/declare.ts';
@@ -32,7 +33,6 @@ import { declareWorker } from './commands/worker/declare.ts';
 import { declareZoo } from './commands/zoo/declare.ts';
 import type { Act, OutputOptions } from './shared/declaration.ts';
 import { DEFAULT_STORE } from './shared/defaults.ts';
-import { UsageError } from './shared/errors.ts';
 import { loadAllOptions } from './shared/lazy-options.ts';
 import type { Shell } from './shared/shell.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { zk } from '../../src/client/core/zk.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { engineMissing } from '../support/container/sandbox.ts';
 import { rigCluster, rigSids, run, WorldRig } from '../support/harness/world-rig.ts';
 

@@ -1,9 +1,9 @@
 /** No simulation executes the runtime. So the main job's plans for real servers must find the zoo's entries in it. */
 import { expect, test } from 'vitest';
 import { defaultRequest } from '../../src/cli/commands/zoo/kill-matrix-command.ts';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
 import { needsRealServers, readZoo } from '../../src/systems/zookeeper/zoo.ts';
 

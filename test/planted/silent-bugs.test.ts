@@ -1,10 +1,10 @@
 /** Planted bugs that no client notices in a short run. */
 import { expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { toJson } from '../../src/harness/plan/plan-hash.ts';
 import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { longEnd } from '../../src/systems/zookeeper/scenarios/features/scripts.ts';
 import { workloads } from '../../workloads/index.ts';
 

@@ -1,7 +1,7 @@
 /** Calls `runDefaultJob` as a program for the release ca8249e8 does. */
 import { expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { contextFor, runDefaultJob } from '../../src/entry/harness.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 
 test('it does the self-check, simulated runs, and one run on real servers', async () => {
   const request = {

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { engine } from '../../src/cli/shared/systems/engine.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
 import { restartsRun } from '../../src/systems/zookeeper/scenarios/production-plans.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { exactText } from '../../src/base/exact-text.ts';
-import { loadRun, saveRun } from '../../src/cli/shared/stored/stored-run.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
 import { RpcError } from '../../src/maelstrom-node/index.ts';
+import { loadRun, saveRun } from '../../src/pipeline/stored/stored-run.ts';
 import { simulateNode } from '../../src/systems/index.ts';
 import { parseMessage } from '../../src/systems/maelstrom/protocol/parse-message.ts';
 import { scratchFolder, umpire } from '../support/cli/releases.ts';

@@ -1,10 +1,10 @@
 /** Random plans on the unpatched server: no violation, and no seed with two traces. Each run is checked against the model of ZAB too. */
 
 import { expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
-import { contextFor, openPool } from '../../src/harness/runner/context.ts';
-import { runPortfolio } from '../../src/harness/runner/portfolio.ts';
+import { contextFor } from '../../src/harness/runner/context.ts';
+import { runMany } from '../../src/harness/runner/jobs.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';
 
@@ -21,16 +21,15 @@ test('the unpatched server passes random plans, with one trace for each seed', a
     maxRuns: sized(4, 5000),
     twicePerMille: 1000,
   };
-  const pool = await openPool(context);
-  const outcome = await runPortfolio(request, pool, context);
-  await pool.close();
-  const { results, runs, ranTwice } = outcome;
+  const outcome = await runMany(request, 'simulation', context);
+  const { results, portfolio } = outcome;
+  const runs = request.maxRuns;
   const problems = results
     .filter(({ verdict }) => verdict !== 'pass' && verdict !== 'not-exercised')
     .map(({ seed, workload, verdict, sentence }) => `${seed} ${workload} ${verdict}: ${sentence}`);
   expect(problems).toEqual([]);
   expect(outcome.nondeterministic).toEqual([]);
-  expect(ranTwice).toBe(runs);
+  expect(portfolio.filter(({ secondTraceHash }) => secondTraceHash)).toHaveLength(runs);
   // A few runs cannot reach every goal. The main job requires them all of its plans.
   expect(outcome.goals.filter(({ count }) => count < sized(0, 1))).toEqual([]);
   expect(results.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThan(0.95 * runs);

@@ -1,10 +1,10 @@
 /** The main job's plans for servers that are set up as in production. The job itself runs them on real servers. */
 import { expect, test } from 'vitest';
-import { engine } from '../../src/cli/shared/systems/engine.ts';
 import { runSimulated } from '../../src/harness/index.ts';
 import { judgeMany } from '../../src/harness/runner/many-runs.ts';
 import { runPlan } from '../../src/harness/runner/one-run.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
 import {
   ensembleRun,
   restartsRun,

@@ -1,7 +1,7 @@
 /** The main job's plans in which several learners need a snapshot at once. */
 import { expect, test } from 'vitest';
-import { engine } from '../../src/cli/shared/systems/engine.ts';
 import { runSimulated } from '../../src/harness/index.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
 import { rejoinRuns } from '../../src/systems/zookeeper/scenarios/rejoin-plans.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };

@@ -2,13 +2,14 @@
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
+import { runPortfolio } from '../../src/deprecated/harness/portfolio.ts';
 import { carryOut } from '../../src/harness/runner/carry-out.ts';
 import { contextFor, openPool } from '../../src/harness/runner/context.ts';
 import type { Engine } from '../../src/harness/runner/engine.ts';
 import { judgePortfolio, runMany } from '../../src/harness/runner/jobs.ts';
 import { judgeMany, type ManyRuns } from '../../src/harness/runner/many-runs.ts';
 import { planRun } from '../../src/harness/runner/plan-run.ts';
-import { runPortfolio } from '../../src/harness/runner/portfolio.ts';
+import { runAll } from '../../src/harness/runner/run-all.ts';
 import type { KeptRun } from '../../src/harness/runner/tally.ts';
 import { simulationTestbed, type Testbed } from '../../src/harness/runner/testbed.ts';
 import { WorkerPool } from '../../src/harness/runner/worker-pool.ts';
@@ -81,6 +82,82 @@ describe('many runs', () => {
     const { verdict, reasons } = judgeMany({ ...many, results: [...many.results, broken] });
     expect(verdict).toBe('violation');
     expect(reasons[0]).toMatch(/^A write was lost\. \(own-counter under /);
+  });
+});
+
+describe('runAll', () => {
+  const planFor = (workload, timeLimitMs = 300) =>
+    planRun({ ...request, nemesis: [], timeLimitMs }, workload, 'simulation', contextFor(testbed));
+  const all = async (plans, options) => {
+    const runs = [];
+    const tasks = plans.map((plan, place) => ({ plan, place }));
+    for await (const run of runAll(tasks, { world: 'simulation', ...options }, contextFor(testbed)))
+      runs.push(run);
+    return runs;
+  };
+
+  test('returns the runs in the order of their plans, although a short one ends first', async () => {
+    const plans = [await planFor('own-counter', 20_000), await planFor('own-counter')];
+    const runs = await all(plans, { workers: 2 });
+    expect(runs.map(({ task }) => task.place)).toEqual([0, 1]);
+    expect(runs[0].operations).toBeGreaterThan(runs[1].operations);
+  });
+
+  test('stops with its caller, also in the middle of an endless run', async () => {
+    const [good, endless] = [await planFor('own-counter'), await planFor('endless-checker')];
+    let taken = 0;
+    function* tasks() {
+      for (;;) yield { plan: taken++ === 0 ? good : endless };
+    }
+    for await (const run of runAll(
+      tasks(),
+      { world: 'simulation', workers: 2 },
+      contextFor(testbed),
+    )) {
+      expect(run.plan).toBe(good);
+      break;
+    }
+    expect(taken).toBe(2);
+  });
+
+  test('ends a run at its time limit', async () => {
+    const [late] = await all([await planFor('endless-checker')], { limitMs: 500 });
+    expect(late.result.verdict).toBe('harness-error');
+    expect(late.result.sentence).toContain('did not end within 1 second.');
+  });
+
+  test('reports a run that kills its worker, and goes on with a new worker', async () => {
+    const plans = [await planFor('fatal-checker'), await planFor('own-counter')];
+    const [lost, next] = (await all(plans, { workers: 1 })).map(({ result }) => result);
+    expect(lost).toMatchObject({ verdict: 'harness-error', workload: 'fatal-checker' });
+    expect(lost.sentence).toContain('a worker ended with 7');
+    expect(next.verdict).toBe('pass');
+  });
+});
+
+describe('required workloads', () => {
+  const workloads = ['own-counter', 'counter-2', 'counter-3', 'counter-4'];
+  const named = { ...request, workloads, nemesis: ['kill'], timeLimitMs: 300, twicePerMille: 0 };
+  const required = { ...named, areWorkloadsRequired: true };
+
+  test('all run, although fewer plans would try each fault', async () => {
+    const { results } = await runMany(required, 'simulation', contextFor(testbed));
+    expect(new Set(results.map(({ workload }) => workload))).toEqual(new Set(workloads));
+  });
+
+  test.each(['simulation', 'process'])('need enough runs in the world %s', async (world) => {
+    const asked = { ...required, maxRuns: 1 };
+    await expect(runMany(asked, world, contextFor(testbed))).rejects.toMatchObject({
+      code: 'too-few-runs',
+      advice: expect.stringMatching(/^Use --runs \d+, or choose fewer/),
+    });
+  });
+
+  test('a pass names the default workloads that did not run', async () => {
+    const many = await runMany({ ...named, maxRuns: 3 }, 'simulation', contextFor(testbed));
+    const idle = workloads.filter((name) => many.results.every((one) => one.workload !== name));
+    expect(judgeMany(many)).toMatchObject({ verdict: 'pass', reasons: [] });
+    expect(judgeMany(many).others).toContain(`These workloads did not run: ${idle}.`);
   });
 });
 

@@ -1,7 +1,6 @@
 /** Who is served, observed in simulation and compared with the model; and the comparison's own mutants. */
 
 import { describe, expect, test } from 'vitest';
-import { testbed } from '../../src/cli/shared/systems/testbed.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
 import { compareWithWord } from '../../src/harness/tolerance/compare.ts';
 import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
@@ -9,6 +8,7 @@ import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import type { World } from '../../src/harness/world/world.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
 import {
   tolerancePatterns,

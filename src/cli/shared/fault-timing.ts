@@ -1,8 +1,8 @@
 /** The options for the length and the spacing of faults. */
 
 import type { RunRequest } from '../../harness/runner/plan-run.ts';
+import { UsageError } from '../../pipeline/errors.ts';
 import { parseDuration } from './arguments.ts';
-import { UsageError } from './errors.ts';
 
 export const timingOptions = {
   failoverTime: {

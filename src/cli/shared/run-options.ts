@@ -14,6 +14,7 @@ import { possibleFaults, type RunRequest } from '../../harness/runner/plan-run.t
 import { worldNames } from '../../harness/runner/testbed.ts';
 import { shellWord } from '../../harness/shell-word.ts';
 import type { WorldName } from '../../harness/world/world.ts';
+import { UsageError } from '../../pipeline/errors.ts';
 import type { SystemName } from '../../systems/zookeeper/system.ts';
 import {
   parseCount,
@@ -25,7 +26,6 @@ import {
   randomSeed,
   unknownName,
 } from './arguments.ts';
-import { UsageError } from './errors.ts';
 import { parseTiming, timingOptions } from './fault-timing.ts';
 
 export interface AskedRun extends RunRequest {
@@ -58,7 +58,10 @@ export const runOptions = {
   workload: {
     flags: '--workload <names>',
     about: `several with commas: those of the test file, or ${nameable.join(', ')}; default: all`,
-    parse: (text) => ({ workloads: parseNames(text, '--workload', nameable) }),
+    parse: (text) => ({
+      workloads: parseNames(text, '--workload', nameable),
+      areWorkloadsRequired: true,
+    }),
   },
   nemesis: {
     flags: '--nemesis <names>',

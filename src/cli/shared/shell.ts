@@ -1,15 +1,14 @@
 /** Shared by all commands: output, progress, the directory for results, Ctrl-C, and facts about this host. */
 
 import { spawnSync } from 'node:child_process';
-import { relative } from 'node:path';
 import { plainLines, printable } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { ExitCode } from '../../harness/result.ts';
-import { cores, type RunContext } from '../../harness/runner/context.ts';
+import type { RunContext } from '../../harness/runner/context.ts';
+import type { CommandEngine } from '../../pipeline/systems/engine.ts';
+import { testbed } from '../../pipeline/systems/testbed.ts';
 import { makeProgress, type Progress } from './output/progress.ts';
-import type { CommandEngine } from './systems/engine.ts';
-import { testbed } from './systems/testbed.ts';
 
 /** The terminal sends Ctrl-C to all processes, and on a busy machine `tsx` passes it on once more. */
 const REPEATED_SIGNAL_MS = 500;
@@ -77,12 +76,6 @@ export class Shell implements RunContext<CommandEngine> {
   }
 }
 
-/** Short paths where the working directory is above them. */
-export function shownPath(path: string): string {
-  const short = relative(process.cwd(), path);
-  return short === '' || short.startsWith('..') ? path : short;
-}
-
 export { readVersion };
 
 let commit: string | null | undefined;
@@ -95,12 +88,4 @@ function readCommit(): string | null {
     { cwd: projectRoot, encoding: 'utf8', timeout: 3_000, stdio: ['ignore', 'pipe', 'ignore'] },
   );
   return status === 0 ? stdout.trim() : null;
-}
-
-export function describeEnvironment(): Record<string, string> {
-  return {
-    umpire: readVersion(),
-    'node version': process.version,
-    platform: `${process.platform} ${process.arch}, ${cores} cores`,
-  };
 }

@@ -93,7 +93,6 @@ export {
 } from '../../harness/runner/engine.ts';
 export {
   /** @deprecated Not in the documented API. */ judgePortfolio,
-  /** @deprecated Not in the documented API. */ portfolioPlansOf,
   /** @deprecated Not in the documented API. */ runMany,
   /** @deprecated Not in the documented API. */ withoutResult,
 } from '../../harness/runner/jobs.ts';
@@ -139,6 +138,9 @@ export {
   /** @deprecated Not in the documented API. */ type SelfCheckRuns,
   /** @deprecated Not in the documented API. */ selfCheck,
 } from '../../harness/runner/self-check.ts';
+export {
+  /** @deprecated Not in the documented API. */ portfolioPlansOf,
+} from '../../harness/runner/series.ts';
 export type {
   /** @deprecated Not in the documented API. */ KeptRun,
   /** @deprecated Not in the documented API. */ PortfolioRun,

@@ -4,9 +4,15 @@ import { prngStream } from '../../base/prng.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import type { Goal } from '../../harness/result.ts';
+import type { RunContext } from '../../harness/runner/context.ts';
+import type { Engine } from '../../harness/runner/engine.ts';
+import { runSeries } from '../../harness/runner/jobs.ts';
 import type { RunOutcome, SimulatedSettings } from '../../harness/runner/one-run.ts';
-import { possibleFaults } from '../../harness/runner/plan-run.ts';
-import { runPortfolio as runInPool } from '../../harness/runner/portfolio.ts';
+import { possibleFaults, type RunRequest } from '../../harness/runner/plan-run.ts';
+import { plansOf } from '../../harness/runner/portfolio.ts';
+import { portfolioSeries, workloadsOf } from '../../harness/runner/series.ts';
+import type { PortfolioTally } from '../../harness/runner/tally.ts';
+import type { WorkerPool } from '../../harness/runner/worker-pool.ts';
 import { generatePlan, goalNames, runSimulated, traceHashOf } from './runs.ts';
 import type { AnyWorkload } from './workload.ts';
 
@@ -108,6 +114,15 @@ export function runPortfolio(
   ...args: InThread | InPool
 ): PortfolioOutcome | ReturnType<typeof runInPool> {
   return args.length === 2 ? runInThread(...args) : runInPool(...args);
+}
+
+async function runInPool(
+  request: RunRequest,
+  pool: WorkerPool<Engine>,
+  context: RunContext,
+): Promise<PortfolioTally> {
+  const series = portfolioSeries(plansOf(request, await workloadsOf(request, context)));
+  return await runSeries(series, request, { world: 'simulation', pool }, context);
 }
 
 function runInThread(options: PortfolioOptions, settings: SimulatedSettings): PortfolioOutcome {

@@ -2,7 +2,7 @@
 
 import { codeVersion } from '../runner/code-version.ts';
 import type { RunContext } from '../runner/context.ts';
-import { judgePortfolio, portfolioPlansOf } from '../runner/jobs.ts';
+import { judgePortfolio } from '../runner/jobs.ts';
 import type { ManyRuns } from '../runner/many-runs.ts';
 import {
   type NumberedPlans,
@@ -11,6 +11,7 @@ import {
   repeatForReport,
 } from '../runner/numbered-runs.ts';
 import type { RunRequest } from '../runner/plan-run.ts';
+import { seriesOf } from '../runner/series.ts';
 import type { KeptRun, PortfolioRun } from '../runner/tally.ts';
 import type { Campaign } from './campaign.ts';
 import { coordinate } from './coordinator.ts';
@@ -37,7 +38,7 @@ export async function portfolioRuns(
   context: RunContext,
 ): Promise<CampaignRuns> {
   return {
-    plans: await portfolioPlansOf(request, context),
+    plans: await seriesOf(request, 'simulation', context),
     zoo: request.zoo,
     judge: (runs, kept, failed) => judgePortfolio(request, runs, kept, context, failed),
   };

@@ -1,7 +1,6 @@
 /** Does the runs of all campaigns in Redis that run the same code as this worker. */
 
 import type { Job, Worker } from 'bullmq';
-import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from '../harness-error.ts';
 import { PROGRAM_GONE } from '../runner/worker-pool.ts';
 import {
@@ -42,8 +41,6 @@ export interface WorkerOptions {
 const LOOK_AROUND_MS = 1_000;
 /** How often a worker looks for batches whose worker is silent. */
 const SILENCE_CHECK_MS = 2_000;
-/** A core that never returns cannot be interrupted from inside. A run takes about a second of processor time. */
-const RUN_MAX_MS = 900_000;
 
 /**
  * Resolves when the signal aborts. Batches under way go back to the queue. Rejects where this machine has lost the program of
@@ -170,7 +167,7 @@ class Serving {
     const results: Numbered[] = [];
     try {
       for (const index of indexes) {
-        results.push(await inTime(index, runner));
+        results.push(await runner.run(index));
         this.#options.progress(this.campaign, ++this.#runs);
       }
       this.#idle.push(runner);
@@ -181,22 +178,5 @@ class Serving {
     } finally {
       this.#busy.delete(runner);
     }
-  }
-}
-
-async function inTime(index: number, runner: Runner): Promise<Numbered> {
-  let isLate = false;
-  const timer = setTimeout(() => {
-    isLate = true;
-    void runner.close();
-  }, RUN_MAX_MS);
-  try {
-    return await runner.run(index);
-  } catch (error) {
-    if (error instanceof HarnessError) throw error;
-    const why = isLate ? `it did not end within ${RUN_MAX_MS / 60_000} minutes` : messageOf(error);
-    throw new Error(`run ${index}: ${why}`, { cause: error });
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -5,10 +5,12 @@
 import { violationsIn } from '../../checker/findings.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunResult } from '../result.ts';
-import type { Workload } from '../workload.ts';
+import { STEP_LIMIT_MS } from '../world/watchdog.ts';
 import { openPool, type RunContext } from './context.ts';
 import type { RunRequest } from './plan-run.ts';
 import { portfolioPlans } from './portfolio.ts';
+import { type RunAllOptions, type RunTask, runAll } from './run-all.ts';
+import { workloadsOf } from './series.ts';
 
 export interface BugSearch {
   /**
@@ -37,7 +39,7 @@ export interface FoundBug extends BugSearch {
 
 type Finding = Omit<BugSearch, 'runs' | 'seconds'>;
 
-export const NOTHING_FOUND: Finding = {
+const NOTHING_FOUND: Finding = {
   outcome: 'missed',
   checkers: [],
   sentence: '',
@@ -61,12 +63,6 @@ export function findingOf(
 }
 
 /**
- * A core that never returns cannot be interrupted from inside, so the worker is ended. Long enough for a busy machine: a
- * run takes about a second of processor time.
- */
-const ONE_RUN_MAX_MS = 900_000;
-
-/**
  * Stops after `maxRuns` runs or `budgetMs`. `bug`: undefined looks for a violation in the sources as they are. `earlier`: a
  * search of the same request that found nothing; its runs are not repeated. `plans`: by default the request's portfolio. Rejects when
  * the context's signal aborts.
@@ -79,41 +75,54 @@ export async function searchBug(
   plans?: Iterable<Plan>,
 ): Promise<FoundBug> {
   const { budgetMs = 0, maxRuns = Number.POSITIVE_INFINITY } = request;
-  const engine = await context.testbed.importEngine([]);
-  const workloads = request.workloads.map((name) => engine.workloads.get(name) as Workload);
+  const all = plans ?? portfolioPlans(request, await workloadsOf(request, context));
   const pool = await openPool(context, bug === undefined ? [] : [bug], 1);
-  const startedMs = performance.now();
-  const seconds = (): number =>
-    Math.round((earlier?.seconds ?? 0) + (performance.now() - startedMs) / 1000);
-  let noticed = earlier?.outcome === 'harness-error' ? earlier : undefined;
-  let runs = 0;
-  try {
-    for (const plan of plans ?? portfolioPlans(request, workloads)) {
-      if (runs >= maxRuns || performance.now() - startedMs >= budgetMs) break;
-      runs++;
-      if (runs <= (earlier?.runs ?? 0)) continue;
-      const timer = setTimeout(() => void pool.close(), ONE_RUN_MAX_MS);
-      try {
-        const { result } = await pool.call('simulate', { plan, keep: 'never' });
-        const finding = findingOf(plan, result);
-        if (finding === undefined) continue;
-        const found = { ...finding, runs, seconds: seconds() };
-        if (found.outcome === 'violation') return { ...found, plan };
-        noticed ??= found;
-      } catch (error) {
-        context.signal.throwIfAborted();
-        // The bug made the run throw, or never end.
-        const sentence = error instanceof Error ? error.message : String(error);
-        const outcome = 'harness-error';
-        return (
-          noticed ?? { ...about(plan), outcome, runs, seconds: seconds(), checkers: [], sentence }
-        );
-      } finally {
-        clearTimeout(timer);
-      }
+  const endMs = performance.now() + budgetMs;
+  function* untried(): Generator<Plan> {
+    let count = 0;
+    for (const plan of all) {
+      if (++count > maxRuns || performance.now() >= endMs) return;
+      if (count > (earlier?.runs ?? 0)) yield plan;
     }
+  }
+  try {
+    return await searchPlans(untried(), { world: 'simulation', pool }, context, earlier);
   } finally {
     await pool.close();
   }
-  return { ...(noticed ?? NOTHING_FOUND), runs, seconds: seconds() };
+}
+
+/**
+ * Runs the plans until one reports a violation. On real servers a harness error ends the search too. A miss has a sentence only
+ * if such a run did not pass. Rejects when the context's signal aborts.
+ */
+export async function searchPlans(
+  plans: Iterable<Plan>,
+  options: RunAllOptions,
+  context: RunContext,
+  earlier?: BugSearch,
+): Promise<FoundBug> {
+  const startedMs = performance.now();
+  const seconds = (): number =>
+    Math.round((earlier?.seconds ?? 0) + (performance.now() - startedMs) / 1000);
+  const isReal = options.world !== 'simulation';
+  let noticed = earlier?.outcome === 'harness-error' ? earlier : undefined;
+  let undecided = '';
+  let runs = earlier?.runs ?? 0;
+  function* tasks(): Generator<RunTask> {
+    for (const plan of plans) yield { plan, keep: 'never' };
+  }
+  for await (const { plan, result } of runAll(tasks(), options, context)) {
+    runs++;
+    if (isReal && result.verdict !== 'pass') undecided ||= result.sentence;
+    const finding = findingOf(plan, result);
+    if (finding === undefined) continue;
+    const found = { ...finding, runs, seconds: seconds() };
+    if (found.outcome === 'violation') return { ...found, plan };
+    noticed ??= found;
+    // Later runs would probably throw or loop as well, and each would take its whole time limit.
+    if (isReal || result.traceHash === null || result.durationMs >= STEP_LIMIT_MS) break;
+  }
+  context.signal.throwIfAborted();
+  return { ...(noticed ?? { ...NOTHING_FOUND, sentence: undecided }), runs, seconds: seconds() };
 }

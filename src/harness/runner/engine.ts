@@ -88,14 +88,27 @@ function simulate(
   const { result, recording } = runSimulated(plan, workload, settings);
   const hasFilm = keep !== 'never' && result.verdict === 'violation' && plan.file === undefined;
   const film = hasFilm ? filmOf(plan, workload, settings, result, recording) : undefined;
-  const secondTraceHash = isTwice ? traceHashOf(plan, workload, settings) : undefined;
+  // A run that broke off has no whole trace to compare.
+  const isRepeated = isTwice && result.verdict !== 'harness-error';
+  const secondTraceHash = isRepeated ? traceHashOf(plan, workload, settings) : undefined;
+  const filmed = film === undefined ? recording : { ...recording, film };
+  return {
+    ...toSimulationRun({ result, recording: filmed }, keep),
+    ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
+  };
+}
+
+/** Counts what a run did, and drops its recording unless `keep` asks for it. */
+export function toSimulationRun(
+  { result, recording }: { readonly result: RunResult; readonly recording: Recording },
+  keep: SimulationTask['keep'],
+): SimulationRun {
   const isKept = keep === 'always' || (keep === 'unless-pass' && result.verdict !== 'pass');
   return {
     result,
     operations: recording.history.filter((entry) => entry.type === 'invoke').length,
     simulatedMs: Math.round(recording.durationNs / 1e6),
-    ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
-    ...(isKept ? { recording: film === undefined ? recording : { ...recording, film } } : {}),
+    ...(isKept ? { recording } : {}),
   };
 }
 

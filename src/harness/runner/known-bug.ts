@@ -2,9 +2,9 @@
 import type { Plan } from '../plan/plan.ts';
 import { parsePlan } from '../store/plan-file.ts';
 import type { WorldName } from '../world/world.ts';
-import { carryOut, simulateIn } from './carry-out.ts';
-import { type FinishedRun, openPool, type RunContext } from './context.ts';
+import type { FinishedRun, RunContext } from './context.ts';
 import { planRun } from './plan-run.ts';
+import { runAll } from './run-all.ts';
 
 export interface KnownBug {
   /** The testbed puts the bug of this name into a copy of the sources. */
@@ -60,27 +60,25 @@ export async function catchBug(
     zoo: [id],
     ...(world === 'simulation' ? {} : { nemesis: processNemesis, timeLimitMs: processTimeLimitMs }),
   };
-  const pool = world === 'simulation' ? await openPool(context, [id], 1) : undefined;
-  const seen = new Set<string>();
-  let last: FinishedRun | undefined;
-  try {
-    for (let turn = 0; turn < tries && !context.signal.aborted; turn++) {
+  async function* tasks(): AsyncGenerator<{ plan: Plan; turn: number }> {
+    for (let turn = 0; turn < tries; turn++) {
       const seed = (BigInt(`0x${run.seed}`) + BigInt(turn)).toString(16);
       const drawn = await planRun({ ...request, seed }, run.workload, world, context);
-      const plan = withFaultsOf(bug, drawn, world);
-      last = await (pool === undefined
-        ? carryOut(plan, world, context)
-        : simulateIn(pool, plan, context));
-      const { verdict, checks } = last.result;
-      const anomalies = checks.flatMap((check) => check.anomalies);
-      const found = anomalies.find(({ kind }) => expected.includes(kind));
-      for (const { kind } of anomalies) seen.add(kind);
-      if (verdict !== 'violation' || found === undefined) continue;
-      const after = turn === 0 ? '' : ` (run ${turn + 1})`;
-      return { isCaught: true, text: `caught${after}: ${found.message}`, run: last };
+      yield { plan: withFaultsOf(bug, drawn, world), turn };
     }
-  } finally {
-    await pool?.close();
+  }
+  const seen = new Set<string>();
+  let last: FinishedRun | undefined;
+  // The first run mostly finds the bug, so a second worker would start in vain.
+  for await (const ended of runAll(tasks(), { world, workers: 1 }, context)) {
+    last = ended;
+    const { verdict, checks } = ended.result;
+    const anomalies = checks.flatMap((check) => check.anomalies);
+    const found = anomalies.find(({ kind }) => expected.includes(kind));
+    for (const { kind } of anomalies) seen.add(kind);
+    if (verdict !== 'violation' || found === undefined) continue;
+    const after = ended.task.turn === 0 ? '' : ` (run ${ended.task.turn + 1})`;
+    return { isCaught: true, text: `caught${after}: ${found.message}`, run: last };
   }
   const others = seen.size === 0 ? 'saw nothing' : `saw only ${[...seen].join(', ')}`;
   const text = `NOT caught in ${tries} runs: ${others}, not ${expected.join(' or ')}`;

@@ -15,7 +15,7 @@ export interface ManyRuns {
   readonly goals: readonly Goal[];
   /** Seeds whose two runs gave two traces. */
   readonly nondeterministic: readonly string[];
-  /** Other reasons against a pass, each with the verdict that it leads to. */
+  /** Other reasons against a pass, each with the verdict that it leads to. With `pass` it is only a note. */
   readonly otherReasons: readonly (readonly [Verdict, string])[];
   readonly isInterrupted: boolean;
   /**
@@ -44,12 +44,13 @@ export interface ManyJudgement {
 export function judgeMany(many: ManyRuns): ManyJudgement {
   const findings = findingsOf(many);
   const verdict = mergeVerdicts([...findings.map(([found]) => found), 'pass']);
-  const reasons = findings.filter(([found]) => found === verdict).map(([, reason]) => reason);
-  const others = findings.filter(([found]) => found !== verdict).map(([, reason]) => reason);
+  const isDecisive = ([found]: readonly [Verdict, string]): boolean =>
+    found === verdict && found !== 'pass';
+  const others = findings.filter((one) => !isDecisive(one)).map(([, reason]) => reason);
   return {
     verdict,
-    reasons,
-    others: verdict === 'pass' ? notesOf(many.results) : others,
+    reasons: findings.filter(isDecisive).map(([, reason]) => reason),
+    others: verdict === 'pass' ? [...others, ...notesOf(many.results)] : others,
     isNondeterministic:
       many.nondeterministic.length > 0 ||
       many.selfCheck.some(({ isAboutTraces, passed }) => isAboutTraces && !passed),

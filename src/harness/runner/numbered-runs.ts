@@ -1,12 +1,13 @@
 /** Does runs by their numbers, one at a time. Workers of a campaign use this, and so does its coordinator for its report. */
 import type { RunResult } from '../result.ts';
 import { type FinishedRun, openPool, type RunContext } from './context.ts';
-import type { Engine, SimulationRun } from './engine.ts';
-import type { PortfolioPlans } from './portfolio.ts';
+import type { Engine } from './engine.ts';
+import { type EndedRun, type RunTask, runAll } from './run-all.ts';
+import type { Series } from './series.ts';
 import { type KeptRun, type PortfolioRun, portfolioRun, worthKeeping } from './tally.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
-export interface NumberedPlans extends Omit<PortfolioPlans, 'coverage'> {
+export interface NumberedPlans extends Pick<Series, 'total' | 'planAt' | 'isTwice' | 'isShown'> {
   /** Judges the recording further. */
   readonly judge?: (run: FinishedRun) => RunResult;
 }
@@ -32,31 +33,28 @@ export class NumberedRunner {
 
   async run(index: number): Promise<PortfolioRun> {
     const keep = this.#plans.judge === undefined ? 'never' : 'always';
-    const { run } = await this.#simulate(index, keep);
-    return portfolioRun(index, run);
+    return portfolioRun(index, await this.#simulate(index, keep));
   }
 
   /** With its recording. */
   async runInFull(index: number): Promise<KeptRun> {
-    const { plan, run } = await this.#simulate(index, 'always');
-    return { index, plan, result: run.result, recording: run.recording as KeptRun['recording'] };
+    const { plan, result, recording } = await this.#simulate(index, 'always');
+    return { index, plan, result, recording: recording as KeptRun['recording'] };
   }
 
   close(): Promise<void> {
     return this.#pool.close();
   }
 
-  async #simulate(index: number, keep: 'never' | 'always') {
+  async #simulate(index: number, keep: 'never' | 'always'): Promise<EndedRun> {
     const { planAt, isTwice, judge } = this.#plans;
-    const { commit } = this.#context;
-    const plan = planAt(index);
-    const run: SimulationRun = await this.#pool.call('simulate', {
-      ...{ plan, commit, keep },
-      isTwice: isTwice(index),
-    });
-    const { recording } = run;
-    if (judge === undefined || recording === undefined) return { plan, run };
-    return { plan, run: { ...run, result: judge({ plan, result: run.result, recording }) } };
+    const task: RunTask = { plan: await planAt(index), keep, isTwice: isTwice(index) };
+    const options = { world: 'simulation', pool: this.#pool } as const;
+    for await (const run of runAll([task], options, this.#context)) {
+      const { recording } = run;
+      return judge && recording ? { ...run, result: judge({ ...run, recording }) } : run;
+    }
+    throw new Error('the workers were stopped');
   }
 }
 

@@ -17,7 +17,8 @@ import { interpret, type RunStatus } from '../run/interpreter.ts';
 import type { MakeServer } from '../system.ts';
 import type { Workload } from '../workload.ts';
 import { SimulationWorld, type WireWatcher } from '../world/simulation/simulation-world.ts';
-import type { World } from '../world/world.ts';
+import { driveWatched, STEP_LIMIT_MS } from '../world/watchdog.ts';
+import type { World, WorldName } from '../world/world.ts';
 
 /** Facts that a plan does not contain. */
 export interface RunSettings {
@@ -46,24 +47,36 @@ export function runPlan(
   done: (outcome: RunOutcome) => void,
 ): () => RunStatus {
   const startedMs = settings.now();
-  const finish = (recording: Recording): void => {
-    const judgement = judge(plan, workload, recording, settings.now);
-    const result = resultOf(plan, world, recording, judgement, settings, startedMs);
-    const system = plan.system ?? workload.system.name;
-    const { evidence, checks } = judgement;
-    const measures = recording.isInterrupted
-      ? undefined
-      : workload.system.measure?.(evidence, checks);
-    const measured = measures === undefined ? {} : { measures };
-    done({ plan, result: { ...result, system, ...measured }, evidence, recording });
-  };
+  const finish = (recording: Recording): void =>
+    done(outcomeOf(plan, world, workload, recording, settings, startedMs));
   return interpret(plan, world, workload, finish, settings.signal);
+}
+
+function outcomeOf(
+  plan: Plan,
+  world: RunFacts,
+  workload: Workload,
+  recording: Recording,
+  settings: RunSettings,
+  startedMs: number,
+): RunOutcome {
+  const judgement = judge(plan, workload, recording, settings.now);
+  const result = resultOf(plan, world, recording, judgement, settings, startedMs);
+  const system = plan.system ?? workload.system.name;
+  const { evidence, checks } = judgement;
+  const measures = recording.isInterrupted
+    ? undefined
+    : workload.system.measure?.(evidence, checks);
+  const measured = measures === undefined ? {} : { measures };
+  return { plan, result: { ...result, system, ...measured }, evidence, recording };
 }
 
 export interface SimulatedSettings extends RunSettings {
   /** Replaces the system's own servers. */
   readonly makeServer?: MakeServer;
   readonly maxEvents?: number;
+  /** One step counts as an endless loop after so much real time. Default: 30 seconds. */
+  readonly stepLimitMs?: number;
   readonly watch?: WireWatcher;
   /** Wraps the world. The self-check uses this to break the harness on purpose. */
   readonly wrap?: (world: World) => World;
@@ -78,13 +91,10 @@ export function runSimulated(
   const startedMs = settings.now();
   // A caller that makes the servers may count or watch them, so it gets only those of the run.
   const hasTrialStarts = workload.system.hasTrialStarts && settings.makeServer === undefined;
-  const { simulation, world } = simulated(plan, workload, settings, hasTrialStarts);
-  let outcome: RunOutcome | undefined;
-  runPlan(plan, world, workload, settings, (ended) => {
-    outcome = ended;
-  });
-  const failure = simulation.drive(() => outcome !== undefined);
-  return outcome ?? brokenRun(plan, world, failure ?? 'the run did not end', settings, startedMs);
+  const { world, end } = simulate(plan, workload, settings, hasTrialStarts);
+  if (typeof end === 'string') return brokenRun(plan, world, end, settings, startedMs);
+  const outcome = outcomeOf(plan, world, workload, end.recording, settings, startedMs);
+  return { ...outcome, result: { ...outcome.result, traceHash: end.traceHash } };
 }
 
 /** Runs a plan without judging it and returns its trace hash, or null if the run does not end. */
@@ -93,30 +103,35 @@ export function traceHashOf(
   workload: Workload,
   settings: SimulatedSettings,
 ): string | null {
-  const { simulation, world } = simulated(plan, workload, settings);
-  let traceHash: string | null = null;
-  let isOver = false;
-  interpret(plan, world, workload, () => {
-    isOver = true;
-    traceHash = simulation.traceHash();
-  });
-  simulation.drive(() => isOver);
-  return traceHash;
+  const { end } = simulate(plan, workload, settings);
+  return typeof end === 'string' ? null : end.traceHash;
 }
 
-/** The world of a plan, and what the interpreter is given for it. */
-function simulated(
+interface Simulated {
+  readonly world: World;
+  /** A text says why the run did not end. */
+  readonly end: { readonly recording: Recording; readonly traceHash: string | null } | string;
+}
+
+function simulate(
   plan: Plan,
-  { system }: Workload,
-  { makeServer, maxEvents, watch, wrap }: SimulatedSettings,
+  workload: Workload,
+  { makeServer, maxEvents, stepLimitMs = STEP_LIMIT_MS, watch, wrap, signal }: SimulatedSettings,
   hasTrialStarts = false,
-) {
+): Simulated {
+  const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
     system.simulation?.(plan) ??
     new SimulationWorld({ plan, system, makeServer, watch, hasTrialStarts, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
-  return { simulation, world };
+  let end: Simulated['end'] | undefined;
+  const finish = (recording: Recording): void => {
+    end = { recording, traceHash: world.traceHash() };
+  };
+  interpret(plan, world, workload, finish, signal);
+  const failure = driveWatched(simulation, () => end !== undefined, stepLimitMs);
+  return { world, end: end ?? failure ?? 'the run did not end' };
 }
 
 /** The facts about the world in a result. */
@@ -163,6 +178,23 @@ export function brokenRun(
   };
   const result = resultOf(plan, world, recording, judgement, settings, startedMs);
   return { plan, result, evidence, recording };
+}
+
+/** The result of a run of which nothing is known, because it never began or its worker is gone. */
+export function lostRun(
+  plan: Plan,
+  name: WorldName,
+  reason: string,
+  commit: string | null,
+): RunOutcome {
+  const world = {
+    name,
+    missing: new Map(),
+    exits: () => [],
+    nowNs: () => 0,
+    traceHash: () => null,
+  };
+  return brokenRun(plan, world, reason, { now: () => Date.now(), commit }, Date.now());
 }
 
 function resultOf(

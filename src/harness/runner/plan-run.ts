@@ -20,6 +20,8 @@ type DrawnFrom = Omit<PlanOptions, 'workload' | 'world' | 'nodes' | 'timeLimitMs
 export interface RunRequest extends DrawnFrom {
   /** Names. */
   readonly workloads: readonly string[];
+  /** The user has named or written the workloads, so each of them has to run. */
+  readonly areWorkloadsRequired?: boolean;
   /** True if each fault was named. Then an unsupported fault is an error and is not skipped. */
   readonly isNemesisOwed: boolean;
   readonly nodes?: number | undefined;

@@ -1,19 +1,12 @@
-/**
- * Many simulated runs on all cores: first every fault alone under a few workloads, then swarms of faults
- * until the budget ends. A share of the seeds runs twice, and both runs must leave one trace.
- */
+/** The plans of many simulated runs: first every fault alone under a few workloads, then swarms of faults. */
 
 import { type Prng, prngStream } from '../../base/prng.ts';
 import type { PlanOptions } from '../generate/generator.ts';
 import { type FaultKinds, faultKindsOf, laneOf, lanes } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Workload } from '../workload.ts';
-import { describeLeft, type RunContext } from './context.ts';
-import type { Engine } from './engine.ts';
 import { admittedFaults, featureAt, featuredPlan, featuresOf } from './featured-plan.ts';
 import { possibleFaults, type RunRequest } from './plan-run.ts';
-import { type PortfolioTally, portfolioRun, Tally } from './tally.ts';
-import type { WorkerPool } from './worker-pool.ts';
 
 const DEFAULT_NODES = 3;
 const DEFAULT_TIME_LIMIT_MS = 5_000;
@@ -50,7 +43,6 @@ export interface PortfolioPlans {
 }
 
 export function plansOf(request: RunRequest, named: readonly Workload[]): PortfolioPlans {
-  const { twicePerMille = 0 } = request;
   const workloads = turnsOf(request, named);
   const coverage = coverageSize(request, workloads);
   return {
@@ -60,10 +52,13 @@ export function plansOf(request: RunRequest, named: readonly Workload[]): Portfo
       index < coverage
         ? coveragePlan(request, workloads, index)
         : swarmPlan(request, workloads, index - coverage),
-    isTwice: (index) =>
-      prngStream(`${request.seed}-${index.toString(16)}`, 'portfolio/twice').chance(twicePerMille),
+    isTwice: (index) => isRunTwice(request, index),
     isShown: (index) => index === (coverage === 1 ? 0 : coverage),
   };
+}
+
+export function isRunTwice({ seed, twicePerMille = 0 }: RunRequest, index: number): boolean {
+  return prngStream(`${seed}-${index.toString(16)}`, 'portfolio/twice').chance(twicePerMille);
 }
 
 /** The workloads in the order in which they take turns, each as often as its share says. */
@@ -186,58 +181,4 @@ export function* portfolioPlans(
     const single = index % every === 0 ? singles[index / every] : undefined;
     if (single !== undefined) yield coveragePlan(request, workloads, single);
   }
-}
-
-/** Ends early, with what is known then, when the context's signal aborts. */
-export async function runPortfolio(
-  request: RunRequest,
-  pool: WorkerPool<Engine>,
-  context: RunContext,
-): Promise<PortfolioTally> {
-  const { signal, progress, commit, testbed } = context;
-  const { maxRuns = Number.POSITIVE_INFINITY, shard = { index: 0, count: 1 } } = request;
-  const { budgetMs = request.maxRuns === undefined ? 0 : Number.POSITIVE_INFINITY } = request;
-  const engine = await testbed.importEngine([]);
-  const workloads = request.workloads.map((name) => engine.workloads.get(name) as Workload);
-  const plans = plansOf(request, workloads);
-  const tally = new Tally(request.workloads);
-  const startedMs = performance.now();
-  const deadline = startedMs + budgetMs;
-  const isUntilDeadline = Number.isFinite(deadline) && budgetMs > 0;
-  const planned = (isUntilDeadline ? plans.coverage : plans.total) / shard.count;
-  let next = shard.index;
-  const takeNext = async (): Promise<void> => {
-    while (!signal.aborted) {
-      const index = next;
-      // The planned runs are always finished, and more follow until the budget ends.
-      const isOver = index >= plans.coverage && performance.now() >= deadline;
-      if (isOver || index >= maxRuns) return;
-      next += shard.count;
-      const plan = plans.planAt(index);
-      const isTwice = plans.isTwice(index);
-      const keep = plans.isShown(index) ? 'always' : 'unless-pass';
-      const run = await pool.call('simulate', { plan, commit, isTwice, keep });
-      const { result, recording } = run;
-      tally.add(portfolioRun(index, run));
-      if (recording !== undefined) tally.keep({ index, plan, result, recording });
-      const perRunMs = (performance.now() - startedMs) / tally.runs;
-      const leftMs = Math.max(0, perRunMs * (planned - tally.runs));
-      const untilMs = isUntilDeadline ? deadline - performance.now() : 0;
-      progress.update(progressText(tally, Math.max(leftMs, untilMs), plan));
-    }
-  };
-  try {
-    await Promise.all(Array.from({ length: pool.size }, takeNext));
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
-  return tally.close({ coverage: plans.coverage, planned: next });
-}
-
-function progressText(tally: Tally, leftMs: number, plan: Plan): string {
-  const faults = [...new Set(plan.faults.map(({ kind }) => kind))].join(', ') || 'no faults';
-  return (
-    `${describeLeft(leftMs)} · ${tally.operations} operations · ${faults} · ` +
-    `${plan.workload} in simulation, ${tally.runs} runs, ${tally.violations} violations`
-  );
 }

@@ -51,9 +51,10 @@ export function programEngine(
     if (workload === undefined || audited.has(workload.name)) return engine.simulate(task);
     audit = new Audit();
     try {
-      traceHashOf(task.plan, workload, { now: Date.now, commit: null });
+      const secondTraceHash = traceHashOf(task.plan, workload, { now: Date.now, commit: null });
       audit.rewind();
-      return engine.simulate(task);
+      const run = engine.simulate({ ...task, isTwice: false });
+      return task.isTwice === true && secondTraceHash !== null ? { ...run, secondTraceHash } : run;
     } finally {
       if (audit.failure === undefined) audited.add(workload.name);
       audit = undefined;

@@ -3,10 +3,13 @@
  * end as harness-error, and one seed must give one trace.
  */
 import type { Plan } from '../plan/plan.ts';
+import type { RunResult } from '../result.ts';
 import { cores, type FinishedRun, type RunContext } from './context.ts';
 import type { Engine } from './engine.ts';
+import { inOrder } from './in-order.ts';
 import { catchBug, type KnownBug } from './known-bug.ts';
 import { planRun } from './plan-run.ts';
+import { type RunTask, runAll } from './run-all.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 export interface CheckedItem {
@@ -42,16 +45,12 @@ export async function selfCheck(
   const say = (text: string) => context.progress.update(`self-check  ${text}`);
   say(bugs.map(({ id }) => id).join(', '));
   const items: CheckedItem[] = [];
-  const waiting = [...bugs];
-  const takeNext = async (): Promise<void> => {
-    for (let bug = waiting.shift(); bug !== undefined; bug = waiting.shift()) {
-      const { isCaught, text, run } = await catchBug(bug, 'simulation', context);
-      say(`${bug.id}: ${isCaught ? 'caught' : 'NOT caught'}`);
-      const item = { name: bug.id, passed: isCaught, text, isAboutTraces: false };
-      items.push(run === undefined ? item : { ...item, run });
-    }
+  const check = async (bug: KnownBug): Promise<CheckedItem> => {
+    const { isCaught, text, run } = await catchBug(bug, 'simulation', context);
+    say(`${bug.id}: ${isCaught ? 'caught' : 'NOT caught'}`);
+    return { name: bug.id, passed: isCaught, text, isAboutTraces: false, ...(run && { run }) };
   };
-  await Promise.all(Array.from({ length: Math.min(cores, bugs.length) }, takeNext));
+  for await (const item of inOrder(bugs, cores, check)) items.push(item);
   items.sort((a, b) => (a.name < b.name ? -1 : 1));
   say('a fault injector that does nothing');
   const [inert, twice] = await Promise.all([
@@ -80,14 +79,28 @@ function checkPlan(
   return planRun(request, workload, 'simulation', context);
 }
 
+/** Rejects when the context's signal aborts. */
+async function simulate(
+  tasks: readonly RunTask[],
+  pool: WorkerPool<Engine>,
+  context: RunContext,
+): Promise<RunResult[]> {
+  const results: RunResult[] = [];
+  for await (const { result } of runAll(tasks, { world: 'simulation', pool }, context))
+    results.push(result);
+  context.signal.throwIfAborted();
+  return results;
+}
+
 async function checkInert(
   workload: string,
   pool: WorkerPool<Engine>,
   context: RunContext,
 ): Promise<CheckedItem> {
   const plan = await checkPlan(workload, ['partition-one', 'kill'], 3, context);
-  const { result } = await pool.call('simulate', { plan, isInert: true, keep: 'never' });
-  const passed = result.verdict === 'harness-error';
+  const [result] = (await simulate([{ plan, isInert: true }], pool, context)) as [RunResult];
+  // A run that threw is a harness error too, but it has no trace.
+  const passed = result.verdict === 'harness-error' && result.traceHash !== null;
   return {
     name: 'injector that does nothing',
     passed,
@@ -104,8 +117,8 @@ async function checkTwice(
   context: RunContext,
 ): Promise<CheckedItem> {
   const plan = await checkPlan(workload, ['partition-halves', 'kill', 'pause'], 5, context);
-  const runs = await Promise.all([1, 2].map(() => pool.call('simulate', { plan, keep: 'never' })));
-  const hashes = runs.map(({ result }) => result.traceHash);
+  const results = await simulate([{ plan }, { plan }], pool, context);
+  const hashes = results.map(({ traceHash }) => traceHash);
   const passed = hashes[0] !== null && hashes[0] === hashes[1];
   return {
     name: 'one seed, one trace',

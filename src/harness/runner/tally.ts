@@ -53,12 +53,15 @@ const DETAILED_MAX = 1_000;
 
 export class Tally {
   readonly #workloads: readonly string[];
+  readonly #keptMax: number;
   readonly #portfolio = new Map<number, PortfolioRun>();
   #kept: KeptRun[] = [];
   #operations = 0;
   #violations = 0;
 
-  constructor(workloads: readonly string[]) {
+  /** `keptMax`: so many recordings are kept. */
+  constructor(workloads: readonly string[], keptMax = KEPT_MAX) {
+    this.#keptMax = keptMax;
     this.#workloads = workloads;
   }
 
@@ -83,10 +86,10 @@ export class Tally {
   }
 
   /** Keeps a recording as long as there are not enough others that are more important. */
-  keep(run: KeptRun): void {
-    this.#kept.push(run);
+  keep({ index, plan, result, recording, nodeFiles }: KeptRun): void {
+    this.#kept.push({ index, plan, result, recording, ...(nodeFiles && { nodeFiles }) });
     this.#kept.sort(compareKept);
-    this.#kept = this.#kept.slice(0, KEPT_MAX);
+    this.#kept = this.#kept.slice(0, this.#keptMax);
   }
 
   /** `coverage`: so many of the first plans run each workload under each fault. `planned`: so many plans ran. */

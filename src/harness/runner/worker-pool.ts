@@ -36,6 +36,8 @@ export interface WorkerPoolOptions {
   readonly size: number;
   /** Closes the pool. */
   readonly signal?: AbortSignal;
+  /** Each worker finds these in its `workerData`. */
+  readonly data?: object;
 }
 
 /** The code of the error where `file` was removed. */
@@ -59,21 +61,31 @@ export class WorkerPool<F extends Functions> {
     if (options.signal?.aborted === true) this.#abort();
   }
 
-  /** Rejects with what the function threw, or when the pool is closed before it returned. */
-  call<K extends keyof F & string>(
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Rejects with what the function threw, or when the pool is closed before it returned. `signal` ends the call and its worker. */
+  async call<K extends keyof F & string>(
     name: K,
     task: TaskOf<F[K]>,
     onProgress?: (progress: never) => void,
+    signal?: AbortSignal,
   ): Promise<ResultOf<F[K]>> {
-    return new Promise((resolve, reject) => {
-      if (this.#isClosed) {
-        reject(new Error('the workers were stopped'));
-        return;
-      }
-      const settle = resolve as (result: unknown) => void;
-      this.#queue.push({ call: { name, task }, onProgress, resolve: settle, reject });
-      this.#dispatch();
-    });
+    if (this.#isClosed) throw new Error('the workers were stopped');
+    signal?.throwIfAborted();
+    let cancel = (): void => {};
+    try {
+      return (await new Promise<unknown>((resolve, reject) => {
+        const waiting = { call: { name, task }, onProgress, resolve, reject };
+        cancel = () => this.#cancel(waiting, signal?.reason);
+        signal?.addEventListener('abort', cancel);
+        this.#queue.push(waiting);
+        this.#dispatch();
+      })) as ResultOf<F[K]>;
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+    }
   }
 
   /** Ends every worker at once; calls under way are rejected. */
@@ -86,6 +98,16 @@ export class WorkerPool<F extends Functions> {
     this.#busy.clear();
     await Promise.all([...this.#workers].map((worker) => worker.terminate()));
     this.#workers.clear();
+  }
+
+  #cancel(waiting: Waiting, reason: Error): void {
+    waiting.reject(reason);
+    if (this.#queue.includes(waiting)) this.#queue.splice(this.#queue.indexOf(waiting), 1);
+    for (const [worker, own] of this.#busy) {
+      if (own !== waiting) continue;
+      worker.removeAllListeners('message');
+      void worker.terminate();
+    }
   }
 
   #dispatch(): void {
@@ -101,7 +123,7 @@ export class WorkerPool<F extends Functions> {
   #hire(): Worker | undefined {
     if (this.#workers.size >= this.size) return undefined;
     const worker = new Worker(pathToFileURL(this.#options.file), {
-      workerData: { isUmpireWorker: true },
+      workerData: { ...this.#options.data, isUmpireWorker: true },
       // Loaders of the main thread (tsx) are of no use to a bundle.
       execArgv: [],
     });

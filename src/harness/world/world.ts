@@ -321,6 +321,8 @@ export interface World {
 export interface DrivenWorld extends World {
   /** Lets time pass until `isDone`. Returns undefined when it is; otherwise why time cannot go on. */
   drive(isDone: () => boolean): string | undefined;
+  /** `drive` may be called again after it has returned. The runner then ends a step that does not return. */
+  readonly isResumable?: true;
 }
 
 /** Receives everything that a client reports about its session. */

@@ -4,8 +4,20 @@ import { makeEngine } from '../../../src/harness/runner/engine.ts';
 import { serveCalls } from '../../../src/harness/runner/worker-pool.ts';
 import { counter } from '../../../workloads/counter/workload.ts';
 
-const own = { ...counter, name: 'own-counter' };
-export const engine = makeEngine(new Map([[own.name, own]]));
+const endless = (): never => {
+  for (;;);
+};
+const checkedBy = (name: string, check: () => never) => ({
+  ...counter,
+  name,
+  checkers: [{ name, promise: 'it returns', check }],
+});
+const workloads = [
+  ...['own-counter', 'counter-2', 'counter-3', 'counter-4'].map((name) => ({ ...counter, name })),
+  checkedBy('endless-checker', endless),
+  checkedBy('fatal-checker', () => process.exit(7)),
+];
+export const engine = makeEngine(new Map(workloads.map((one) => [one.name, one])));
 
 const functions = {
   ...engine,
@@ -13,9 +25,7 @@ const functions = {
     for (let reached = 1; reached < last; reached++) report(reached);
     return last;
   },
-  neverReturn(): void {
-    for (;;);
-  },
+  neverReturn: endless,
   fail(text: string): never {
     throw new RangeError(text);
   },

@@ -5,9 +5,9 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { messageOf } from '../../../src/base/thrown.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
-import { formatRegression } from '../../../src/cli/shared/stored/shrunk.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { parsePlan } from '../../../src/harness/store/plan-file.ts';
+import { formatRegression } from '../../../src/pipeline/stored/shrunk.ts';
 
 const folder = join(projectRoot, 'test/regressions');
 export const regressionFiles = readdirSync(folder).filter((name) => name.endsWith('.json'));

@@ -10,12 +10,12 @@ import { compileFunction, runInNewContext } from 'node:vm';
 import { transform } from 'sucrase';
 import { applyPatches, type SourcePatch } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
-import { ENGINE } from '../../../src/cli/shared/systems/testbed.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { Engine } from '../../../src/harness/runner/engine.ts';
 import type * as OneRun from '../../../src/harness/runner/one-run.ts';
 import type { FailedRun } from '../../../src/harness/shrink/shrink.ts';
 import type { Workload } from '../../../src/harness/workload.ts';
+import { ENGINE } from '../../../src/pipeline/systems/testbed.ts';
 
 /** A run takes a second or two. The limit only ends an endless loop, and leaves room for a busy host. */
 const RUN_LIMIT_MS = 120_000;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { shortened } from '../../../src/base/plain-text.ts';
 import { replayCommands } from '../../../src/cli/shared/output/outcome.ts';
-import { loadRun, reportInput } from '../../../src/cli/shared/stored/stored-run.ts';
 import { RunningWorld } from '../../../src/harness/world/running/running-world.ts';
+import { loadRun, reportInput } from '../../../src/pipeline/stored/stored-run.ts';
 import { writeRunReports } from '../../../src/report/index.ts';
 import { filesIn, scratchFolder, umpire, unpack } from '../../support/cli/releases.ts';
 

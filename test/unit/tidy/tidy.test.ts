@@ -72,7 +72,9 @@ const allowed = {
   'src/discovery/': ['src/base/', 'src/wire/', 'src/client/core/', 'src/client/'],
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
+  'src/pipeline/': [...systemParts, ...systems, 'src/maelstrom-node/', 'src/report/', 'workloads/'],
   'src/cli/': [
+    'src/pipeline/',
     ...systemParts,
     ...systems,
     'src/report/',

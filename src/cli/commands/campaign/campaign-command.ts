@@ -15,13 +15,14 @@ import { type CampaignWatcher, conduct } from '../../../harness/campaign/simulat
 import { codeVersion } from '../../../harness/runner/code-version.ts';
 import type { PortfolioRun } from '../../../harness/runner/tally.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary, summarizeMany } from '../../shared/output/outcome.ts';
 import { commandWithOptions } from '../../shared/run-options.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import {
   type CampaignRunOptions,
   campaignCommandLine,

@@ -2,9 +2,9 @@
 import { register } from '../../../../workloads/register/workload.ts';
 import { type CampaignRuns, portfolioRuns } from '../../../harness/campaign/simulate.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { patternRuns } from '../../../systems/zookeeper/scenarios/quorum/run-pattern-plans.ts';
 import { parseSeed } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import {
   commandWithOptions,
   parseRunOptions,

@@ -4,7 +4,7 @@ import type { CheckResult, Operation } from '../../../checker/index.ts';
 import { admit } from '../../../checker/input/admit.ts';
 import { judgeBank } from '../../../checker/jepsen/bank.ts';
 import { isOk } from '../../../checker/jepsen/elements.ts';
-import { UsageError } from '../../shared/errors.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 
 export function checkBankFile(
   operations: readonly Operation[],

@@ -27,11 +27,12 @@ import {
 } from '../../../checker/models/registry.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { followLatest } from '../../../harness/store/latest-run.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import type { CheckPageInput } from '../../../report/check/input.ts';
 import { renderCheckPage } from '../../../report/check/page.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { checkJepsen, jepsenModels } from './check-jepsen.ts';
 import { checkPageInput } from './check-page.ts';
 import { checkStoredRun } from './check-stored-run.ts';

@@ -17,7 +17,7 @@ import {
   operationsIn,
 } from '../../../checker/index.ts';
 import { ExitCode } from '../../../harness/result.ts';
-import { UsageError } from '../../shared/errors.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { checkBankFile } from './check-bank.ts';
 

@@ -13,8 +13,8 @@ import type {
 } from '../../../checker/transactions/check.ts';
 import { isolationLevels, transactionOrders } from '../../../checker/transactions/levels.ts';
 import { ExitCode } from '../../../harness/result.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { parseDuration } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 const checkers = { 'list-append': checkListAppend, 'rw-register': checkRwRegister } as const;

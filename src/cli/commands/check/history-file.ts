@@ -15,7 +15,7 @@ import { fitHistory } from '../../../checker/input/fit.ts';
 import { missingKey } from '../../../checker/input/missing-key.ts';
 import { confirms, formOf, isPair, type Vocabulary } from '../../../checker/models/forms.ts';
 import { type DeclaredName, vocabularyOf } from '../../../checker/models/vocabulary.ts';
-import { UsageError } from '../../shared/errors.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { jepsenModels } from './check-jepsen.ts';
 
 const CHUNK_BYTES = 1 << 20;

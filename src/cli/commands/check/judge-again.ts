@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checker/verdict.ts';
 import type { Evidence } from '../../../harness/evidence.ts';
 import { type Judgement, judge } from '../../../harness/judge/judge.ts';
 import type { Workload } from '../../../harness/workload.ts';
-import type { StoredRun } from '../../shared/stored/stored-run.ts';
+import type { StoredRun } from '../../../pipeline/stored/stored-run.ts';
 
 /**
  * A run that passed does not owe operations and checks that were added after it. The sentence and the reasons name them. A new

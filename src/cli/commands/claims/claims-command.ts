@@ -20,10 +20,11 @@ import {
 import { models, mutantsOf } from '../../../../spec/index.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/result.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { renderClaimsPage } from '../../../report/claims/page.ts';
 import { parseNames, unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { readEvidence, readFindings, type SavedFindings, writeFindings } from './claims-files.ts';
 import { claimsPageInput } from './claims-page.ts';
 import { hashClaimSources } from './claims-sources.ts';

@@ -12,8 +12,8 @@ import {
   parseStored,
   type StoredFormat,
 } from '../../../harness/stored-format.ts';
-import { EnvironmentError } from '../../shared/errors.ts';
-import { shownPath } from '../../shared/shell.ts';
+import { EnvironmentError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 
 const EVIDENCE: StoredFormat = { name: 'evidence', version: 1 };
 const FINDINGS: StoredFormat = { name: 'a list of findings', version: 1 };

@@ -2,9 +2,10 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { removeDanglingLatest } from '../../../harness/store/latest-run.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 
 export interface CleanOptions {
   readonly keep?: string;

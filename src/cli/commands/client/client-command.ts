@@ -10,9 +10,9 @@ import { commandLine, readVersion } from '../../../build/installation.ts';
 import { type ConnectOptions, type WatchFired, ZkError, ZooKeeper } from '../../../client/index.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { CommandError, EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { DEFAULT_ADDRESS } from '../../shared/defaults.ts';
-import { CommandError, EnvironmentError, UsageError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 import type { OperationContext, Output } from './client-operation.ts';
 import {

@@ -1,8 +1,8 @@
 /** The texts of `umpire client`: its command lines, and output as zkCli prints it. */
 import { formatHex } from '../../../base/zxid.ts';
 import type { Acl, Stat, WatchFired, ZkError } from '../../../client/index.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { permissionLetters, permissionText } from '../../../wire/client.ts';
-import { UsageError } from '../../shared/errors.ts';
 
 /** Cuts a line into words. A word with spaces stands in single or double quotes. */
 export function wordsOf(line: string): string[] {

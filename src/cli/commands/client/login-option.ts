@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ConnectOptions } from '../../../client/index.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { readLoginSection } from '../../../server/runtime/config/jaas.ts';
-import { UsageError } from '../../shared/errors.ts';
 
 export const loginOption = [
   '--login <file>',

@@ -3,9 +3,9 @@
  * the client writes (`wire/quota.ts`).
  */
 import { ZkError, type ZooKeeper } from '../../../client/index.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { formatQuota, limitsPath, parseQuota, type Quota, statsPath } from '../../../wire/quota.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import type { Flags, Operation, OperationContext } from './client-operation.ts';
 
 const ROOT = '/zookeeper/quota';

@@ -24,6 +24,10 @@ import { shellWord } from '../../../harness/shell-word.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { describeEnvironment, shownPath } from '../../../pipeline/host.ts';
+import { loadSystemFile, testbedOf } from '../../../pipeline/systems/system-file.ts';
 import {
   type ComparedSystem,
   columnTitle,
@@ -38,11 +42,8 @@ import {
   randomSeed,
   unknownName,
 } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { countsOf, printSummary, saveFinished } from '../../shared/output/outcome.ts';
-import { describeEnvironment, type Shell, shownPath } from '../../shared/shell.ts';
-import { loadSystemFile, testbedOf } from '../../shared/systems/system-file.ts';
-import { exitCodeOf } from '../../shared/verdicts.ts';
+import type { Shell } from '../../shared/shell.ts';
 
 export interface CompareOptions {
   readonly systems?: string;

@@ -9,11 +9,12 @@ import {
 } from '../../../harness/code-coverage/measure.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { defaultPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { CORES } from '../../../systems/zookeeper/source-folders.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import { onlyRunOptions, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';
 
 export interface CoverageOptions

@@ -1,8 +1,8 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { serveControl } from './control-server.ts';
 

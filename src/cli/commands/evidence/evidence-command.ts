@@ -15,6 +15,8 @@ import { commandLine, isBuilt } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import {
   parseDuration,
   parseNames,
@@ -22,8 +24,7 @@ import {
   randomSeed,
   unknownName,
 } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { writeEvidence } from '../claims/claims-files.ts';
 
 export interface EvidenceOptions {

@@ -2,7 +2,7 @@
 
 import { commandLine } from '../../../build/installation.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
-import { EnvironmentError } from '../../shared/errors.ts';
+import { EnvironmentError } from '../../../pipeline/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ImageCommandOptions {

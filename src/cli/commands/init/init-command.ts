@@ -5,9 +5,9 @@ import { transform } from 'sucrase';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
-import { EnvironmentError, UsageError } from '../../shared/errors.ts';
+import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { shownPath } from '../../shared/shell.ts';
 
 const EXAMPLE = join(projectRoot, 'examples/key-value-store');
 const SERVER = 'kv-server.mjs';

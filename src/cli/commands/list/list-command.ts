@@ -6,12 +6,12 @@ import { mixed } from '../../../../workloads/mixed/workload.ts';
 import { goalNames } from '../../../harness/judge/goals.ts';
 import { checkersIn } from '../../../harness/judge/judge.ts';
 import { faultKinds, faultKindsNamed } from '../../../harness/nemesis/faults.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { loadSystemFile } from '../../../pipeline/systems/system-file.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { faultFamilies } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { loadSystemFile } from '../../shared/systems/system-file.ts';
 
 type Row = readonly [name: string, title: string];
 

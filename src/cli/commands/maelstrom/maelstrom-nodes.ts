@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { decodeText } from '../../../base/decode-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { namesProblem } from '../../../systems/maelstrom/params.ts';
-import { UsageError } from '../../shared/errors.ts';
 
 interface NodeOptions {
   readonly nodes?: string;

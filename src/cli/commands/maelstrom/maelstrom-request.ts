@@ -2,6 +2,7 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { defaultParams, NODES_MAX, type TestParams } from '../../../systems/maelstrom/params.ts';
 import { topologyNames } from '../../../systems/maelstrom/protocol/topology.ts';
 import { definitions } from '../../../systems/maelstrom/workloads/index.ts';
@@ -13,7 +14,6 @@ import {
   parseSeed,
   randomSeed,
 } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { resolveNemesis } from '../../shared/run-options.ts';
 import { namedNodes } from './maelstrom-nodes.ts';
 

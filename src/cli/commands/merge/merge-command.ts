@@ -4,13 +4,13 @@ import { HarnessError } from '../../../harness/harness-error.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { judgePortfolio } from '../../../harness/runner/jobs.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
+import { keptRunsOf, readShards, type StoredShard } from '../../../pipeline/stored/shard-files.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary, summarizeMany } from '../../shared/output/outcome.ts';
 import { againCommands, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOtherVersion } from '../../shared/stored/other-version.ts';
-import { keptRunsOf, readShards, type StoredShard } from '../../shared/stored/shard-files.ts';
 import { writePortfolioSummary } from '../campaign/portfolio-summary.ts';
 
 export async function mergeCommand(paths: readonly string[], shell: Shell): Promise<number> {

@@ -26,19 +26,19 @@ import { createRunDirectory, RunDirectory } from '../../../harness/store/store.t
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { changedVersions } from '../../../harness/world/programs/versions.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import { contextFor, worldOfImage } from '../../../pipeline/systems/system-file.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { isProduction } from '../../../systems/zookeeper/nodes/cluster.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
 import { unjudgedFinding } from '../../shared/output/unjudged-finding.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';
 import { noteOtherVersion, workloadOf } from '../../shared/stored/other-version.ts';
 import { type ConsentOptions, requireConsent } from '../../shared/stored/plan-consent.ts';
-import { locateRun } from '../../shared/stored/stored-run.ts';
-import { contextFor, worldOfImage } from '../../shared/systems/system-file.ts';
-import { exitCodeOf } from '../../shared/verdicts.ts';
 import { replayMaelstrom } from '../maelstrom/maelstrom-command.ts';
 import { replayLink } from './replay-link.ts';
 

@@ -4,14 +4,14 @@ import { pathToFileURL } from 'node:url';
 import { counted } from '../../../base/counted.ts';
 import { isBuilt } from '../../../build/installation.ts';
 import { bundleOnce } from '../../../harness/runner/bundles.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { evidenceOf, ruled, sentenceOf } from '../../../playground/browser/texts.ts';
 import { Judge } from '../../../playground/judge.ts';
 import { parseLink } from '../../../playground/link.ts';
 import type * as Engine from '../../../playground/match.ts';
 import { patchesOf, zooEntries } from '../../../systems/zookeeper/zoo.ts';
-import { UsageError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { exitCodeOf } from '../../shared/verdicts.ts';
 
 /** The servers with a bug of the zoo, or the right ones. */
 async function engineOf(bug: string | undefined): Promise<typeof Engine> {

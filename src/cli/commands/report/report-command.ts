@@ -1,8 +1,10 @@
 /** `umpire report`. */
+
+import { shownPath } from '../../../pipeline/host.ts';
+import { loadRun, reportInput } from '../../../pipeline/stored/stored-run.ts';
 import { writeRunReports } from '../../../report/index.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany } from '../../shared/stored/one-of-many.ts';
-import { loadRun, reportInput } from '../../shared/stored/stored-run.ts';
 
 /** Renders the report of a stored run again. */
 export function reportCommand(path: string, shell: Shell): number {

@@ -4,11 +4,12 @@ import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { selfCheckRuns } from '../../../pipeline/systems/testbed.ts';
 import { runJob } from '../../../systems/zookeeper/job/run-job.ts';
 import type { JobRequest } from '../../../systems/zookeeper/scenarios/listed-run.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary, saveFinished, summarizeMany } from '../../shared/output/outcome.ts';
 import {
@@ -21,7 +22,6 @@ import {
   runOptions,
 } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
-import { selfCheckRuns } from '../../shared/systems/testbed.ts';
 import { saveObservations } from '../tolerance/tolerance-command.ts';
 
 type OptionName = keyof RunOptions;

@@ -7,6 +7,7 @@ import { runMany } from '../../../harness/runner/jobs.ts';
 import { planRun } from '../../../harness/runner/plan-run.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { writeShard } from '../../../pipeline/stored/shard-files.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary, summarizeMany, summarizeRun } from '../../shared/output/outcome.ts';
@@ -18,7 +19,6 @@ import {
   type RunOptions,
 } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
-import { writeShard } from '../../shared/stored/shard-files.ts';
 import { writePortfolioSummary } from '../campaign/portfolio-summary.ts';
 import { featuresSummary } from './features-text.ts';
 import { jobCommand } from './job-command.ts';

@@ -1,9 +1,9 @@
 /** Gives `umpire run` and `umpire test` the same options, and chooses the system that they test. */
 import type { Command } from 'commander';
-import { UsageError } from '../../shared/errors.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { connectOptions, parseRunning } from '../../shared/connect.ts';
 import { type RunFlags, type RunOptions, runFlags, runOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { connectOptions, parseRunning } from '../../shared/systems/connect.ts';
 import { type TestOptions, testCommand, testOptions } from './test-command.ts';
 
 export type SharedOptions = RunOptions & RunFlags & TestOptions;

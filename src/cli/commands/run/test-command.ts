@@ -12,9 +12,23 @@ import {
 } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import {
+  hasImage,
+  loadSystemFile,
+  onlyInContainers,
+  type SystemFile,
+  testbedOf,
+} from '../../../pipeline/systems/system-file.ts';
 import { parseNames, unknownName } from '../../shared/arguments.ts';
+import {
+  type ConnectOptions,
+  connectCommand,
+  connectOptions,
+  parseRunning,
+  runningTestbed,
+} from '../../shared/connect.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeMany, summarizeRun } from '../../shared/output/outcome.ts';
 import {
   againCommands,
@@ -23,20 +37,6 @@ import {
   runOptions,
 } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
-import {
-  type ConnectOptions,
-  connectCommand,
-  connectOptions,
-  parseRunning,
-  runningTestbed,
-} from '../../shared/systems/connect.ts';
-import {
-  hasImage,
-  loadSystemFile,
-  onlyInContainers,
-  type SystemFile,
-  testbedOf,
-} from '../../shared/systems/system-file.ts';
 
 /** The options of `run` that make sense for any system. */
 const forAnySystem = [

@@ -1,7 +1,8 @@
 /** `umpire serve`: shows the store in a browser until it is interrupted. */
 import { resolve } from 'node:path';
+import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { serveStore } from './serve-store.ts';
 
 export interface ServeOptions {

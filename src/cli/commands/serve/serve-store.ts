@@ -17,6 +17,8 @@ import { messageOf } from '../../../base/thrown.ts';
 import { HarnessError } from '../../../harness/harness-error.ts';
 import { followLatest } from '../../../harness/store/latest-run.ts';
 import { RunDirectory } from '../../../harness/store/store.ts';
+import { EnvironmentError } from '../../../pipeline/errors.ts';
+import { readMetadata } from '../../../pipeline/stored/stored-run.ts';
 import { html } from '../../../report/html.ts';
 import {
   type ComparedRun,
@@ -28,8 +30,6 @@ import {
   Store,
   type StoreEntry,
 } from '../../../report/store-page/index.ts';
-import { EnvironmentError } from '../../shared/errors.ts';
-import { readMetadata } from '../../shared/stored/stored-run.ts';
 
 export interface StoreServer {
   readonly url: string;

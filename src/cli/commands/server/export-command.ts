@@ -3,13 +3,13 @@ import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from 
 import { resolve } from 'node:path';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatHex } from '../../../base/zxid.ts';
+import { CommandError, EnvironmentError } from '../../../pipeline/errors.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { directoriesOf, readCatalog } from '../../../server/core/storage/directory.ts';
 import { CUT_MESSAGE, recoverDirectory } from '../../../server/core/storage/recovery.ts';
 import { Database } from '../../../server/core/tree/database.ts';
 import { execute } from '../../../server/tools/data-files.ts';
 import { encodeSnapshotFile } from '../../../wire/snapshot.ts';
-import { CommandError, EnvironmentError } from '../../shared/errors.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ExportOptions {

@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path';
 import { bundleServer } from '../../../build/bundle.ts';
 import { commandLine, isBuilt, projectRoot } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { EnvironmentError, UsageError } from '../../shared/errors.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import {
   clientAddressOf,
   createServers,

@@ -17,22 +17,23 @@ import {
 import { createRunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
-import { plural } from '../../../report/format.ts';
-import { maelstrom } from '../../../systems/maelstrom/system.ts';
-import { parseDuration } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
-import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
-import { workloadOf } from '../../shared/stored/other-version.ts';
-import type { ConsentOptions } from '../../shared/stored/plan-consent.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import {
   describeShrunk,
   nothingToShrink,
   regressionOf,
   sizeOf,
-} from '../../shared/stored/shrunk.ts';
-import { loadRun } from '../../shared/stored/stored-run.ts';
-import { contextFor, worldOfImage } from '../../shared/systems/system-file.ts';
+} from '../../../pipeline/stored/shrunk.ts';
+import { loadRun } from '../../../pipeline/stored/stored-run.ts';
+import { contextFor, worldOfImage } from '../../../pipeline/systems/system-file.ts';
+import { plural } from '../../../report/format.ts';
+import { maelstrom } from '../../../systems/maelstrom/system.ts';
+import { parseDuration } from '../../shared/arguments.ts';
+import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
+import type { Shell } from '../../shared/shell.ts';
+import { workloadOf } from '../../shared/stored/other-version.ts';
+import type { ConsentOptions } from '../../shared/stored/plan-consent.ts';
 import { maelstromContext, shrinkMaelstrom } from '../maelstrom/maelstrom-command.ts';
 import { readReplayed } from '../replay/replay-command.ts';
 

@@ -6,8 +6,8 @@ import { findAsymmetry } from '../../../../spec/kernel/symmetry.ts';
 import { nearest } from '../../../base/nearest.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { commandLine } from '../../../build/installation.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
 import { parseCount, parseSeed, randomSeed, unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 
 export interface SpecOptions {
   /** `servers=2,txns=1`, or the name of a list of runs. */

@@ -15,6 +15,10 @@ import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
 import { createRunDirectory, type RunDirectory } from '../../../harness/store/store.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { describeEnvironment, shownPath } from '../../../pipeline/host.ts';
+import type { Summary } from '../../../pipeline/summary.ts';
 import {
   type ToleranceReportInput,
   writeToleranceReport,
@@ -30,11 +34,8 @@ import {
 } from '../../../systems/zookeeper/scenarios/quorum/run-pattern-plans.ts';
 import type { WorldObservations } from '../../../systems/zookeeper/scenarios/tolerance/index.ts';
 import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { printSummary, summarizeMany } from '../../shared/output/outcome.ts';
-import type { Summary } from '../../shared/output/summary.ts';
-import { describeEnvironment, type Shell, shownPath } from '../../shared/shell.ts';
-import { exitCodeOf } from '../../shared/verdicts.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { toleranceText } from './tolerance-text.ts';
 
 export interface ToleranceOptions {

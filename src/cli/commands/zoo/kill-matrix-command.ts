@@ -18,6 +18,7 @@ import { cores } from '../../../harness/runner/context.ts';
 import { createRunDirectory, keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
+import { shownPath } from '../../../pipeline/host.ts';
 import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
 import {
@@ -35,7 +36,7 @@ import {
 } from '../../shared/arguments.ts';
 import { saveFinished } from '../../shared/output/outcome.ts';
 import { resolveNemesis } from '../../shared/run-options.ts';
-import { readVersion, type Shell, shownPath } from '../../shared/shell.ts';
+import { readVersion, type Shell } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';
 import { introductionOf, type MatrixRow, matrixPage } from './kill-matrix-page.ts';
 import { CONTROL, describeSearch } from './search-text.ts';

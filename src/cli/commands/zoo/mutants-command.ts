@@ -2,15 +2,16 @@
 import { commandLine } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { createRunDirectory } from '../../../harness/store/store.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
+import { ENGINE } from '../../../pipeline/systems/testbed.ts';
 import type { Fate, MutantRow } from '../../../systems/zookeeper/mutants/hunt.ts';
 import { sharesOf } from '../../../systems/zookeeper/mutants/shares.ts';
 import { CORES, RUNTIME } from '../../../systems/zookeeper/source-folders.ts';
 import { parseCount } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { onlyRunOptions, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
+import type { Shell } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';
-import { ENGINE } from '../../shared/systems/testbed.ts';
 
 export interface MutantsOptions extends Pick<RunOptions, 'seed' | 'runs'> {
   readonly count: string;

@@ -8,6 +8,10 @@ import { createRunDirectory, RunDirectory } from '../../../harness/store/store.t
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { shownPath } from '../../../pipeline/host.ts';
+import type { Summary } from '../../../pipeline/summary.ts';
 import {
   type AimedEntry,
   aimedEntries,
@@ -15,11 +19,8 @@ import {
   readZoo,
 } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
-import { UsageError } from '../../shared/errors.ts';
 import { countsOf, printSummary, saveFinished } from '../../shared/output/outcome.ts';
-import type { Summary } from '../../shared/output/summary.ts';
-import { type Shell, shownPath } from '../../shared/shell.ts';
-import { exitCodeOf } from '../../shared/verdicts.ts';
+import type { Shell } from '../../shared/shell.ts';
 
 export interface ZooOptions {
   readonly world?: string;

@@ -5,7 +5,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { plainLines } from '../../../base/plain-text.ts';
-import type { Summary } from './summary.ts';
+import type { Summary } from '../../../pipeline/summary.ts';
 
 /** `::error title=…::…`, as workflow commands want it: one line, percent-encoded. */
 export function annotationOf({ verdict, sentence, next }: Summary): string {

@@ -23,14 +23,15 @@ import { describeLikelihood } from '../../../harness/shrink/likelihood.ts';
 import { storeNodeFiles } from '../../../harness/store/node-files.ts';
 import { RunDirectory } from '../../../harness/store/store.ts';
 import { isDiskFull } from '../../../harness/world/temporary-folder.ts';
+import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { describeEnvironment, shownPath } from '../../../pipeline/host.ts';
+import { reportInput, saveRun } from '../../../pipeline/stored/stored-run.ts';
+import type { Summary } from '../../../pipeline/summary.ts';
 import { type PortfolioReportInput, writePortfolioReports } from '../../../report/index.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { judgeClaims } from '../../../systems/zookeeper/job/claims.ts';
-import { describeEnvironment, type Shell, shownPath } from '../shell.ts';
-import { reportInput, saveRun } from '../stored/stored-run.ts';
-import { exitCodeOf } from '../verdicts.ts';
+import type { Shell } from '../shell.ts';
 import { reportToGitHub } from './github.ts';
-import type { Summary } from './summary.ts';
 import { needsSimulation } from './unjudged-finding.ts';
 
 export function countsOf(results: readonly RunResult[]): Record<string, number> {

@@ -1,9 +1,10 @@
 /** A command for one run may get the directory of a job. It then takes the run that the job's report shows. */
 
 import { RunDirectory } from '../../../harness/store/store.ts';
-import { UsageError } from '../errors.ts';
-import { type Shell, shownPath } from '../shell.ts';
-import { locateRun } from './stored-run.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
+import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import type { Shell } from '../shell.ts';
 
 /** Says which run is taken, so that its verdict is not read as that of the job. */
 export function noteOneOfMany(path: string, shell: Shell): void {

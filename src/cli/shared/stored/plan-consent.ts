@@ -5,10 +5,10 @@ import { printable } from '../../../base/plain-text.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { planHash } from '../../../harness/plan/plan-hash.ts';
 import { isOwnPlan } from '../../../harness/store/plan-origin.ts';
-import { UsageError } from '../errors.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import { locateSystemFile } from '../../../pipeline/systems/system-file.ts';
 import type { Shell } from '../shell.ts';
-import { locateSystemFile } from '../systems/system-file.ts';
-import { locateRun } from './stored-run.ts';
 
 export interface ConsentOptions {
   readonly trust?: boolean;

@@ -1,11 +1,11 @@
 /** One run of simulated programs: their clock and network, and the loop that drives them. Pure cores can share the stage. */
 import { performance } from 'node:perf_hooks';
-import { createContext, Script } from 'node:vm';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { EventQueue } from '../simulation/event-queue.ts';
 import { Network, type WatchSegment } from '../simulation/network.ts';
 import { EPOCH_MS, MAX_EVENTS, rangeUs } from '../simulation/simulation-world.ts';
 import { TraceHash } from '../simulation/trace-hash.ts';
+import { endsWithin, STEP_LIMIT_MS } from '../watchdog.ts';
 import type { Audit } from './audit.ts';
 import { patchGlobals } from './globals.ts';
 import {
@@ -31,30 +31,10 @@ export interface SiteOptions {
   readonly callbackLimitMs?: number | undefined;
 }
 
-const CALLBACK_LIMIT_MS = 30_000;
 /** Real time between two starts of the watchdog. */
 const SLICE_MS = 100;
 /** Real time between the limit and the termination, in which the hooks are turned off. */
 const GRACE_MS = 400;
-
-let watchdog: { readonly script: Script; readonly context: object } | undefined;
-
-/** False if V8 had to terminate the work. */
-function endsWithin(timeout: number, work: () => void): boolean {
-  watchdog ??= { script: new Script('work()'), context: createContext() };
-  try {
-    watchdog.script.runInContext(Object.assign(watchdog.context, { work }), {
-      timeout,
-      displayErrors: false,
-    });
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return false;
-    throw error;
-  } finally {
-    Object.assign(watchdog.context, { work: undefined });
-  }
-}
 
 export class Site implements Surroundings {
   readonly seed: string;
@@ -104,7 +84,7 @@ export class Site implements Surroundings {
   /** Runs until `isDone`, or returns why it cannot. It must not be called in a promise reaction, and only once. */
   drive(isDone: () => boolean): string | undefined {
     checkInternals();
-    const { audit, callbackLimitMs = CALLBACK_LIMIT_MS } = this.#options;
+    const { audit, callbackLimitMs = STEP_LIMIT_MS } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
     const patches = new Patches(() => runningGuest() !== undefined);
     const hook = audit?.watchResources();
@@ -151,7 +131,7 @@ export class Site implements Surroundings {
   }
 
   #failAsEndless(culprit: Guest | undefined): void {
-    const { callbackLimitMs = CALLBACK_LIMIT_MS } = this.#options;
+    const { callbackLimitMs = STEP_LIMIT_MS } = this.#options;
     this.fail(
       `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.#when()}`,
       'Look for an endless loop, also of promises or ticks.',

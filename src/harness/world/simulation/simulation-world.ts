@@ -107,6 +107,7 @@ const NETWORK_PACKET_EVERY_US = 10_000;
 export const EPOCH_MS = 1_767_225_600_000;
 
 export class SimulationWorld implements DrivenWorld {
+  readonly isResumable = true;
   readonly name = 'simulation';
   readonly missing: ReadonlyMap<Injection['action'], string>;
   readonly hasClientFaults = true;

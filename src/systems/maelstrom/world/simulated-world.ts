@@ -25,6 +25,7 @@ export interface SimulatedNodesOptions extends MaelstromOptions {
 const MAX_EVENTS = 10_000_000;
 
 export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
+  readonly isResumable = true;
   readonly name = 'simulation';
   readonly missing: ReadonlyMap<Injection['action'], string> = new Map([
     ['power-loss', 'simulated nodes have no disk'],

@@ -2,12 +2,14 @@
 
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { openPool } from '../../../harness/runner/context.ts';
-import { portfolioPlansOf } from '../../../harness/runner/jobs.ts';
+import { inOrder } from '../../../harness/runner/in-order.ts';
+import { runAll } from '../../../harness/runner/run-all.ts';
 import {
   type CheckedItem,
   type SelfCheckRuns,
   selfCheck,
 } from '../../../harness/runner/self-check.ts';
+import { type NumberedTask, portfolioPlansOf } from '../../../harness/runner/series.ts';
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import { compareWithModel, type JobRequest, type ListedRun } from '../scenarios/listed-run.ts';
@@ -31,48 +33,44 @@ export async function runSimulatedPart(
   lane: Lane,
 ): Promise<SimulatedPart> {
   const { context } = lane;
-  const { progress, commit } = context;
+  const { progress } = context;
   const { isTwice } = await portfolioPlansOf(request, context);
   const pool = await openPool(context, request.zoo);
   const tally = new Tally(request.workloads);
-  const modelRuns: ModelRun[][] = [];
-  const observations: (readonly Observation[])[] = [];
+  const modelRuns: ModelRun[] = [];
+  const observations: Observation[] = [];
   let checked: readonly CheckedItem[] = [];
   let begun = 0;
 
-  /** Begins the tasks in the order of their numbers, so that the number of cores changes no result. */
-  const each = (
-    part: string,
-    count: number,
-    task: (index: number) => Promise<void>,
-  ): Promise<void> =>
-    lane.timed(part, async () => {
-      const total = Number.isFinite(count) ? ` of ${count}` : '';
-      let next = 0;
-      const work = async (): Promise<void> => {
-        while (next < count && !lane.isOver) {
-          progress.update(
-            `simulation: ${part}, ${next + 1}${total}, ${tally.violations} violations`,
-          );
-          await task(next++);
-        }
-      };
-      await Promise.all(Array.from({ length: pool.size }, work));
-      if (next < count && total !== '') lane.leftOut.push(`${part} (${count - next}${total})`);
-    });
+  /** Yields the numbers up to `count` while the lane has time, and notes those that it leaves out. */
+  function* numbers(part: string, count: number): Generator<number> {
+    const total = Number.isFinite(count) ? ` of ${count}` : '';
+    let next = 0;
+    for (; next < count && !lane.isOver; next++) {
+      progress.update(`simulation: ${part}, ${next + 1}${total}, ${tally.violations} violations`);
+      yield next;
+    }
+    if (next < count && total !== '') lane.leftOut.push(`${part} (${count - next}${total})`);
+  }
 
-  const simulate = async (listed: ListedRun): Promise<void> => {
-    const index = begun++;
-    const { plan, model } = listed;
-    const isShown = index === 0;
-    const keep = isShown || model !== undefined ? 'always' : 'unless-pass';
-    const run = await pool.call('simulate', { plan, commit, keep, isTwice: isTwice(index) });
-    const { result, recording } = run;
-    tally.add(portfolioRun(index, run));
-    if (recording === undefined) return;
-    modelRuns[index] = compareWithModel(listed, { plan, result, recording });
-    if (isShown || result.verdict !== 'pass') tally.keep({ index, plan, result, recording });
-  };
+  const simulate = (part: string, count: number, listedAt: (place: number) => ListedRun) =>
+    lane.timed(part, async (): Promise<void> => {
+      function* tasks(): Generator<NumberedTask & { readonly listed: ListedRun }> {
+        for (const place of numbers(part, count)) {
+          const [index, listed] = [begun++, listedAt(place)];
+          const keep = index === 0 || listed.model !== undefined ? 'always' : 'unless-pass';
+          yield { index, listed, plan: listed.plan, keep, isTwice: isTwice(index) };
+        }
+      }
+      for await (const run of runAll(tasks(), { world: 'simulation', pool }, context)) {
+        const { task, result, recording } = run;
+        const { index, listed } = task;
+        tally.add(portfolioRun(index, run));
+        if (recording === undefined) continue;
+        modelRuns.push(...compareWithModel(listed, { ...run, recording }));
+        if (index === 0 || result.verdict !== 'pass') tally.keep({ ...run, index, recording });
+      }
+    });
 
   try {
     if (checks !== undefined) {
@@ -82,24 +80,24 @@ export async function runSimulatedPart(
       }
     }
     const first = request.isFromModel === true ? 'model plans' : 'mixed and model plans';
-    await each(first, aimed.length, (index) => simulate(aimed[index] as ListedRun));
+    await simulate(first, aimed.length, (index) => aimed[index] as ListedRun);
     const patterns = SIMULATED_SIZES.flatMap((size) =>
       simulatedPatterns(request, size).map((pattern, index) => ({ pattern, label: `${index}` })),
     );
-    await each('tolerance', patterns.length, async (index) => {
-      const task = { patterns: patterns.slice(index, index + 1), seed: request.seed };
-      observations[index] = await pool.call('observe', task);
+    await lane.timed('tolerance', async () => {
+      const observe = (index: number) =>
+        pool.call('observe', { patterns: patterns.slice(index, index + 1), seed: request.seed });
+      for await (const seen of inOrder(numbers('tolerance', patterns.length), pool.size, observe))
+        observations.push(...seen);
     });
     if (request.isFromModel !== true) {
-      await each('workloads × faults', grid.length, async (index) => {
-        const plan = grid[index]?.();
-        if (plan !== undefined) await simulate({ plan });
-      });
-      const simulateNext = (): Promise<void> => simulate({ plan: random.next().value });
-      await each('random plans', PORTFOLIO_RUNS, simulateNext);
-      if (request.budgetMs !== undefined && !lane.isOver) {
-        await each('more random plans', Number.POSITIVE_INFINITY, simulateNext);
-      }
+      await simulate('workloads × faults', grid.length, (index) => ({
+        plan: (grid[index] as SimulatedList['grid'][number])(),
+      }));
+      const nextRandom = (): ListedRun => ({ plan: random.next().value });
+      await simulate('random plans', PORTFOLIO_RUNS, nextRandom);
+      if (request.budgetMs !== undefined && !lane.isOver)
+        await simulate('more random plans', Number.POSITIVE_INFINITY, nextRandom);
     }
   } catch (error) {
     if (!context.signal.aborted) throw error;
@@ -109,7 +107,7 @@ export async function runSimulatedPart(
   return {
     checked,
     tally: tally.close({ coverage: 0, planned: begun }),
-    modelRuns: modelRuns.flat(),
-    observations: observations.flat(),
+    modelRuns,
+    observations,
   };
 }

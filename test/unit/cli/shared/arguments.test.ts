@@ -9,13 +9,13 @@ import {
   parseShard,
   randomSeed,
 } from '../../../../src/cli/shared/arguments.ts';
-import { describeError, UsageError } from '../../../../src/cli/shared/errors.ts';
 import {
   againCommands,
   parseRunOptions,
   resolveNemesis,
 } from '../../../../src/cli/shared/run-options.ts';
 import { usualFaults } from '../../../../src/harness/nemesis/faults.ts';
+import { describeError, UsageError } from '../../../../src/pipeline/errors.ts';
 
 function codeOf(action: () => unknown): string {
   try {

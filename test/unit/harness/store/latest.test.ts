@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { locateRun } from '../../../../src/cli/shared/stored/stored-run.ts';
 import { removeDanglingLatest } from '../../../../src/harness/store/latest-run.ts';
 import { createRunDirectory, RunDirectory } from '../../../../src/harness/store/store.ts';
+import { locateRun } from '../../../../src/pipeline/stored/stored-run.ts';
 import { scratchFolder, umpire, unpack } from '../../../support/cli/releases.ts';
 
 /** Links fail as on Windows without the privilege. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { annotationOf, reportToGitHub } from '../../../../../src/cli/shared/output/github.ts';
-import type { Summary } from '../../../../../src/cli/shared/output/summary.ts';
+import type { Summary } from '../../../../../src/pipeline/summary.ts';
 
 const summary: Summary = {
   verdict: 'violation',

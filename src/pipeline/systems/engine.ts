@@ -3,16 +3,16 @@
  * the zoo it comes from a bundle.
  */
 
-import { registryDiscovery } from '../../../../workloads/discovery/registry-workload.ts';
-import { workloads } from '../../../../workloads/index.ts';
-import { mixed } from '../../../../workloads/mixed/workload.ts';
-import { production } from '../../../../workloads/production/workload.ts';
-import { NamespaceWorld, ProcessWorld } from '../../../harness/index.ts';
-import { serveCalls } from '../../../harness/runner/worker-pool.ts';
-import type { RealWorldOptions } from '../../../harness/world/real/real-world.ts';
-import type { World } from '../../../harness/world/world.ts';
-import { registryProcesses } from '../../../systems/registry/system.ts';
-import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../../systems/zookeeper/engine.ts';
+import { registryDiscovery } from '../../../workloads/discovery/registry-workload.ts';
+import { workloads } from '../../../workloads/index.ts';
+import { mixed } from '../../../workloads/mixed/workload.ts';
+import { production } from '../../../workloads/production/workload.ts';
+import { NamespaceWorld, ProcessWorld } from '../../harness/index.ts';
+import { serveCalls } from '../../harness/runner/worker-pool.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import type { World } from '../../harness/world/world.ts';
+import { registryProcesses } from '../../systems/registry/system.ts';
+import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 
 export interface CommandEngine extends ZooKeeperEngine {
   /** `serverFile`: the bundle of the registry's server. */

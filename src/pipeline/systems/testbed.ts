@@ -4,22 +4,22 @@
  */
 
 import { pathToFileURL } from 'node:url';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { worldOfProcesses } from '../../../harness/runner/other-world.ts';
-import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
-import type { RealWorldName, Testbed, WorldPlan } from '../../../harness/runner/testbed.ts';
-import { diskProgram } from '../../../harness/world/fuse/mounted-disk.ts';
-import type { World } from '../../../harness/world/world.ts';
-import { registry } from '../../../systems/registry/system.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { worldOfProcesses } from '../../harness/runner/other-world.ts';
+import type { SelfCheckRuns } from '../../harness/runner/self-check.ts';
+import type { RealWorldName, Testbed, WorldPlan } from '../../harness/runner/testbed.ts';
+import { diskProgram } from '../../harness/world/fuse/mounted-disk.ts';
+import type { World } from '../../harness/world/world.ts';
+import { registry } from '../../systems/registry/system.ts';
 import {
   makeRealWorld,
   programFile,
   whyNoContainers,
-} from '../../../systems/zookeeper/hosts/real-worlds.ts';
-import { aimedEntries, readZoo, zooEntries } from '../../../systems/zookeeper/zoo.ts';
+} from '../../systems/zookeeper/hosts/real-worlds.ts';
+import { aimedEntries, readZoo, zooEntries } from '../../systems/zookeeper/zoo.ts';
 import type { CommandEngine } from './engine.ts';
 
-export const ENGINE = 'src/cli/shared/systems/engine.ts';
+export const ENGINE = 'src/pipeline/systems/engine.ts';
 
 const engineFile = (zoo: readonly string[]) => programFile('engine', ENGINE, zoo);
 

@@ -1,7 +1,7 @@
 /** The outcome of a command, as the terminal, `--json` and GitHub show it. */
 
-import type { Verdict } from '../../../checker/verdict.ts';
-import type { Claim } from '../../../harness/judge/job-result.ts';
+import type { Verdict } from '../checker/verdict.ts';
+import type { Claim } from '../harness/judge/job-result.ts';
 
 export interface Summary {
   readonly verdict: Verdict;

@@ -2,25 +2,25 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { PROTOCOL_EVENT_VERSION } from '../../../base/protocol-event.ts';
-import { commandLine } from '../../../build/installation.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import type { Plan, RunResult } from '../../../harness/index.ts';
-import { toJson } from '../../../harness/plan/plan-hash.ts';
-import type { Recording } from '../../../harness/recording.ts';
-import { RESULT_FORMAT } from '../../../harness/result.ts';
-import { followLatest } from '../../../harness/store/latest-run.ts';
-import { readPlan } from '../../../harness/store/plan-file.ts';
-import { RunDirectory } from '../../../harness/store/store.ts';
-import type { StoredFormat } from '../../../harness/stored-format.ts';
-import { parseStored } from '../../../harness/stored-format.ts';
-import type { WireRecording } from '../../../harness/world/wire-tap/wire-tap.ts';
-import { type ReportInput, writeRunReports } from '../../../report/index.ts';
-import type { JournalRecord } from '../../../systems/zookeeper/contract/journal/journal.ts';
+import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
+import { commandLine } from '../../build/installation.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import type { Plan, RunResult } from '../../harness/index.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { Recording } from '../../harness/recording.ts';
+import { RESULT_FORMAT } from '../../harness/result.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { readPlan } from '../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import type { StoredFormat } from '../../harness/stored-format.ts';
+import { parseStored } from '../../harness/stored-format.ts';
+import type { WireRecording } from '../../harness/world/wire-tap/wire-tap.ts';
+import { type ReportInput, writeRunReports } from '../../report/index.ts';
+import type { JournalRecord } from '../../systems/zookeeper/contract/journal/journal.ts';
 import {
   formatRecord,
   parseJournal,
-} from '../../../systems/zookeeper/contract/journal/journal-format.ts';
+} from '../../systems/zookeeper/contract/journal/journal-format.ts';
 
 /** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
 const RECORDING: StoredFormat = { name: 'a recording', version: 1 };

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { loadRun, locateRun, saveRun } from '../../../../../src/cli/shared/stored/stored-run.ts';
-import { engine } from '../../../../../src/cli/shared/systems/engine.ts';
-import type { Plan, Workload } from '../../../../../src/harness/index.ts';
-import { checkersIn, judge } from '../../../../../src/harness/judge/judge.ts';
-import { RunDirectory } from '../../../../../src/harness/store/store.ts';
+import type { Plan, Workload } from '../../../../src/harness/index.ts';
+import { checkersIn, judge } from '../../../../src/harness/judge/judge.ts';
+import { RunDirectory } from '../../../../src/harness/store/store.ts';
+import { loadRun, locateRun, saveRun } from '../../../../src/pipeline/stored/stored-run.ts';
+import { engine } from '../../../../src/pipeline/systems/engine.ts';
 
 const { generatePlan, simulate, workloads } = engine;
 const folder = mkdtempSync(join(tmpdir(), 'umpire-engine-'));

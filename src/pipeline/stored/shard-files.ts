@@ -2,16 +2,16 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { umpireVersion } from '../../../build/umpire-version.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { toJson } from '../../../harness/plan/plan-hash.ts';
-import type { KeptRun, PortfolioRun } from '../../../harness/runner/tally.ts';
-import { followLatest } from '../../../harness/store/latest-run.ts';
-import { reachesOutside } from '../../../harness/store/plan-origin.ts';
-import type { RunDirectory } from '../../../harness/store/store.ts';
-import type { StoredFormat } from '../../../harness/stored-format.ts';
-import { parseStored, parseStoredLines } from '../../../harness/stored-format.ts';
-import type { RunOptions } from '../run-options.ts';
+import { umpireVersion } from '../../build/umpire-version.ts';
+import type { RunOptions } from '../../cli/shared/run-options.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { KeptRun, PortfolioRun } from '../../harness/runner/tally.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { reachesOutside } from '../../harness/store/plan-origin.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import type { StoredFormat } from '../../harness/stored-format.ts';
+import { parseStored, parseStoredLines } from '../../harness/stored-format.ts';
 import { loadRun } from './stored-run.ts';
 
 const FORMAT: StoredFormat = { name: 'a shard', version: 1 };

@@ -1,12 +1,12 @@
 /** The container world for a system that comes as a Docker image. */
-import { commandLine } from '../../../build/installation.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { worldOfProcesses } from '../../../harness/runner/other-world.ts';
-import { ContainerWorld } from '../../../harness/world/container/container-world.ts';
-import { findEngine } from '../../../harness/world/container/docker.ts';
-import { requireImage } from '../../../harness/world/container/user-image.ts';
-import type { RealWorldOptions } from '../../../harness/world/real/real-world.ts';
-import { openEngineOnce } from '../../../systems/zookeeper/hosts/real-worlds.ts';
+import { commandLine } from '../../build/installation.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { worldOfProcesses } from '../../harness/runner/other-world.ts';
+import { ContainerWorld } from '../../harness/world/container/container-world.ts';
+import { findEngine } from '../../harness/world/container/docker.ts';
+import { requireImage } from '../../harness/world/container/user-image.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import { openEngineOnce } from '../../systems/zookeeper/hosts/real-worlds.ts';
 
 export async function makeImageWorld(
   options: RealWorldOptions,

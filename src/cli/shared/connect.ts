@@ -1,18 +1,18 @@
 /** `umpire test --connect`: the options for a cluster that already runs. */
 
 import { randomBytes } from 'node:crypto';
-import { workloads } from '../../../../workloads/index.ts';
-import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
-import type { RunningCluster } from '../../../harness/plan/plan.ts';
-import { makeEngine } from '../../../harness/runner/engine.ts';
-import type { Testbed } from '../../../harness/runner/testbed.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
+import { workloads } from '../../../workloads/index.ts';
+import { type ConnectString, parseConnectString } from '../../client/connect-string.ts';
+import type { RunningCluster } from '../../harness/plan/plan.ts';
+import { makeEngine } from '../../harness/runner/engine.ts';
+import type { Testbed } from '../../harness/runner/testbed.ts';
+import { shellWord } from '../../harness/shell-word.ts';
+import { UsageError } from '../../pipeline/errors.ts';
 import {
   forRunningCluster,
   makeRunningWorld,
   TEST_PREFIX,
-} from '../../../systems/zookeeper/hosts/running.ts';
-import { UsageError } from '../errors.ts';
+} from '../../systems/zookeeper/hosts/running.ts';
 
 export const connectOptions = {
   connect: {

@@ -1,10 +1,10 @@
 /** What the commands say about plans that were shrunk. */
 
-import type { Plan, RunResult } from '../../../harness/index.ts';
-import { toJson } from '../../../harness/plan/plan-hash.ts';
-import type { ShrinkResult } from '../../../harness/shrink/shrink.ts';
-import { plural } from '../../../report/format.ts';
-import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
+import type { Plan, RunResult } from '../../harness/index.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { ShrinkResult } from '../../harness/shrink/shrink.ts';
+import { plural } from '../../report/format.ts';
+import { zooEntries } from '../../systems/zookeeper/zoo.ts';
 import { UsageError } from '../errors.ts';
 
 export function sizeOf({ clients, faults }: Plan): string {

@@ -4,19 +4,19 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { commandLine, isBuilt, projectRoot } from '../../../build/installation.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { NamespaceWorld, type Plan, ProcessWorld, type Workload } from '../../../harness/index.ts';
-import { temporaryFolder } from '../../../harness/runner/bundles.ts';
-import type { RunContext } from '../../../harness/runner/context.ts';
-import { type Engine, makeEngine } from '../../../harness/runner/engine.ts';
-import { worldOfProcesses } from '../../../harness/runner/other-world.ts';
-import type { Testbed } from '../../../harness/runner/testbed.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
-import { RunningWorld } from '../../../harness/world/running/running-world.ts';
+import { commandLine, isBuilt, projectRoot } from '../../build/installation.ts';
+import { runningTestbed } from '../../cli/shared/connect.ts';
+import type { Shell } from '../../cli/shared/shell.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { NamespaceWorld, type Plan, ProcessWorld, type Workload } from '../../harness/index.ts';
+import { temporaryFolder } from '../../harness/runner/bundles.ts';
+import type { RunContext } from '../../harness/runner/context.ts';
+import { type Engine, makeEngine } from '../../harness/runner/engine.ts';
+import { worldOfProcesses } from '../../harness/runner/other-world.ts';
+import type { Testbed } from '../../harness/runner/testbed.ts';
+import { shellWord } from '../../harness/shell-word.ts';
+import { RunningWorld } from '../../harness/world/running/running-world.ts';
 import { UsageError } from '../errors.ts';
-import type { Shell } from '../shell.ts';
-import { runningTestbed } from './connect.ts';
 import type { HookData } from './typescript-hooks.ts';
 
 export interface SystemFile {
@@ -139,7 +139,7 @@ export function typeScriptHooks(): { readonly url: string; readonly data: HookDa
     own: isBuilt ? [] : ['src/', 'spec/', 'workloads/'].map(url),
   };
   return {
-    url: url(isBuilt ? 'dist/typescript-hooks.js' : 'src/cli/shared/systems/typescript-hooks.ts'),
+    url: url(isBuilt ? 'dist/typescript-hooks.js' : 'src/pipeline/systems/typescript-hooks.ts'),
     data,
   };
 }
@@ -148,7 +148,7 @@ export function typeScriptHooks(): { readonly url: string; readonly data: HookDa
 function workerFile(path: string): string {
   const worker = join(
     projectRoot,
-    isBuilt ? 'dist/file-worker.js' : 'src/cli/shared/systems/file-worker.ts',
+    isBuilt ? 'dist/file-worker.js' : 'src/pipeline/systems/file-worker.ts',
   );
   const loaded = (url: string): string => `(await import(${JSON.stringify(url)}))`;
   const lines = [
@@ -178,7 +178,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `Describe it with defineSystem, or use --world ${worldOfProcesses()}.`,
         );
       }
-      const { ProgramWorld } = await import('../../../harness/world/programs/program-world.ts');
+      const { ProgramWorld } = await import('../../harness/world/programs/program-world.ts');
       const world = new ProgramWorld({ plan, system, loadSystem: async () => system });
       world.checkCommands();
       return world;

@@ -1,7 +1,7 @@
 /** The worker thread that simulates a test file. */
 import { fileURLToPath } from 'node:url';
-import { programEngine } from '../../../harness/runner/program-engine.ts';
-import { serveCalls } from '../../../harness/runner/worker-pool.ts';
+import { programEngine } from '../../harness/runner/program-engine.ts';
+import { serveCalls } from '../../harness/runner/worker-pool.ts';
 import { loadSystemFile, typeScriptHooks } from './system-file.ts';
 
 /** They describe the test, and the harness must recognize their classes. The other entry points run as simulated code. */
