@@ -134,7 +134,7 @@ function ofLeader(w: WireWalk, one: Observation, on: On): boolean | Left {
   const place = placeOfSent(w, one, on);
   return place >= 0
     ? sees(w, on, place)
-    : w.refuse('fields', `it does not send ${one.message} now`);
+    : w.refuse('unsendable', `it does not send ${one.message} now`);
 }
 
 /**

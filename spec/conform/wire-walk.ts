@@ -356,7 +356,7 @@ export class WireWalk extends Walk {
     if (compareZxids(end, flushed) < 0 && kept < server.flushed) {
       const [claim, had] = [showZxid(end), showZxid(flushed)];
       return this.refuse(
-        'order',
+        'lost-log',
         `server ${nodeOf(i)} is next seen to have no more than ${claim}, but had ${had} on its disk`,
         `but server ${nodeOf(i)} had ${had} on its disk and came back with nothing after ${claim}`,
       );

@@ -88,7 +88,8 @@ const phases: Readonly<Record<string, string>> = {
 /** Continues `whatHappened`. */
 export function whyNot({ kind, reason, words }: Refusal, { phase }: Server): string {
   const why = words ?? `but ${reason}`;
-  const when = kind === 'fields' || phase === 'truncated' ? phases[phase] : undefined;
+  const when =
+    kind === 'fields' || kind === 'unsendable' || phase === 'truncated' ? phases[phase] : undefined;
   return when === undefined ? `, ${why}` : ` ${when}, ${why}`;
 }
 
@@ -136,7 +137,17 @@ export const wordsOf = (field: string): string => fields[field] ?? field;
  * what the event receives, so that the other one may be at fault.
  */
 export interface Refusal {
-  readonly kind: 'guard' | 'message' | 'fields' | 'order' | 'impossible' | 'invariant';
+  readonly kind:
+    | 'guard'
+    | 'message'
+    | 'fields'
+    | 'order'
+    | 'impossible'
+    | 'invariant'
+    /** The server sent a message that it does not send in this state. */
+    | 'unsendable'
+    /** The server came back without transactions that it had flushed. */
+    | 'lost-log';
   readonly reason: string;
   /** The same for readers who do not know the model. It continues a sentence about what the server did. */
   readonly words?: string;

@@ -18,6 +18,43 @@ export const PROTOCOL_EVENT_VERSION = 2;
 export type SyncMode = 'DIFF' | 'TRUNC' | 'SNAP';
 export type RoleName = 'looking' | 'leading' | 'following' | 'observing' | 'standalone' | 'stopped';
 
+/** Why a role ended. Programs branch on this code. The `reason` beside it is a sentence for people, and may be reworded. */
+export type RoleEndCause =
+  /** Learner: the leader sent a message that the protocol does not allow. */
+  | 'protocol-broken'
+  | 'connection-lost'
+  | 'leader-silent'
+  /** Learner: the leader does not read its packets. */
+  | 'queue-full'
+  /** Learner: the leader proposed an epoch before the learner's own. */
+  | 'earlier-epoch'
+  | 'truncation-failed'
+  /** Learner: it has the data again that its disk had lost. */
+  | 'healed'
+  /** Learner: a change of the members made a voter an observer, or the reverse. */
+  | 'role-changed'
+  /** A change of the members named another leader. */
+  | 'handed-over'
+  /** The leader is not among the members, or does not vote. */
+  | 'leader-not-member'
+  /** Leader: no quorum joined within `initLimit`. */
+  | 'no-quorum'
+  | 'quorum-lost'
+  /** Leader: a voter has accepted an epoch after the leader's own. */
+  | 'later-epoch'
+  | 'zxids-used-up'
+  | 'epochs-used-up'
+  | 'listen-failed'
+  | 'disk-stalled'
+  /** An operator restored a snapshot, on this server or on another one. */
+  | 'restored';
+
+export interface RoleEnd {
+  readonly cause: RoleEndCause;
+  /** Learner: for how long it had heard nothing from its leader. */
+  readonly silentMs?: number;
+}
+
 /** Arguments of each act. */
 export interface ProtocolActs {
   /** Recovery ended; everything claimed has been flushed. */
@@ -123,6 +160,10 @@ export interface ProtocolState {
   readonly lastApplied: string;
 }
 
+/**
+ * `act`, `args` and `post` are the step, and a trace hash covers them. A `RoleEnd` beside them only classifies the step. Events of
+ * earlier releases lack it.
+ */
 export type ProtocolEvent = {
   [A in ProtocolAct]: {
     readonly v: number;
@@ -136,5 +177,5 @@ export type ProtocolEvent = {
     readonly act: A;
     readonly args: ProtocolActs[A];
     readonly post: ProtocolState;
-  };
+  } & (A extends 'RoleEnded' ? Partial<RoleEnd> : unknown);
 }[ProtocolAct];

@@ -12,7 +12,9 @@
  * - It drops a connection after 2/3 of the timeout without a byte from the server. Pings prevent that.
  * - It gives up the session after 4/3 of the timeout without hearing from any server.
  */
+
 import type { ConnectionEvent, ConnectionId } from '../../base/core.ts';
+import type { Disconnection, DisconnectionCause } from '../../base/disconnection.ts';
 import {
   SESSION_NONE,
   type SessionId,
@@ -51,7 +53,7 @@ import { ReplyReader } from './reply-reader.ts';
 import { encodeZkRequest, endedError, localError, pathOf } from './request-codec.ts';
 import { RequestFifo } from './request-fifo.ts';
 import { SaslLogin } from './sasl-login.ts';
-import { type Disconnection, isObserved, type SessionObserver } from './session-observation.ts';
+import { isObserved, type SessionObserver } from './session-observation.ts';
 import type { StepContext } from './step-context.ts';
 import type { WatchBatch } from './watch-table.ts';
 
@@ -229,7 +231,7 @@ export class SessionMachine {
         break;
       case 'connection-closed':
         this.#connection = undefined;
-        this.#connectionLost(context, event.reason, 'refused');
+        this.#connectionLost(context, 'closed', event.reason);
         break;
       case 'connection-accepted':
         break;
@@ -242,13 +244,14 @@ export class SessionMachine {
         if (this.#state === 'waiting') this.#dial(context);
         break;
       case 'connect':
-        if (this.#state === 'dialing') this.#connectionLost(context, 'does not answer');
+        if (this.#state === 'dialing')
+          this.#connectionLost(context, 'no-handshake', 'does not answer');
         if (this.#state === 'authenticating') {
-          this.#connectionLost(context, 'does not answer the authentication');
+          this.#connectionLost(context, 'no-handshake', 'does not answer the authentication');
         }
         if (this.#state === 'handshaking') {
           this.#unansweredHandshakes++;
-          this.#connectionLost(context, 'accepts connections and does not answer');
+          this.#connectionLost(context, 'no-handshake', 'accepts connections and does not answer');
         }
         break;
       case 'ping':
@@ -288,7 +291,7 @@ export class SessionMachine {
       this.#isReadTimeoutLate = true;
       setTimer(context, 'read', context.now);
     } else {
-      this.#connectionLost(context, 'is silent');
+      this.#connectionLost(context, 'server-silent', 'is silent');
     }
   }
 
@@ -325,7 +328,7 @@ export class SessionMachine {
 
   #leaveIfIdle(context: StepContext): void {
     if (!this.#isLeaving || this.#requests.awaited !== undefined) return;
-    this.#connectionLost(context, 'has no leader, and another server has one');
+    this.#connectionLost(context, 'better-server', 'has no leader, and another server has one');
   }
 
   #shakeHands(context: StepContext): void {
@@ -434,23 +437,21 @@ export class SessionMachine {
     this.#listener.stateChanged(this.view);
   }
 
-  /**
-   * Drops the connection. The session may continue on another one. `refused`: the server closed the connection.
-   * `complaint`: the server broke the protocol.
-   */
-  #connectionLost(context: StepContext, reason: string, why?: 'refused' | 'complaint'): void {
+  /** Drops the connection. The session may continue on another one. */
+  #connectionLost(context: StepContext, cause: DisconnectionCause, reason: string): void {
     const wasConnected = this.#state === 'connected';
     if (!wasConnected && this.#host !== undefined) this.#hosts.failed(this.#host, reason);
     const request = this.#requests.awaited?.queued?.request;
     this.#dropConnection(context, {
-      ...(why === 'complaint' ? { complaint: reason } : {}),
-      ...(why === 'refused' ? {} : { leftBecause: reason }),
+      cause,
+      ...(cause === 'protocol-broken' ? { complaint: reason } : {}),
+      ...(cause === 'closed' ? {} : { leftBecause: reason }),
       ...(request === undefined
         ? {}
         : { awaited: `${request.op} ${pathOf(request) ?? ''}`.trim() }),
     });
     this.#state = 'waiting';
-    this.#failInFlight(why === 'refused');
+    this.#failInFlight(cause === 'closed');
     if (this.#isClosing) {
       this.#end(context);
       return;
@@ -468,7 +469,7 @@ export class SessionMachine {
     this.#listener.stateChanged(this.view);
   }
 
-  #dropConnection(context: StepContext, why: Disconnection = {}): void {
+  #dropConnection(context: StepContext, why: Disconnection): void {
     this.#listener.observed?.({ type: 'disconnected', ...why });
     if (this.#connection !== undefined) {
       context.effects.push({ type: 'close', connection: this.#connection });
@@ -498,7 +499,7 @@ export class SessionMachine {
     // Send the remaining bytes, such as a close request. They are still delivered before the connection
     // closes.
     this.#flushBytes(context);
-    this.#dropConnection(context);
+    this.#dropConnection(context, { cause: 'session-ended' });
     cancelTimers(context, ['reconnect', 'expiry']);
     this.#state = 'lost';
     this.#failInFlight(false);
@@ -527,7 +528,7 @@ export class SessionMachine {
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       const reason = `does not speak ZooKeeper's protocol: ${error.message}`;
-      this.#connectionLost(context, reason, 'complaint');
+      this.#connectionLost(context, 'protocol-broken', reason);
     }
   }
 
@@ -573,7 +574,7 @@ export class SessionMachine {
       this.#observeAnswer(header, undefined);
       // A server replies in the order of the requests. This one did not, so the connection cannot be
       // trusted.
-      this.#connectionLost(context, 'answers out of order');
+      this.#connectionLost(context, 'out-of-order', 'answers out of order');
       return;
     }
     const { queued } = head;

@@ -3,6 +3,7 @@
  * and requests when they are sent, replies and watch events when they arrive. They are enough to check a
  * server against its contract. Paths are those that programs see, without the client's chroot.
  */
+import type { Disconnection } from '../../base/disconnection.ts';
 import type { SessionId, Zxid } from '../../base/zxid.ts';
 import type { WatcherEvent } from '../../wire/client.ts';
 import type {
@@ -22,15 +23,6 @@ export type ObservedRequest =
   | PlainRequest
   | { readonly op: 'ping' }
   | ({ readonly op: 'setWatches'; readonly relativeZxid: bigint } & WatchBatch);
-
-export interface Disconnection {
-  /** The client left, because the server broke the protocol. */
-  readonly complaint?: string;
-  /** The client closed the connection, because its server did this: `is silent`. */
-  readonly leftBecause?: string;
-  /** The oldest request without an answer: `setData /a`. */
-  readonly awaited?: string;
-}
 
 export type SessionObservation =
   /** A handshake left. `sessionId` is 0 for a new session. */

@@ -2,7 +2,9 @@
  * One server as a core: events in, effects out. It reads its disk back, then serves alone or as a member
  * of an ensemble. This file only routes; the protocol is in the parts that it wires together.
  */
+
 import type { Core, Effects } from '../../base/core.ts';
+import { LogMessage } from '../../base/log-message.ts';
 import type { ProtocolState, RoleName } from '../../base/protocol-event.ts';
 import { formatHex, ZXID_NONE } from '../../base/zxid.ts';
 import type { Acl } from '../../wire/client.ts';
@@ -114,7 +116,7 @@ export class Server implements Core<ServerEvent, ServerEffect>, WordTarget {
         return;
       }
       if (recovered.ok)
-        context.log('info', 'recovered', { zxid: formatHex(replica.storage.lastLogged) });
+        context.log('info', LogMessage.recovered, { zxid: formatHex(replica.storage.lastLogged) });
       replica.storage.witnessRegularly();
       purgeRegularly(context, replica.storage);
       if (servers.length === 0) {

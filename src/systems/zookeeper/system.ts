@@ -11,10 +11,10 @@ import type {
 } from '../../harness/system.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
 import { serverCheckers, zookeeperCheckers } from './checkers/checkers.ts';
-import { isEpochUsedUp } from './checkers/exact-time.ts';
 import { exceptionsIn } from './checkers/exceptions.ts';
 import { zookeeperGoals } from './checkers/goals.ts';
 import { measureRun } from './checkers/measures.ts';
+import { isEpochUsedUp } from './facts/causes.ts';
 import { readServerDisk, seenThrough } from './facts/disk-evidence.ts';
 import { readsDurableStates } from './facts/durable-state.ts';
 import type { Evidence } from './facts/evidence.ts';

@@ -149,7 +149,7 @@ export class LeaderRig extends RoleRig {
       replica: this.replica,
       clientPort: this.clientPort,
       membership: this.membership,
-      onEnd: (reason) => this.onEnd(reason),
+      onEnd: (_, reason) => this.onEnd(reason),
       onEstablished: () => undefined,
     });
     this.leader.start();
@@ -192,7 +192,7 @@ export class FollowerRig extends RoleRig {
       clientPort: this.clientPort,
       membership: this.membership,
       leader: 1,
-      onEnd: (reason) => this.onEnd(reason),
+      onEnd: (_, reason) => this.onEnd(reason),
       onActivated: () => undefined,
     });
     this.follower.start();

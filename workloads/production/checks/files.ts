@@ -1,4 +1,5 @@
 /** Compares the logs and snapshots that a server has left with its settings for directories, compression and purging. */
+import { LogMessage } from '../../../src/base/log-message.ts';
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
 import type { Goal } from '../../../src/harness/result.ts';
@@ -63,7 +64,7 @@ function compressionProblem(setup: ServerSetup, file: StoredFile): string | unde
 /** A server purges at each start. So the files that are older than its last start show the result. */
 function purgeProblem(setup: ServerSetup, evidence: Evidence): string | undefined {
   const lines = (evidence.reports ?? []).filter(({ node }) => node === setup.node);
-  const start = lines.findLastIndex(({ message }) => message === 'recovered');
+  const start = lines.findLastIndex(({ message }) => message === LogMessage.recovered);
   if (!isPurging(setup) || start < 0) return undefined;
   const startZxid = BigInt(`${lines[start]?.fields.zxid}`);
   const retained = Number(setup.settings.get('autopurge.snapRetainCount'));
@@ -77,7 +78,7 @@ function purgeProblem(setup: ServerSetup, evidence: Evidence): string | undefine
   if ((logs[0] ?? 0n) > oldest + 1n)
     return `removed a log that its snapshot 0x${oldest.toString(16)} needs`;
   // A purge works in the background, so the last one may be unfinished. That does not excuse a server that never ended one.
-  const purge = lines.findLastIndex(({ message }) => message === 'purged');
+  const purge = lines.findLastIndex(({ message }) => message === LogMessage.purged);
   const isVisited = shownIn(evidence).some(({ server }) => server === setup.node);
   if (purge < 0 ? !isVisited : purge < start) return undefined;
   const older = snapshots.filter((zxid) => zxid < startZxid).length;

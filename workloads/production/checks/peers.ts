@@ -2,6 +2,7 @@
  * Judges how servers dial each other. The caller's log gives only the addresses of a connection. The log of the server at the other
  * end says what arrived there.
  */
+import { LogMessage } from '../../../src/base/log-message.ts';
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
 import type { Goal } from '../../../src/harness/result.ts';
@@ -13,7 +14,7 @@ import type {
 import { PEER_USER } from '../../../src/systems/zookeeper/nodes/production-setup.ts';
 
 const NAME = 'production-peers';
-const ACCEPTED = /^the (\w+) port accepted a server$/;
+const PORTS = ['quorum', 'election'];
 const NONE = 'none';
 
 interface Call {
@@ -24,15 +25,18 @@ interface Call {
 
 const endsOf = ({ fields }: ServerReport): string => `${fields.from} ${fields.to}`;
 
+const portOf = ({ message }: ServerReport): string | undefined =>
+  PORTS.find((port) => message === LogMessage.peerAccepted(port));
+
 function callsIn({ reports = [], setups = [] }: Evidence): Call[] {
-  const accepted = reports.filter(({ message }) => ACCEPTED.test(message));
-  const dialed = reports.filter(({ message }) => message === 'connected to a server');
+  const accepted = reports.filter((report) => portOf(report) !== undefined);
+  const dialed = reports.filter(({ message }) => message === LogMessage.peerDialed);
   return dialed.flatMap((dial) => {
     const caller = setups.find(({ node }) => node === dial.node);
     const [seen, ...others] = accepted.filter((line) => endsOf(line) === endsOf(dial));
     // The kernel may give a port to another caller later.
     if (caller === undefined || seen === undefined || others.length > 0) return [];
-    return { caller, port: ACCEPTED.exec(seen.message)?.[1] ?? '', seen };
+    return { caller, port: portOf(seen) ?? '', seen };
   });
 }
 

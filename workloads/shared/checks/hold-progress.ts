@@ -16,12 +16,13 @@ import type { Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
-import { isEpochUsedUp, reignsIn } from '../../../src/systems/zookeeper/checkers/exact-time.ts';
+import { reignsIn } from '../../../src/systems/zookeeper/checkers/exact-time.ts';
 import type { Session } from '../../../src/systems/zookeeper/contract/journal/call.ts';
 import {
   SessionCollector,
   type Sessions,
 } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
+import { isEpochUsedUp } from '../../../src/systems/zookeeper/facts/causes.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 import { type Grant, grantsOf, type HoldNames } from './holds.ts';
 import { nodesLeftBehind, type QueueNode, queuedTwice } from './queue-nodes.ts';

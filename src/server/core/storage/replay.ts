@@ -7,6 +7,7 @@
  * Upstream: FileTxnSnapLog.restore, FileSnap.deserialize, FileTxnLog.FileTxnIterator.
  */
 
+import { LogMessage } from '../../../base/log-message.ts';
 import {
   counterOf,
   epochOf,
@@ -174,7 +175,7 @@ class Replay {
     for (const file of candidates.reverse()) {
       const problem = yield* this.#loadSnapshot(file);
       if (problem === undefined) return file;
-      this.#context.log('warn', 'snapshot skipped', { file: file.path, problem });
+      this.#context.log('warn', LogMessage.snapshotSkipped, { file: file.path, problem });
       problems.push(`${file.name}: ${problem}`);
     }
     if (candidates.length > 0 && !this.#endsAtDamage) {
@@ -225,7 +226,7 @@ class Replay {
     if (target === undefined || this.#fuzzyUpTo === undefined || zxid < this.#fuzzyUpTo) return;
     if (target.treeDigest === digest.treeDigest || this.#isMismatchReported) return;
     this.#isMismatchReported = true;
-    this.#context.log('error', 'the tree differs from its digest', {
+    this.#context.log('error', LogMessage.digestDiffers, {
       zxid: formatHex(zxid),
       stored: formatHex(digest.treeDigest),
       computed: formatHex(target.treeDigest),

@@ -3,6 +3,7 @@
  * the file is flushed, and only then renamed. So a snapshot under its final name is complete.
  * Upstream: FileSnap.serialize, AtomicFileOutputStream, PurgeTxnLog.
  */
+import { LogMessage } from '../../../base/log-message.ts';
 import { epochOf, formatHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { encodeSnapshotFile } from '../../../wire/storage.ts';
 import type { CoreContext } from '../context/context.ts';
@@ -114,5 +115,5 @@ export function* purge(
   if (removed.length === 0) return;
   yield* flushDirectory(directories.data);
   yield* flushDirectory(directories.log);
-  context.log('info', 'purged', { files: removed.length, before: formatHex(oldest.zxid) });
+  context.log('info', LogMessage.purged, { files: removed.length, before: formatHex(oldest.zxid) });
 }

@@ -3,6 +3,7 @@
  * acknowledges them, and leaves the leader if another server has to lead, or if it has another role itself.
  * Upstream: QuorumPeer.processReconfig.
  */
+
 import { OpCode } from '../../../wire/client.ts';
 import type { Txn } from '../../../wire/txn.ts';
 import type { CoreContext } from '../context/context.ts';
@@ -10,15 +11,15 @@ import type { Membership } from '../membership/membership.ts';
 import { membersOf } from '../pipeline/reconfig.ts';
 import { parseQuorumVerifier, type QuorumVerifier } from '../quorum/quorum-verifier.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
+import type { EndRole } from './role.ts';
 
 /** Ends the role. `successor` leads from then on; undefined: an election decides. */
-type Leave = (reason: string, successor?: number) => void;
 
 export class FollowedMembers {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #leader: number;
-  readonly #leave: Leave;
+  readonly #leave: EndRole;
   readonly #isObserver: boolean;
   /** They came with NEWLEADER, and are active from UPTODATE on. */
   #announced: QuorumVerifier | undefined;
@@ -27,7 +28,7 @@ export class FollowedMembers {
     readonly context: CoreContext;
     readonly membership: Membership;
     readonly leader: number;
-    readonly leave: Leave;
+    readonly leave: EndRole;
   }) {
     this.#context = options.context;
     this.#membership = options.membership;
@@ -75,11 +76,18 @@ export class FollowedMembers {
     const { version, voters } = members;
     this.#context.trace('MembersActivated', { version, voters: [...voters] });
     if (successor !== this.#leader) {
-      this.#leave('the members have changed, and another server leads', successor);
+      this.#leave('handed-over', 'the members have changed, and another server leads', {
+        successor,
+      });
     } else if (!members.isVoter(successor)) {
-      this.#leave('the members have changed, and the leader is not a voter any more');
+      this.#leave(
+        'leader-not-member',
+        'the members have changed, and the leader is not a voter any more',
+      );
     } else if (this.#membership.isObserver !== this.#isObserver) {
-      this.#leave('the members have changed, and this server has another role', successor);
+      this.#leave('role-changed', 'the members have changed, and this server has another role', {
+        successor,
+      });
     }
   }
 }

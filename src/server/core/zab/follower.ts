@@ -48,7 +48,7 @@ import { chooseMaster, ObserverMaster } from './observer-master.ts';
 import { PacketConnection } from './packet-connection.ts';
 import { type ReceivedProposal, ReceivedProposals } from './proposal.ts';
 import { ReceivedSnapshot } from './received-snapshot.ts';
-import type { Role } from './role.ts';
+import type { EndRole, Role } from './role.ts';
 
 /** Together about a second. The pause is short, because a new leader listens a moment after its election. */
 const DIAL_ATTEMPTS = 100;
@@ -70,7 +70,7 @@ export class Follower implements Role, ServingRole {
   readonly #leader: number;
   /** Set if this server has lost data. It then observes, and serves no clients. */
   readonly #healing: Healing | undefined;
-  readonly #onEnd: (reason: string, successor?: number) => void;
+  readonly #onEnd: EndRole;
   readonly #onActivated: (epoch: number) => void;
   readonly #requests = new LeaderRequests((packet) => this.#send(packet));
   /**
@@ -109,7 +109,7 @@ export class Follower implements Role, ServingRole {
     readonly membership: Membership;
     readonly leader: number;
     readonly healing?: Healing | undefined;
-    readonly onEnd: (reason: string, successor?: number) => void;
+    readonly onEnd: EndRole;
     readonly onActivated: (epoch: number) => void;
   }) {
     this.#context = options.context;
@@ -120,7 +120,7 @@ export class Follower implements Role, ServingRole {
     this.mode = options.membership.isObserver || options.healing ? 'observer' : 'follower';
     this.#leader = options.leader;
     this.#members = new FollowedMembers({
-      leave: (reason, successor) => this.#end(reason, successor),
+      leave: (...why) => this.#end(...why),
       ...options,
     });
     this.#onEnd = options.onEnd;
@@ -158,7 +158,10 @@ export class Follower implements Role, ServingRole {
   #dial(): void {
     const master = chooseMaster(this.#context, this.#membership, this.#leader);
     if (master === undefined) {
-      this.#end(`the elected leader ${this.#leader} is not in the configuration`);
+      this.#end(
+        'leader-not-member',
+        `the elected leader ${this.#leader} is not in the configuration`,
+      );
       return;
     }
     this.#attempts++;
@@ -207,7 +210,7 @@ export class Follower implements Role, ServingRole {
       this.#context.setTimer('follower/dial', DIAL_PAUSE_MS, () => this.#dial());
       return;
     }
-    this.#end(`the connection to leader ${this.#leader} ended: ${reason}`);
+    this.#end('connection-lost', `the connection to leader ${this.#leader} ended: ${reason}`);
   }
 
   /**
@@ -220,10 +223,10 @@ export class Follower implements Role, ServingRole {
     const limitMs = tickTimeMs * (isEarly ? initLimit : syncLimit);
     const silentMs = this.#isBlocked ? 0 : this.#context.now() - this.#lastHeardMs;
     if (silentMs >= limitMs) {
-      const cause = this.#isThrottled
-        ? 'the disk of this server flushed nothing'
-        : `leader ${this.#leader} was silent`;
-      this.#end(`${cause} for ${silentMs} ms`);
+      const [cause, what] = this.#isThrottled
+        ? (['disk-stalled', 'the disk of this server flushed nothing'] as const)
+        : (['leader-silent', `leader ${this.#leader} was silent`] as const);
+      this.#end(cause, `${what} for ${silentMs} ms`, { silentMs });
       return;
     }
     const nextMs = Math.min(limitMs - silentMs, tickTimeMs);
@@ -233,7 +236,7 @@ export class Follower implements Role, ServingRole {
   #send(packet: SentPacket): void {
     const extraBytes = this.#observerMaster === undefined ? 0 : OBSERVERS_QUEUE_BYTES;
     if (this.#connection?.send(packet, extraBytes) === false) {
-      this.#end('the leader does not take our packets: the queue to it is full');
+      this.#end('queue-full', 'the leader does not take our packets: the queue to it is full');
     }
   }
 
@@ -265,7 +268,10 @@ export class Follower implements Role, ServingRole {
       action();
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      this.#end(`leader ${this.#leader} sent what does not parse: ${error.message}`);
+      this.#end(
+        'protocol-broken',
+        `leader ${this.#leader} sent what does not parse: ${error.message}`,
+      );
     }
   }
 
@@ -313,7 +319,7 @@ export class Follower implements Role, ServingRole {
         this.#live(packet);
         return;
       default:
-        this.#end(`${packetName(packet.type)} came out of turn`);
+        this.#end('protocol-broken', `${packetName(packet.type)} came out of turn`);
     }
   }
 
@@ -336,7 +342,7 @@ export class Follower implements Role, ServingRole {
 
   #leaderInfo(packet: QuorumPacket): void {
     if (packet.type !== PacketType.leaderInfo) {
-      this.#end(`${packetName(packet.type)} came instead of LEADERINFO`);
+      this.#end('protocol-broken', `${packetName(packet.type)} came instead of LEADERINFO`);
       return;
     }
     const { storage } = this.#replica;
@@ -345,7 +351,7 @@ export class Follower implements Role, ServingRole {
     // whose leader was lost before a quorum had accepted it.
     const oldest = this.mode === 'follower' ? storage.acceptedEpoch : storage.currentEpoch;
     if (this.#epoch < oldest) {
-      this.#end(`the leader proposes epoch ${this.#epoch}, older than ${oldest}`);
+      this.#end('earlier-epoch', `the leader proposes epoch ${this.#epoch}, older than ${oldest}`);
       return;
     }
     if (this.#epoch <= storage.acceptedEpoch) {
@@ -384,14 +390,15 @@ export class Follower implements Role, ServingRole {
     if (packet.type === PacketType.ping) return;
     // The mode comes first, and once. A later one would replace the history below the received proposals.
     if (SYNC_MODES.includes(packet.type) === this.#hasSyncMode) {
-      this.#end(`${packetName(packet.type)} came out of turn`);
+      this.#end('protocol-broken', `${packetName(packet.type)} came out of turn`);
       return;
     }
     this.#hasSyncMode = true;
     const zxid = zxidFrom(packet.zxid);
     switch (packet.type) {
       case PacketType.diff:
-        if (this.#replica.needsSnapshot) this.#end('a DIFF came where only a snapshot helps');
+        if (this.#replica.needsSnapshot)
+          this.#end('protocol-broken', 'a DIFF came where only a snapshot helps');
         else this.#context.trace('SyncReceived', { mode: 'DIFF', zxid });
         return;
       case PacketType.trunc:
@@ -418,7 +425,7 @@ export class Follower implements Role, ServingRole {
         this.#newLeader(zxid, packet.data);
         return;
       default:
-        this.#end(`${packetName(packet.type)} came during synchronization`);
+        this.#end('protocol-broken', `${packetName(packet.type)} came during synchronization`);
     }
   }
 
@@ -444,7 +451,11 @@ export class Follower implements Role, ServingRole {
         if (this.#isEnded) return;
         this.#lastQueued = zxid;
         if (result.ok) done();
-        else this.#end(`TRUNC to ${formatHex(zxid)} cannot be done: ${result.reason}`);
+        else
+          this.#end(
+            'truncation-failed',
+            `TRUNC to ${formatHex(zxid)} cannot be done: ${result.reason}`,
+          );
       });
     });
   }
@@ -467,7 +478,10 @@ export class Follower implements Role, ServingRole {
   #endsForEpoch({ type, zxid }: QuorumPacket): boolean {
     const epoch = epochOf(zxid as Zxid);
     if (epoch >= 0 && epoch <= this.#epoch) return false;
-    this.#end(`${packetName(type)} of epoch ${epoch}, but ${this.#epoch} was agreed`);
+    this.#end(
+      'protocol-broken',
+      `${packetName(type)} of epoch ${epoch}, but ${this.#epoch} was agreed`,
+    );
     return true;
   }
 
@@ -477,13 +491,19 @@ export class Follower implements Role, ServingRole {
     const bytes = packet.data ?? new Uint8Array(0);
     // Recovery refuses a log with a gap, so a proposal that would leave a gap is refused here.
     if (!isSuccessor(this.#lastQueued, zxid)) {
-      this.#end(`proposal ${formatHex(zxid)} does not follow ${formatHex(this.#lastQueued)}`);
+      this.#end(
+        'protocol-broken',
+        `proposal ${formatHex(zxid)} does not follow ${formatHex(this.#lastQueued)}`,
+      );
       return;
     }
     if (this.#endsForEpoch(packet)) return;
     const txn = decodeTxn(bytes);
     if (txn.header.zxid !== zxid) {
-      this.#end(`transaction ${formatHex(txn.header.zxid)} came instead of ${formatHex(zxid)}`);
+      this.#end(
+        'protocol-broken',
+        `transaction ${formatHex(txn.header.zxid)} came instead of ${formatHex(zxid)}`,
+      );
       return;
     }
     this.#lastQueued = zxid;
@@ -522,7 +542,7 @@ export class Follower implements Role, ServingRole {
     this.#context.metrics.counts.learnerCommitReceivedCount++;
     const entry = this.#pending.commit(zxid);
     if (entry === undefined) {
-      this.#end(`COMMIT of ${formatHex(zxid)} matches no proposal`);
+      this.#end('protocol-broken', `COMMIT of ${formatHex(zxid)} matches no proposal`);
       return undefined;
     }
     this.#context.trace('CommitReceived', { zxid });
@@ -531,7 +551,10 @@ export class Follower implements Role, ServingRole {
 
   #newLeader(zxid: Zxid, data: Uint8Array | null): void {
     if (epochOf(zxid) !== this.#epoch) {
-      this.#end(`NEWLEADER of epoch ${epochOf(zxid)}, but ${this.#epoch} was agreed`);
+      this.#end(
+        'protocol-broken',
+        `NEWLEADER of epoch ${epochOf(zxid)}, but ${this.#epoch} was agreed`,
+      );
       return;
     }
     this.#context.trace('NewLeaderReceived', { epoch: this.#epoch });
@@ -609,7 +632,7 @@ export class Follower implements Role, ServingRole {
         this.#activate();
         return;
       default:
-        this.#end(`${packetName(packet.type)} came before UPTODATE`);
+        this.#end('protocol-broken', `${packetName(packet.type)} came before UPTODATE`);
     }
   }
 
@@ -668,7 +691,7 @@ export class Follower implements Role, ServingRole {
       this.#observerMaster?.inform(decided, successor);
       if (successor !== undefined) this.#members.commit(decided.txn, successor);
       this.#healing?.committed(decided.txn.header);
-      if (this.#healing?.isConfirmed) this.#end('this server has its data again');
+      if (this.#healing?.isConfirmed) this.#end('healed', 'this server has its data again');
     }
   }
 
@@ -791,10 +814,10 @@ export class Follower implements Role, ServingRole {
 
   // --- end -------------------------------------------------------------------------------------
 
-  #end(reason: string, successor?: number): void {
+  #end(...why: Parameters<EndRole>): void {
     if (this.#isEnded) return;
     this.stop();
-    this.#onEnd(reason, successor);
+    this.#onEnd(...why);
   }
 
   stop(): void {

@@ -38,7 +38,7 @@ import { LearnerSync, type SyncEnd } from './learner-sync.ts';
 import { PacketConnection } from './packet-connection.ts';
 import { Primary } from './primary.ts';
 import { type Proposal, Proposals } from './proposal.ts';
-import type { Role } from './role.ts';
+import type { EndRole, Role } from './role.ts';
 
 type Phase = 'discovery' | 'acknowledgement' | 'synchronization' | 'broadcast';
 
@@ -48,7 +48,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   readonly #replica: Replica;
   readonly #clientPort: ClientPort;
   readonly #membership: Membership;
-  readonly #onEnd: (reason: string, successor?: number) => void;
+  readonly #onEnd: EndRole;
   readonly #onEstablished: (epoch: number) => void;
   /** All open connections of learners, in any phase. A sid has one at most. */
   readonly #handlers = new Map<ConnectionId, LearnerHandler>();
@@ -111,7 +111,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     readonly replica: Replica;
     readonly clientPort: ClientPort;
     readonly membership: Membership;
-    readonly onEnd: (reason: string, successor?: number) => void;
+    readonly onEnd: EndRole;
     readonly onEstablished: (epoch: number) => void;
   }) {
     this.#context = options.context;
@@ -159,7 +159,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     const { config } = this.#context;
     const self = this.#membership.active.members.get(this.#sid);
     if (self === undefined) {
-      this.#end('this server is not a member of its own configuration');
+      this.#end('leader-not-member', 'this server is not a member of its own configuration');
       return;
     }
     this.#historyEpoch = this.#replica.storage.currentEpoch;
@@ -169,7 +169,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     this.#scheduleTick();
     const limitMs = config.initLimit * config.tickTimeMs;
     this.#context.setTimer('leader/init', limitMs, () =>
-      this.#end(`no quorum within initLimit in the ${this.#phase} phase`),
+      this.#end('no-quorum', `no quorum within initLimit in the ${this.#phase} phase`),
     );
     this.#acceptedEpoch(this.#sid, this.#replica.storage.acceptedEpoch);
   }
@@ -194,7 +194,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   listenFailed(reason: string): void {
-    this.#end(`the quorum port cannot be opened: ${reason}`);
+    this.#end('listen-failed', `the quorum port cannot be opened: ${reason}`);
   }
 
   handlerClosed(handler: LearnerHandler): void {
@@ -211,7 +211,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   /** A voter proposes server `sid` as the leader. It repeats its vote, so one that comes too early can be ignored. */
   rivalAppeared(sid: number, currentEpoch: number): void {
     if (this.#isEpochSaved && isRestored(currentEpoch, this.#replica.storage.currentEpoch)) {
-      this.#end(`other data was restored on server ${sid}`);
+      this.#end('restored', `other data was restored on server ${sid}`);
     }
   }
 
@@ -225,12 +225,9 @@ export class Leader implements Role, ServingRole, LeaderSide {
     // The voter follows no older epoch, so it can join only after an election.
     const { sid } = handler;
     if (this.#isEpochSaved && acceptedEpoch > this.#epoch && this.#membership.hasVoter(sid)) {
-      const isOther = isRestored(acceptedEpoch, this.#epoch);
-      this.#end(
-        isOther
-          ? `other data was restored on server ${sid}`
-          : `server ${sid} has accepted epoch ${acceptedEpoch}`,
-      );
+      if (isRestored(acceptedEpoch, this.#epoch))
+        this.#end('restored', `other data was restored on server ${sid}`);
+      else this.#end('later-epoch', `server ${sid} has accepted epoch ${acceptedEpoch}`);
       return;
     }
     if (this.#isEpochSaved) handler.proposeEpoch(this.#epoch);
@@ -246,7 +243,10 @@ export class Leader implements Role, ServingRole, LeaderSide {
     if (!isComplete) return;
     this.#epoch = Math.max(...this.#acceptedEpochs.values()) + 1;
     if (this.#epoch > EPOCH_MAX) {
-      this.#end(`no epoch is left after ${EPOCH_MAX}: copy the data into a new ensemble`);
+      this.#end(
+        'epochs-used-up',
+        `no epoch is left after ${EPOCH_MAX}: copy the data into a new ensemble`,
+      );
       return;
     }
     // Save the epoch before sending it, so that no epoch is ever proposed twice.
@@ -302,7 +302,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
         (currentEpoch > this.#historyEpoch ||
           (currentEpoch === this.#historyEpoch && lastZxid > this.#historyZxid));
       if (isRestored(currentEpoch, this.#historyEpoch)) {
-        this.#end(`other data was restored on server ${handler.sid}`);
+        this.#end('restored', `other data was restored on server ${handler.sid}`);
         return;
       }
       if (isAhead) {
@@ -463,7 +463,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #endsEpoch({ isExhausted }: Primary): boolean {
-    if (isExhausted) this.#end('the zxid counter of this epoch is used up');
+    if (isExhausted) this.#end('zxids-used-up', 'the zxid counter of this epoch is used up');
     return isExhausted;
   }
 
@@ -675,7 +675,9 @@ export class Leader implements Role, ServingRole, LeaderSide {
   }
 
   #resign(): void {
-    this.#end('the members have changed, and another server leads', this.#successor);
+    this.#end('handed-over', 'the members have changed, and another server leads', {
+      successor: this.#successor,
+    });
   }
 
   #syncRequested(handler: LearnerHandler): void {
@@ -761,7 +763,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     if (!this.#isHalfTick) {
       this.#tick++;
       if (this.#phase === 'broadcast' && !this.#hasSyncedQuorum()) {
-        this.#end('not enough synced followers for a quorum');
+        this.#end('quorum-lost', 'not enough synced followers for a quorum');
         return;
       }
       if (
@@ -769,6 +771,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
         ++this.#stalledTicks > this.#context.config.syncLimit
       ) {
         this.#end(
+          'disk-stalled',
           'writes wait for the disk of this server, which has flushed none within syncLimit',
         );
         return;
@@ -818,10 +821,10 @@ export class Leader implements Role, ServingRole, LeaderSide {
     return this.#handlers.size;
   }
 
-  #end(reason: string, successor?: number): void {
+  #end(...why: Parameters<EndRole>): void {
     if (this.#isEnded) return;
     this.stop();
-    this.#onEnd(reason, successor);
+    this.#onEnd(...why);
   }
 
   stop(): void {

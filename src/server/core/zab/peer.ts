@@ -23,7 +23,7 @@ import { Follower } from './follower.ts';
 import { Healing } from './healing.ts';
 import { Leader } from './leader.ts';
 import { readOnlyRole } from './read-only-role.ts';
-import type { Role } from './role.ts';
+import type { EndRole, Role } from './role.ts';
 
 const READ_ONLY_TIMER = 'peer/read-only';
 /** As upstream: it takes at least so long, or one tick, until a server without a leader serves reads. */
@@ -145,7 +145,7 @@ export class Peer {
       replica: this.#replica,
       clientPort: this.#clientPort,
       membership: this.#membership,
-      onEnd: (reason: string, successor?: number) => this.#ended(reason, successor, healing),
+      onEnd: (...why: Parameters<EndRole>) => this.#ended(healing, ...why),
     };
     if (vote.leader === this.#context.config.sid) {
       assert(healing === undefined, 'a server that has lost data does not lead');
@@ -181,22 +181,17 @@ export class Peer {
     this.onJoined?.();
   }
 
-  /**
-   * `successor`: the members have changed, and the leader that ends has named this server as the next one. Then no
-   * election is needed.
-   */
-  #ended(reason: string, successor?: number, healing?: Healing): void {
+  /** With a successor, no election is needed. */
+  #ended(healing: Healing | undefined, ...[cause, reason, more]: Parameters<EndRole>): void {
+    const { successor, ...measured } = more ?? {};
     const role = this.#roleName;
     const unapplied = this.#role?.unapplied;
     this.#role = undefined;
     this.#roleName = 'looking';
     this.#election.retire();
     this.#context.log('warn', `stopped ${role}`, { reason });
-    this.#context.trace('RoleEnded', {
-      role,
-      reason,
-      ...(successor === undefined ? {} : { successor }),
-    });
+    const args = { role, reason, ...(successor === undefined ? {} : { successor }) };
+    this.#context.trace('RoleEnded', args, { cause, ...measured });
     this.#clientPort.stopServing();
     const goOn = (): void => {
       const { storage } = this.#replica;
@@ -220,7 +215,8 @@ export class Peer {
     this.#election.retire();
     this.#endReadOnly();
     this.#replica.held?.stopNotes();
-    this.#context.trace('RoleEnded', { role, reason: 'another history is restored' });
+    const reason = 'another history is restored';
+    this.#context.trace('RoleEnded', { role, reason }, { cause: 'restored' });
     this.#clientPort.stopServing();
   }
 

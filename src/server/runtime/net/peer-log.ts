@@ -2,8 +2,10 @@
  * Logs how each connection between two servers is protected, at both of its ends. An operator who turns on TLS or SASL by rolling
  * restarts sees here whether a server still calls without. The fields describe the socket, and not the settings.
  */
+
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { LogMessage } from '../../../base/log-message.ts';
 import type { ServerLog } from '../logging/log.ts';
 import type { PeerAuth } from './peer-auth.ts';
 
@@ -21,7 +23,7 @@ export class PeerLog {
   /** Each port has a message of its own, because the log limits equal messages. */
   accepted(listener: string, socket: Socket): void {
     const secure = socket as Partial<TLSSocket>;
-    this.#log.write('info', `the ${listener} port accepted a server`, {
+    this.#log.write('info', LogMessage.peerAccepted(listener), {
       from: remoteOf(socket),
       to: localOf(socket),
       tls: secure.getProtocol?.() ?? NONE,
@@ -33,7 +35,7 @@ export class PeerLog {
   /** The handshakes of TLS and SASL are over. */
   dialed(socket: Socket): void {
     const ends = { from: localOf(socket), to: remoteOf(socket) };
-    this.#log.write('info', 'connected to a server', ends);
+    this.#log.write('info', LogMessage.peerDialed, ends);
   }
 }
 

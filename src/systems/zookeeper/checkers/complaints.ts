@@ -2,13 +2,11 @@
  * A server gives up its leader when that leader breaks the protocol, and a client its server. Correct ones never give each other
  * a reason. Both try again afterwards, and mostly it works then, so that the data shows nothing.
  */
+
 import { Findings, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { causeOfDisconnection, roleEndOf } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
-
-/** The reasons of `Follower` that name a message which must not come. Others are losses, silence and overload. */
-const complaint =
-  /does not parse|came (out of turn|instead of|during|before|where)|does not follow|matches no proposal|does not end with|was agreed$/;
 
 export function checkComplaints({
   plan,
@@ -20,10 +18,11 @@ export function checkComplaints({
   if (plan.system !== undefined && plan.system !== 'umpire') return [];
   const findings = new Findings();
   for (const [node, own] of events) {
-    for (const { act, args, time = 0 } of own) {
-      if (act !== 'RoleEnded') continue;
+    for (const event of own) {
+      if (event.act !== 'RoleEnded') continue;
       findings.looked++;
-      if (!complaint.test(args.reason)) continue;
+      if (roleEndOf(event)?.cause !== 'protocol-broken') continue;
+      const { args, time = 0 } = event;
       findings.add({
         kind: 'protocol-broken',
         message: `server ${node} gave up its leader at ${formatTime(time)}, because it broke the protocol: ${args.reason}`,
@@ -37,7 +36,7 @@ export function checkComplaints({
     if (record.type !== 'disconnected') continue;
     findings.looked++;
     const { client, time, complaint: reason } = record;
-    if (reason === undefined) continue;
+    if (causeOfDisconnection(record) !== 'protocol-broken') continue;
     findings.add({
       kind: 'protocol-broken',
       message: `${client} left its server at ${formatTime(time)}, because that server ${reason}`,

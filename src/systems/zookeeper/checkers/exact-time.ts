@@ -94,10 +94,6 @@ export function checkLonelyLeaders(evidence: Evidence): readonly CheckResult[] {
   return [findings.result('lonely-leaders', 'leaders', 'Every leader without a quorum gave up')];
 }
 
-/** The leader stepped down because its epoch has no more zxids. */
-export const isEpochUsedUp = ({ act, args }: TimedEvent): boolean =>
-  act === 'RoleEnded' && args.reason.includes('zxid counter');
-
 export function reignsIn(events: readonly TimedEvent[]): readonly Reign[] {
   const reigns: Reign[] = [];
   let from: number | undefined;

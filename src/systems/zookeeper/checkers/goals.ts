@@ -3,15 +3,15 @@
  * them.
  */
 
-import type { ProtocolAct } from '../../../base/protocol-event.ts';
+import type { ProtocolAct, RoleEndCause, RoleName } from '../../../base/protocol-event.ts';
 import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { FaultRecord } from '../../../harness/result.ts';
+import { roleEndOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';
 import { deposedLeadersAsked, readersOfUncommittedLogs } from '../facts/stale-servers.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
-import { isEpochUsedUp } from './exact-time.ts';
 
 type Count = (evidence: Evidence) => number;
 
@@ -37,7 +37,7 @@ export const featureGoals: readonly ZooKeeperGoal[] = [
   },
   {
     name: 'leader handed over to a successor',
-    countIn: under('reconfig', endsOfRoles(/another server leads/)),
+    countIn: under('reconfig', endsOfRoles('handed-over')),
   },
   {
     name: 'server changed between voter and observer',
@@ -69,7 +69,10 @@ export const featureGoals: readonly ZooKeeperGoal[] = [
   },
   {
     name: 'epoch ended because its zxids were used up',
-    countIn: where(({ txnsPerEpoch }) => txnsPerEpoch !== undefined, reported(epochsUsedUp)),
+    countIn: where(
+      ({ txnsPerEpoch }) => txnsPerEpoch !== undefined,
+      reported(endsOfRoles('zxids-used-up')),
+    ),
   },
 ];
 
@@ -91,16 +94,16 @@ export const zookeeperGoals: readonly ZooKeeperGoal[] = [
   { name: 'create committed and its answer lost', countIn: createsWithLostAnswer },
   {
     name: 'leader found no quorum in time',
-    countIn: scripted(endsOfRoles(/no quorum within initLimit/)),
+    countIn: scripted(endsOfRoles('no-quorum')),
   },
   {
     name: 'leader gave way to a later accepted epoch',
-    countIn: scripted(endsOfRoles(/has accepted epoch/)),
+    countIn: scripted(endsOfRoles('later-epoch')),
   },
   { name: 'leader refused a learner with a longer history', countIn: scripted(learnersAhead) },
   {
     name: 'leader gave up because of its disk',
-    countIn: scripted(endsOfRoles(/wait for the disk/)),
+    countIn: scripted(endsOfRoles('disk-stalled', 'leading')),
   },
   {
     name: 'deposed leader asked for a session that it never saw',
@@ -137,9 +140,12 @@ function scripted(count: Count): ZooKeeperGoal['countIn'] {
   return where(({ isScripted }) => isScripted === 1, count);
 }
 
-function endsOfRoles(reason: RegExp): Count {
+function endsOfRoles(cause: RoleEndCause, role?: RoleName): Count {
   return ({ events }) =>
-    countEvents(events, ({ act, args }) => act === 'RoleEnded' && reason.test(args.reason));
+    countEvents(events, (event) => {
+      if (event.act !== 'RoleEnded' || roleEndOf(event)?.cause !== cause) return false;
+      return role === undefined || event.args.role === role;
+    });
 }
 
 function votersObserving({ events, plan }: Evidence): number {
@@ -255,10 +261,6 @@ function localSessions({ events, sessions = [] }: Evidence): number {
     if (!known.has(record.session)) local.add(record.session);
   }
   return local.size;
-}
-
-function epochsUsedUp({ events }: Evidence): number {
-  return countEvents(events, isEpochUsedUp);
 }
 
 function countEvents(events: Evidence['events'], isMeant: (event: TimedEvent) => boolean): number {

@@ -1,7 +1,9 @@
 /** Says who closed the connection of a client, why, and which request was open. */
+
 import { shortened } from '../../../base/plain-text.ts';
 import type { JournalRecord, JournalRequest } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
+import { causeOfDisconnection } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
 interface Connection {
@@ -48,7 +50,7 @@ export function hasOutrunWrite(
   timeNs: number,
 ): boolean {
   const lost = lastLost(sessions, session, timeNs);
-  if (lost?.leftBecause !== 'is silent' || lost.timeoutMs === undefined) return false;
+  if (lost?.timeoutMs === undefined || causeOfDisconnection(lost) !== 'server-silent') return false;
   const { diskLatencyMs, networkLatencyMs } = plan.knobs.simulation;
   const slowestMs = FLUSHES_OF_WRITE * diskLatencyMs[1] + LINKS_OF_WRITE * networkLatencyMs[1];
   const waitsForDisk = [...lost.open.values()].some(({ op }) => op === 'sync' || isWriteOp(op));

@@ -2,9 +2,11 @@
  * A server waits for a silent leader, quorum or follower as long as `initLimit` and `syncLimit` say. Waits are counted in the
  * server's own ticks, because a paused server has none. `lonely-leaders` judges the leader that loses its quorum later.
  */
+
 import { Findings, field, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { injectionsOf } from '../../../harness/judge/quorum-spans.ts';
+import { roleEndOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
 import { isSimulated } from './exact-time.ts';
@@ -63,19 +65,19 @@ export function* endedWaits(
 ): Generator<Wait> {
   let electedMs = 0;
   let hasJoined = false;
-  for (const { act, args, now, time = 0 } of events) {
+  for (const event of events) {
+    const { act, now, time = 0 } = event;
     if (act === 'Elected') electedMs = now;
     if (act === 'Elected' || act === 'NewLeaderReceived') hasJoined = act !== 'Elected';
-    if (act !== 'RoleEnded') continue;
-    const silentMs = /was silent for (\d+) ms/.exec(args.reason)?.[1];
-    if (silentMs !== undefined) {
+    const { cause, silentMs = 0 } = roleEndOf(event) ?? {};
+    if (cause === 'leader-silent') {
       yield {
         time,
-        ticks: Number(silentMs) / tickTimeMs,
+        ticks: silentMs / tickTimeMs,
         limit: hasJoined ? 'syncLimit' : 'initLimit',
         awaited: 'its leader',
       };
-    } else if (args.reason.includes('no quorum within')) {
+    } else if (cause === 'no-quorum') {
       yield {
         time,
         ticks: (now - electedMs) / tickTimeMs,

@@ -2,10 +2,12 @@
  * A leader that has taken a server, and a server that has taken a client, do not turn it away without a reason. A mistake in a
  * handshake shows only so: both sides try again until they succeed, and no data is wrong.
  */
+
 import { Findings, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { JournalRecord } from '../contract/journal/journal.ts';
+import { roleEndOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { isSimulated, reignsIn } from './exact-time.ts';
@@ -88,12 +90,13 @@ function judgeSilences(
   own: readonly TimedEvent[],
 ): void {
   let connected: { readonly from: number; readonly leader: number } | undefined;
-  for (const { act, args, time: until = 0 } of own) {
+  for (const event of own) {
+    const { act, args, time: until = 0 } = event;
     if (act === 'Connected') connected = { from: until, leader: args.leader };
     if (act !== 'RoleEnded' || connected === undefined) continue;
     const { from, leader } = connected;
     connected = undefined;
-    if (!args.reason.startsWith(`leader ${leader} was silent`)) continue;
+    if (roleEndOf(event)?.cause !== 'leader-silent') continue;
     findings.looked++;
     const isOpen = ({ requested, healVerified = Infinity }: (typeof faults)[number]): boolean =>
       requested <= until && healVerified >= from;
@@ -136,18 +139,19 @@ function hasLostFollower(events: Evidence['events'], node: number, { from, until
 }
 
 /** A server may learn from its leader's history that an earlier change of the members gave it another role. */
-const hasNewRole = (reason: string): boolean => reason.endsWith('this server has another role');
+const hasNewRole = (event: TimedEvent): boolean => roleEndOf(event)?.cause === 'role-changed';
 
 /** From the connection of a server to its leader until its role ended, if ever, where it got as far as NEWLEADER. */
 function staysIn(events: readonly TimedEvent[]): readonly (Span & { readonly leader: number })[] {
   const stays: (Span & { readonly leader: number })[] = [];
   let connected: { readonly from: number; readonly leader: number } | undefined;
   let isMember = false;
-  for (const { act, args, time = 0 } of events) {
+  for (const event of events) {
+    const { act, args, time = 0 } = event;
     if (act === 'Connected') connected = { from: time, leader: args.leader };
     else if (act === 'NewLeaderReceived') isMember = true;
     else if (act === 'Recovered' || act === 'RoleEnded') {
-      if (act === 'RoleEnded' && isMember && connected !== undefined && !hasNewRole(args.reason)) {
+      if (act === 'RoleEnded' && isMember && connected !== undefined && !hasNewRole(event)) {
         stays.push({ ...connected, until: time });
       }
       connected = undefined;

@@ -2,14 +2,15 @@
  * Without a fault that damages files, a server can read all that it has flushed. A later snapshot hides a broken log, and an older
  * one replaces a broken snapshot, so clients may see nothing of either.
  */
+import { LogMessage } from '../../../base/log-message.ts';
 import { Findings } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { isDamage } from '../nodes/tuning.ts';
 
 export const COMPLAINTS_OF_DAMAGE: readonly string[] = [
-  'snapshot skipped',
-  'the tree differs from its digest',
+  LogMessage.snapshotSkipped,
+  LogMessage.digestDiffers,
 ];
 
 export function checkUndamagedFiles({

@@ -9,7 +9,12 @@ import { type NameList, NameLists } from '../tables/name-lists.ts';
 import { NumberTable } from '../tables/number-table.ts';
 import { NO_PATH } from '../tables/paths.ts';
 import { NO_STAT, oddField, StatTable } from '../tables/stat-table.ts';
-import { JournalError, type JournalReply, type JournalRequest } from './journal.ts';
+import {
+  JournalError,
+  type JournalRecord,
+  type JournalReply,
+  type JournalRequest,
+} from './journal.ts';
 import { Requests } from './requests.ts';
 
 /** The reply to one write. The reply to a multi has one of these for each part. */
@@ -374,6 +379,12 @@ export interface Connection {
   readonly lastZxidSeen: number;
   /** Requests of setWatches that have no answer. */
   openRestores: number;
+  /** The session timeout that the client asked for, if the journal has it. */
+  readonly askedMs: number | undefined;
+  /** The session timeout that the server granted. */
+  readonly timeoutMs: number;
+  /** Undefined if the client did not see the connection end. */
+  end: Extract<JournalRecord, { readonly type: 'disconnected' }> | undefined;
 }
 
 export interface Session {

@@ -7,6 +7,7 @@
  * Zxids are plain numbers, exact up to epoch 2 097 151, and hex text in JSON. Sessions are named by their hex id.
  * Data is text with one character per byte.
  */
+import type { Disconnection } from '../../../../base/disconnection.ts';
 import type { NodeStat, PlainWrite } from '../plain-tree.ts';
 
 export type { NodeStat, PlainWrite };
@@ -103,15 +104,7 @@ export type JournalRecord = Seen &
       }
     /** The server does not know the session any more. */
     | { readonly type: 'refused'; readonly session: string }
-    | {
-        readonly type: 'disconnected';
-        /** The client left, because the server broke the protocol. */
-        readonly complaint?: string;
-        /** The client closed the connection, because its server did this: `is silent`. */
-        readonly leftBecause?: string;
-        /** The oldest request without an answer: `setData /a`. */
-        readonly awaited?: string;
-      }
+    | ({ readonly type: 'disconnected' } & Disconnection)
     | { readonly type: 'request'; readonly xid: number; readonly request: JournalRequest }
     | {
         readonly type: 'reply';

@@ -25,8 +25,14 @@ export interface Irregularity {
   readonly what: string;
 }
 
+/** A server answered a handshake with "the session has expired". */
+export type Refusal = Pick<Irregularity, 'client' | 'session' | 'node' | 'time'>;
+
 export interface Sessions {
   readonly sessions: ReadonlyMap<string, Session>;
+  /** In the order in which servers accepted them. */
+  readonly connections: readonly Connection[];
+  readonly refusals: readonly Refusal[];
   readonly calls: Calls;
   readonly stream: Stream;
   readonly irregularities: readonly Irregularity[];
@@ -35,14 +41,7 @@ export interface Sessions {
 const PING_XID = -2;
 
 interface Client {
-  handshake:
-    | {
-        readonly session: string;
-        readonly time: number;
-        readonly lastZxidSeen: number;
-        node?: number;
-      }
-    | undefined;
+  handshake: Extract<JournalRecord, { readonly type: 'connecting' }> | undefined;
   connection: Connection | undefined;
   /** Unanswered calls, oldest first, starting at `head`. */
   pending: number[];
@@ -57,7 +56,8 @@ export class SessionCollector {
   readonly #stream = new Stream(this.#calls);
   readonly #irregularities: Irregularity[] = [];
   readonly #clients = new Map<string, Client>();
-  #connectionCount = 0;
+  readonly #connections: Connection[] = [];
+  readonly #refusals: Refusal[] = [];
   #count = 0;
   #time = 0;
   #floor = 0;
@@ -70,19 +70,19 @@ export class SessionCollector {
     this.#time = time;
     const client = this.#client(record.client);
     switch (record.type) {
-      case 'connecting': {
-        const { session, lastZxidSeen, node } = record;
-        client.handshake = { session, time, lastZxidSeen, ...(node === undefined ? {} : { node }) };
+      case 'connecting':
+        client.handshake = record;
         this.#checkHandshake(record);
         return;
-      }
       case 'connected':
         this.#connected(client, record, place);
         return;
       case 'refused':
+        this.#refusals.push({ ...record, node: client.handshake?.node });
         client.handshake = undefined;
         return;
       case 'disconnected':
+        if (client.connection !== undefined) client.connection.end = record;
         client.connection = undefined;
         client.handshake = undefined;
         client.pending = [];
@@ -108,6 +108,8 @@ export class SessionCollector {
   finish(): Sessions {
     return {
       sessions: this.#sessions,
+      connections: this.#connections,
+      refusals: this.#refusals,
       calls: this.#calls,
       stream: this.#stream,
       irregularities: this.#irregularities,
@@ -152,7 +154,7 @@ export class SessionCollector {
     if (handshake === undefined) throw new JournalError(place, 'it connects without a handshake');
     client.handshake = undefined;
     const { session: id, time, timeoutMs } = record;
-    const { node } = handshake;
+    const { node, askedMs } = handshake;
     let session = this.#sessions.get(id);
     const report = (kind: Irregularity['kind'], what: string): void => {
       this.#irregularities.push({ kind, client: record.client, session: id, node, time, what });
@@ -180,12 +182,13 @@ export class SessionCollector {
       this.#sessions.set(id, session);
     }
     session.timeoutMs = timeoutMs;
-    const index = this.#connectionCount++;
+    const index = this.#connections.length;
     const before = session.connections.at(-1)?.lastZxidSeen ?? 0;
     const lastZxidSeen = Math.max(before, handshake.lastZxidSeen);
     const begunTime = handshake.time;
     const facts = { index, client: record.client, session, node, time, lastZxidSeen };
-    const connection = { begunTime, openRestores: 0, ...facts };
+    const connection = { begunTime, openRestores: 0, askedMs, timeoutMs, end: undefined, ...facts };
+    this.#connections.push(connection);
     session.connections.push(connection);
     client.connection = connection;
   }

@@ -1,0 +1,26 @@
+/** The end of a client's connection to a ZooKeeper server, as the client saw it. */
+
+/** Programs branch on this code. The texts beside it are for people, and may be reworded. */
+export type DisconnectionCause =
+  /** The server or the network closed the connection, or refused it. */
+  | 'closed'
+  /** The server did not answer the dial, the handshake or the authentication in time. */
+  | 'no-handshake'
+  | 'server-silent'
+  /** The server sent bytes that do not parse. */
+  | 'protocol-broken'
+  | 'out-of-order'
+  /** The server has no leader, and another server has one. */
+  | 'better-server'
+  | 'session-ended';
+
+export interface Disconnection {
+  /** Journals of earlier releases lack it. */
+  readonly cause?: DisconnectionCause;
+  /** How the server broke the protocol. */
+  readonly complaint?: string;
+  /** The client closed the connection, because its server did this: `is silent`. */
+  readonly leftBecause?: string;
+  /** The oldest request without an answer: `setData /a`. */
+  readonly awaited?: string;
+}
