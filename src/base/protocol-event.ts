@@ -19,7 +19,7 @@ export type SyncMode = 'DIFF' | 'TRUNC' | 'SNAP';
 export type RoleName = 'looking' | 'leading' | 'following' | 'observing' | 'standalone' | 'stopped';
 
 /** Why a role ended. Programs branch on this code. The `reason` beside it is a sentence for people, and may be reworded. */
-export type RoleEndCause =
+export type RoleEndCode =
   /** Learner: the leader sent a message that the protocol does not allow. */
   | 'protocol-broken'
   | 'connection-lost'
@@ -49,8 +49,8 @@ export type RoleEndCause =
   /** An operator restored a snapshot, on this server or on another one. */
   | 'restored';
 
-export interface RoleEnd {
-  readonly cause: RoleEndCause;
+export interface RoleEndCause {
+  readonly code: RoleEndCode;
   /** Learner: for how long it had heard nothing from its leader. */
   readonly silentMs?: number;
 }
@@ -160,10 +160,6 @@ export interface ProtocolState {
   readonly lastApplied: string;
 }
 
-/**
- * `act`, `args` and `post` are the step, and a trace hash covers them. A `RoleEnd` beside them only classifies the step. Events of
- * earlier releases lack it.
- */
 export type ProtocolEvent = {
   [A in ProtocolAct]: {
     readonly v: number;
@@ -177,5 +173,7 @@ export type ProtocolEvent = {
     readonly act: A;
     readonly args: ProtocolActs[A];
     readonly post: ProtocolState;
-  } & (A extends 'RoleEnded' ? Partial<RoleEnd> : unknown);
+    /** Of `RoleEnded`. Events of earlier releases lack it. */
+    readonly cause?: RoleEndCause | undefined;
+  };
 }[ProtocolAct];

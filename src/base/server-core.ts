@@ -49,6 +49,8 @@ export interface TracedEvent {
   readonly args: object;
   /** State after the step. */
   readonly post: object;
+  /** Why the step happened, as a code for checkers. It only classifies what `args` says, so a trace hash leaves it out. */
+  readonly cause?: object | undefined;
 }
 
 export type CommandAnswer =

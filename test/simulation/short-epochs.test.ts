@@ -17,6 +17,6 @@ test('epochs of 40 transactions, with faults, judged by all checkers', () => {
   expect([result.verdict, ...result.reasons].join('\n')).toBe('pass');
   const ends = [...recording.events.values()]
     .flat()
-    .filter(({ cause }) => cause === 'zxids-used-up');
+    .filter(({ cause }) => cause?.code === 'zxids-used-up');
   expect(ends.length).toBeGreaterThan(2);
 });

@@ -81,8 +81,8 @@ export function interpret(
  * quickly.
  */
 function timedEvent(event: TracedEvent, time: number, durable: unknown): TimedEvent {
-  const { v, node, incarnation, n, now, wallMs, act, args, post } = event;
-  return { v, node, incarnation, n, now, wallMs, act, args, post, time, durable };
+  const { v, node, incarnation, n, now, wallMs, act, args, post, cause } = event;
+  return { v, node, incarnation, n, now, wallMs, act, args, post, cause, time, durable };
 }
 
 function describeExit({ node, reason, output = [] }: ServerExit): string {

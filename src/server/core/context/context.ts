@@ -6,7 +6,7 @@
 import type { ConnectionId } from '../../../base/core.ts';
 import type { FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { ProtocolAct, ProtocolActs, RoleEnd } from '../../../base/protocol-event.ts';
+import type { ProtocolAct, ProtocolActs, RoleEndCause } from '../../../base/protocol-event.ts';
 import type { ServerConfig } from './config.ts';
 import type { LogLevel } from './seam.ts';
 import type { ServerMetrics } from './server-metrics.ts';
@@ -46,7 +46,7 @@ export interface CoreContext {
   /** Calls `then` at the end of this step, or before the step closes a connection or halts the server. */
   afterStep(then: () => void): void;
 
-  trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>, end?: RoleEnd): void;
+  trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>, cause?: RoleEndCause): void;
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>): void;
   /** Stops the server. The caller must do nothing afterwards in this event. */
   halt(code: number, reason: string): void;

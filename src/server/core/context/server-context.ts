@@ -13,7 +13,7 @@ import {
   type ProtocolAct,
   type ProtocolEvent,
   type ProtocolState,
-  type RoleEnd,
+  type RoleEndCause,
 } from '../../../base/protocol-event.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
 import { formatHex } from '../../../base/zxid.ts';
@@ -165,7 +165,7 @@ export class ServerContext implements CoreContext {
     while (this.#afterStep.length > 0) this.#afterStep.shift()?.();
   }
 
-  trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>, end?: RoleEnd): void {
+  trace<A extends ProtocolAct>(act: A, args: TraceArgs<A>, cause?: RoleEndCause): void {
     if (!this.config.isTraced) return;
     const event = {
       v: PROTOCOL_EVENT_VERSION,
@@ -177,7 +177,7 @@ export class ServerContext implements CoreContext {
       act,
       args: withHex(args),
       post: this.#state(),
-      ...end,
+      ...(cause && { cause }),
     };
     this.#push({ type: 'trace', event: event as unknown as ProtocolEvent });
   }

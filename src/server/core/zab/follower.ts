@@ -223,10 +223,10 @@ export class Follower implements Role, ServingRole {
     const limitMs = tickTimeMs * (isEarly ? initLimit : syncLimit);
     const silentMs = this.#isBlocked ? 0 : this.#context.now() - this.#lastHeardMs;
     if (silentMs >= limitMs) {
-      const [cause, what] = this.#isThrottled
+      const [code, what] = this.#isThrottled
         ? (['disk-stalled', 'the disk of this server flushed nothing'] as const)
         : (['leader-silent', `leader ${this.#leader} was silent`] as const);
-      this.#end(cause, `${what} for ${silentMs} ms`, { silentMs });
+      this.#end(code, `${what} for ${silentMs} ms`, { silentMs });
       return;
     }
     const nextMs = Math.min(limitMs - silentMs, tickTimeMs);

@@ -182,7 +182,7 @@ export class Peer {
   }
 
   /** With a successor, no election is needed. */
-  #ended(healing: Healing | undefined, ...[cause, reason, more]: Parameters<EndRole>): void {
+  #ended(healing: Healing | undefined, ...[code, reason, more]: Parameters<EndRole>): void {
     const { successor, ...measured } = more ?? {};
     const role = this.#roleName;
     const unapplied = this.#role?.unapplied;
@@ -191,7 +191,7 @@ export class Peer {
     this.#election.retire();
     this.#context.log('warn', `stopped ${role}`, { reason });
     const args = { role, reason, ...(successor === undefined ? {} : { successor }) };
-    this.#context.trace('RoleEnded', args, { cause, ...measured });
+    this.#context.trace('RoleEnded', args, { code, ...measured });
     this.#clientPort.stopServing();
     const goOn = (): void => {
       const { storage } = this.#replica;
@@ -216,7 +216,7 @@ export class Peer {
     this.#endReadOnly();
     this.#replica.held?.stopNotes();
     const reason = 'another history is restored';
-    this.#context.trace('RoleEnded', { role, reason }, { cause: 'restored' });
+    this.#context.trace('RoleEnded', { role, reason }, { code: 'restored' });
     this.#clientPort.stopServing();
   }
 

@@ -1,13 +1,13 @@
 /** The role that the peer plays after an election, until the role ends. */
 
 import type { ConnectionEvent, ConnectionId } from '../../../base/core.ts';
-import type { RoleEndCause } from '../../../base/protocol-event.ts';
+import type { RoleEndCode } from '../../../base/protocol-event.ts';
 import type { Holdings } from '../context/holdings.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
 
 /** `successor`: the members have changed, and the leader that ends has named this server as the next one. */
 export type EndRole = (
-  cause: RoleEndCause,
+  code: RoleEndCode,
   reason: string,
   more?: { readonly successor?: number | undefined; readonly silentMs?: number },
 ) => void;

@@ -5,7 +5,7 @@
 
 import { Findings, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
-import { causeOfDisconnection, roleEndOf } from '../facts/causes.ts';
+import { causeOf, causeOfDisconnection } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
 export function checkComplaints({
@@ -21,7 +21,7 @@ export function checkComplaints({
     for (const event of own) {
       if (event.act !== 'RoleEnded') continue;
       findings.looked++;
-      if (roleEndOf(event)?.cause !== 'protocol-broken') continue;
+      if (causeOf(event)?.code !== 'protocol-broken') continue;
       const { args, time = 0 } = event;
       findings.add({
         kind: 'protocol-broken',

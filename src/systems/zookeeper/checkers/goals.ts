@@ -3,11 +3,11 @@
  * them.
  */
 
-import type { ProtocolAct, RoleEndCause, RoleName } from '../../../base/protocol-event.ts';
+import type { ProtocolAct, RoleEndCode, RoleName } from '../../../base/protocol-event.ts';
 import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { FaultRecord } from '../../../harness/result.ts';
-import { roleEndOf } from '../facts/causes.ts';
+import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';
 import { deposedLeadersAsked, readersOfUncommittedLogs } from '../facts/stale-servers.ts';
@@ -140,10 +140,10 @@ function scripted(count: Count): ZooKeeperGoal['countIn'] {
   return where(({ isScripted }) => isScripted === 1, count);
 }
 
-function endsOfRoles(cause: RoleEndCause, role?: RoleName): Count {
+function endsOfRoles(code: RoleEndCode, role?: RoleName): Count {
   return ({ events }) =>
     countEvents(events, (event) => {
-      if (event.act !== 'RoleEnded' || roleEndOf(event)?.cause !== cause) return false;
+      if (event.act !== 'RoleEnded' || causeOf(event)?.code !== code) return false;
       return role === undefined || event.args.role === role;
     });
 }

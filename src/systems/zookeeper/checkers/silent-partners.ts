@@ -6,7 +6,7 @@
 import { Findings, field, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { injectionsOf } from '../../../harness/judge/quorum-spans.ts';
-import { roleEndOf } from '../facts/causes.ts';
+import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
 import { isSimulated } from './exact-time.ts';
@@ -69,15 +69,15 @@ export function* endedWaits(
     const { act, now, time = 0 } = event;
     if (act === 'Elected') electedMs = now;
     if (act === 'Elected' || act === 'NewLeaderReceived') hasJoined = act !== 'Elected';
-    const { cause, silentMs = 0 } = roleEndOf(event) ?? {};
-    if (cause === 'leader-silent') {
+    const { code, silentMs = 0 } = causeOf(event) ?? {};
+    if (code === 'leader-silent') {
       yield {
         time,
         ticks: silentMs / tickTimeMs,
         limit: hasJoined ? 'syncLimit' : 'initLimit',
         awaited: 'its leader',
       };
-    } else if (cause === 'no-quorum') {
+    } else if (code === 'no-quorum') {
       yield {
         time,
         ticks: (now - electedMs) / tickTimeMs,

@@ -7,7 +7,7 @@ import { Findings, formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { JournalRecord } from '../contract/journal/journal.ts';
-import { roleEndOf } from '../facts/causes.ts';
+import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { isSimulated, reignsIn } from './exact-time.ts';
@@ -96,7 +96,7 @@ function judgeSilences(
     if (act !== 'RoleEnded' || connected === undefined) continue;
     const { from, leader } = connected;
     connected = undefined;
-    if (roleEndOf(event)?.cause !== 'leader-silent') continue;
+    if (causeOf(event)?.code !== 'leader-silent') continue;
     findings.looked++;
     const isOpen = ({ requested, healVerified = Infinity }: (typeof faults)[number]): boolean =>
       requested <= until && healVerified >= from;
@@ -139,7 +139,7 @@ function hasLostFollower(events: Evidence['events'], node: number, { from, until
 }
 
 /** A server may learn from its leader's history that an earlier change of the members gave it another role. */
-const hasNewRole = (event: TimedEvent): boolean => roleEndOf(event)?.cause === 'role-changed';
+const hasNewRole = (event: TimedEvent): boolean => causeOf(event)?.code === 'role-changed';
 
 /** From the connection of a server to its leader until its role ended, if ever, where it got as far as NEWLEADER. */
 function staysIn(events: readonly TimedEvent[]): readonly (Span & { readonly leader: number })[] {

@@ -3,10 +3,10 @@
  * sentences of those releases, so they never change: a new cause needs no row.
  */
 import type { Disconnection, DisconnectionCause } from '../../../base/disconnection.ts';
-import type { ProtocolEvent, RoleEnd, RoleEndCause } from '../../../base/protocol-event.ts';
+import type { ProtocolEvent, RoleEndCause, RoleEndCode } from '../../../base/protocol-event.ts';
 
 /** The first row that matches decides. A number in parentheses is `silentMs`. */
-const releasedReasons: readonly (readonly [RegExp, RoleEndCause])[] = [
+const releasedReasons: readonly (readonly [RegExp, RoleEndCode])[] = [
   [/^the connection to leader/, 'connection-lost'],
   [/^TRUNC to/, 'truncation-failed'],
   [/does not (?:parse|follow|end with)| came |matches no proposal|was agreed$/, 'protocol-broken'],
@@ -28,20 +28,20 @@ const releasedReasons: readonly (readonly [RegExp, RoleEndCause])[] = [
 ];
 
 /** Undefined unless the event is the end of a role, with a known cause. */
-export function roleEndOf(event: ProtocolEvent): RoleEnd | undefined {
+export function causeOf(event: ProtocolEvent): RoleEndCause | undefined {
   if (event.act !== 'RoleEnded') return undefined;
-  if (event.cause !== undefined) return event as RoleEnd;
-  for (const [pattern, cause] of releasedReasons) {
+  if (event.cause !== undefined) return event.cause;
+  for (const [pattern, code] of releasedReasons) {
     const [match, silentMs] = pattern.exec(event.args.reason) ?? [];
     if (match === undefined) continue;
-    return silentMs === undefined ? { cause } : { cause, silentMs: Number(silentMs) };
+    return silentMs === undefined ? { code } : { code, silentMs: Number(silentMs) };
   }
   return undefined;
 }
 
 /** The leader stepped down because its epoch has no more zxids. */
 export const isEpochUsedUp = (event: ProtocolEvent): boolean =>
-  roleEndOf(event)?.cause === 'zxids-used-up';
+  causeOf(event)?.code === 'zxids-used-up';
 
 /** Of the causes in an earlier journal, only those that checkers ask for are known. */
 export function causeOfDisconnection(end: Disconnection): DisconnectionCause | undefined {

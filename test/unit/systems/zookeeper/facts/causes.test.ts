@@ -3,8 +3,8 @@ import { generatePlan } from '../../../../../src/harness/generate/generator.ts';
 import { judge } from '../../../../../src/harness/judge/judge.ts';
 import { runSimulated } from '../../../../../src/harness/runner/one-run.ts';
 import {
+  causeOf,
   causeOfDisconnection,
-  roleEndOf,
 } from '../../../../../src/systems/zookeeper/facts/causes.ts';
 import { workloads } from '../../../../../workloads/index.ts';
 
@@ -36,27 +36,27 @@ test('no check and no goal depends on the words of a server or a client', () => 
 });
 
 test.each([
-  ['leader 3 sent what does not parse: a length of -2', { cause: 'protocol-broken' }],
-  ['COMMIT came out of turn', { cause: 'protocol-broken' }],
-  ['PING came instead of LEADERINFO', { cause: 'protocol-broken' }],
-  ['a DIFF came where only a snapshot helps', { cause: 'protocol-broken' }],
-  ['proposal 0x3 does not follow 0x1', { cause: 'protocol-broken' }],
-  ['COMMIT of 0x2 matches no proposal', { cause: 'protocol-broken' }],
-  ['NEWLEADER of epoch 1, but 2 was agreed', { cause: 'protocol-broken' }],
-  ['the snapshot stream does not end with its signature', { cause: 'protocol-broken' }],
-  ['the connection to leader 3 ended: reset', { cause: 'connection-lost' }],
-  ['leader 3 was silent for 2500 ms', { cause: 'leader-silent', silentMs: 2500 }],
-  ['the disk of this server flushed nothing for 900 ms', { cause: 'disk-stalled', silentMs: 900 }],
-  ['writes wait for the disk of this server, which has flushed none', { cause: 'disk-stalled' }],
-  ['no quorum within initLimit in the discovery phase', { cause: 'no-quorum' }],
-  ['not enough synced followers for a quorum', { cause: 'quorum-lost' }],
-  ['server 2 has accepted epoch 7', { cause: 'later-epoch' }],
-  ['the zxid counter of this epoch is used up', { cause: 'zxids-used-up' }],
-  ['the members have changed, and another server leads', { cause: 'handed-over' }],
-  ['the members have changed, and this server has another role', { cause: 'role-changed' }],
+  ['leader 3 sent what does not parse: a length of -2', { code: 'protocol-broken' }],
+  ['COMMIT came out of turn', { code: 'protocol-broken' }],
+  ['PING came instead of LEADERINFO', { code: 'protocol-broken' }],
+  ['a DIFF came where only a snapshot helps', { code: 'protocol-broken' }],
+  ['proposal 0x3 does not follow 0x1', { code: 'protocol-broken' }],
+  ['COMMIT of 0x2 matches no proposal', { code: 'protocol-broken' }],
+  ['NEWLEADER of epoch 1, but 2 was agreed', { code: 'protocol-broken' }],
+  ['the snapshot stream does not end with its signature', { code: 'protocol-broken' }],
+  ['the connection to leader 3 ended: reset', { code: 'connection-lost' }],
+  ['leader 3 was silent for 2500 ms', { code: 'leader-silent', silentMs: 2500 }],
+  ['the disk of this server flushed nothing for 900 ms', { code: 'disk-stalled', silentMs: 900 }],
+  ['writes wait for the disk of this server, which has flushed none', { code: 'disk-stalled' }],
+  ['no quorum within initLimit in the discovery phase', { code: 'no-quorum' }],
+  ['not enough synced followers for a quorum', { code: 'quorum-lost' }],
+  ['server 2 has accepted epoch 7', { code: 'later-epoch' }],
+  ['the zxid counter of this epoch is used up', { code: 'zxids-used-up' }],
+  ['the members have changed, and another server leads', { code: 'handed-over' }],
+  ['the members have changed, and this server has another role', { code: 'role-changed' }],
   ['a sentence that no release wrote', undefined],
 ])('an earlier release wrote "%s"', (reason, end) => {
-  expect(roleEndOf({ act: 'RoleEnded', args: { reason } })).toEqual(end);
+  expect(causeOf({ act: 'RoleEnded', args: { reason } })).toEqual(end);
 });
 
 test.each([
