@@ -85,6 +85,20 @@ export class Findings {
   }
 }
 
+/** A command prints so many anomalies at most. */
+export const MOST_SHOWN = 5;
+
+/** Writes the result of a check of a history's file as lines of text. The events of the nemesis have no number there. */
+export function describeResult({ verdict, summary, anomalies }: CheckResult): string[] {
+  const lines = [`${verdict}: ${summary}`];
+  for (const [at, { message, entries }] of anomalies.slice(0, MOST_SHOWN).entries()) {
+    if (at > 0) lines.push(`also: ${message}`);
+    lines.push(`  events ${entries.map((entry) => entry + 1).join(', ')} of the clients`);
+  }
+  if (anomalies.length > MOST_SHOWN) lines.push(`and ${anomalies.length - MOST_SHOWN} more`);
+  return lines;
+}
+
 /** As the beginning of a sentence. A name such as `setData` or `nn3` keeps its letters. */
 export function sentenceCase(text: string): string {
   return text.replace(/^[a-z]+(?![A-Za-z0-9])/, (word) => {

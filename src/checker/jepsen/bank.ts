@@ -21,10 +21,28 @@ export function checkBank(operations: readonly Operation[], options: BankOptions
   return admit('bank', operations, (own) => judgeBank(own, options));
 }
 
+/** Jepsen's history names neither the accounts nor the total, so they come from its first read unless they are given. */
+export function checkBankByFirstRead(
+  operations: readonly Operation[],
+  { accounts, total, mayBeNegative = false }: Partial<BankOptions>,
+): CheckResult {
+  const result = admit('bank', operations, (own) => {
+    const first = own.find((one) => one.f === 'read' && isOk(one))?.completion?.value ?? {};
+    return judgeBank(own, {
+      accounts: accounts?.map(String) ?? Object.keys(first),
+      total: total ?? decimalSum(Object.values(first).filter(isNumber)),
+      mayBeNegative,
+    });
+  });
+  if (total !== undefined || result.looked === 0) return result;
+  const summary = `${result.summary}; without the option total, that of the first read counts`;
+  return { ...result, summary };
+}
+
 /** A total that was computed from a read may have more digits than a number holds. */
 type BankRules = Omit<BankOptions, 'total'> & { readonly total: Exact | string };
 
-export function judgeBank(operations: readonly Operation[], options: BankRules): CheckResult {
+function judgeBank(operations: readonly Operation[], options: BankRules): CheckResult {
   const findings = new Findings();
   const accounts = new Set(options.accounts);
   for (const operation of operations) {

@@ -82,6 +82,9 @@ const aliases: Readonly<Record<string, string>> = {
 
 export const modelNames: readonly string[] = Object.keys(factories);
 
+export const isModelName = (name: string): boolean =>
+  Object.hasOwn(factories, name) || Object.hasOwn(aliases, name);
+
 /** Throws a ModelOptionError for an unknown model, an unknown option, or an option of the wrong type. */
 export function modelByName(name: string, options: Options = {}): Model {
   const factory = ownMember(factories, ownMember(aliases, name) ?? name);

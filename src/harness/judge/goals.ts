@@ -18,6 +18,9 @@ export const FAULT_GOAL = 'fault ';
 /** Each of these faults tests another situation. So no other fault of its kind, and no other run, makes up for one. */
 export const BOUND_FAULTS_GOAL = 'each fault that waits for an operation struck';
 
+/** Stored results identify the goal by this name. */
+export const operationGoal = (f: string): string => `operation ${f} succeeded`;
+
 export function goalsOf(
   workload: Workload,
   recording: Recording,
@@ -28,7 +31,7 @@ export function goalsOf(
   for (const f of workload.owedKinds) {
     const own = recording.history.filter((entry) => entry.f === f);
     const count = own.filter(({ type }) => type === 'ok').length;
-    const goal = { name: `operation ${f} succeeded`, isOwed: plan.clients.length > 0, count };
+    const goal = { name: operationGoal(f), isOwed: plan.clients.length > 0, count };
     const detail = count === 0 ? errorsIn(own) : '';
     goals.push(detail === '' ? goal : { ...goal, detail });
   }

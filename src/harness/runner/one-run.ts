@@ -234,6 +234,7 @@ function resultOf(
     durationMs: Math.round(now() - startedMs),
     counts: countsOf(recording),
     checks: judgement.checks,
+    ...(judgement.notJudged === undefined ? {} : { notJudged: judgement.notJudged }),
     faults: judgement.faults,
     goals: judgement.goals,
     notInjected: notInjectedIn(world, plan.cluster.nodes),

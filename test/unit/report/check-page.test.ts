@@ -9,7 +9,7 @@ import {
   type Model,
   queueModel,
 } from '../../../src/checker/index.ts';
-import { checkPageInput } from '../../../src/cli/commands/check/check-page.ts';
+import { checkPageInput } from '../../../src/report/check/from-verdict.ts';
 import type { PageOperation } from '../../../src/report/check/input.ts';
 import { drawLanes } from '../../../src/report/check/lanes.ts';
 import { renderCheckPage } from '../../../src/report/check/page.ts';

@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { umpireVersion } from '../../../build/umpire-version.ts';
 import { namingPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
 import { createDatedDirectory } from '../../../harness/store/store.ts';
+import { judgeAgain } from '../../../pipeline/check/judge-again.ts';
 import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { shownPath } from '../../../pipeline/host.ts';
 import { loadRun, reportInput } from '../../../pipeline/stored/stored-run.ts';
@@ -17,12 +18,12 @@ import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of
 import { noteOtherVersion, workloadOf } from '../../shared/stored/other-version.ts';
 import { type ConsentOptions, requireConsent } from '../../shared/stored/plan-consent.ts';
 import { maelstromContext } from '../maelstrom/maelstrom-command.ts';
-import { judgeAgain } from './judge-again.ts';
 
 /** Judges a recorded run again, with the checkers as they are now. The new result goes to `checks/<time>` in its directory. */
 export async function checkStoredRun(
   path: string,
   options: ConsentOptions,
+  budgetMs: number,
   shell: Shell,
 ): Promise<number> {
   const run = loadRun(path);
@@ -36,9 +37,10 @@ export async function checkStoredRun(
   const { testbed } = isMaelstrom
     ? await maelstromContext(plan, 'process', shell)
     : await contextFor(plan, path, shell);
-  const { evidence: _, ...judged } = judgeAgain(run, await workloadOf(plan, testbed));
+  const { evidence: _, ...judged } = judgeAgain(run, await workloadOf(plan, testbed), budgetMs);
+  const { notJudged: __, ...stored } = result;
   const renewed = {
-    ...result,
+    ...stored,
     ...judged,
     sentence: namingPlantedBugs(judged, plan.zoo),
     checkedBy: umpireVersion(),

@@ -1,4 +1,5 @@
 /** Files as Jepsen, Elle and editors write them. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,8 +12,8 @@ import {
   operationsIn,
   readHistory,
 } from '../../../../src/checker/index.ts';
-import { checkBankFile } from '../../../../src/cli/commands/check/check-bank.ts';
-import { readHistoryFile } from '../../../../src/cli/commands/check/history-file.ts';
+import { checkBankByFirstRead } from '../../../../src/checker/jepsen/bank.ts';
+import { readHistoryFile } from '../../../../src/pipeline/check/history-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -96,7 +97,7 @@ test("Elle's bare completions, and Jepsen's set, bank and final reads", () => {
   const bank = operationsIn(
     readHistory(call('read', 'nil', '{0 6 1 4}') + call('read', 'nil', '{0 5 1 4}')),
   );
-  expect(checkBankFile(bank, {}).summary).toContain('the total is 9, should be 10');
+  expect(checkBankByFirstRead(bank, {}).summary).toContain('the total is 9, should be 10');
   const counter =
     call('add', '1', '1') + call('read', 'nil', '0') + call('read', 'nil', '1', ':final? true');
   expect(checkGCounter(operationsIn(readHistory(counter))).verdict).toBe('pass');

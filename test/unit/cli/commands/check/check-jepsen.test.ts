@@ -93,7 +93,7 @@ test('a log in the form of Maelstrom', async () => {
     'violation: 5 of k is at two offsets: send by process 0 at 0.002 s',
   );
   const refused = await check(events(0), '--model', 'kafka', '--options', '{"isReadToEnd": 1}');
-  expect(refused.text).toContain('kafka has no option {"isReadToEnd":1}');
+  expect(refused.text).toContain('The option isReadToEnd must be true or false, not 1');
 });
 
 test.each([

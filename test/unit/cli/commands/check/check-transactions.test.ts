@@ -81,7 +81,7 @@ test.each([
   ],
   ['txn-long-fork', 'rw-register', ['--html', 'page.html'], 'There is no page for transactions'],
   ['txn-long-fork', 'rw-register', ['--options', '{"lvel": 1}'], 'no option lvel'],
-  ['txn-long-fork', 'rw-register', options('snapshots'), '"snapshots" is not a known level'],
+  ['txn-long-fork', 'rw-register', options('snapshots'), 'strict-serializable, not "snapshots"'],
 ])('%s as %s %j is refused', async (file, model, argv, message) => {
   const thrown: unknown = await check(file, model, ...argv).catch((error: unknown) => error);
   expect(thrown).toBeInstanceOf(UsageError);

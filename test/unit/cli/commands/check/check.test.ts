@@ -177,10 +177,51 @@ describe('check', () => {
     [[good, '--model', 'register', '--html', join(folder, 'no/page.html')], 'page-unwritable'],
     [['--index', join(folder, 'none.json')], 'unreadable'],
     [['--index', file('index.txt', '{}')], 'bad-index'],
+    [['--index', file('nameless.json', '[{"model": "register"}]')], 'see its entry 1'],
+    [['--index', file('typo.json', '[{"file": "a", "model": "kv", "expected": "ok"}]')], 'entry 1'],
+    [[good, '--model', 'unique-ids', '--budget', 'soon'], 'bad-duration'],
+    [[folder, '--budget', 'soon'], 'bad-duration'],
+    [[folder, '--engine', 'jit'], 'a stored run cannot use --engine'],
+    [[folder, '--html', 'page.html'], 'a stored run cannot use --html'],
+    [[folder, '--options', '{}'], 'a stored run cannot use --options'],
+    [['--index', 'index.json', '--model', 'kv'], '--index cannot use --model'],
+    [['--index', 'index.json', good], '--index cannot use the path'],
+    [
+      [
+        file('set.ndjson', invoke(0, 'read'), ok(0, 'read', [])),
+        '--model',
+        'set',
+        '--engine',
+        'jit',
+      ],
+      'no-engine',
+    ],
+    [[good, '--model', 'bank', '--options', '{"total": "9"}'], 'total must be a number'],
   ])('refuses what makes no sense: %j', async (argv, why) => {
     const { exitCode, error } = await run(...argv);
     expect(exitCode).toBe(64);
     expect(error).toContain(why);
+  });
+
+  test.each([
+    ['unique-ids', (id: number) => [invoke(0, 'generate'), ok(0, 'generate', id)]],
+    [
+      'kafka',
+      (id: number) => [
+        invoke(0, 'send', [['send', 'k', id]]),
+        ok(0, 'send', [['send', 'k', [id, id]]]),
+      ],
+    ],
+    ['bank', () => [invoke(0, 'read'), ok(0, 'read', { a: 1, b: 2 })]],
+    ['rw-register', (id: number) => [invoke, ok].map((event) => event(0, 'txn', [['w', 'k', id]]))],
+  ])('%s is unknown when its budget runs out', async (model, events) => {
+    const path = file(
+      'long.ndjson',
+      ...Array.from({ length: 10_000 }, (_, id) => events(id)).flat(),
+    );
+    const { text } = await run(path, '--model', model, '--budget', '1ms', '--json', '--quiet');
+    expect(JSON.parse(text)).toMatchObject({ model, verdict: 'unknown', exitCode: 2 });
+    expect(text).toMatch(/budget of 1 ms ran out|stopped \(deadline\)/);
   });
 
   test('names processes and registers as the history does', async () => {

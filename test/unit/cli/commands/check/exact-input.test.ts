@@ -41,7 +41,9 @@ function judge(model: string, ...operations: readonly Events[]): string {
   );
   const lines: string[] = [];
   const shell: Partial<Shell> = { print: (line) => lines.push(line), printJson: () => undefined };
-  expect(checkCommand(path, { model }, shell as Shell)).toBeTypeOf('number');
+  expect(checkCommand(path, { model, engine: 'auto', budget: '1h' }, shell as Shell)).toBeTypeOf(
+    'number',
+  );
   return lines.join('\n');
 }
 

@@ -1,9 +1,9 @@
 /** Finds linearizable histories that a system which forgets every update would produce too. */
-import { type History, Outcome } from '../../../checker/history/columns.ts';
-import { isSameValue } from '../../../checker/history/values.ts';
-import { formOf, isNothing } from '../../../checker/models/forms.ts';
-import type { Model } from '../../../checker/models/model.ts';
-import { vocabularyOfModel } from '../../../checker/models/vocabulary.ts';
+import { type History, Outcome } from '../history/columns.ts';
+import { isSameValue } from '../history/values.ts';
+import { formOf, isNothing } from '../models/forms.ts';
+import type { Model } from '../models/model.ts';
+import { vocabularyOfModel } from '../models/vocabulary.ts';
 
 const READS = ['read', 'get', 'dequeue', 'pop'];
 

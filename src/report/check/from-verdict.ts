@@ -1,18 +1,11 @@
 /** Converts a verdict on a history into the data of its page. */
 
-import { type History, type HistoryVerdict, jsonText, type Model } from '../../../checker/index.ts';
-import type { PartVerdict } from '../../../checker/linearizability/decide.ts';
-import { asWitnessed } from '../../../checker/linearizability/describe-verdict.ts';
-import type {
-  CheckPageInput,
-  PageOperation,
-  PagePart,
-  PageStep,
-  PageWayOut,
-} from '../../../report/check/input.ts';
+import { NEVER } from '../../checker/history/columns.ts';
+import { type History, type HistoryVerdict, jsonText, type Model } from '../../checker/index.ts';
+import type { PartVerdict } from '../../checker/linearizability/decide.ts';
+import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
+import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
-/** `History.end` of an operation that has none. */
-const NEVER = 0x7fffffff;
 /** Operations of a witness that are drawn at most. */
 const MAX_NAMED = 50;
 const MAX_STEPS = 250;

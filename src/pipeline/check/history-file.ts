@@ -1,22 +1,23 @@
 /** Reads the file of a history for `check`, and tests it against the forms of its model. */
+
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { decodeChunks } from '../../../base/decode-text.ts';
-import { messageOf } from '../../../base/thrown.ts';
-import { Events, type ReadOptions } from '../../../checker/formats/events.ts';
+import { decodeChunks } from '../../base/decode-text.ts';
+import { messageOf } from '../../base/thrown.ts';
+import { Events, type ReadOptions } from '../../checker/formats/events.ts';
 import {
   detectFormat,
   type HistoryReader,
   readerInto,
-} from '../../../checker/formats/read-history.ts';
-import { HistoryFormatError } from '../../../checker/history/builder.ts';
-import type { History } from '../../../checker/history/columns.ts';
-import { fitHistory } from '../../../checker/input/fit.ts';
-import { missingKey } from '../../../checker/input/missing-key.ts';
-import { confirms, formOf, isPair, type Vocabulary } from '../../../checker/models/forms.ts';
-import { type DeclaredName, vocabularyOf } from '../../../checker/models/vocabulary.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { jepsenModels } from './check-jepsen.ts';
+} from '../../checker/formats/read-history.ts';
+import { HistoryFormatError } from '../../checker/history/builder.ts';
+import type { History } from '../../checker/history/columns.ts';
+import { fitHistory } from '../../checker/input/fit.ts';
+import { missingKey } from '../../checker/input/missing-key.ts';
+import { confirms, formOf, isPair, type Vocabulary } from '../../checker/models/forms.ts';
+import { type DeclaredName, vocabularyOf } from '../../checker/models/vocabulary.ts';
+import { UsageError } from '../errors.ts';
+import { familyOf } from './checkers.ts';
 
 const CHUNK_BYTES = 1 << 20;
 const MAX_FILE_BYTES = 4 * 2 ** 30;
@@ -32,7 +33,7 @@ export interface HistoryFile {
 
 /** `asked`: the name of one of our models or checkers. Throws UsageError. */
 export function readHistoryFile(path: string, asked: string, options: ReadOptions): HistoryFile {
-  const events = new Events(options, asked === 'list-append' || asked === 'rw-register');
+  const events = new Events(options, familyOf(asked) === 'transactions');
   const read = readEvents(path, asked, events);
   const names = read.dictionaries.names.list;
   const isWholeSet =
@@ -49,7 +50,7 @@ export function readHistoryFile(path: string, asked: string, options: ReadOption
   // A poll has no key, because it reads many logs.
   const missing = model === 'kafka' ? undefined : missingKey(history);
   if (missing !== undefined) {
-    if (!jepsenModels.includes(model) && !events.isOfHarness)
+    if (familyOf(model) !== 'jepsen' && !events.isOfHarness)
       throw badHistory(path, model, missing.error, false);
     if (!missing.isByKind) options.onWarning?.(`${missing.error.message}.`);
   }
