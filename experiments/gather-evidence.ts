@@ -129,7 +129,7 @@ async function runsOf(
   };
   const nemesis =
     world === 'simulation'
-      ? [...faultKinds.keys()].filter((name) => !faultKinds.get(name)?.isRealOnly)
+      ? [...faultKinds.keys()].filter((name) => faultKinds.get(name)?.family !== 'links')
       : REAL_NEMESIS;
   return (await runMany({ ...request, nemesis, twicePerMille: 0 }, world, context)).results;
 }

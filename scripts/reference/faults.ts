@@ -1,42 +1,84 @@
 /** The reference of faults: what each world can inject on a host that has every tool. */
-import { faultKinds, whyNotInjectable } from '../../src/harness/nemesis/faults.ts';
-import { worldNames } from '../../src/harness/runner/testbed.ts';
-import { BadLinks } from '../../src/harness/world/real/bad-links.ts';
-import { missingWhenRunning } from '../../src/harness/world/running/running-world.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import {
+  familyOf,
+  faultFamilies,
+  faultKinds,
+  primitivesOf,
+} from '../../src/harness/nemesis/faults.ts';
+import { containerSupport } from '../../src/harness/world/container/container-world.ts';
+import { namespaceLinks } from '../../src/harness/world/namespace/link-tools.ts';
+import type { Support } from '../../src/harness/world/primitives.ts';
+import { processSupport } from '../../src/harness/world/process/process-world.ts';
+import { childSupport } from '../../src/harness/world/real/child-world.ts';
+import { clientSupport } from '../../src/harness/world/real/real-world.ts';
+import { runningSupport } from '../../src/harness/world/running/running-world.ts';
+import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
+import { counter } from '../../workloads/counter/workload.ts';
 import { code, page, table } from './markdown.ts';
 
-const worlds: readonly Parameters<typeof whyNotInjectable>[1][] = [
-  ...worldNames.map((name) => ({
-    name,
-    missing: new Map(),
-    hasClientFaults: true,
-    links: new BadLinks((fault) =>
-      name === 'process' && fault === 'loss' ? 'no packets' : undefined,
-    ),
-  })),
-  { name: 'running', missing: missingWhenRunning, hasClientFaults: true },
-];
+const { system } = counter;
+const plan = generatePlan({
+  seed: '1',
+  workload: counter,
+  world: 'simulation',
+  nemesis: [],
+  nodes: 3,
+  concurrency: 1,
+  timeLimitMs: 1000,
+});
+const worlds: Readonly<Record<string, Support>> = {
+  simulation: new SimulationWorld({ plan, system }).primitives,
+  process: processSupport(system),
+  namespace: { ...childSupport(system), ...namespaceLinks() },
+  container: { ...containerSupport({}), ...clientSupport(system) },
+  running: runningSupport({}, system),
+};
 
 export function faultsPage(): string {
   const rows = [...faultKinds.values()].map((kind) => [
     code(kind.name),
-    kind.family,
+    familyOf(kind.name),
     kind.title + (kind.isSpecial ? ' (only when asked for by name)' : ''),
     `${kind.minNodes}${kind.needsOddNodes ? ', odd' : ''}`,
-    ...worlds.map((world) =>
-      whyNotInjectable(kind, world, kind.minNodes) === undefined ? 'yes' : 'no',
+    ...Object.values(worlds).map((support) =>
+      primitivesOf(kind).every((name) => typeof support[name] === 'object') ? 'yes' : 'no',
     ),
   ]);
   return page('Faults by world', [
     '`--nemesis` takes names of faults or of families. The table shows the most that each world can inject.',
-    table(['fault', 'family', 'effect', 'fewest nodes', ...worlds.map(({ name }) => name)], rows),
+    table(['fault', 'family', 'effect', 'fewest nodes', ...Object.keys(worlds)], rows),
     [
       '* A host may lack a tool or a right that a fault needs. `umpire doctor` examines it.',
       '* The world `running` is a cluster that `--connect` names. It kills and pauses only with `--kill` and `--pause`.',
-      '* A system of `defineSystem` is not simulated, and has no faults of the family `client`.',
+      '* A system of `defineSystem` has no faults of the family `client`. Its [simulated](simulated-programs.md) disks only lose power.',
       '* In the world `process`, partitions and slow links need a `linkProbe` in the definition of the system.',
       '* On real servers, `slow-links` too runs only on request: see [bad links, scripts and your own faults](own-faults.md).',
       '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',
     ].join('\n'),
+    '## Families',
+    table(
+      ['name', 'selects'],
+      [...faultFamilies()].map(([name, kinds]) => [code(name), kinds.map(code).join(', ')]),
+    ),
+    '## A named fault has to run',
+    table(
+      ['case', 'result'],
+      [
+        [
+          'A named fault, or a whole named family, cannot be injected',
+          'An error before any node starts. It names a world or setting that can',
+        ],
+        [
+          'A named fault or family was not verified in any run',
+          '`NOT EXERCISED`. Shards are judged when they are merged',
+        ],
+        ['A named family ran only in part', 'The verdict has a note with the missing faults'],
+        [
+          'A fault of the default set cannot be injected',
+          'It is left out, and a line at the start says why',
+        ],
+      ],
+    ),
   ]);
 }

@@ -3,6 +3,7 @@
 // The programs of a workload may make ZooKeeper's calls, which this module adds to their type.
 export type {} from '../client/core/program.ts';
 export { runDefaultJob } from '../deprecated/harness/default-job.ts';
+export { faultKinds } from '../deprecated/harness/faults.ts';
 export * from '../deprecated/harness/internals.ts';
 export * from '../deprecated/harness/moved.ts';
 export {

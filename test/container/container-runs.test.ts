@@ -96,7 +96,9 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
       const stream = await docker.buildImage({ context, src }, { t: tag, rm: true });
       await new Promise((built) => docker.modem.followProgress(stream, built));
       const host = await DockerHost.open({ ...sandbox.options, toolsImage: tag });
-      expect(host.missing.get('cut')).toBe('packet filter: iptables takes rules that do nothing');
+      expect(host.support.cut).toEqual({
+        gap: 'packet filter: iptables takes rules that do nothing',
+      });
     } finally {
       rmSync(context, { recursive: true, force: true });
       await docker.getImage(tag).remove({ force: true });
@@ -106,7 +108,7 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
 
 function withInertFilter(host: ContainerHost): ContainerHost {
   return {
-    missing: host.missing,
+    support: host.support,
     captureMissing: host.captureMissing,
     launch: async (request) => {
       const launched = await host.launch(request);

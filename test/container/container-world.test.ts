@@ -25,8 +25,8 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
   afterAll(() => sandbox?.remove());
 
   test('what this host cannot inject has been tried out', () => {
-    expect(sandbox.host.missing.get('power-loss')).toBe(whyNoMount());
-    for (const reason of sandbox.host.missing.values()) expect(reason).not.toBe('');
+    expect(sandbox.host.support['power-loss']).toEqual({ gap: whyNoMount() });
+    expect(Object.values(sandbox.host.support)).not.toContainEqual({ gap: '' });
   });
 
   test('an ensemble serves; each fault is seen by its probe and heals', async () => {

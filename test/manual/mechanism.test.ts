@@ -52,7 +52,7 @@ test.each([
   ['npm run jepsen --seed 1', 'must follow'],
   ['npm run zoo -- mutants --cont 1', 'unknown option'],
   ['npx umpire server begin', 'unknown command'],
-  ['npx umpire run --nemesis crash', 'crash'],
+  ['npx umpire run --nemesis earthquake', 'earthquake'],
   ['npm run fuzz -- --frame 1', 'no option'],
   ['npx tsx bench/gone.ts', 'no file'],
   ['npm install PATH/umpire-0.0.1.tgz', 'The version is'],

@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { whyNotInNamespaces } from '../../src/harness/world/namespace/link-tools.ts';
+import { namespaceLinks } from '../../src/harness/world/namespace/link-tools.ts';
 import { NamespaceNetwork } from '../../src/harness/world/namespace/namespace-network.ts';
+import { gapIn } from '../../src/harness/world/primitives.ts';
 
 const echo = `
 const udp = dgram.createSocket('udp4', (bytes, from) => udp.send(bytes, from.port, from.address));
@@ -47,7 +48,8 @@ const patient = { timeout: 20_000 };
 test('a slow link delays datagrams, keeps streams whole, and leaves other links alone', async ({
   skip,
 }) => {
-  skip(whyNotInNamespaces('delay') !== undefined, whyNotInNamespaces('delay'));
+  const gap = gapIn(namespaceLinks(), 'delay');
+  skip(gap !== undefined, gap);
   const network = await open();
   const { delay } = network;
   await delay.set(1, 2, 100);
@@ -64,7 +66,8 @@ test('a slow link delays datagrams, keeps streams whole, and leaves other links 
 });
 
 test('a lossy link loses its share of packets, in one direction', async ({ skip }) => {
-  skip(whyNotInNamespaces('loss') !== undefined, whyNotInNamespaces('loss'));
+  const gap = gapIn(namespaceLinks(), 'lose-packets');
+  skip(gap !== undefined, gap);
   const { loss } = await open();
   await loss.set(1, 2, 30);
   await expect

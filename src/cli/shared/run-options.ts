@@ -6,11 +6,14 @@ import { mixed } from '../../../workloads/mixed/workload.ts';
 import { commandLine } from '../../build/installation.ts';
 import {
   type FaultKinds,
+  faultFamilies,
   faultKinds,
   faultKindsNamed,
   usualFaults,
+  whyNotWithNodes,
 } from '../../harness/nemesis/faults.ts';
-import { possibleFaults, type RunRequest } from '../../harness/runner/plan-run.ts';
+import { namedKinds, titleOf } from '../../harness/nemesis/named-faults.ts';
+import type { RunRequest } from '../../harness/runner/plan-run.ts';
 import { worldNames } from '../../harness/runner/testbed.ts';
 import { shellWord } from '../../harness/shell-word.ts';
 import type { WorldName } from '../../harness/world/world.ts';
@@ -68,8 +71,8 @@ export const runOptions = {
     about:
       'such as kill,partition; see list; default: the script of the workload, or all except those that run only on request',
     parse(text, kinds) {
-      const { names, isOwed } = resolveNemesis(text, kinds);
-      return { nemesis: names, isNemesisOwed: isOwed, isNemesisChosen: true };
+      const { names, named } = resolveNemesis(text, kinds);
+      return { nemesis: names, namedFaults: named, isNemesisChosen: true };
     },
   },
   nodes: {
@@ -185,7 +188,6 @@ export function parseRunOptions(options: RunOptions, kinds: FaultKinds = faultKi
     world: isDefaultJob ? undefined : asked.system === undefined ? 'simulation' : 'namespace',
     workloads: workloadNames,
     nemesis: asked.hasRareSettings === true ? [...usual, 'members'] : usual,
-    isNemesisOwed: false,
     seed: randomSeed(),
     concurrency: DEFAULT_CONCURRENCY,
     ...asked,
@@ -285,47 +287,37 @@ function checkObservers({ nodes = 0, observers = 0 }: AskedRun): void {
   });
 }
 
-function checkNodes({ nemesis, isNemesisOwed, nodes }: AskedRun, kinds: FaultKinds): void {
+function checkNodes(request: AskedRun, kinds: FaultKinds): void {
+  const { nodes } = request;
   if (nodes === undefined) return;
-  // Of a family of faults, one is enough.
-  if (!isNemesisOwed && possibleFaults(nemesis, nodes, kinds).length > 0) return;
-  for (const name of nemesis) {
-    const least = kinds.get(name)?.minNodes ?? 1;
-    if (least <= nodes) continue;
+  for (const [name, members] of namedKinds(request, kinds)) {
+    const whys = members.map((kind) => whyNotWithNodes(kind, nodes));
+    if (whys.includes(undefined)) continue;
     throw new UsageError({
       code: 'too-few-nodes',
-      what: `${name} makes no sense with --nodes ${nodes}.`,
-      why: `It needs ${least} servers at least.`,
-      next: `Use --nodes ${least}.`,
+      what: `${titleOf(name, kinds)} makes no sense with --nodes ${nodes}.`,
+      why: whys[0] as string,
+      next: `Change --nodes, or leave out ${name}.`,
     });
   }
 }
 
-/** Prefixes that ask for several faults at once. */
-export function faultFamilies(): string[] {
-  const names = new Set([...faultKinds.keys()].map((name) => name.split('-')[0] as string));
-  return [...names].filter(
-    (name) => !faultKinds.has(name) && (faultKindsNamed(name)?.length ?? 0) > 1,
-  );
-}
-
-/** Names and families → kinds, in the order of the table. */
+/** `named`: the faults and families as the text has them. `names`: their kinds, in the order of the table. */
 export function resolveNemesis(
   text: string,
   table: FaultKinds = faultKinds,
-): { names: string[]; isOwed: boolean } {
-  const wanted = text
+): { names: string[]; named: string[]; isOwed: boolean } {
+  const named = text
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
-  const knownFaults = [...table.keys(), ...faultFamilies()];
-  const names = new Set<string>();
-  let isOwed = wanted.length > 0;
-  for (const name of wanted.length === 0 ? [''] : wanted) {
+  const selected = (named.length === 0 ? [''] : named).flatMap((name) => {
     const kinds = faultKindsNamed(name, table);
-    if (kinds === undefined) throw unknownName(name, '--nemesis', knownFaults);
-    if (!table.has(name)) isOwed = false;
-    for (const kind of kinds) names.add(kind.name);
-  }
-  return { names: [...table.keys()].filter((name) => names.has(name)), isOwed };
+    if (kinds !== undefined) return kinds;
+    throw unknownName(name, '--nemesis', [...table.keys(), ...faultFamilies(table).keys()]);
+  });
+  const names = [...table.values()]
+    .filter((kind) => selected.includes(kind))
+    .map(({ name }) => name);
+  return { names, named, isOwed: named.every((name) => table.has(name)) };
 }

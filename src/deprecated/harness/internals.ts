@@ -33,7 +33,6 @@ export type {
   /** @deprecated Not in the documented API. */ FaultKind,
 } from '../../harness/nemesis/fault-kind.ts';
 export {
-  /** @deprecated Not in the documented API. */ faultKinds,
   /** @deprecated Not in the documented API. */ faultKindsNamed,
   /** @deprecated Not in the documented API. */ usualFaults,
   /** @deprecated Not in the documented API. */ whyNotInjectable,

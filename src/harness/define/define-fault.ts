@@ -4,7 +4,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { checkedParams, checkedTarget, isRole, type ScriptTarget } from '../generate/script.ts';
 import { HarnessError } from '../harness-error.ts';
 import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../nemesis/fault-kind.ts';
-import { faultKindsNamed } from '../nemesis/faults.ts';
+import { isBuiltInName } from '../nemesis/faults.ts';
 import type { Node } from './define-system.ts';
 import { checkMilliseconds, requireMembers } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
@@ -101,7 +101,7 @@ export function defineFault<Port extends string = string>(
     minNodes: 1,
     maxHoldMs: 4000,
     stopsClock: true,
-    isRealOnly: true,
+    uses: 'addresses',
     isAlone: definition.isAlone === true,
     ...(definition.isOnRequest === true ? { isSpecial: true } : {}),
     ...(isRole(definition.target) ? { needsRoles: true } : {}),
@@ -133,7 +133,7 @@ const reserved: readonly string[] = ['phase', 'modes', 'other', 'own'];
 
 function checkName(name: string): void {
   const isWord = typeof name === 'string' && /^[a-z][\w-]*$/i.test(name);
-  if (isWord && faultKindsNamed(name) === undefined && !reserved.includes(name)) return;
+  if (isWord && !isBuiltInName(name) && !reserved.includes(name)) return;
   const why = isWord
     ? 'Umpire uses this name itself'
     : 'use a letter, then letters, digits and dashes';

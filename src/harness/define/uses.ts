@@ -1,7 +1,7 @@
 /** Checks `uses` of a system's definition, and passes the services' addresses on to its functions. */
 import { HarnessError } from '../harness-error.ts';
 import type { FaultKind } from '../nemesis/fault-kind.ts';
-import { faultKindsNamed } from '../nemesis/faults.ts';
+import { isBuiltInName } from '../nemesis/faults.ts';
 import type { NodeAddress, NodeStart } from '../system.ts';
 import type { UsedService } from '../used-service.ts';
 
@@ -19,7 +19,7 @@ export function faultsOfUsed(
         "Write uses: { NAME: SERVICE() }, with a function from 'umpire/services'.",
       );
     }
-    const isTaken = ['count', 'variant'].includes(name) || faultKindsNamed(name) !== undefined;
+    const isTaken = ['count', 'variant'].includes(name) || isBuiltInName(name);
     if (isTaken || !/^[a-z]\w*$/i.test(name)) {
       throw invalid(
         `cannot have the name ${JSON.stringify(name)}`,

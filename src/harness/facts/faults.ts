@@ -45,6 +45,8 @@ const EFFECTS: Readonly<Record<HeldInjection['action'], Effect>> = {
   'slow-disk': 'delay',
   'set-clock': 'clock',
   disconnect: 'client',
+  'lose-packets': 'unknown',
+  'cut-clients': 'unknown',
 };
 
 export function effectOf(injection: HeldInjection): Effect {

@@ -1,5 +1,5 @@
 /** Which workloads met which families of faults, in each world. */
-import { faultKinds } from '../nemesis/faults.ts';
+import { familyOf } from '../nemesis/faults.ts';
 import type { RunResult } from '../result.ts';
 
 export interface Coverage {
@@ -10,12 +10,7 @@ export interface Coverage {
   readonly verified: number;
 }
 
-/** The family of the fault table, except that a crash and a pause test different things. */
-export function familyOf(kind: string): string {
-  const family = faultKinds.get(kind)?.family ?? kind;
-  if (family !== 'process') return family;
-  return kind === 'pause' ? 'pause' : 'crash';
-}
+export { familyOf };
 
 /** The parts of a combined workload count as workloads of their own. A run that proves nothing covers nothing. */
 export function coverageOf(results: readonly RunResult[]): Coverage[] {

@@ -23,6 +23,7 @@ function damaging(damage: DamageKind, title: string): FaultKind {
   return {
     ...common,
     name: `damage-${damage}`,
+    subfamily: 'damage',
     title: `one server is killed, and starts with ${title}`,
     needs: ['damage', 'start'],
     optional: damage === 'flip' || damage === 'truncate' ? { file: '' } : {},

@@ -1,65 +1,15 @@
 /** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
 import type { Prng } from '../../base/prng.ts';
 import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
-import type { DiskFailure, Injection, NetworkState, Party, World } from '../world/world.ts';
+import type { Expectation, HeldInjection } from '../world/primitives.ts';
+import type { Injection, World } from '../world/world.ts';
+
+export type { Expectation, HeldInjection };
 
 export type FaultParams = PlanFault['params'];
 
 /** Links and disks without a fault are faster than any delay that a fault causes. */
 export const MIN_DELAY_MS = 80;
-
-/** Injections that hold until they are undone by their opposite. */
-export type HeldInjection = Extract<
-  Injection,
-  {
-    action:
-      | 'cut'
-      | 'kill'
-      | 'power-loss'
-      | 'pause'
-      | 'set-clock'
-      | 'disconnect'
-      | 'delay'
-      | 'slow-disk'
-      | 'fail-disk'
-      | 'damage'
-      | 'leave';
-  }
->;
-
-/** The answer that a probe must give. */
-export type Expectation =
-  | {
-      readonly probe: 'link';
-      readonly from: number;
-      readonly to: number;
-      readonly state: 'open' | 'blocked';
-    }
-  /** A packet takes so long at least; with 0, less than any delay that a fault causes. */
-  | {
-      readonly probe: 'delay';
-      readonly from: number;
-      readonly to: number;
-      readonly delayMs: number;
-    }
-  /** The same for a flush. */
-  | { readonly probe: 'disk'; readonly node: number; readonly delayMs: number }
-  | { readonly probe: 'disk-failure'; readonly node: number; readonly state: DiskFailure | 'none' }
-  | { readonly probe: 'damage'; readonly node: number; readonly state: 'damaged' }
-  | { readonly probe: 'network'; readonly client: number; readonly state: NetworkState }
-  | { readonly probe: 'member'; readonly node: number; readonly state: 'inside' | 'outside' }
-  | ({
-      readonly probe: 'process';
-      readonly state: 'running' | 'paused' | 'dead';
-      /** Present if the plan asks for a clean stop. The probe does not see how the process ended. */
-      readonly graceMs?: number;
-    } & Party)
-  /** The wall clock differs by this offset, within the tolerance. The monotonic clock does not. */
-  | ({ readonly probe: 'clock'; readonly offsetMs: number } & Party)
-  /** The same offset, but in either direction. */
-  | ({ readonly probe: 'clock-swing'; readonly offsetMs: number } & Party)
-  /** The wall clock runs faster or slower by this rate between two readings. The monotonic clock does not. */
-  | ({ readonly probe: 'clock-rate'; readonly ratePerMille: number } & Party);
 
 /** The facts that are known when a fault is drawn for a plan. */
 export interface DrawContext {
@@ -129,7 +79,7 @@ export interface FaultEffect {
 
 export interface FaultKind {
   readonly name: string;
-  /** All kinds of a family are selected by this prefix of their names. */
+  /** `--nemesis` selects all kinds of a family by this name. */
   readonly family:
     | 'none'
     | 'partition'
@@ -141,14 +91,26 @@ export interface FaultKind {
     | 'own'
     | 'links'
     | 'members';
+  /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
+  readonly subfamily?: 'crash' | 'pause' | 'damage';
   /** One sentence for `list`. */
   readonly title: string;
-  /** The primitive that a world must have. */
+  /** The actions that it injects. A world has to list their primitives. */
   readonly needs: readonly Injection['action'][];
+  /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
+  readonly uses?: 'addresses' | 'operator';
+  /** The parameters that the cluster needs for it. */
+  readonly settings?: Readonly<Record<string, number>>;
   readonly minNodes: number;
   readonly needsOddNodes?: true;
   /** It has no side that is left whole, so it cuts only links between nodes that take faults. */
   readonly splitsAll?: true;
+  /** It chooses its victims itself, so a script cannot give it a target. */
+  readonly hasOwnTarget?: true;
+  /** It cuts all links between its nodes and the others, both ways. */
+  readonly isTwoSided?: true;
+  /** It can take one chosen node away from the others, and leave them connected. It gets these `params` for that. */
+  readonly isolates?: { readonly needsOddNodes?: true; readonly params?: FaultParams };
   /** The ensemble in which the fault does most, if not three servers. */
   readonly bestNodes?: number;
   /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
@@ -161,7 +123,7 @@ export interface FaultKind {
   readonly stopsClock?: true;
   /** Its author has aimed it at a leader or a follower. */
   readonly needsRoles?: true;
-  /** No simulation can run it. */
+  /** @deprecated Use `uses`. */
   readonly isRealOnly?: true;
   /** Parameters that are never drawn and that a script may give, with their defaults. */
   readonly optional?: FaultParams;
@@ -171,7 +133,7 @@ export interface FaultKind {
   >;
   /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
   readonly deposes?: true;
-  /** A reason beside `needs` why a world cannot inject it. */
+  /** @deprecated Use `needs` and `uses`. */
   whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
   /** Longest useful duration, in milliseconds. */
   readonly maxHoldMs: number;

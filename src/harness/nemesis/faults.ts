@@ -4,7 +4,9 @@
  */
 import type { Prng } from '../../base/prng.ts';
 import type { FaultTarget } from '../plan/plan.ts';
-import type { Party, World } from '../world/world.ts';
+import { type Party, type Primitive, primitivesWith } from '../world/primitives.ts';
+import { type Abilities, gapOf } from '../world/released-world.ts';
+import type { World } from '../world/world.ts';
 import { diskFaults } from './disk-faults.ts';
 import {
   type DrawContext,
@@ -14,7 +16,6 @@ import {
   type FaultKind,
   MIN_DELAY_MS,
 } from './fault-kind.ts';
-import { cuttingClients, losingPackets, NO_REAL_LINKS } from './link-faults.ts';
 
 type Link = readonly [from: number, to: number];
 
@@ -164,7 +165,9 @@ const nodesOf = (parties: readonly Party[]): readonly number[] =>
 function pausing({ prefix, name, target, parties }: Struck): FaultKind {
   return {
     name: `${prefix}pause`,
-    family: prefix === '' ? 'process' : 'client',
+    ...(prefix === ''
+      ? { family: 'process', subfamily: 'pause', isolates: {} }
+      : { family: 'client' }),
     title: `${name} stands still${prefix === '' ? ' (SIGSTOP)' : ''} and then goes on`,
     needs: ['pause', 'resume'],
     minNodes: 1,
@@ -287,10 +290,6 @@ const slowingLinks: FaultKind = {
   title: 'all links of one server are slow',
   needs: ['delay'],
   allowed: { delayMs: { least: MIN_DELAY_MS, most: 2000 } },
-  whyNot({ name, links }) {
-    if (name === 'simulation') return undefined;
-    return links === undefined ? NO_REAL_LINKS : links.whyNot('delay');
-  },
   minNodes: 2,
   maxHoldMs: 6000,
   draw: (prng) => ({
@@ -309,10 +308,55 @@ const slowingLinks: FaultKind = {
   },
 };
 
+const losingPackets: FaultKind = {
+  name: 'lossy-links',
+  family: 'links',
+  lane: 'network',
+  title: 'all links of one server lose a share of their packets',
+  needs: ['lose-packets'],
+  allowed: { percent: { least: 5, most: 90 } },
+  minNodes: 2,
+  isSpecial: true,
+  maxHoldMs: 6000,
+  draw: (prng) => ({
+    target: { pick: prng.pick(['leader', 'follower', 'any'] as const) },
+    params: { percent: prng.pick([10, 30, 60]) },
+  }),
+  effect: (context) => {
+    const percent = Number(context.params.percent);
+    const links = linksBetween(context.victims, others(context));
+    return {
+      nodes: context.victims,
+      injections: links.map(([from, to]) => ({ action: 'lose-packets', from, to, percent })),
+      expectations: links.map(([from, to]) => ({ probe: 'loss', from, to, percent })),
+    };
+  },
+};
+
+const cuttingClients: FaultKind = {
+  name: 'cut-clients',
+  family: 'links',
+  // The harness asks a node for its clock as a client does, and a node that is paused looks cut off.
+  lane: 'process',
+  title: 'one server and its clients no longer hear each other, while its peers still do',
+  needs: ['cut-clients'],
+  settings: { cutsClients: 1 },
+  minNodes: 1,
+  isSpecial: true,
+  maxHoldMs: 6000,
+  draw: (prng) => ({ target: { pick: prng.pick(['leader', 'any'] as const) }, params: {} }),
+  effect: ({ victims }) => ({
+    nodes: victims,
+    injections: victims.map((node) => ({ action: 'cut-clients', node })),
+    expectations: victims.map((node) => ({ probe: 'clients', node, state: 'blocked' })),
+  }),
+};
+
 /** Transactions wait for the disk for long, so that other faults strike between the log and the flush. */
 const slowingDisks: FaultKind = {
   name: 'slow-disk',
   family: 'latency',
+  lane: 'disk',
   title: 'the disks of one server or of all are slow',
   needs: ['slow-disk'],
   allowed: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
@@ -341,6 +385,7 @@ const changingMembers: FaultKind = {
   family: 'members',
   title: 'one server leaves the ensemble while it runs, and joins it again',
   needs: ['leave'],
+  settings: { changesMembers: 1 },
   minNodes: 3,
   needsOddNodes: true,
   isSpecial: true,
@@ -366,6 +411,8 @@ const rows: readonly FaultKind[] = [
   },
   {
     name: 'partition-one',
+    isTwoSided: true,
+    isolates: {},
     family: 'partition',
     title: 'one server is cut off from all others, both ways',
     needs: ['cut'],
@@ -376,6 +423,9 @@ const rows: readonly FaultKind[] = [
   },
   {
     name: 'partition-halves',
+    isTwoSided: true,
+    hasOwnTarget: true,
+    isolates: { needsOddNodes: true, params: { hasVictim: true } },
     family: 'partition',
     title: 'a random smaller half is cut off from the rest',
     needs: ['cut'],
@@ -427,6 +477,7 @@ const rows: readonly FaultKind[] = [
   },
   {
     name: 'partition-majorities-ring',
+    hasOwnTarget: true,
     splitsAll: true,
     family: 'partition',
     title: 'every server hears a majority, no two the same',
@@ -445,6 +496,7 @@ const rows: readonly FaultKind[] = [
     minNodes: 2,
     bestNodes: 5,
     maxHoldMs: 8000,
+    optional: { groups: '' },
     allowed: { sites: { least: 2, most: 9 } },
     draw: drawSites,
     effect: separatingSites,
@@ -453,6 +505,10 @@ const rows: readonly FaultKind[] = [
   slowingDisks,
   {
     name: 'kill',
+    optional: { graceMs: 0 },
+    allowed: { graceMs: { least: 0, most: 60_000 } },
+    subfamily: 'crash',
+    isolates: {},
     family: 'process',
     title: 'kill -9 of one server; the operating system keeps what it has written',
     needs: ['kill', 'start'],
@@ -463,6 +519,8 @@ const rows: readonly FaultKind[] = [
   },
   {
     name: 'kill-all',
+    subfamily: 'crash',
+    hasOwnTarget: true,
     family: 'process',
     title: 'kill -9 of every server at once',
     needs: ['kill', 'start'],
@@ -487,6 +545,7 @@ const rows: readonly FaultKind[] = [
   },
   {
     name: 'power-loss-all',
+    hasOwnTarget: true,
     family: 'disk',
     title: 'all machines lose their power at once',
     needs: ['power-loss', 'start'],
@@ -532,51 +591,99 @@ export const lanes = ['network', 'process', 'client', 'disk'] as const;
 export function laneOf(kind: FaultKind | undefined): (typeof lanes)[number] {
   if (kind?.lane !== undefined) return kind.lane;
   if (kind?.family === 'client') return 'client';
-  if (kind === slowingDisks) return 'disk';
   return kind?.family === 'partition' || kind?.family === 'latency' ? 'network' : 'process';
 }
 
-/** The kinds with this name or family prefix; undefined if there are none. Damage comes only by its own prefix. */
+/** Real nodes get the faults of their disks, and slow links, only on request. */
+export function isUsualOnlyInSimulation({ family }: FaultKind): boolean {
+  return family === 'latency' || family === 'disk';
+}
+
+/** The family under which reports show a kind. A system's own kinds stand for themselves. */
+export function familyOf(name: string): string {
+  const kind = faultKinds.get(name);
+  return kind?.subfamily ?? kind?.family ?? name;
+}
+
+/** The kinds that a name selects: the name of a kind, a prefix of names, or a family. Undefined if there are none. */
 export function faultKindsNamed(
   name: string,
   kinds: FaultKinds = faultKinds,
 ): readonly FaultKind[] | undefined {
   const exact = kinds.get(name);
   if (exact !== undefined) return [exact];
-  const family = [...kinds.values()].filter(
-    (kind) =>
-      kind.name.startsWith(`${name}-`) ||
-      (kind.family === name && name !== 'none' && !kind.needs.includes('damage')),
-  );
-  return family.length === 0 ? undefined : family;
+  const all = [...kinds.values()];
+  // A system's own faults may have the name of a subfamily, or begin with it. They come first.
+  return [
+    all.filter((kind) => belongsTo(kind, name)),
+    all.filter(({ subfamily }) => subfamily === name),
+  ].find((found) => found.length > 0);
 }
 
-const NO_CLIENT_FAULTS =
-  'the harness cannot stop the clients of this system, or change their clocks';
+/** Damage goes beyond what many systems promise, so it comes only by its own name. */
+function belongsTo({ name, family, subfamily }: FaultKind, group: string): boolean {
+  return name.startsWith(`${group}-`) || (family === group && subfamily !== 'damage');
+}
 
-/** Faults that no real world supports yet. */
-export const simulationOnly: ReadonlySet<string> = new Set(['client-cut', 'members']);
+/** True if a system may not give this name to a fault or a service. */
+export function isBuiltInName(name: string): boolean {
+  return faultKinds.has(name) || rows.some((kind) => belongsTo(kind, name));
+}
+
+/** The names that select several kinds, for `list` and the manual. */
+export function faultFamilies(kinds: FaultKinds = faultKinds): ReadonlyMap<string, string[]> {
+  const names = [...kinds.values()].flatMap(({ name, family }) => [
+    name.split('-')[0] as string,
+    familyOf(name),
+    family,
+  ]);
+  const families = names.map((name): [string, string[]] => [
+    name,
+    faultKindsNamed(name, kinds)?.map((kind) => kind.name) ?? [],
+  ]);
+  return new Map(families.filter(([, members]) => members.length > 1));
+}
+
+export function primitivesOf(kind: FaultKind | undefined): readonly Primitive[] {
+  const isOfClient = kind?.family === 'client';
+  return kind?.needs.flatMap((action) => primitivesWith('apply', action, isOfClient)) ?? [];
+}
+
+/** True if the built-in kind with this name uses one of these primitives. */
+export function injects(name: string, ...primitives: readonly Primitive[]): boolean {
+  return primitivesOf(faultKinds.get(name)).some((one) => primitives.includes(one));
+}
 
 /** Returns why a kind cannot be injected here, or undefined if it can. */
 export function whyNotInjectable(
   kind: FaultKind,
-  world: Pick<World, 'name' | 'missing' | 'hasClientFaults' | 'addresses' | 'links'>,
+  world: Abilities,
   nodes: number,
 ): string | undefined {
-  if (nodes < kind.minNodes) return `${kind.name} needs ${kind.minNodes} servers`;
-  if (kind.family === 'client' && world.hasClientFaults !== true) return NO_CLIENT_FAULTS;
-  if (kind.needsOddNodes === true && nodes % 2 === 0) {
-    return `${kind.name} needs an odd number of servers`;
-  }
-  if (world.name !== 'simulation' && simulationOnly.has(kind.name)) {
-    return `${kind.name} exists only in simulation`;
-  }
-  if (world.name === 'simulation' && kind.isRealOnly === true)
-    return `${kind.name} needs real servers`;
-  if (kind.family === 'client') return undefined;
-  for (const action of kind.needs) {
-    const reason = world.missing.get(action);
-    if (reason !== undefined) return reason;
-  }
-  return kind.whyNot?.(world);
+  return (
+    whyNotWithNodes(kind, nodes) ??
+    primitivesOf(kind)
+      .map((name) => gapOf(world, name))
+      .find((gap) => gap !== undefined) ??
+    whyNoSteps(kind, world) ??
+    kind.whyNot?.(world as World)
+  );
+}
+
+export function whyNotWithNodes(
+  { minNodes, needsOddNodes }: FaultKind,
+  nodes: number,
+): string | undefined {
+  if (nodes < minNodes) return `it needs ${minNodes} servers, as with --nodes ${minNodes}`;
+  if (needsOddNodes !== true || nodes % 2 === 1) return undefined;
+  return `it needs an odd number of servers, as with --nodes ${nodes + 1}`;
+}
+
+/** Returns why the world cannot run the functions of a kind, or undefined if it can. */
+export function whyNoSteps(
+  { isRealOnly, uses = isRealOnly && 'addresses' }: FaultKind,
+  world: Abilities,
+): string | undefined {
+  if (uses === undefined || world[uses] !== undefined) return undefined;
+  return uses === 'operator' ? 'it exists only in simulation' : 'it needs real servers';
 }

@@ -2,8 +2,17 @@
  * Overlapping faults may need the same primitive: two partitions that share a link, two faults on one server.
  * The ledger records which faults hold each primitive. The first one injects it, and the last one undoes it.
  */
-import type { Injection, Party } from '../world/world.ts';
-import type { HeldInjection } from './fault-kind.ts';
+import {
+  type Expectation,
+  type HeldInjection,
+  type Injection,
+  nameOf,
+  type Party,
+  placeOf,
+  rowOf,
+} from '../world/primitives.ts';
+
+type SetClock = Extract<HeldInjection, { action: 'set-clock' }>;
 
 export class Ledger {
   readonly #holders = new Map<string, number>();
@@ -12,103 +21,65 @@ export class Ledger {
 
   /** Returns the injection to carry out, or undefined if it already holds. */
   acquire(holder: string, injection: HeldInjection): Injection | undefined {
+    const slot = slotOf(injection);
     if (injection.action === 'set-clock') {
-      const slot = slotOf(injection);
       const clocks = this.#clocks.get(slot) ?? new Map<string, SetClock>();
-      this.#clocks.set(slot, clocks);
-      clocks.set(holder, injection);
+      this.#clocks.set(slot, clocks.set(holder, injection));
       return this.#clock(injection);
     }
-    const key = keyOf(injection);
-    const count = this.#holders.get(key) ?? 0;
-    this.#holders.set(key, count + 1);
-    // These change the files each time, also those of a server that is down or damaged already.
-    const changesFiles = injection.action === 'power-loss' || injection.action === 'damage';
-    return count === 0 || changesFiles ? injection : undefined;
+    const count = this.#holders.get(slot) ?? 0;
+    this.#holders.set(slot, count + 1);
+    return count === 0 || rowOf(injection).isRepeated ? injection : undefined;
   }
 
-  /** Returns the injection that undoes it, or undefined if another fault still holds it. */
+  /** Returns the injection that undoes it, or undefined if another fault still holds it or nothing has to be undone. */
   release(holder: string, injection: HeldInjection): Injection | undefined {
+    const slot = slotOf(injection);
     if (injection.action === 'set-clock') {
-      this.#clocks.get(slotOf(injection))?.delete(holder);
+      this.#clocks.get(slot)?.delete(holder);
       return this.#clock(injection);
     }
-    const key = keyOf(injection);
-    const count = (this.#holders.get(key) ?? 0) - 1;
-    this.#holders.set(key, Math.max(count, 0));
+    const count = (this.#holders.get(slot) ?? 0) - 1;
+    this.#holders.set(slot, Math.max(count, 0));
     if (count !== 0) return undefined;
-    switch (injection.action) {
-      case 'cut':
-        return { action: 'join', from: injection.from, to: injection.to };
-      case 'delay':
-      case 'slow-disk':
-        return { ...injection, delayMs: 0 };
-      case 'fail-disk':
-      case 'damage':
-        return { action: 'mend-disk', node: injection.node };
-      case 'pause':
-        return { ...injection, action: 'resume' };
-      case 'disconnect':
-        return { action: 'connect', client: injection.client };
-      case 'leave':
-        return { action: 'rejoin', node: injection.node };
-      default:
-        return { action: 'start', node: injection.node };
-    }
+    const { undo, amount } = rowOf(injection);
+    if (undo !== undefined) return { action: undo, ...placeOf(injection) } as Injection;
+    return amount && { ...injection, [amount]: 0 };
   }
 
-  isCut(from: number, to: number): boolean {
-    return (this.#holders.get(keyOf({ action: 'cut', from, to })) ?? 0) > 0;
+  holds(injection: HeldInjection): boolean {
+    return (this.#holders.get(slotOf(injection)) ?? 0) > 0;
   }
 
-  isDown(node: number): boolean {
-    return (this.#holders.get(keyOf({ action: 'kill', node })) ?? 0) > 0;
+  /** True if a fault keeps the server or client down or paused. */
+  isStopped(party: Party): boolean {
+    const isDown = party.node !== undefined && this.holds({ action: 'kill', node: party.node });
+    return isDown || this.holds({ action: 'pause', ...party });
   }
 
-  isOffline(client: number): boolean {
-    return (this.#holders.get(keyOf({ action: 'disconnect', client, everyMs: 0 })) ?? 0) > 0;
+  /** The answers that probes must give after the injection is released. There are none while another fault holds it. */
+  afterHeal(injection: HeldInjection): readonly Expectation[] {
+    const place = placeOf(injection);
+    if (injection.action === 'set-clock')
+      return [{ probe: 'clock', ...(place as Party), offsetMs: this.#clock(injection).offsetMs }];
+    if (this.holds(injection)) return [];
+    const { healed = [], stops } = rowOf(injection);
+    const mustRun = stops === true && !this.isStopped(place as Party);
+    const answers = mustRun ? [...healed, { probe: 'process', state: 'running' }] : healed;
+    return answers.map((answer) => Object.assign({}, answer, place) as Expectation);
   }
 
-  isPaused(party: Party): boolean {
-    return (this.#holders.get(keyOf({ action: 'pause', ...party })) ?? 0) > 0;
-  }
-
-  offsetMs(clock: SetClock): number {
-    let sum = 0;
-    for (const { offsetMs } of this.#clocks.get(slotOf(clock))?.values() ?? []) sum += offsetMs;
-    return sum;
-  }
-
-  #clock(injection: SetClock): Injection {
+  #clock(injection: SetClock): SetClock {
     const { ratePerMille: _, ...clock } = injection;
-    const rates = [...(this.#clocks.get(slotOf(injection))?.values() ?? [])].map(
-      ({ ratePerMille }) => ratePerMille,
-    );
-    const ratePerMille = rates.findLast((rate) => rate !== undefined);
-    const offsetMs = this.offsetMs(injection);
+    const held = [...(this.#clocks.get(slotOf(injection))?.values() ?? [])];
+    const ratePerMille = held.findLast((one) => one.ratePerMille !== undefined)?.ratePerMille;
+    const offsetMs = held.reduce((sum, one) => sum + one.offsetMs, 0);
     return { ...clock, offsetMs, ...(ratePerMille === undefined ? {} : { ratePerMille }) };
   }
 }
 
-type SetClock = Extract<HeldInjection, { action: 'set-clock' }>;
-
-/** Two injections of one slot replace each other. */
+/** Two injections of one slot replace each other. A killed server and one without power share one: both are down. */
 export function slotOf(injection: HeldInjection): string {
-  return injection.action === 'set-clock' ? `clock ${nameOf(injection)}` : keyOf(injection);
-}
-
-/** A killed server and one without power are both down: the same start brings them back. */
-function keyOf(injection: Exclude<HeldInjection, { action: 'set-clock' }>): string {
-  if (injection.action === 'cut') return `cut ${injection.from}→${injection.to}`;
-  if (injection.action === 'delay') return `delay ${injection.from}→${injection.to}`;
-  if (injection.action === 'slow-disk') return `disk ${injection.node}`;
-  if (injection.action === 'fail-disk') return `failing disk ${injection.node}`;
-  if (injection.action === 'damage') return `damage ${injection.node}`;
-  if (injection.action === 'leave') return `outside ${injection.node}`;
-  if (injection.action === 'disconnect') return `offline ${nameOf(injection)}`;
-  return `${injection.action === 'pause' ? 'pause' : 'down'} ${nameOf(injection)}`;
-}
-
-export function nameOf(party: Party): string {
-  return 'client' in party ? `client ${party.client}` : `server ${party.node}`;
+  const state = rowOf(injection).undo === 'start' ? 'down' : injection.action;
+  return `${state} ${nameOf(injection)}`;
 }

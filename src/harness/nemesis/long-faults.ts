@@ -39,7 +39,7 @@ export function withLongFaults(
     const lane = drawn.filter(({ kind }) => laneOf(kinds.get(kind)) === name);
     const chosen = chooseFailovers(lane, options, kinds);
     return lane.map((fault, index) => {
-      if (chosen.has(fault)) return againstLeader(fault, options);
+      if (chosen.has(fault)) return againstLeader(fault, options, kinds);
       const nextMs = lane[index + 1]?.at ?? options.timeLimitMs;
       return options.isLengthSet || index % 2 === 1 ? fault : stretched(fault, nextMs);
     });
@@ -55,12 +55,10 @@ function limitOf({ timeMs }: Failover): number {
 
 /** True for kinds that can take one chosen node away from the others, and leave them connected. */
 export function canDepose(kind: string, nodes: number, kinds: FaultKinds): boolean {
-  const own = [...kinds.values()].filter(({ deposes }) => deposes).map(({ name }) => name);
-  if (own.length > 0) return [...own, 'kill', 'pause'].includes(kind);
-  return (
-    ['partition-one', 'kill', 'pause'].includes(kind) ||
-    (kind === 'partition-halves' && nodes % 2 === 1)
-  );
+  const { deposes, isolates, family } = kinds.get(kind) ?? {};
+  if (deposes === true) return true;
+  if (family === 'partition' && [...kinds.values()].some((other) => other.deposes)) return false;
+  return isolates !== undefined && (isolates.needsOddNodes !== true || nodes % 2 === 1);
 }
 
 function chooseFailovers(
@@ -76,8 +74,8 @@ function chooseFailovers(
   return new Set(prng.shuffle(able).slice(0, count));
 }
 
-function againstLeader(fault: PlanFault, options: LongFaultOptions): PlanFault {
-  const params = fault.kind === 'partition-halves' ? { hasVictim: true } : fault.params;
+function againstLeader(fault: PlanFault, options: LongFaultOptions, kinds: FaultKinds): PlanFault {
+  const params = kinds.get(fault.kind)?.isolates?.params ?? fault.params;
   const aimed: PlanFault = { ...fault, target: { pick: 'leader' }, params };
   if (options.isLengthSet) return aimed;
   const { timeMs } = options;

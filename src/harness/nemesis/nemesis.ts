@@ -13,17 +13,12 @@ import type { HistoryRecorder } from '../history.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { FaultRecord } from '../result.ts';
 import { probeModes } from '../world/ensemble.ts';
+import { primitives, rowOf } from '../world/primitives.ts';
+import { injectInto } from '../world/released-world.ts';
 import type { Injection, World } from '../world/world.ts';
 import { BoundFaults } from './bound-faults.ts';
-import type {
-  Expectation,
-  FaultEffect,
-  FaultKind,
-  FaultSite,
-  FaultSteps,
-  HeldInjection,
-} from './fault-kind.ts';
-import { type FaultKinds, laneOf } from './faults.ts';
+import type { FaultEffect, FaultKind, FaultSite, FaultSteps, HeldInjection } from './fault-kind.ts';
+import { type FaultKinds, laneOf, primitivesOf, whyNoSteps } from './faults.ts';
 import { Ledger, slotOf } from './ledger.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
 import { PlanClock } from './plan-clock.ts';
@@ -76,8 +71,6 @@ interface Due {
 
 /** The fields of events that name another node. */
 const naming = ['leader', 'learner', 'from'] as const;
-
-const ofMachines: readonly Injection['action'][] = ['cut', 'slow-disk', 'power-loss', 'damage'];
 
 interface Trigger {
   readonly fault: PlanFault;
@@ -363,8 +356,9 @@ export class Nemesis {
     this.#active.push(active);
     this.#note(active, 'requested');
     this.#stopClock(active, 'start');
-    if (kind === undefined) {
-      this.#fail(active, `no fault is called ${fault.kind}`);
+    const why = kind && whyNoSteps(kind, this.#world);
+    if (kind === undefined || why !== undefined) {
+      this.#fail(active, why ?? `no fault is called ${fault.kind}`);
       return;
     }
     this.#resolve(due, (victims, leaders = []) => {
@@ -423,13 +417,10 @@ export class Nemesis {
       done([]);
       return;
     }
-    const standing = this.#exposed.filter(
-      (sid) => !this.#ledger.isDown(sid) && !this.#ledger.isPaused({ node: sid }),
-    );
+    const standing = this.#exposed.filter((node) => !this.#ledger.isStopped({ node }));
     if (target.pick === 'all') {
-      const { needs = [] } = this.#kinds.get(fault.kind) ?? {};
-      // Links and disks have faults also while their servers are down.
-      const isOfMachines = needs.some((action) => ofMachines.includes(action));
+      const used = primitivesOf(this.#kinds.get(fault.kind));
+      const isOfMachines = used.some((name) => primitives[name].isOfMachine);
       done(isOfMachines ? this.#exposed : standing);
       return;
     }
@@ -459,7 +450,7 @@ export class Nemesis {
 
   #apply(active: ActiveFault, kind: FaultKind, victims: readonly number[]): void {
     const { fault, record } = active;
-    if (victims.length === 0 && kind.name !== 'none') {
+    if (victims.length === 0 && kind.family !== 'none') {
       this.#fail(
         active,
         kind.family === 'client' ? 'the plan has no clients' : 'no server was left to strike',
@@ -545,7 +536,7 @@ export class Nemesis {
       return;
     }
     for (const injection of wanted) {
-      this.#world.inject(injection, (error) => {
+      injectInto(this.#world, injection, (error) => {
         if (error !== undefined) errors.push(error);
         if (--left === 0) done(errors);
       });
@@ -608,9 +599,8 @@ export class Nemesis {
 
   #verifyApplied(active: ActiveFault, effect: FaultEffect, isApplied: boolean): void {
     const { fault, record } = active;
-    // The probe of a delay through proxies needs a server that runs, and may have to wait for one.
-    const isDelay = effect.injections.some(({ action }) => action === 'delay');
-    const timeoutMs = (isDelay ? VERIFY_HEAL_MS : VERIFY_MS) + 2 * (effect.strobe?.everyMs ?? 0);
+    const isSlow = effect.injections.some((one) => rowOf(one).isSlowToVerify);
+    const timeoutMs = (isSlow ? VERIFY_HEAL_MS : VERIFY_MS) + 2 * (effect.strobe?.everyMs ?? 0);
     const { steps } = active;
     const expectations = effect.expectations.filter(
       (one) => one.probe !== 'damage' || this.#world.disks?.hadNothingToDamage(one.node) !== true,
@@ -719,7 +709,7 @@ export class Nemesis {
       record.healed = this.#note(active, 'healed', errors.length > 0 ? { errors } : {});
       const whyUnmet = this.#whyUnmet(undone);
       if (whyUnmet !== undefined) record.whyUnmet = whyUnmet;
-      const expectations = undone.flatMap((item) => this.#afterHeal(item));
+      const expectations = undone.flatMap((item) => this.#ledger.afterHeal(item));
       const verified = (failures: readonly string[]): void => {
         if (failures.length === 0 && errors.length === 0) {
           record.healVerified = this.#note(active, 'heal verified');
@@ -736,51 +726,5 @@ export class Nemesis {
         else verified(failures);
       });
     });
-  }
-
-  /**
-   * The states that probes must see after the injection is undone. Empty if another fault still holds the same
-   * one.
-   */
-  #afterHeal(injection: HeldInjection): readonly Expectation[] {
-    switch (injection.action) {
-      case 'cut': {
-        const { from, to } = injection;
-        if (this.#ledger.isCut(from, to)) return [];
-        return [{ probe: 'link', from, to, state: 'open' }];
-      }
-      case 'set-clock': {
-        const { action: _, ratePerMille: __, ...party } = injection;
-        return [{ probe: 'clock', ...party, offsetMs: this.#ledger.offsetMs(injection) }];
-      }
-      case 'delay':
-        // Two faults of one lane never overlap, so no other one delays this link.
-        return [{ probe: 'delay', from: injection.from, to: injection.to, delayMs: 0 }];
-      case 'slow-disk':
-        return [{ probe: 'disk', node: injection.node, delayMs: 0 }];
-      case 'fail-disk':
-        return [
-          { probe: 'disk-failure', node: injection.node, state: 'none' },
-          { probe: 'process', node: injection.node, state: 'running' },
-        ];
-      case 'leave':
-        return [{ probe: 'member', node: injection.node, state: 'inside' }];
-      case 'disconnect': {
-        const { client } = injection;
-        if (this.#ledger.isOffline(client)) return [];
-        return [{ probe: 'network', client, state: 'open' }];
-      }
-      case 'pause': {
-        const { action: _, ...party } = injection;
-        const isHeld =
-          this.#ledger.isPaused(party) || (!('client' in party) && this.#ledger.isDown(party.node));
-        return isHeld ? [] : [{ probe: 'process', ...party, state: 'running' }];
-      }
-      default: {
-        const { node } = injection;
-        if (this.#ledger.isDown(node) || this.#ledger.isPaused({ node })) return [];
-        return [{ probe: 'process', node, state: 'running' }];
-      }
-    }
   }
 }

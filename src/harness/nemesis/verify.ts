@@ -1,7 +1,8 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
-import type { ProbeResult, World } from '../world/world.ts';
-import { type Expectation, MIN_DELAY_MS } from './fault-kind.ts';
-import { nameOf } from './ledger.ts';
+import { type Expectation, nameOf, placeOf } from '../world/primitives.ts';
+import { probeIn } from '../world/released-world.ts';
+import type { Probe, ProbeResult, World } from '../world/world.ts';
+import { MIN_DELAY_MS } from './fault-kind.ts';
 
 /** Tolerance for wall clocks, because a reading takes time to arrive. */
 const CLOCK_TOLERANCE_MS = 250;
@@ -12,6 +13,8 @@ const RETRY_MS = 150;
  */
 const MIN_RATE_SPAN_MS = 1000;
 const RATE_TOLERANCE = 0.35;
+/** The probes of a loss are a random sample, so its percentage may be off by so much. */
+const LOSS_TOLERANCE = 15;
 
 const diskStates = {
   none: 'works',
@@ -21,33 +24,34 @@ const diskStates = {
 } as const;
 
 export function describe(expectation: Expectation): string {
+  const place = nameOf(expectation);
   switch (expectation.probe) {
-    case 'link':
-      return `link ${expectation.from}→${expectation.to} ${expectation.state}`;
     case 'delay':
-      return expectation.delayMs === 0
-        ? `link ${expectation.from}→${expectation.to} not delayed`
-        : `link ${expectation.from}→${expectation.to} delayed by ${expectation.delayMs} ms`;
+      return `${place} ${expectation.delayMs === 0 ? 'not delayed' : `delayed by ${expectation.delayMs} ms`}`;
+    case 'loss':
+      return `${place} lost about ${expectation.percent} % of the probes`;
+    case 'clients':
+      return `link from clients to ${place} ${expectation.state}`;
     case 'disk':
-      return `disk of server ${expectation.node} slower by ${expectation.delayMs} ms`;
+      return `disk of ${place} slower by ${expectation.delayMs} ms`;
     case 'disk-failure':
-      return `disk of server ${expectation.node} ${diskStates[expectation.state]}`;
+      return `disk of ${place} ${diskStates[expectation.state]}`;
     case 'damage':
-      return `files of server ${expectation.node} damaged`;
+      return `files of ${place} damaged`;
     case 'network':
-      return `network of client ${expectation.client} ${expectation.state}`;
+      return `network of ${place} ${expectation.state}`;
     case 'member':
-      return `server ${expectation.node} ${expectation.state} the cluster`;
-    case 'process':
-      if (expectation.state === 'dead' && expectation.graceMs !== undefined)
-        return `${nameOf(expectation)} dead (planned as a clean stop)`;
-      return `${nameOf(expectation)} ${expectation.state}`;
+      return `${place} ${expectation.state} the cluster`;
     case 'clock':
-      return `wall clock of ${nameOf(expectation)} off by ${expectation.offsetMs} ms`;
+      return `wall clock of ${place} off by ${expectation.offsetMs} ms`;
     case 'clock-swing':
-      return `wall clock of ${nameOf(expectation)} swings by ±${expectation.offsetMs} ms`;
+      return `wall clock of ${place} swings by ±${expectation.offsetMs} ms`;
     case 'clock-rate':
-      return `wall clock of ${nameOf(expectation)} runs at ${expectation.ratePerMille} ‰`;
+      return `wall clock of ${place} runs at ${expectation.ratePerMille} ‰`;
+    default: {
+      const isClean = 'graceMs' in expectation && expectation.state === 'dead';
+      return `${place} ${expectation.state}${isClean ? ' (planned as a clean stop)' : ''}`;
+    }
   }
 }
 
@@ -64,25 +68,19 @@ function holds(
   first: Reading,
   atMs: number,
 ): boolean {
-  if (expectation.probe === 'link') {
-    return result.probe === 'link' && result.state === expectation.state;
-  }
-  if (expectation.probe === 'delay' || expectation.probe === 'disk') {
-    if (result.probe !== 'delay' && result.probe !== 'disk') return false;
+  if ('state' in expectation) return 'state' in result && result.state === expectation.state;
+  if ('delayMs' in expectation) {
+    if (!('delayMs' in result)) return false;
     return expectation.delayMs === 0
       ? result.delayMs < MIN_DELAY_MS
       : result.delayMs >= expectation.delayMs && result.delayMs !== Infinity;
   }
-  if (expectation.probe === 'network') {
-    return result.probe === 'network' && result.state === expectation.state;
-  }
-  if (
-    expectation.probe === 'process' ||
-    expectation.probe === 'member' ||
-    expectation.probe === 'disk-failure' ||
-    expectation.probe === 'damage'
-  ) {
-    return result.probe === expectation.probe && result.state === expectation.state;
+  if ('percent' in expectation) {
+    // A link that loses everything is cut, and not lossy.
+    if (!('percent' in result) || result.percent === 100) return false;
+    if (expectation.percent === 0 || result.percent === 0)
+      return result.percent === expectation.percent;
+    return Math.abs(result.percent - expectation.percent) <= LOSS_TOLERANCE;
   }
   if (result.probe !== 'clock') return false;
   if (Math.abs(result.monotonicDriftMs) > CLOCK_TOLERANCE_MS) return false;
@@ -101,11 +99,8 @@ function holds(
 
 function seen(result: ProbeResult): string {
   switch (result.probe) {
-    case 'link':
-    case 'network':
-    case 'member':
-    case 'process':
-      return result.state;
+    case 'loss':
+      return `a loss of ${result.percent} %`;
     case 'damage':
       return 'no change in any file';
     case 'disk-failure':
@@ -117,6 +112,8 @@ function seen(result: ProbeResult): string {
       return `wall clock off by ${result.wallOffsetMs} ms, monotonic by ${result.monotonicDriftMs} ms`;
     case 'mode':
       return result.mode;
+    default:
+      return result.state;
   }
 }
 
@@ -140,7 +137,7 @@ export function verify(
     const failures = new Map<Expectation, string>();
     let answered = 0;
     for (const expectation of open) {
-      world.probe(questionOf(expectation), (result) => {
+      probeIn(world, questionOf(expectation), (result) => {
         const atMs = world.nowNs() / 1e6;
         const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
         const first = readings.get(expectation) ?? { atMs, offsetMs };
@@ -159,24 +156,7 @@ export function verify(
   attempt(expectations);
 }
 
-function questionOf(expectation: Expectation): Parameters<World['probe']>[0] {
-  if (expectation.probe === 'link') {
-    return { probe: 'link', from: expectation.from, to: expectation.to };
-  }
-  if (
-    expectation.probe === 'disk' ||
-    expectation.probe === 'member' ||
-    expectation.probe === 'disk-failure' ||
-    expectation.probe === 'damage'
-  ) {
-    return { probe: expectation.probe, node: expectation.node };
-  }
-  if (expectation.probe === 'delay') {
-    return { probe: 'delay', from: expectation.from, to: expectation.to };
-  }
-  if (expectation.probe === 'network') return { probe: 'network', client: expectation.client };
-  const probe = expectation.probe === 'process' ? 'process' : 'clock';
-  return 'client' in expectation
-    ? { probe, client: expectation.client }
-    : { probe, node: expectation.node };
+function questionOf(expectation: Expectation): Probe {
+  const isOfClock = expectation.probe === 'clock-swing' || expectation.probe === 'clock-rate';
+  return { probe: isOfClock ? 'clock' : expectation.probe, ...placeOf(expectation) } as Probe;
 }

@@ -1,10 +1,11 @@
 /** Jobs of many runs: as many as a number or a budget asks for, in one world. */
-import { usualFaults } from '../nemesis/faults.ts';
+import { faultKindsOf, usualFaults } from '../nemesis/faults.ts';
+import { judgeNamedFaults } from '../nemesis/named-faults.ts';
 import type { Verdict } from '../result.ts';
 import type { WorldName } from '../world/world.ts';
 import { describeLeft, type RunContext } from './context.ts';
 import type { ManyRuns } from './many-runs.ts';
-import type { RunRequest } from './plan-run.ts';
+import { checkFaults, type RunRequest } from './plan-run.ts';
 import { type RunAllOptions, runAll } from './run-all.ts';
 import { type Series, seriesOf, tasksOf } from './series.ts';
 import {
@@ -24,6 +25,7 @@ export async function runMany(
   world: WorldName,
   context: RunContext,
 ): Promise<ManyRuns> {
+  await checkFaults(request, world, context);
   const series = await seriesOf(request, world, context);
   return await judgeTally(
     request,
@@ -136,6 +138,10 @@ async function judgeTally(
       const why = `Not every fault was tried alone: that takes ${tally.missingRuns} more runs.`;
       otherReasons.push(['not-exercised', why]);
     }
+    const kinds = faultKindsOf(...[...workloads.values()].map((workload) => workload.system));
+    const { reasons, notes } = judgeNamedFaults(request, results, kinds);
+    for (const reason of reasons) otherReasons.push(['not-exercised', reason]);
+    for (const note of notes) otherReasons.push(['pass', note]);
     const idle = request.workloads.filter((name) => results.every((one) => one.workload !== name));
     const verdict = request.areWorkloadsRequired === true ? 'not-exercised' : 'pass';
     if (idle.length > 0)

@@ -1,62 +1,97 @@
-/** Finds a world that an error may advise: one that runs the system on this host, and has its faults. */
+/** Finds out what the worlds of this host can inject, without starting a node. Errors and hints advise a world by that. */
 
 import type { FaultKind } from '../nemesis/fault-kind.ts';
-import { whyNotInjectable } from '../nemesis/faults.ts';
+import { faultKindsOf, primitivesOf, whyNotInjectable } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
-import { NO_RIGHT_TO_MOUNT } from '../world/fuse/mount.ts';
+import type { System } from '../system.ts';
+import { whyNoFuse } from '../world/fuse/mount.ts';
 import { isInNamespaces, whyNoNamespaces } from '../world/namespace/enter.ts';
-import { whyNotInNamespaces } from '../world/namespace/link-tools.ts';
-import { BadLinks } from '../world/real/bad-links.ts';
+import { namespaceLinks } from '../world/namespace/link-tools.ts';
+import { processSupport } from '../world/process/process-world.ts';
+import { diskSupport } from '../world/real/real-disks.ts';
+import type { Abilities } from '../world/released-world.ts';
 import { SimulationWorld } from '../world/simulation/simulation-world.ts';
-import type { WorldName } from '../world/world.ts';
-import type { Testbed } from './testbed.ts';
-
-type Abilities = Parameters<typeof whyNotInjectable>[1];
+import type { World, WorldName } from '../world/world.ts';
+import type { RunContext } from './context.ts';
 
 /** The best world of this host for nodes that run as processes. */
 export function worldOfProcesses(): 'namespace' | 'process' {
   return isInNamespaces() || whyNoNamespaces() === undefined ? 'namespace' : 'process';
 }
 
-/** Undefined if no world is known to have all these faults. Containers are not tried, because that takes seconds. */
+/** Rejects with a HarnessError if the plan cannot run in that world at all. */
+export async function abilitiesOf(
+  name: WorldName,
+  plan: Plan,
+  system: System,
+  { testbed, progress }: RunContext,
+): Promise<Abilities> {
+  if (name === 'simulation')
+    return (await testbed.programWorld?.(plan)) ?? simulationOf(plan, system);
+  const world = await testbed.makeWorld(name, plan, (text) => progress.line(text));
+  await new Promise((stopped) => world.stop(stopped));
+  return world;
+}
+
+function simulationOf(plan: Plan, system: System): World {
+  return system.simulation?.(plan) ?? new SimulationWorld({ plan, system });
+}
+
+/**
+ * Returns a world that can inject one kind of each group, or undefined if none is known. Containers are not tried, because that
+ * takes seconds.
+ */
 export async function worldWithFaults(
   plan: Plan,
-  kinds: readonly FaultKind[],
-  testbed: Testbed,
+  system: System,
+  groups: readonly (readonly FaultKind[])[],
+  context: RunContext,
 ): Promise<WorldName | undefined> {
   if (plan.running !== undefined) return undefined;
   // A world that cannot be made is not a candidate.
-  const found = await Promise.all(
-    [processWorlds, simulation].map((find) => find(plan, testbed).catch(() => [])),
-  );
-  return found
-    .flat()
-    .find((world) =>
-      kinds.every((kind) => whyNotInjectable(kind, world, plan.cluster.nodes) === undefined),
-    )?.name;
+  const tryWorld = (name: WorldName) =>
+    abilitiesOf(name, plan, system, context).catch(() => undefined);
+  const processes = await tryWorld('process');
+  const hasNamespaces = system.program !== undefined && worldOfProcesses() === 'namespace';
+  const worlds = [
+    processes && hasNamespaces ? inNamespaces(processes) : undefined,
+    processes,
+    plan.system === undefined ? await tryWorld('simulation') : undefined,
+  ];
+  const hasAll = (world: Abilities): boolean =>
+    groups.every((kinds) =>
+      kinds.some((kind) => whyNotInjectable(kind, world, plan.cluster.nodes) === undefined),
+    );
+  return worlds.find((world) => world !== undefined && hasAll(world))?.name;
 }
 
 /** A namespace world cannot be made outside of namespaces. It differs from the process world only in its links and its right to mount. */
-async function processWorlds(plan: Plan, testbed: Testbed): Promise<readonly Abilities[]> {
-  const world = await testbed.makeWorld('process', plan, () => {});
-  await new Promise((stopped) => world.stop(stopped));
-  if (worldOfProcesses() === 'process') return [world];
-  const namespace: Abilities = {
+function inNamespaces({ primitives }: Abilities): Abilities {
+  return {
     name: 'namespace',
-    missing: new Map(
-      [...world.missing].filter(([action, why]) => action !== 'cut' && why !== NO_RIGHT_TO_MOUNT),
-    ),
-    hasClientFaults: world.hasClientFaults === true,
-    links: new BadLinks(whyNotInNamespaces),
+    primitives: { ...primitives, ...namespaceLinks(), ...diskSupport(whyNoFuse()?.why) },
+    addresses: () => [],
   };
-  return [namespace, world];
 }
 
-async function simulation(plan: Plan, testbed: Testbed): Promise<readonly Abilities[]> {
-  const system = (await testbed.importEngine([])).workloads.get(plan.workload)?.system;
-  if (system === undefined || plan.system !== undefined) return [];
-  if (testbed.programWorld !== undefined) return [await testbed.programWorld(plan)];
-  // It rejects if the testbed cannot simulate.
-  await testbed.engineFile([]);
-  return [system.simulation?.(plan) ?? new SimulationWorld({ plan, system })];
+function kindsIn({ faults }: Plan, system: System): readonly FaultKind[] {
+  const kinds = faultKindsOf(system);
+  return faults.flatMap(({ kind }) => kinds.get(kind) ?? []);
+}
+
+/** True if the simulation of this system's cores has all faults of the plan. */
+export function canBeSimulated(plan: Plan, system: System): boolean {
+  const world = simulationOf(plan, system);
+  const { nodes } = plan.cluster;
+  return kindsIn(plan, system).every((kind) => whyNotInjectable(kind, world, nodes) === undefined);
+}
+
+/** True if the process world has all faults of the plan, on a host with every tool. */
+export function mayRunAsProcesses(plan: Plan, system: System): boolean {
+  const support = processSupport(system);
+  return kindsIn(plan, system).every(
+    (kind) =>
+      kind.uses !== 'operator' &&
+      primitivesOf(kind).every((name) => typeof support[name] === 'object'),
+  );
 }

@@ -33,7 +33,7 @@ export function checkRunnable(plan: Plan, workload: Workload): void {
       );
     checkNode(`fault ${id}`, when?.node);
     // The targets of a client's fault are clients.
-    if (!('nodes' in target) || kind.startsWith('client-')) continue;
+    if (!('nodes' in target) || faultKinds.get(kind)?.family === 'client') continue;
     for (const node of target.nodes) checkNode(`fault ${id}`, node);
   }
 }

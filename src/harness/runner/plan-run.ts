@@ -3,27 +3,35 @@
 import { commandLine } from '../../build/installation.ts';
 import type { PlanOptions } from '../generate/generator.ts';
 import { HarnessError } from '../harness-error.ts';
-import { type FaultKinds, faultKinds, faultKindsOf, whyNotInjectable } from '../nemesis/faults.ts';
+import type { FaultKind } from '../nemesis/fault-kind.ts';
+import {
+  type FaultKinds,
+  faultKinds,
+  faultKindsOf,
+  isUsualOnlyInSimulation,
+  whyNotInjectable,
+  whyNotWithNodes,
+} from '../nemesis/faults.ts';
+import { describeGaps, type FaultRequest, namedKinds, titleOf } from '../nemesis/named-faults.ts';
+import { sparedNodes } from '../node-kinds.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { System } from '../system.ts';
 import type { Workload } from '../workload.ts';
-import { diskActions } from '../world/real/real-disks.ts';
-import type { World, WorldName } from '../world/world.ts';
+import type { WorldName } from '../world/world.ts';
 import { describeWorld, type RunContext } from './context.ts';
-import { worldWithFaults } from './other-world.ts';
+import { abilitiesOf, worldWithFaults } from './other-world.ts';
 
 const DEFAULT_NODES = 3;
 const DEFAULT_TIME_LIMIT_MS = 10_000;
 
-type DrawnFrom = Omit<PlanOptions, 'workload' | 'world' | 'nodes' | 'timeLimitMs'>;
+type DrawnFrom = Omit<PlanOptions, 'workload' | 'world' | 'nodes' | 'timeLimitMs' | 'nemesis'>;
 
 /** The input for drawing one or many plans. It includes all options of plans. */
-export interface RunRequest extends DrawnFrom {
+export interface RunRequest extends DrawnFrom, FaultRequest {
   /** Names. */
   readonly workloads: readonly string[];
   /** The user has named or written the workloads, so each of them has to run. */
   readonly areWorkloadsRequired?: boolean;
-  /** True if each fault was named. Then an unsupported fault is an error and is not skipped. */
-  readonly isNemesisOwed: boolean;
   readonly nodes?: number | undefined;
   readonly timeLimitMs?: number | undefined;
   /** Time for more runs with new seeds. */
@@ -49,64 +57,93 @@ export function possibleFaults(
   kinds: FaultKinds = faultKinds,
 ): string[] {
   return nemesis.filter((name) => {
-    const { minNodes = 1, needsOddNodes = false } = kinds.get(name) ?? {};
-    return minNodes <= nodes && !(needsOddNodes && nodes % 2 === 0);
+    const kind = kinds.get(name);
+    return kind === undefined || whyNotWithNodes(kind, nodes) === undefined;
   });
 }
 
+/**
+ * Rejects with a HarnessError if a fault or family that the request names cannot run in one of its workloads. Otherwise it
+ * reports the kinds that plans will leave out. Call it once, before the first plan. Nothing is started.
+ */
+export async function checkFaults(
+  request: RunRequest,
+  world: WorldName,
+  context: RunContext,
+): Promise<void> {
+  const { workloads } = await context.testbed.importEngine([]);
+  const asked = new Set<System>();
+  const lines = new Set<string>();
+  for (const name of request.workloads) {
+    const { system, script } = workloads.get(name) as Workload;
+    if (script === undefined && asked.has(system)) continue;
+    if (script === undefined) asked.add(system);
+    const { gaps } = await fitFaults(request, name, world, context);
+    for (const text of describeGaps(gaps)) lines.add(`left out: ${text}`);
+  }
+  for (const line of lines) context.progress.line(line);
+}
+
+/** Draws a plan from the kinds that can run here. It rejects as `checkFaults` does, for this workload. */
 export async function planRun(
   request: RunRequest,
   workload: string,
   world: WorldName,
   context: RunContext,
 ): Promise<Plan> {
+  const { draw, kinds } = await fitFaults(request, workload, world, context);
+  const plan = draw();
+  const { workloads, maxRuns, budgetMs, namedFaults } = request;
+  const isOnlyRun = workloads.length === 1 && maxRuns === undefined && budgetMs === undefined;
+  if (!isOnlyRun || namedFaults === undefined) return plan;
+  for (const [name, members] of namedKinds(request, kinds)) {
+    if (members.some((one) => plan.faults.some(({ kind }) => kind === one.name))) continue;
+    throw new HarnessError(
+      'fault-not-injectable',
+      `${titleOf(name, kinds)} does not fit into a run of ${plan.knobs.timeLimitMs / 1000} s.`,
+      'Raise --time-limit, or lower --fault-length and --nemesis-interval.',
+      'Other faults take up all the time.',
+    );
+  }
+  return plan;
+}
+
+/** The kinds that cannot run, with the reason. */
+type Gaps = ReadonlyMap<string, string>;
+
+async function fitFaults(
+  request: RunRequest,
+  name: string,
+  world: WorldName,
+  context: RunContext,
+): Promise<{ readonly kinds: FaultKinds; readonly gaps: Gaps; draw(): Plan }> {
   const { zoo = [], nodes = DEFAULT_NODES, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = request;
   // In simulation only the run itself has the known bugs, not the drawing of its plan.
   const engine = await context.testbed.importEngine(world === 'simulation' ? [] : zoo);
-  const found = engine.workloads.get(workload) as Workload;
-  const kinds = faultKindsOf(found.system);
+  const workload = engine.workloads.get(name) as Workload;
+  const kinds = faultKindsOf(workload.system);
   // The workloads of one request may have different systems, each with faults of its own.
-  const known = request.nemesis.filter((name) => kinds.has(name));
+  const known = request.nemesis.flatMap((one) => kinds.get(one) ?? []);
   if (known.length === 0 && request.nemesis.length > 0) {
     throw new HarnessError(
       'fault-of-other-system',
-      `The system of the workload ${workload} has no fault ${request.nemesis.join(' or ')}.`,
+      `The system of the workload ${name} has no fault ${request.nemesis.join(' or ')}.`,
       'Add it to `faults` of that system, or choose another workload with --workload.',
     );
   }
-  const options = {
-    ...request,
-    workload: found,
-    world,
-    nodes,
-    timeLimitMs,
-    nemesis: possibleFaults(known, nodes, kinds),
-  };
-  if (world === 'simulation' && context.testbed.programWorld === undefined)
-    return engine.generatePlan(options);
+  const options = { ...request, workload, world, nodes, timeLimitMs };
   const faultless = engine.generatePlan({ ...options, nemesis: [] });
   if (faultless.faults.length > 0) {
     // The workload has a script.
     await requireInjectable(faultless, world, context);
-    return faultless;
+    return { kinds, gaps: new Map(), draw: () => faultless };
   }
-  const isAsked =
-    world === 'simulation' || request.isNemesisOwed || request.isNemesisChosen === true;
-  const nemesis = await injectableFaults(
-    faultless,
-    world,
-    request.isNemesisOwed,
-    options.nemesis.filter((name) => isAsked || !isRealOnRequest(name)),
-    context,
-    kinds,
-  );
-  return engine.generatePlan({ ...options, nemesis });
-}
-
-/** True for the usual faults of a simulation that real nodes get only if they are asked for. */
-function isRealOnRequest(name: string): boolean {
-  const { needs = [] } = faultKinds.get(name) ?? {};
-  return name === 'slow-links' || needs.some((action) => diskActions.includes(action));
+  const named = namedKinds(request, kinds);
+  const takesAll = world === 'simulation' || named.size > 0 || request.isNemesisChosen === true;
+  const wanted = known.filter((kind) => takesAll || !isUsualOnlyInSimulation(kind));
+  const gaps = await findGaps(faultless, world, wanted, named, context);
+  const nemesis = wanted.map((kind) => kind.name).filter((one) => !gaps.has(one));
+  return { kinds, gaps, draw: () => engine.generatePlan({ ...options, nemesis }) };
 }
 
 /** Rejects with a HarnessError if this host cannot inject a fault of the plan. Nothing is started. */
@@ -115,63 +152,71 @@ export async function requireInjectable(
   world: WorldName,
   context: RunContext,
 ): Promise<void> {
-  const { workloads } = await context.testbed.importEngine([]);
-  const kinds = faultKindsOf(workloads.get(plan.workload)?.system ?? {});
+  const nemesis = plan.faults.map(({ kind }) => kind);
   await injectableFaults(
     plan,
     world,
     true,
-    plan.faults.map(({ kind }) => kind),
+    nemesis,
     context,
-    kinds,
+    faultKindsOf(await systemOf(plan, context)),
   );
 }
 
 /**
- * The faults that this host can inject into the servers of the plan. If they are owed and one cannot be injected, it
+ * The faults that this host can inject into the servers of the plan. If they are required and one cannot be injected, it
  * rejects with a HarnessError. Nothing is started.
  */
 export async function injectableFaults(
   plan: Plan,
   world: WorldName,
-  isOwed: boolean,
+  areRequired: boolean,
   nemesis: readonly string[],
   context: RunContext,
   kinds: FaultKinds = faultKinds,
 ): Promise<readonly string[]> {
-  const asked =
-    world === 'simulation'
-      ? await context.testbed.programWorld?.(plan)
-      : await context.testbed.makeWorld(world, plan, (text) => context.progress.line(text));
-  if (asked === undefined) return nemesis;
   const wanted = nemesis.flatMap((name) => kinds.get(name) ?? []);
-  const refused = wanted.flatMap((kind) => {
-    const reason = whyNotInjectable(kind, asked, plan.cluster.nodes);
-    return reason === undefined ? [] : { name: kind.name, reason };
-  });
-  if (world !== 'simulation') await stop(asked);
-  const [first] = refused;
-  if (first !== undefined && isOwed) {
-    const other = await worldWithFaults(plan, wanted, context.testbed);
-    throw notInjectable(first.name, world, first.reason, other);
-  }
-  return nemesis.filter((name) => !refused.some((one) => one.name === name));
+  const named = new Map(areRequired ? wanted.map((kind) => [kind.name, [kind]]) : []);
+  const gaps = await findGaps(plan, world, wanted, named, context);
+  return nemesis.filter((name) => !gaps.has(name));
 }
 
-function notInjectable(
-  fault: string,
+async function systemOf({ workload }: Plan, { testbed }: RunContext): Promise<System> {
+  return ((await testbed.importEngine([])).workloads.get(workload) as Workload).system;
+}
+
+/** Rejects if all kinds of one entry of `named` have a gap. */
+async function findGaps(
+  plan: Plan,
   world: WorldName,
-  reason: string,
-  other: WorldName | undefined,
-): HarnessError {
-  return new HarnessError(
-    'fault-not-injectable',
-    `The fault ${fault} cannot be injected in ${world === 'simulation' ? 'the simulation' : describeWorld(world)} here.`,
-    `Leave it out${other === undefined ? '' : `, or use --world ${other}`}. See: ${commandLine('doctor')}`,
-    reason,
-  );
-}
-
-function stop(world: World): Promise<void> {
-  return new Promise((resolve) => world.stop(() => resolve()));
+  wanted: readonly FaultKind[],
+  named: ReadonlyMap<string, readonly FaultKind[]>,
+  context: RunContext,
+): Promise<Gaps> {
+  const { nodes } = plan.cluster;
+  const system = await systemOf(plan, context);
+  const abilities = await abilitiesOf(world, plan, system, context);
+  const exposed = nodes - sparedNodes(system, nodes).length;
+  const whyNot = (kind: FaultKind): string | undefined =>
+    whyNotInjectable(kind, abilities, nodes) ??
+    (kind.splitsAll === true && exposed < kind.minNodes
+      ? `it needs ${kind.minNodes} nodes that take faults, and ${system.name} has ${exposed}: raise --nodes`
+      : undefined);
+  const gaps = new Map<string, string>();
+  for (const kind of wanted) {
+    const why = whyNot(kind);
+    if (why !== undefined) gaps.set(kind.name, why);
+  }
+  for (const [name, members] of named) {
+    if (!members.every((kind) => gaps.has(kind.name))) continue;
+    const other = await worldWithFaults(plan, system, [...named.values()], context);
+    const instead = other === undefined || other === world ? '' : `, or use --world ${other}`;
+    throw new HarnessError(
+      'fault-not-injectable',
+      `${titleOf(name, faultKindsOf(system))} cannot be injected in ${world === 'simulation' ? 'the simulation' : describeWorld(world)} here.`,
+      `Leave it out${instead}. See: ${commandLine('doctor')}`,
+      [...new Set(members.map((kind) => gaps.get(kind.name)))].join('; '),
+    );
+  }
+  return gaps;
 }

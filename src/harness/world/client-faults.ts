@@ -3,13 +3,8 @@
  * client. So it also holds for the process that replaces a client which was given up.
  */
 import type { Program } from '../../program/program.ts';
-import type {
-  ClientInjection,
-  ClientNetworkInjection,
-  ProbeResult,
-  World,
-  WorldClient,
-} from './world.ts';
+import type { Done, Steps } from './primitives.ts';
+import type { ProbeResult, World, WorldClient } from './world.ts';
 
 /** A client that can stand still, as its process would after SIGSTOP. */
 export interface PausableClient extends WorldClient {
@@ -50,26 +45,37 @@ export class ClientFaults {
     return Math.floor(offsetMs + ((this.#nowMs() - sinceMs) * (ratePerMille - 1000)) / 1000);
   }
 
-  inject(injection: Exclude<ClientInjection, ClientNetworkInjection>): void {
-    const { client } = injection;
-    switch (injection.action) {
-      case 'pause':
-        this.#paused.add(client);
-        this.#clients.get(client)?.pause();
-        return;
-      case 'resume':
-        this.#paused.delete(client);
-        this.#clients.get(client)?.resume();
-        return;
-      case 'set-clock': {
-        const { offsetMs, ratePerMille = 1000 } = injection;
-        this.#clocks.set(client, { offsetMs, ratePerMille, sinceMs: this.#nowMs() });
-      }
-    }
+  /** The steps of the primitives, for a world's list. */
+  steps(trueWallMs: () => number): {
+    readonly [Name in 'client-pause' | 'client-clock']: Steps<Name>;
+  } {
+    const soon = (done: Done): unknown => this.#world.schedule(0, done);
+    return {
+      'client-pause': {
+        apply: ({ client }, done) => {
+          this.#paused.add(client);
+          this.#clients.get(client)?.pause();
+          soon(done);
+        },
+        undo: ({ client }, done) => {
+          this.#paused.delete(client);
+          this.#clients.get(client)?.resume();
+          soon(done);
+        },
+        probe: (probe, done) => this.#probe(probe, trueWallMs, done),
+      },
+      'client-clock': {
+        apply: ({ client, offsetMs, ratePerMille = 1000 }, done) => {
+          this.#clocks.set(client, { offsetMs, ratePerMille, sinceMs: this.#nowMs() });
+          soon(done);
+        },
+        probe: (probe, done) => this.#probe(probe, trueWallMs, done),
+      },
+    };
   }
 
   /** Asks the client itself for its clock, by a program. A client that stands still does not answer. */
-  probe(
+  #probe(
     { probe, client: id }: { readonly probe: 'process' | 'clock'; readonly client: number },
     trueWallMs: () => number,
     done: (result: ProbeResult) => void,

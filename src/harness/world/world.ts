@@ -10,153 +10,21 @@ import type { CrashPoint } from './crash-point.ts';
 import type { LogRecord } from './log-record.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { Operator } from './operator.ts';
+import type { Injection, Probe, ProbeResult, Support } from './primitives.ts';
 import type { TimedOutput } from './timed-output.ts';
 import type { UsedServices } from './used-services.ts';
 import type { WireRecording } from './wire-tap/wire-tap.ts';
 
 export type WorldName = 'simulation' | 'process' | 'namespace' | 'container' | 'running';
 
-/** A client by its id in the plan. Without a `node` the compiler cannot take it for a server. */
-interface ClientParty {
-  readonly client: number;
-  readonly node?: undefined;
-}
-/** A server by its sid, or a client. */
-export type Party = { readonly node: number } | ClientParty;
-
-/** One primitive fault; the nemesis composes its kinds from these. */
-export type Injection =
-  /** Blocks the directed peer link. Bytes in flight stall, and connections stay open. */
-  | { readonly action: 'cut'; readonly from: number; readonly to: number }
-  | { readonly action: 'join'; readonly from: number; readonly to: number }
-  /** Everything on this directed peer link takes longer by `delayMs`. 0 ends it. */
-  | {
-      readonly action: 'delay';
-      readonly from: number;
-      readonly to: number;
-      readonly delayMs: number;
-    }
-  /** kill -9: the operating system keeps what the process has written. */
-  | {
-      readonly action: 'kill';
-      readonly node: number;
-      /** The node gets SIGTERM instead, and must end without an error within so many milliseconds. Nodes of a running cluster ignore it. */
-      readonly graceMs?: number;
-    }
-  /** As kill, and the machine's caches are lost, torn or reordered too. */
-  | { readonly action: 'power-loss'; readonly node: number }
-  /** Every flush of this node takes longer by `delayMs`. 0 ends it. */
-  | { readonly action: 'slow-disk'; readonly node: number; readonly delayMs: number }
-  /** Removes the node from its cluster. Its process goes on to run. Simulation only. */
-  | { readonly action: 'leave'; readonly node: number }
-  | { readonly action: 'rejoin'; readonly node: number }
-  /** `variant`: see `NodeStart`. */
-  | { readonly action: 'start'; readonly node: number; readonly variant?: string | undefined }
-  | { readonly action: 'pause'; readonly node: number }
-  | { readonly action: 'resume'; readonly node: number }
-  /** From now on the node's wall clock has this offset and runs at this rate (1000 by default). */
-  | {
-      readonly action: 'set-clock';
-      readonly node: number;
-      readonly offsetMs: number;
-      readonly ratePerMille?: number;
-    }
-  | DiskInjection
-  | ClientInjection;
-
-/** `full`: ENOSPC where a file would grow or be created. `write`, `flush`: EIO for each of these. */
-export type DiskFailure = 'full' | 'write' | 'flush';
-export type DamageKind = 'flip' | 'truncate' | 'older' | 'wipe';
-
-/** A node may stop or refuse to start because of these. Such an end is not among the world's `exits`. */
-export type DiskInjection =
-  | { readonly action: 'fail-disk'; readonly node: number; readonly failure: DiskFailure }
-  /** Kills the node, damages its files as `chooseDamage` says for this seed, and starts it. */
-  | {
-      readonly action: 'damage';
-      readonly node: number;
-      readonly damage: DamageKind;
-      readonly seed: number;
-      /** Only a file whose path contains this text is chosen. */
-      readonly file?: string;
-    }
-  /** Ends both. A node that has stopped is started again, without the damage. A node that runs keeps its damage. */
-  | { readonly action: 'mend-disk'; readonly node: number };
-
-/** The same for a client. */
-export type ClientInjection =
-  | (ClientParty & { readonly action: 'pause' })
-  | (ClientParty & { readonly action: 'resume' })
-  | (ClientParty & {
-      readonly action: 'set-clock';
-      readonly offsetMs: number;
-      readonly ratePerMille?: number;
-    })
-  | ClientNetworkInjection;
-
-/** Simulation only. */
-export type ClientNetworkInjection =
-  /**
-   * It has no network: its connections end on its own side. The servers do not notice, and bytes under way to them arrive late.
-   * With `everyMs` the network is gone for a moment only: now, and so often behind a request.
-   */
-  | (ClientParty & { readonly action: 'disconnect'; readonly everyMs: number })
-  | (ClientParty & { readonly action: 'connect' });
-
-/** A question to the victim's side, answered on a path that does not ask the injector. */
-export type Probe =
-  /** Can bytes from `from` reach `to`? Through the very link that `from`'s peer traffic takes. */
-  | { readonly probe: 'link'; readonly from: number; readonly to: number }
-  /** How long does a packet take on this link? */
-  | { readonly probe: 'delay'; readonly from: number; readonly to: number }
-  | { readonly probe: 'process'; readonly node: number }
-  /** How long does a flush take? */
-  | { readonly probe: 'disk'; readonly node: number }
-  /** How does an append with a flush fail on the node's disk? */
-  | { readonly probe: 'disk-failure'; readonly node: number }
-  /** Did the node's files read differently after the last `damage` than before it? */
-  | { readonly probe: 'damage'; readonly node: number }
-  /** Is the node a member, according to the newest list that any node knows? Simulation only. */
-  | { readonly probe: 'member'; readonly node: number }
-  /** Difference of the server's own wallMs and the true wall clock, and of its monotonic rate, from its events. */
-  | { readonly probe: 'clock'; readonly node: number }
-  /** The same of a client, which is asked for its wall clock. */
-  | (ClientParty & { readonly probe: 'process' | 'clock' })
-  /** Do packets of a client reach the servers? All, some or none, within a third of a second. Simulation only. */
-  | (ClientParty & { readonly probe: 'network' })
-  /** Asked as a client would: is it serving, and in which mode? */
-  | { readonly probe: 'mode'; readonly node: number };
-
-export type NetworkState = 'open' | 'unstable' | 'blocked';
-
-export type ProbeResult =
-  /**
-   * Unknown: the process that should probe from the victim's side did not answer. No expectation accepts this.
-   */
-  | { readonly probe: 'link'; readonly state: 'open' | 'blocked' | 'unknown' }
-  /** Infinite if the packet was lost. */
-  | { readonly probe: 'delay' | 'disk'; readonly delayMs: number }
-  | { readonly probe: 'disk-failure'; readonly state: DiskFailure | 'none' | 'unknown' }
-  | { readonly probe: 'damage'; readonly state: 'damaged' | 'intact' }
-  | { readonly probe: 'network'; readonly state: NetworkState }
-  | { readonly probe: 'member'; readonly state: 'inside' | 'outside' | 'unknown' }
-  | { readonly probe: 'process'; readonly state: 'running' | 'paused' | 'dead' | 'unknown' }
-  | { readonly probe: 'clock'; readonly wallOffsetMs: number; readonly monotonicDriftMs: number }
-  /** `why`: where the node does not serve and the reason is known. */
-  | { readonly probe: 'mode'; readonly mode: Mode; readonly why?: string };
-
-/**
- * The mode that a node reports. `standalone` means that it is the only server, and serves; `equal` that it serves and
- * that its system has no leader.
- */
-export type Mode =
-  | 'leader'
-  | 'follower'
-  | 'observer'
-  | 'equal'
-  | 'standalone'
-  | 'not-serving'
-  | 'unreachable';
+export type {
+  DamageKind,
+  DiskFailure,
+  Injection,
+  Mode,
+  Probe,
+  ProbeResult,
+} from './primitives.ts';
 
 export interface WorldClient {
   readonly id: number;
@@ -213,12 +81,10 @@ export type ServerFiles = ReadonlyMap<string, Uint8Array>;
 /** In simulation, `ServerFiles` also has the last removed file of each name, behind this prefix. */
 export const REMOVED_FILES = '.removed/';
 
-export type LinkFault = 'delay' | 'loss' | 'clients';
-
-/** The faults of a real network beside cuts between peers. */
+/** Releases had these faults of a real network outside of `Injection`: see released-world.ts. */
 export interface RealLinks {
   /** Undefined if this host can inject it. */
-  whyNot(fault: LinkFault): string | undefined;
+  whyNot(fault: 'delay' | 'loss' | 'clients'): string | undefined;
   /** The directed peer link loses this share of its packets. 0 ends it. */
   setLoss(from: number, to: number, percent: number, done: (error?: string) => void): void;
   measureLoss(from: number, to: number, done: (percent: number) => void): void;
@@ -248,12 +114,15 @@ export interface DiskWitness {
 
 export interface World {
   readonly disks?: DiskWitness;
-  readonly links?: RealLinks;
   readonly name: WorldName;
-  /** Fault primitives that this host cannot inject, with the reason. */
+  /** The primitives that it supports. Absent only in a world that was written against a release. */
+  readonly primitives?: Support;
+  /** @deprecated Use `primitives`. */
   readonly missing: ReadonlyMap<Injection['action'], string>;
-  /** True if `inject` and `probe` take clients too. */
+  /** @deprecated Use `primitives`. */
   readonly hasClientFaults?: boolean;
+  /** @deprecated Use `inject` and `probe`. */
+  readonly links?: RealLinks;
   /** The services of `System.uses`. Absent in worlds that cannot start any. */
   readonly used?: UsedServices;
   /** Nanoseconds since the world began, monotonic, a safe integer. */

@@ -12,8 +12,9 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { DockerHost } from '../../../harness/world/container/docker-host.ts';
 import { whyNoFuse } from '../../../harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
-import { whyNoTool, whyNotInNamespaces } from '../../../harness/world/namespace/link-tools.ts';
+import { namespaceLinks, whyNoTool } from '../../../harness/world/namespace/link-tools.ts';
 import { whyNotOnPlatform } from '../../../harness/world/platform.ts';
+import { gapIn } from '../../../harness/world/primitives.ts';
 import { faketimeLibrary } from '../../../harness/world/real/clock-fault.ts';
 import { isNodeRecent, NODE_NEEDED } from '../../node-version.ts';
 
@@ -160,11 +161,11 @@ function links(): Finding[] {
     whyNoTool('netem') === undefined ? 'netem' : 'a relay in the harness, because netem is missing';
   const rows = [
     ['delay', 'slow-links', delayer],
-    ['loss', 'lossy-links', 'nftables'],
-    ['clients', 'cut-clients', 'routes'],
+    ['lose-packets', 'lossy-links', 'nftables'],
+    ['cut-clients', 'cut-clients', 'routes'],
   ] as const;
-  return rows.map(([fault, name, means]) => {
-    const why = whyNotInNamespaces(fault);
+  return rows.map(([primitive, name, means]) => {
+    const why = gapIn(namespaceLinks(), primitive);
     return {
       name,
       isFound: why === undefined,
@@ -209,13 +210,13 @@ function containerFindings(base: string, host: DockerHost): Finding[] {
     what: reason ?? 'works in a container',
     purpose: `container world: ${purpose}`,
   });
-  const { missing, netemMissing, captureMissing } = host;
+  const { support, captureMissing } = host;
   return [
     { ...finding('images', undefined, 'servers and their agents'), what: `made from ${base}` },
-    finding('packet filter', missing.get('cut'), 'partitions'),
-    finding('docker pause', missing.get('pause'), 'servers that are paused'),
-    finding('tc netem', netemMissing, 'links that are slow'),
-    finding('random drops', host.lossMissing, 'links that lose packets'),
+    finding('packet filter', gapIn(support, 'cut'), 'partitions'),
+    finding('docker pause', gapIn(support, 'pause'), 'servers that are paused'),
+    finding('tc netem', gapIn(support, 'delay'), 'links that are slow'),
+    finding('random drops', gapIn(support, 'lose-packets'), 'links that lose packets'),
     finding('tcpdump', captureMissing, 'the tap on the wires between servers'),
   ];
 }

@@ -5,12 +5,11 @@ import { workloads } from '../../../../workloads/index.ts';
 import { mixed } from '../../../../workloads/mixed/workload.ts';
 import { goalNames } from '../../../harness/judge/goals.ts';
 import { checkersIn } from '../../../harness/judge/judge.ts';
-import { faultKinds, faultKindsNamed } from '../../../harness/nemesis/faults.ts';
+import { faultFamilies, faultKinds } from '../../../harness/nemesis/faults.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { loadSystemFile } from '../../../pipeline/systems/system-file.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { unknownName } from '../../shared/arguments.ts';
-import { faultFamilies } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 type Row = readonly [name: string, title: string];
@@ -19,7 +18,7 @@ const topics: Readonly<Record<string, () => readonly Row[]>> = {
   workloads: () => [...workloads.values(), mixed].map(({ name, title }) => [name, title] as const),
   nemeses: () => [
     ...[...faultKinds.values()].map(({ name, title }) => [name, title] as const),
-    ...families(),
+    ...[...faultFamilies()].map(([name, kinds]) => [name, `family: ${kinds.join(', ')}`] as const),
   ],
   checkers: () =>
     checkersIn(workloads.values()).map(({ name, promise }) => [name, promise] as const),
@@ -27,13 +26,6 @@ const topics: Readonly<Record<string, () => readonly Row[]>> = {
   zoo: () => [...readZoo().values()].map(({ id, title }) => [id, title] as const),
   models: () => [...models.values()].map(({ name, about }) => [name, about] as const),
 };
-
-function families(): Row[] {
-  return faultFamilies().map((name) => {
-    const kinds = faultKindsNamed(name) ?? [];
-    return [name, `family: ${kinds.map((kind) => kind.name).join(', ')}`] as const;
-  });
-}
 
 async function ownFaults(topic: string | undefined, path: string): Promise<Row[]> {
   if (topic !== 'nemeses') {

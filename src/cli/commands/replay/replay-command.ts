@@ -6,9 +6,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
-import { requireSimulated } from '../../../harness/generate/generator.ts';
 import type { Plan, RunResult } from '../../../harness/index.ts';
-import { faultKinds, faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import {
@@ -16,7 +14,7 @@ import {
   type FinishedRun,
   type RunContext,
 } from '../../../harness/runner/context.ts';
-import { worldOfProcesses } from '../../../harness/runner/other-world.ts';
+import { canBeSimulated, worldOfProcesses } from '../../../harness/runner/other-world.ts';
 import { checkRunnable } from '../../../harness/runner/plan-mistakes.ts';
 import { requireInjectable } from '../../../harness/runner/plan-run.ts';
 import { type RealWorldName, worldNames } from '../../../harness/runner/testbed.ts';
@@ -32,6 +30,7 @@ import { locateRun } from '../../../pipeline/stored/stored-run.ts';
 import { contextFor, worldOfImage } from '../../../pipeline/systems/system-file.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { isProduction } from '../../../systems/zookeeper/nodes/cluster.ts';
+import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { printSummary, summarizeRun } from '../../shared/output/outcome.ts';
 import { unjudgedFinding } from '../../shared/output/unjudged-finding.ts';
@@ -97,13 +96,10 @@ export async function replayCommand(
   const context = await contextFor(plan, path, shell);
   const workload = await workloadOf(plan, context.testbed);
   checkRunnable(plan, workload);
-  if (world === 'simulation') {
-    const kinds = faultKindsOf(workload.system);
-    plan.faults.flatMap(({ kind }) => kinds.get(kind) ?? []).forEach(requireSimulated);
-    if (isProduction(plan.cluster))
-      shell.print(
-        'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.',
-      );
+  if (world === 'simulation' && isProduction(plan.cluster)) {
+    shell.print(
+      'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.',
+    );
   }
   await requireInjectable(plan, world as WorldName, context);
   const name = `replay-${basename(resolve(path))}`;
@@ -123,11 +119,11 @@ export async function replayCommand(
 }
 
 /** For a plan without a result. */
-function usualWorldOf({ running, file, system, faults, cluster }: Plan): RunResult['world'] {
+function usualWorldOf(plan: Plan): RunResult['world'] {
+  const { running, file, system, cluster } = plan;
   if (running !== undefined) return 'running';
   if (isProduction(cluster)) return 'process';
-  const isReal = faults.some(({ kind }) => faultKinds.get(kind)?.isRealOnly);
-  if (file === undefined && system === undefined && !isReal) return 'simulation';
+  if ((file ?? system) === undefined && canBeSimulated(plan, zookeeper)) return 'simulation';
   return worldOfProcesses();
 }
 

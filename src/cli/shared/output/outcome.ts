@@ -14,10 +14,11 @@ import { coverageOf } from '../../../harness/judge/coverage.ts';
 import type { Claim } from '../../../harness/judge/job-result.ts';
 import { operationsText } from '../../../harness/judge/judge.ts';
 import { namingPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
-import { faultKinds, simulationOnly } from '../../../harness/nemesis/faults.ts';
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { ExitCode, type Goal, RESULT_VERSION } from '../../../harness/result.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import { judgeMany, type ManyRuns } from '../../../harness/runner/many-runs.ts';
+import { mayRunAsProcesses } from '../../../harness/runner/other-world.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { describeLikelihood } from '../../../harness/shrink/likelihood.ts';
 import { storeNodeFiles } from '../../../harness/store/node-files.ts';
@@ -30,6 +31,7 @@ import type { Summary } from '../../../pipeline/summary.ts';
 import { type PortfolioReportInput, writePortfolioReports } from '../../../report/index.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { judgeClaims } from '../../../systems/zookeeper/job/claims.ts';
+import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import type { Shell } from '../shell.ts';
 import { reportToGitHub } from './github.ts';
 import { needsSimulation } from './unjudged-finding.ts';
@@ -56,15 +58,11 @@ export function replayCommands(path: string, plan: Plan, result: RunResult): str
   const isShrinkable = result.world === 'simulation' || isOfUser;
   if (isShrinkable && result.verdict === 'violation') commands.push(commandLine('shrink', shown));
   // The nodes of a test file may lack any other fault as processes, such as partitions.
-  const isInProcesses = ({ kind }: Plan['faults'][number]): boolean =>
+  const isInProcesses =
     plan.file === undefined
-      ? !simulationOnly.has(kind)
-      : faultKinds.get(kind)?.family === 'process';
-  if (
-    result.world === 'simulation' &&
-    plan.faults.every(isInProcesses) &&
-    !needsSimulation(result)
-  ) {
+      ? mayRunAsProcesses(plan, zookeeper)
+      : plan.faults.every(({ kind }) => faultKinds.get(kind)?.family === 'process');
+  if (result.world === 'simulation' && isInProcesses && !needsSimulation(result)) {
     commands.push(commandLine('replay', `${shown} --world process --times 10`));
   }
   if (plan.zoo === undefined) commands.push(commandLine('check', shown));

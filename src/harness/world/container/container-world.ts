@@ -6,11 +6,19 @@
  * one bundle with patched clients and workloads.
  */
 import type { ClusterSpec } from '../../plan/plan.ts';
+import { whyNoMount } from '../fuse/mount.ts';
 import type { NodeAddress } from '../node-address.ts';
 import { requireWorld } from '../platform.ts';
+import type { Support } from '../primitives.ts';
+import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
-import { type PeerNetwork, RealWorld, type RealWorldOptions } from '../real/real-world.ts';
-import type { Injection, LinkFault, ServerExit } from '../world.ts';
+import {
+  clientSupport,
+  type PeerNetwork,
+  RealWorld,
+  type RealWorldOptions,
+} from '../real/real-world.ts';
+import type { ServerExit } from '../world.ts';
 
 export interface LaunchRequest {
   readonly cluster: ClusterSpec;
@@ -29,13 +37,30 @@ export interface Launched {
   release(): Promise<void>;
 }
 
+/** `gaps`: why each of these does not work in the containers of an engine. */
+export function containerSupport(
+  gaps: Partial<Record<'filter' | 'pause' | 'netem' | 'loss' | 'clock', string | undefined>>,
+): Support {
+  const needing = (need: string, why: string | undefined) => ({ gap: why && `${need}: ${why}` });
+  return {
+    cut: needing('packet filter', gaps.filter),
+    delay: needing('a delay between containers needs the kernel module sch_netem', gaps.netem),
+    'lose-packets': needing(
+      'packet loss between containers needs the match statistic of iptables',
+      gaps.loss,
+    ),
+    'cut-clients': {},
+    kill: {},
+    pause: needing('docker pause', gaps.pause),
+    'set-clock': { gap: gaps.clock },
+    ...diskSupport(whyNoMount()),
+  };
+}
+
 export interface ContainerHost {
-  readonly missing: ReadonlyMap<Injection['action'], string>;
+  readonly support: Support;
   /** Why the wires between peers cannot be tapped; undefined if they can. */
   readonly captureMissing: string | undefined;
-  /** Why links cannot be slow, and why they cannot lose packets. */
-  readonly netemMissing?: string | undefined;
-  readonly lossMissing?: string | undefined;
   /** If it fails, it leaves nothing behind. */
   launch(request: LaunchRequest): Promise<Launched>;
 }
@@ -55,8 +80,9 @@ export class ContainerWorld extends RealWorld {
     this.#containerOptions = options;
   }
 
-  get missing(): ReadonlyMap<Injection['action'], string> {
-    return this.#containerOptions.host.missing;
+  protected listSupport(): Support {
+    const { host, system } = this.#containerOptions;
+    return { ...host.support, ...clientSupport(system) };
   }
 
   override environment(): Readonly<Record<string, string>> {
@@ -68,16 +94,6 @@ export class ContainerWorld extends RealWorld {
     const tapped =
       captureMissing === undefined ? ports.join(', ') : `${ports[0]} alone: ${captureMissing}`;
     return { ...super.environment(), 'wires tapped': tapped };
-  }
-
-  protected override whyNoLinkFault(fault: LinkFault): string | undefined {
-    const { netemMissing, lossMissing } = this.#containerOptions.host;
-    if (fault === 'clients') return undefined;
-    return fault === 'loss'
-      ? lossMissing &&
-          `packet loss between containers needs the match statistic of iptables: ${lossMissing}`
-      : netemMissing &&
-          `a delay between containers needs the kernel module sch_netem: ${netemMissing}`;
   }
 
   protected async prepare(): Promise<Launched> {

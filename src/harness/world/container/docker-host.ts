@@ -12,14 +12,18 @@ import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress, System } from '../../system.ts';
 import { NodeStarts } from '../node-starts.ts';
-import { missingDiskActions } from '../real/real-disks.ts';
-import type { Injection } from '../world.ts';
+import type { Support } from '../primitives.ts';
 import { type Examination, HEARING_PORT } from './agent-protocol.ts';
 import { allEnded } from './all-ended.ts';
 import { Capture } from './capture.ts';
 import { ContainerAgent } from './container-agent.ts';
 import { ContainerNetwork } from './container-network.ts';
-import type { ContainerHost, Launched, LaunchRequest } from './container-world.ts';
+import {
+  type ContainerHost,
+  containerSupport,
+  type Launched,
+  type LaunchRequest,
+} from './container-world.ts';
 import { type Engine, removeRun, sweep } from './docker.ts';
 import { examineCut, examinePublishedPort } from './examine-network.ts';
 import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
@@ -44,11 +48,7 @@ export interface DockerHostOptions {
 }
 
 export class DockerHost implements ContainerHost {
-  readonly missing: ReadonlyMap<Injection['action'], string>;
-  /** The reason why links cannot be delayed here; undefined if they can. */
-  readonly netemMissing: string | undefined;
-  /** The same for lost packets. */
-  readonly lossMissing: string | undefined;
+  readonly support: Support;
   /** The reason why the messages between peers cannot be recorded here; undefined if they can. */
   readonly captureMissing: string | undefined;
   readonly #options: DockerHostOptions;
@@ -57,9 +57,7 @@ export class DockerHost implements ContainerHost {
   private constructor(options: DockerHostOptions, examination: Findings) {
     this.#options = options;
     this.#findings = examination;
-    this.missing = missingOf(examination, options.clockMissing);
-    this.lossMissing = examination.loss;
-    this.netemMissing = examination.netem;
+    this.support = containerSupport({ ...examination, clock: options.clockMissing });
     this.captureMissing = examination.capture;
   }
 
@@ -112,23 +110,6 @@ async function examinePause(container: Docker.Container): Promise<string | undef
   } catch (error) {
     return messageOf(error);
   }
-}
-
-function missingOf(
-  examination: Findings,
-  clockMissing: string | undefined,
-): Map<Injection['action'], string> {
-  const { filter, pause } = examination;
-  const missing = new Map<Injection['action'], string>(missingDiskActions());
-  if (filter !== undefined) {
-    for (const action of ['cut', 'join'] as const) missing.set(action, `packet filter: ${filter}`);
-  }
-  if (pause !== undefined) {
-    for (const action of ['pause', 'resume'] as const)
-      missing.set(action, `docker pause: ${pause}`);
-  }
-  if (clockMissing !== undefined) missing.set('set-clock', clockMissing);
-  return missing;
 }
 
 class Run {

@@ -1,7 +1,7 @@
 /** The tools that make links between namespaces slow or lossy, and trials of them on this host. */
 import { execFile } from 'node:child_process';
+import type { Support } from '../primitives.ts';
 import { netemCommands } from '../real/netem.ts';
-import type { LinkFault } from '../world.ts';
 import { tryInNamespaces } from './enter.ts';
 
 /** Commands of nft for the receiver. They replace the earlier loss from this sender. */
@@ -40,16 +40,19 @@ export function whyNoTool(tool: keyof typeof trials): string | undefined {
   return tried.get(tool);
 }
 
-/** Undefined if the namespace world of this host can inject the fault. */
-export function whyNotInNamespaces(fault: LinkFault): string | undefined {
-  if (fault === 'delay') {
-    const why = whyNoTool('netem') && whyNoTool('vxlan');
-    return why && `a delay needs the kernel module sch_netem or vxlan: ${why}`;
-  }
-  const why = whyNoTool(fault === 'loss' ? 'nft' : 'rule');
-  const need =
-    fault === 'loss'
-      ? 'packet loss needs nft (apt-get install nftables)'
-      : 'a cut of clients needs a kernel with policy routing';
-  return why && `${need}: ${why}`;
+/** The primitives of the network between namespaces. */
+export function namespaceLinks(): Support {
+  const needing = (need: string, why: string | undefined) => ({ gap: why && `${need}: ${why}` });
+  return {
+    cut: {},
+    delay: needing(
+      'a delay needs the kernel module sch_netem or vxlan',
+      whyNoTool('netem') && whyNoTool('vxlan'),
+    ),
+    'lose-packets': needing('packet loss needs nft (apt-get install nftables)', whyNoTool('nft')),
+    'cut-clients': needing(
+      'a cut of clients needs a kernel with policy routing',
+      whyNoTool('rule'),
+    ),
+  };
 }

@@ -6,12 +6,12 @@
 import { HarnessError } from '../../harness-error.ts';
 import type { NodeAddress } from '../../system.ts';
 import { requireWorld } from '../platform.ts';
-import { ChildWorld } from '../real/child-world.ts';
+import type { Support } from '../primitives.ts';
+import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
-import type { LinkFault } from '../world.ts';
 import { isInNamespaces } from './enter.ts';
-import { whyNotInNamespaces } from './link-tools.ts';
+import { namespaceLinks } from './link-tools.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 
 /** Runs each node as a process with its own network namespace. It needs Linux and `enterNamespaces`. */
@@ -38,8 +38,8 @@ export class NamespaceWorld extends ChildWorld {
     return { ...reported, 'wires tapped': 'client alone: nodes speak to each other directly' };
   }
 
-  protected override whyNoLinkFault(fault: LinkFault): string | undefined {
-    return whyNotInNamespaces(fault);
+  protected listSupport(): Support {
+    return { ...childSupport(this.options.system), ...namespaceLinks() };
   }
 
   protected async prepare(): Promise<{

@@ -4,18 +4,30 @@
  * server where the wires are tapped. So each node has to take a list of its peers' addresses that is its own.
  */
 
+import type { System } from '../../system.ts';
 import { requireWorld } from '../platform.ts';
-import { ChildWorld } from '../real/child-world.ts';
+import type { Support } from '../primitives.ts';
+import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
 import { Watchdog } from '../real/watchdog.ts';
-import type { LinkFault } from '../world.ts';
 import { findFreePorts } from './free-ports.ts';
 import { type PeerAddress, PeerLinks } from './peer-links.ts';
 
 const LOOPBACK = '127.0.0.1';
 const NO_PROXIES =
   'nodes that share the loopback address dial each other directly; faults of their links need a `linkProbe`, or network namespaces';
+
+export function processSupport(system: System): Support {
+  const gap = system.linkProbe === undefined ? NO_PROXIES : undefined;
+  return {
+    ...childSupport(system),
+    cut: { gap },
+    delay: { gap },
+    'lose-packets': 'proxies on loopback pass on bytes, so they cannot lose single packets',
+    'cut-clients': {},
+  };
+}
 
 /** Runs each node as a process on loopback, with a proxy in each link between nodes. */
 export class ProcessWorld extends ChildWorld {
@@ -25,14 +37,11 @@ export class ProcessWorld extends ChildWorld {
 
   constructor(options: RealWorldOptions) {
     requireWorld('process');
-    const { linkProbe } = options.system;
-    super(options, linkProbe !== undefined, linkProbe === undefined ? { cut: NO_PROXIES } : {});
+    super(options, options.system.linkProbe !== undefined);
   }
 
-  protected override whyNoLinkFault(fault: LinkFault): string | undefined {
-    if (fault === 'loss')
-      return 'proxies on loopback pass on bytes, so they cannot lose single packets';
-    return fault === 'delay' ? this.missing.get('cut') : undefined;
+  protected listSupport(): Support {
+    return processSupport(this.options.system);
   }
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {

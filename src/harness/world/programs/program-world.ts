@@ -2,7 +2,9 @@
 import { messageOf } from '../../../base/thrown.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { NodeAddress, NodeProgram, System } from '../../system.ts';
+import { ListingWorld } from '../listing-world.ts';
 import { NodeStarts } from '../node-starts.ts';
+import type { Done, Primitives, Steps } from '../primitives.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { TimedOutput } from '../timed-output.ts';
 import { UsedServices } from '../used-services.ts';
@@ -23,8 +25,6 @@ import { Site, type SiteOptions } from './site.ts';
 import { ask, TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
-type Done = (error?: string) => void;
-
 export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audit' | 'watch'> {
   readonly plan: Plan;
   readonly system: System;
@@ -34,18 +34,11 @@ export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audi
 
 const PROBE_MS = 500;
 const LAST_LINES = 200;
-const ONLY_POWER = 'the disk of a simulated program can only lose its power';
 
 export const hostnameOf = (node: number): string => (node === CLIENTS ? 'test' : `n${node}`);
 
-export class ProgramWorld implements DrivenWorld {
+export class ProgramWorld extends ListingWorld implements DrivenWorld {
   readonly name = 'simulation';
-  readonly missing: ReadonlyMap<Injection['action'], string> = new Map([
-    ['slow-disk', ONLY_POWER],
-    ['fail-disk', ONLY_POWER],
-    ['damage', ONLY_POWER],
-    ['leave', 'the system keeps its members'],
-  ]);
   readonly output = new TimedOutput();
   readonly used = new UsedServices();
   readonly #options: ProgramWorldOptions;
@@ -59,6 +52,7 @@ export class ProgramWorld implements DrivenWorld {
   #afterStop: (() => void) | undefined;
 
   constructor(options: ProgramWorldOptions) {
+    super();
     const { plan, system, aliases, audit, watch } = options;
     const { ports } = system;
     this.#options = options;
@@ -119,50 +113,73 @@ export class ProgramWorld implements DrivenWorld {
     return this.#test.openClient(spec);
   }
 
-  inject(injection: Injection, done: Done): void {
-    const { hash, network } = this.#site;
-    const soon: Done = (error) => this.schedule(0, () => done(error));
-    hash.value(injection);
-    if ('from' in injection) {
-      const ends = [
-        this.#computer(injection.from).machine.name,
-        this.#computer(injection.to).machine.name,
-      ] as const;
-      if (injection.action === 'delay') network.delay(...ends, injection.delayMs * 1000);
-      else network[injection.action](...ends);
-      soon();
-    } else if ('client' in injection) soon('the clients of a test file have no faults');
-    else this.#strike(injection, soon);
+  override inject(injection: Injection, done: Done): void {
+    this.#site.hash.value(injection);
+    super.inject(injection, (error) => this.schedule(0, () => done(error)));
   }
 
-  #strike(injection: Extract<Injection, { node: number }>, done: Done): void {
-    const { node, action } = injection;
-    const computer = this.#computer(node);
-    if (action === 'power-loss') computer.losePower(done);
-    else if (action === 'start') done(this.#startNode(node, injection.variant));
-    else if (action === 'set-clock') {
-      computer.setClock(injection.offsetMs, injection.ratePerMille);
+  protected listPrimitives(): Primitives {
+    const { network } = this.#site;
+    const nameOf = (node: number): string => this.#computer(node).machine.name;
+    const switchLink = (
+      { action, from, to }: Extract<Injection, { action: 'cut' | 'join' }>,
+      done: Done,
+    ): void => {
+      network[action](nameOf(from), nameOf(to));
       done();
-    } else if (computer.guest === undefined) done(`server ${node} does not run`);
-    else if (action === 'pause' || action === 'resume') {
-      computer.guest.setPaused(action === 'pause');
-      done();
-    } else if (action !== 'kill') done(this.missing.get(action) ?? `${action} is not simulated`);
-    else if (injection.graceMs === undefined) computer.kill(done);
-    else computer.stop(injection.graceMs, done);
+    };
+    const signal = ({ action, node }: { action: string; node: number }, done: Done): void => {
+      const { guest } = this.#computer(node);
+      guest?.setPaused(action === 'pause');
+      done(guest === undefined ? `server ${node} does not run` : undefined);
+    };
+    const ofProcess: Pick<Steps<'kill'>, 'undo' | 'probe'> = {
+      undo: ({ node, variant }, done) => done(this.#startNode(node, variant)),
+      probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
+    };
+    return {
+      cut: {
+        apply: switchLink,
+        undo: switchLink,
+        probe: (link, done) => this.#probeLink(link, done),
+      },
+      delay: {
+        apply: ({ from, to, delayMs }, done) => {
+          network.delay(nameOf(from), nameOf(to), delayMs * 1000);
+          done();
+        },
+        probe: (link, done) => this.#probeLink(link, done),
+      },
+      kill: {
+        ...ofProcess,
+        apply: ({ node, graceMs }, done) => {
+          const computer = this.#computer(node);
+          if (computer.guest === undefined) done(`server ${node} does not run`);
+          else if (graceMs === undefined) computer.kill(done);
+          else computer.stop(graceMs, done);
+        },
+      },
+      'power-loss': {
+        ...ofProcess,
+        apply: ({ node }, done) => this.#computer(node).losePower(done),
+      },
+      pause: { apply: signal, undo: signal, probe: ofProcess.probe },
+      'set-clock': {
+        apply: ({ node, offsetMs, ratePerMille }, done) => {
+          this.#computer(node).setClock(offsetMs, ratePerMille);
+          done();
+        },
+        probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
+      },
+    };
   }
 
-  probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    if ('from' in probe) this.#probeLink(probe, done);
-    else if (probe.probe === 'mode') this.#test.askMode(probe.node, done);
-    else if (probe.node !== undefined && (probe.probe === 'process' || probe.probe === 'clock')) {
-      this.#probeProgram(probe.probe, probe.node, done);
-    } else
-      this.#site.fail(`simulated programs have no probe "${probe.probe}"`, 'Use --world process.');
+  protected probeMode(node: number, done: (result: ProbeResult) => void): void {
+    this.#test.askMode(node, done);
   }
 
   #probeLink(
-    { probe, from, to }: Extract<Probe, { from: number }>,
+    { probe, from, to }: Extract<Probe, { probe: 'link' | 'delay' }>,
     done: (result: ProbeResult) => void,
   ): void {
     const { network, queue } = this.#site;

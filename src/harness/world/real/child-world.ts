@@ -1,16 +1,29 @@
 /** What the worlds have in common whose nodes are child processes of the harness. */
 import { join } from 'node:path';
 import { HarnessError } from '../../harness-error.ts';
-import type { NodeAddress } from '../../system.ts';
+import type { NodeAddress, System } from '../../system.ts';
+import { whyNoMount } from '../fuse/mount.ts';
 import { NodeStarts } from '../node-starts.ts';
+import type { Support } from '../primitives.ts';
 import { UsedServices } from '../used-services.ts';
-import type { Injection } from '../world.ts';
 import { faketimeLibrary } from './clock-fault.ts';
-import { missingDiskActions } from './real-disks.ts';
-import { RealWorld, type RealWorldOptions } from './real-world.ts';
+import { diskSupport } from './real-disks.ts';
+import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
 
-const NO_FAKETIME = 'libfaketime is not installed';
+const NO_FAKETIME = 'libfaketime is not installed (apt-get install faketime)';
+
+/** The primitives of child processes, whatever their network is. */
+export function childSupport(system: System): Support {
+  const canFake = system.runsOnNode === true || faketimeLibrary !== undefined;
+  return {
+    kill: {},
+    pause: {},
+    'set-clock': { gap: system.clockMissing ?? (canFake ? undefined : NO_FAKETIME) },
+    ...diskSupport(whyNoMount()),
+    ...clientSupport(system),
+  };
+}
 
 /** How the world runs one node. */
 export interface Placement
@@ -20,7 +33,6 @@ export interface Placement
 }
 
 export abstract class ChildWorld extends RealWorld {
-  readonly missing: ReadonlyMap<Injection['action'], string>;
   readonly used = new UsedServices();
   protected readonly options: RealWorldOptions;
   readonly #servers: ServerProcess[] = [];
@@ -28,23 +40,9 @@ export abstract class ChildWorld extends RealWorld {
     for (const server of this.#servers) server.kill(() => {});
   };
 
-  /** `missing`: further faults that the world cannot inject, with the reason. */
-  constructor(
-    options: RealWorldOptions,
-    isTappedWhole: boolean,
-    missing: Partial<Record<Injection['action'], string>> = {},
-  ) {
+  constructor(options: RealWorldOptions, isTappedWhole: boolean) {
     super(options, isTappedWhole);
     this.options = options;
-    const { clockMissing, runsOnNode = false } = options.system;
-    const canFake = runsOnNode || faketimeLibrary !== undefined;
-    const noClock = clockMissing ?? (canFake ? undefined : NO_FAKETIME);
-    const reasons = {
-      ...Object.fromEntries(missingDiskActions()),
-      ...(noClock === undefined ? {} : { 'set-clock': noClock }),
-      ...missing,
-    };
-    this.missing = new Map(Object.entries(reasons) as [Injection['action'], string][]);
     process.on('exit', this.#killAll);
   }
 

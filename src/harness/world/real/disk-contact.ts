@@ -7,6 +7,8 @@ const calls: Readonly<Record<DiskFailure, string>> = {
   write: 'write',
   flush: 'flush',
 };
+const PREALLOCATED =
+  'A program that preallocates its files meets a full disk only when they are used up. ';
 const ADVICE = 'Keep the state in that folder, or aim the fault at a node that has state';
 
 export class DiskContact {
@@ -49,7 +51,7 @@ export class DiskContact {
   awaitCall(action: 'fail-disk' | 'slow-disk', call: DiskFailure): void {
     this.unmet.set(
       action,
-      `${this.#server} did not ${calls[call]} a file below data/ during the fault. If it does so seldom, hold the fault longer; if never, choose another fault or node`,
+      `${this.#server} did not ${calls[call]} a file below data/ during the fault. ${call === 'full' ? PREALLOCATED : ''}If it does so seldom, raise --fault-length; if never, name only the other faults in --nemesis`,
     );
   }
 

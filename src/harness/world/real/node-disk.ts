@@ -7,7 +7,8 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { Harm } from '../disk/drive.ts';
 import { isVisible } from '../fuse/disk-probes.ts';
 import type { MountedDisk } from '../fuse/mounted-disk.ts';
-import type { DiskEvent, DiskInjection, Injection } from '../world.ts';
+import type { DiskInjection } from '../primitives.ts';
+import type { DiskEvent, Injection } from '../world.ts';
 import { DiskContact } from './disk-contact.ts';
 import type { Done } from './real-server.ts';
 

@@ -3,23 +3,17 @@ import { prngStream } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { tryAppend } from '../fuse/disk-probes.ts';
-import { whyNoMount } from '../fuse/mount.ts';
 import { MountedDisk } from '../fuse/mounted-disk.ts';
+import type { Support } from '../primitives.ts';
 import type { DiskEvent, DiskWitness, Injection, ProbeResult } from '../world.ts';
 import { type DiskUser, type MachineInjection, NodeDisk } from './node-disk.ts';
 
-export const diskActions: readonly Injection['action'][] = [
-  'power-loss',
-  'slow-disk',
-  'fail-disk',
-  'damage',
-];
-
-/** The entries of `World.missing` on a host that cannot mount disks. */
-export function missingDiskActions(): (readonly [Injection['action'], string])[] {
-  const why = whyNoMount();
-  return why === undefined ? [] : diskActions.map((action) => [action, why]);
+/** The primitives that need a mounted disk. `gap`: why this host cannot mount one. */
+export function diskSupport(gap: string | undefined): Support {
+  return { 'power-loss': { gap }, 'slow-disk': { gap }, 'fail-disk': { gap }, damage: { gap } };
 }
+
+export type DiskProbe = 'disk' | 'disk-failure' | 'damage';
 
 interface DiskSettings {
   readonly seed: string;
@@ -95,7 +89,7 @@ export class RealDisks implements DiskWitness {
     this.#listeners.push(listener);
   }
 
-  async probe(probe: 'disk' | 'disk-failure' | 'damage', node: number): Promise<ProbeResult> {
+  async probe(probe: DiskProbe, node: number): Promise<ProbeResult> {
     const disk = this.of(node);
     if (probe === 'damage') return { probe, state: disk?.showsDamage ? 'damaged' : 'intact' };
     const trial = disk && (await tryAppend(disk.mounted.directory));

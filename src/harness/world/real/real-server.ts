@@ -1,5 +1,6 @@
 /** One node of a real world: a child process or a container. */
 import type { Host } from '../../../program/program.ts';
+import type { Done } from '../primitives.ts';
 import type { Mode, ProbeResult } from '../world.ts';
 import type { ClockSetting } from './clock-fault.ts';
 import type { KernelClocks } from './probes.ts';
@@ -41,6 +42,6 @@ export interface RealHost extends Host {
 /** Java, and a program without a handler, end with this code after SIGTERM. */
 export const TERMINATED_EXIT_CODE = 143;
 
-export type Done = (error?: string) => void;
+export type { Done };
 
 export type ProcessState = Extract<ProbeResult, { probe: 'process' }>['state'];

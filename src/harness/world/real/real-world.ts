@@ -15,13 +15,22 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { unreachable } from '../../../base/assert.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import type { NodeAddress, System } from '../../system.ts';
 import { ClientFaults } from '../client-faults.ts';
+import { ListingWorld, unanswered } from '../listing-world.ts';
+import {
+  gapIn,
+  type Primitive,
+  type Primitives,
+  primitiveNames,
+  type Steps,
+  type Support,
+} from '../primitives.ts';
+import { linksOf } from '../released-world.ts';
 import { makeTemporaryFolder } from '../temporary-folder.ts';
 import { TimedOutput } from '../timed-output.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../wire-tap/wire-tap.ts';
@@ -29,9 +38,9 @@ import type {
   ClientSpec,
   DiskWitness,
   Injection,
-  LinkFault,
   Probe,
   ProbeResult,
+  RealLinks,
   ServerExit,
   ServerFiles,
   Service,
@@ -39,7 +48,7 @@ import type {
   WorldClient,
   WorldName,
 } from '../world.ts';
-import { BadLinks, type LinkParts } from './bad-links.ts';
+import type { ClientLinks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
@@ -47,7 +56,7 @@ import { LibraryClient } from './library-client.ts';
 import type { LifeInjection, MachineInjection } from './node-disk.ts';
 import { askText, type ClockReading, compareClocks, type KernelClocks } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
-import { diskActions, RealDisks } from './real-disks.ts';
+import { type DiskProbe, diskSupport, RealDisks } from './real-disks.ts';
 import type { Done, RealHost, RealServer } from './real-server.ts';
 
 export interface RealWorldOptions {
@@ -62,7 +71,10 @@ export interface RealWorldOptions {
 export type LinkState = Extract<ProbeResult, { probe: 'link' }>['state'];
 
 /** The directed links between peers. */
-export interface PeerNetwork extends LinkParts {
+export interface PeerNetwork {
+  readonly delay?: LinkDefect;
+  readonly loss?: LinkDefect;
+  readonly clients?: ClientLinks;
   cut(from: number, to: number, done: Done): void;
   join(from: number, to: number, done: Done): void;
   probe(from: number, to: number, done: (state: LinkState) => void): void;
@@ -83,7 +95,8 @@ interface Peer {
 
 interface Ensemble {
   readonly servers: readonly RealServer[];
-  readonly network: PeerNetwork;
+  /** Absent if the harness does not own the links. */
+  readonly network?: PeerNetwork;
 }
 
 const UNHANDLED = ['uncaughtException', 'unhandledRejection'] as const;
@@ -94,10 +107,17 @@ export const ASK_MS = 2000;
 const READY_MS = 30_000;
 const CLOCK_PROBE_TICKS = 4;
 
-export abstract class RealWorld implements World {
+/** The primitives of clients in the harness's process. A client library keeps its own clock and timers. */
+export function clientSupport({ library }: Pick<System, 'library'>): Support {
+  const gap =
+    library && 'the harness cannot stop the clients of this system, or change their clocks';
+  return { 'client-pause': { gap }, 'client-clock': { gap } };
+}
+
+export abstract class RealWorld extends ListingWorld implements World {
   abstract readonly name: WorldName;
-  abstract readonly missing: ReadonlyMap<Injection['action'], string>;
-  readonly links: BadLinks = new BadLinks((fault) => this.whyNoLinkFault(fault));
+  /** @deprecated Use `inject` and `probe`. */
+  readonly links: RealLinks = linksOf(this);
   readonly output = new TimedOutput();
   protected readonly directory: string;
   /** Undefined if the system has no decoder. */
@@ -141,6 +161,7 @@ export abstract class RealWorld implements World {
 
   /** `isTappedWhole`: bytes between nodes pass through proxies of this world too, not only those of clients. */
   constructor(options: RealWorldOptions, isTappedWhole = false) {
+    super();
     this.#options = options;
     const { ports, decodeWire } = options.system;
     const links = Object.keys(ports).slice(0, isTappedWhole ? undefined : 1);
@@ -156,25 +177,15 @@ export abstract class RealWorld implements World {
   protected abstract prepare(): Promise<Ensemble>;
   /** Releases the resources of `prepare`, after all servers have ended. Called once, also after a failure. */
   protected abstract release(): Promise<void>;
+  /** The primitives that this kind of world supports. This class has their steps. */
+  protected abstract listSupport(): Support;
 
-  /** Undefined if the world can inject it on this host. */
-  protected whyNoLinkFault(_fault: LinkFault): string | undefined {
-    return 'the harness does not own the network of these nodes';
-  }
-
-  async #prepareLinks(ensemble: Ensemble): Promise<Ensemble> {
-    const { delay, loss, clients } = ensemble.network;
-    if (clients === undefined && this.#options.cluster.cutsClients === 1) {
+  async #prepareGates(ensemble: Ensemble): Promise<Ensemble> {
+    if (ensemble.network?.clients === undefined && this.#options.cluster.cutsClients === 1) {
       this.#gates = new ClientGates();
       await this.#gates.open(ensemble.servers, this.nodes);
     }
-    this.links.parts = { delay, loss, clients: clients ?? this.#gates };
     return ensemble;
-  }
-
-  /** A client library keeps its own clock and timers. */
-  get hasClientFaults(): boolean {
-    return this.#options.system.library === undefined;
   }
 
   nowNs(): number {
@@ -205,8 +216,12 @@ export abstract class RealWorld implements World {
   }
 
   expect(actions: readonly Injection['action'][]): void {
-    this.#needsDisks = actions.some(
-      (action) => diskActions.includes(action) && !this.missing.has(action),
+    const { primitives } = this;
+    this.#needsDisks = primitiveNames.some(
+      (name) =>
+        name in diskSupport(undefined) &&
+        actions.some((action) => action === name) &&
+        gapIn(primitives, name) === undefined,
     );
   }
 
@@ -225,7 +240,7 @@ export abstract class RealWorld implements World {
 
   start(done: Done): void {
     this.#preparing = this.prepare()
-      .then((ensemble) => this.#prepareLinks(ensemble))
+      .then((ensemble) => this.#prepareGates(ensemble))
       .then((ensemble) => this.#prepareDisks(ensemble));
     this.#preparing.then(
       ({ servers, network }) => {
@@ -315,77 +330,108 @@ export abstract class RealWorld implements World {
     );
   }
 
-  inject(injection: Injection, done: Done): void {
-    const finish = (error?: string): void => {
-      setImmediate(() => done(error));
-    };
-    if (
-      injection.action === 'disconnect' ||
-      injection.action === 'connect' ||
-      injection.action === 'leave' ||
-      injection.action === 'rejoin'
-    ) {
-      finish(`the action ${injection.action} exists only in simulation`);
-      return;
-    }
-    if (injection.action === 'delay') {
-      this.links.setDelay(injection.from, injection.to, injection.delayMs, finish);
-      return;
-    }
-    if ('client' in injection) {
-      this.#clientFaults.inject(injection);
-      finish();
-      return;
-    }
-    const why = this.missing.get(injection.action);
-    const network = this.#network;
-    if (why !== undefined) finish(`${injection.action} cannot be injected here: ${why}`);
-    else if (network === undefined) finish('the world has not been started');
-    else if (injection.action === 'cut' || injection.action === 'join') {
-      network[injection.action](injection.from, injection.to, finish);
-    } else this.#injectIntoServer(injection, this.#peer(injection.node), finish);
+  override inject(injection: Injection, done: Done): void {
+    const finish: Done = (error) => setImmediate(() => done(error));
+    if (this.#peers.size === 0 && !('client' in injection))
+      finish('the world has not been started');
+    else super.inject(injection, finish);
   }
 
-  probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    const finish = (result: ProbeResult): void => {
-      setImmediate(() => done(result));
-    };
-    if (probe.probe === 'network') {
-      throw new Error(`the probe ${probe.probe} exists only in simulation`);
-    }
-    if ('client' in probe) {
-      this.#clientFaults.probe(probe, () => Date.now(), finish);
-      return;
-    }
-    switch (probe.probe) {
-      case 'link': {
-        const asked = (state: LinkState): void => finish({ probe: 'link', state });
-        if (this.#network === undefined) asked('blocked');
-        else this.#network.probe(probe.from, probe.to, asked);
-        return;
-      }
-      case 'delay':
-        this.links.measureDelay(probe.from, probe.to, (delayMs) =>
-          finish({ probe: 'delay', delayMs }),
-        );
-        return;
-      case 'disk':
-      case 'disk-failure':
-      case 'damage':
-        void this.#disks.probe(probe.probe, probe.node).then(finish);
-        return;
-      case 'process':
-        this.#peer(probe.node).server.probeProcess((state) => finish({ probe: 'process', state }));
-        return;
-      case 'clock':
-        this.#probeClock(this.#peer(probe.node), done);
-        return;
-      case 'mode':
-        this.#probeMode(probe.node, finish);
-    }
+  override probe(probe: Probe, done: (result: ProbeResult) => void): void {
+    super.probe(probe, (result) => setImmediate(() => done(result)));
   }
 
-  #probeMode(sid: number, finish: (result: ProbeResult) => void): void {
+  protected listPrimitives(): Primitives {
+    const steps = {
+      ...this.#linkSteps(),
+      ...this.#serverSteps(),
+      ...this.#clientFaults.steps(() => Date.now()),
+    };
+    const listed = Object.entries(this.listSupport()).map(([name, support]) => [
+      name,
+      typeof support === 'string'
+        ? support
+        : { ...(steps[name as Primitive] as object), ...support },
+    ]);
+    return Object.fromEntries(listed);
+  }
+
+  #linkSteps(): { [Name in 'cut' | 'delay' | 'lose-packets' | 'cut-clients']: Steps<Name> } {
+    const network = (): Required<PeerNetwork> => this.#network as Required<PeerNetwork>;
+    const clients = (): ClientLinks => {
+      const links = this.#network?.clients ?? this.#gates;
+      if (links === undefined) throw new Error('the plan needs "cutsClients": 1 in its cluster');
+      return links;
+    };
+    return {
+      cut: {
+        apply: ({ from, to }, done) => network().cut(from, to, done),
+        undo: ({ from, to }, done) => network().join(from, to, done),
+        probe: observing(async ({ probe, from, to }) => ({
+          probe,
+          state: await new Promise<LinkState>((seen) => network().probe(from, to, seen)),
+        })),
+      },
+      delay: {
+        apply: acting(({ from, to, delayMs }) => network().delay.set(from, to, delayMs)),
+        // The faster of two probes counts, so that a busy host does not look like a slow link.
+        probe: observing(async ({ probe, from, to }) => {
+          const measure = (): Promise<number> => network().delay.measure(from, to);
+          return { probe, delayMs: Math.ceil(Math.min(await measure(), await measure())) };
+        }),
+      },
+      'lose-packets': {
+        apply: acting(({ from, to, percent }) => network().loss.set(from, to, percent)),
+        probe: observing(async ({ probe, from, to }) => ({
+          probe,
+          percent: await network().loss.measure(from, to),
+        })),
+      },
+      'cut-clients': {
+        apply: acting(({ node }) => clients().setCut(node, true)),
+        undo: acting(({ node }) => clients().setCut(node, false)),
+        probe: observing(async ({ probe, node }) => ({
+          probe,
+          state: (await clients().isCut(node)) ? 'blocked' : 'open',
+        })),
+      },
+    };
+  }
+
+  #serverSteps(): Primitives {
+    const onDisk = acting((injection: MachineInjection) => this.#disks.inject(injection));
+    // A mounted disk has to know when its node is down.
+    const life = (injection: LifeInjection, done: Done): void =>
+      this.#needsDisks ? onDisk(injection, done) : this.#changeLife(injection, done);
+    const askProcess: Steps<'kill'>['probe'] = ({ probe, node }, done) =>
+      this.#peer(node).server.probeProcess((state) => done({ probe, state }));
+    const askDisk = observing(({ probe, node }: Extract<Probe, { probe: DiskProbe }>) =>
+      this.#disks.probe(probe, node),
+    );
+    return {
+      kill: { apply: life, undo: life, probe: askProcess },
+      pause: {
+        apply: ({ node }, done) => this.#peer(node).server.pause(done),
+        undo: ({ node }, done) => this.#peer(node).server.resume(done),
+        probe: askProcess,
+      },
+      'set-clock': {
+        apply: ({ node, offsetMs, ratePerMille = 1000 }, done) => {
+          const { server, firstReading } = this.#peer(node);
+          const ageMs = monotonicMs() - (firstReading?.event.now ?? monotonicMs());
+          server.setClock({ offsetMs, ratePerMille, ageMs });
+          done();
+        },
+        probe: ({ node }, done) => this.#probeClock(this.#peer(node), done),
+      },
+      'power-loss': { apply: onDisk, undo: life, probe: askProcess },
+      'slow-disk': { apply: onDisk, probe: askDisk },
+      'fail-disk': { apply: onDisk, undo: onDisk, probe: askDisk },
+      damage: { apply: onDisk, undo: onDisk, probe: askDisk },
+    };
+  }
+
+  protected probeMode(sid: number, finish: (result: ProbeResult) => void): void {
     const { questions } = this.#options.system;
     if (typeof questions !== 'function') {
       this.#peer(sid).server.probeMode((mode) => finish({ probe: 'mode', mode }));
@@ -542,53 +588,6 @@ export abstract class RealWorld implements World {
     };
   }
 
-  #injectIntoServer(
-    injection: Exclude<
-      Injection,
-      { action: 'cut' | 'join' | 'delay' | 'leave' | 'rejoin' } | { client: number }
-    >,
-    peer: Peer,
-    done: Done,
-  ): void {
-    const { server } = peer;
-    switch (injection.action) {
-      case 'kill':
-      case 'start':
-        if (this.#needsDisks) this.#injectIntoMachine(injection, done);
-        else this.#changeLife(injection, done);
-        break;
-      case 'pause':
-        server.pause(done);
-        break;
-      case 'resume':
-        server.resume(done);
-        break;
-      case 'set-clock': {
-        const { offsetMs, ratePerMille = 1000 } = injection;
-        const ageMs = monotonicMs() - (peer.firstReading?.event.now ?? monotonicMs());
-        server.setClock({ offsetMs, ratePerMille, ageMs });
-        done();
-        break;
-      }
-      case 'fail-disk':
-      case 'damage':
-      case 'mend-disk':
-      case 'power-loss':
-      case 'slow-disk':
-        this.#injectIntoMachine(injection, done);
-        break;
-      default:
-        unreachable(injection);
-    }
-  }
-
-  #injectIntoMachine(injection: MachineInjection, done: Done): void {
-    this.#disks.inject(injection).then(
-      () => done(),
-      (error: unknown) => done(messageOf(error)),
-    );
-  }
-
   #changeLife(injection: LifeInjection, done: Done): void {
     const { server, tail } = this.#peer(injection.node);
     if (injection.action === 'kill') {
@@ -668,6 +667,25 @@ export abstract class RealWorld implements World {
     if (peer === undefined) throw new Error(`there is no server ${sid}`);
     return peer;
   }
+}
+
+/** Turns an async function into a step that calls back with its error. */
+function acting<Asked>(
+  act: (injection: Asked) => Promise<void>,
+): (injection: Asked, done: Done) => void {
+  const attempt = async (injection: Asked): Promise<void> => await act(injection);
+  return (injection, done) =>
+    void attempt(injection).then(
+      () => done(),
+      (error: unknown) => done(messageOf(error)),
+    );
+}
+
+/** Turns an async function into a probe. If it fails, no expectation accepts the result. */
+function observing<Asked extends Exclude<Probe, { probe: 'mode' }>>(
+  observe: (probe: Asked) => Promise<ProbeResult>,
+): (probe: Asked, done: (result: ProbeResult) => void) => void {
+  return (probe, done) => void observe(probe).then(done, () => done(unanswered(probe.probe)));
 }
 
 /** Of a clock that reports no monotonic time. */

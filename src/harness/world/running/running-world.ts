@@ -5,17 +5,17 @@
 import { join } from 'node:path';
 import { HarnessError } from '../../harness-error.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
-import type { NodeAddress } from '../../system.ts';
+import type { NodeAddress, System } from '../../system.ts';
 import { requireWorld } from '../platform.ts';
+import { primitiveNames, type Support } from '../primitives.ts';
 import { askText, probeMode } from '../real/probes.ts';
 import {
   ASK_MS,
+  clientSupport,
   inTime,
-  type PeerNetwork,
   RealWorld,
   type RealWorldOptions,
 } from '../real/real-world.ts';
-import type { Injection } from '../world.ts';
 import { RunningNode } from './running-node.ts';
 
 export interface RunningWorldOptions extends RealWorldOptions {
@@ -24,22 +24,25 @@ export interface RunningWorldOptions extends RealWorldOptions {
   readonly claim?: () => Promise<() => Promise<void>>;
 }
 
-const UNSEEN = 'the harness sees a running cluster only from outside';
+const UNSEEN =
+  'the harness sees a running cluster only from outside; without --connect it starts nodes that it controls';
 
-/** What cannot be injected into a running cluster, whatever commands are given. */
-export const missingWhenRunning: ReadonlyMap<Injection['action'], string> = new Map([
-  ['cut', UNSEEN],
-  ['set-clock', UNSEEN],
-  ['power-loss', UNSEEN],
-  ['slow-disk', UNSEEN],
-  ['fail-disk', UNSEEN],
-  ['damage', UNSEEN],
-]);
+export function runningSupport(
+  { kill, pause }: RunningCluster['commands'],
+  system: System,
+): Support {
+  return {
+    ...Object.fromEntries(primitiveNames.map((name) => [name, UNSEEN])),
+    kill: { gap: kill === undefined ? 'there is no --kill command' : undefined },
+    pause: { gap: pause === undefined ? 'there is no --pause command' : undefined },
+    ...clientSupport(system),
+  };
+}
+
 const ANSWER_TRIES = 3;
 
 export class RunningWorld extends RealWorld {
   readonly name = 'running';
-  readonly missing: ReadonlyMap<Injection['action'], string>;
   readonly #options: RunningWorldOptions;
   #clear: (() => Promise<void>) | undefined;
   #servers: readonly RunningNode[] = [];
@@ -52,25 +55,20 @@ export class RunningWorld extends RealWorld {
     requireWorld('running', options.running);
     super(checked);
     this.#options = options;
-    const { kill, pause } = options.running.commands;
-    this.missing = new Map<Injection['action'], string>([
-      ...missingWhenRunning,
-      ...(kill === undefined ? [['kill', 'there is no --kill command'] as const] : []),
-      ...(pause === undefined ? [['pause', 'there is no --pause command'] as const] : []),
-    ]);
   }
 
-  protected async prepare(): Promise<{
-    servers: readonly RunningNode[];
-    network: PeerNetwork;
-  }> {
+  protected listSupport(): Support {
+    return runningSupport(this.#options.running.commands, this.#options.system);
+  }
+
+  protected async prepare(): Promise<{ servers: readonly RunningNode[] }> {
     const { running, claim } = this.#options;
     this.nodes = running.nodes.map((address, index) => this.#addressOf(address, index + 1));
     await Promise.all(this.nodes.map((node) => this.#mustAnswer(node)));
     this.#clear = await claim?.();
     this.#servers = this.nodes.map((node) => this.#nodeAt(node));
     process.on('exit', this.#abandonAll);
-    return { servers: this.#servers, network: withoutLinks };
+    return { servers: this.#servers };
   }
 
   protected async release(): Promise<void> {
@@ -128,12 +126,6 @@ export class RunningWorld extends RealWorld {
 function portOf({ ports }: NodeAddress): number {
   return Object.values(ports)[0] as number;
 }
-
-const withoutLinks: PeerNetwork = {
-  cut: (_from, _to, done) => done(UNSEEN),
-  join: (_from, _to, done) => done(UNSEEN),
-  probe: (_from, _to, done) => done('unknown'),
-};
 
 /** Quotes would not protect a host: a command may have `{node}` inside its own quotes, or pass it to another shell. */
 function withPlainHosts(options: RunningWorldOptions): RunningWorldOptions {

@@ -1,7 +1,7 @@
 /** Carries out the failures and the damage of one simulated disk, and starts its node again if they have stopped it. */
 import type { DamageRules } from '../../system.ts';
 import { chooseDamage, describeDamage } from '../disk/damage.ts';
-import type { DamageKind, DiskInjection, ServerFiles } from '../world.ts';
+import type { DamageKind, Injection, ServerFiles } from '../world.ts';
 import type { SimulatedDisk } from './disk.ts';
 import type { EventQueue } from './event-queue.ts';
 
@@ -48,22 +48,20 @@ export class DiskTrouble {
     });
   }
 
-  inject(injection: DiskInjection, done: () => void): void {
+  damage({ damage, seed, file }: Extract<Injection, { action: 'damage' }>, done: () => void): void {
     const node = this.#node;
-    if (injection.action === 'fail-disk') {
-      node.disk.failure = injection.failure;
+    const wasRunning = node.isRunning();
+    node.kill(() => {
+      this.#damage(damage, seed, file);
+      if (wasRunning) node.start();
       done();
-    } else if (injection.action === 'damage') {
-      const wasRunning = node.isRunning();
-      node.kill(() => {
-        this.#damage(injection.damage, injection.seed, injection.file);
-        if (wasRunning) node.start();
-        done();
-      });
-    } else {
-      node.disk.failure = undefined;
-      this.#mend(node.queue.nowUs + REPAIR_LIMIT_US, done);
-    }
+    });
+  }
+
+  /** Ends a failure and a damage. */
+  heal(done: () => void): void {
+    this.#node.disk.failure = undefined;
+    this.#mend(this.#node.queue.nowUs + REPAIR_LIMIT_US, done);
   }
 
   /** The process has ended by itself. Returns true if the disk gave it a reason. `wasRefused`: one of its operations has failed. */

@@ -11,8 +11,10 @@ import type { Plan } from '../../plan/plan.ts';
 import type { MakeServer, NodeAddress, System, TextQuestions } from '../../system.ts';
 import { ClientFaults } from '../client-faults.ts';
 import type { CrashPoint } from '../crash-point.ts';
+import { ListingWorld } from '../listing-world.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { Operator } from '../operator.ts';
+import type { Done, Primitives, Steps } from '../primitives.ts';
 import {
   type ConnectionTap,
   type WireEvent,
@@ -24,7 +26,6 @@ import type {
   DrivenWorld,
   DurableFiles,
   Injection,
-  Probe,
   ProbeResult,
   ServerExit,
   ServerFiles,
@@ -79,6 +80,8 @@ interface Node {
   lastEvent: SeenEvent | undefined;
 }
 
+type Members = NonNullable<System['members']>;
+
 interface Loss {
   isOver: boolean;
 }
@@ -106,11 +109,9 @@ const NETWORK_PACKET_EVERY_US = 10_000;
 /** 2026-01-01T00:00:00Z: wall clocks of simulated machines begin here. */
 export const EPOCH_MS = 1_767_225_600_000;
 
-export class SimulationWorld implements DrivenWorld {
+export class SimulationWorld extends ListingWorld implements DrivenWorld {
   readonly isResumable = true;
   readonly name = 'simulation';
-  readonly missing: ReadonlyMap<Injection['action'], string>;
-  readonly hasClientFaults = true;
   readonly #plan: Plan;
   readonly #system: System;
   readonly #makeServer: MakeServer;
@@ -140,6 +141,7 @@ export class SimulationWorld implements DrivenWorld {
   #eventCount = 0;
 
   constructor(options: SimulationOptions) {
+    super();
     const { plan, system, maxEvents = MAX_EVENTS } = options;
     const makeServer = options.makeServer ?? system.makeServer;
     const { questions } = system;
@@ -154,11 +156,6 @@ export class SimulationWorld implements DrivenWorld {
         'choose another world, or give the system `configure` and `makeServer`: a pure core',
       );
     }
-    const { clockMissing } = system;
-    const missing: Array<[Injection['action'], string]> = [];
-    if (clockMissing !== undefined) missing.push(['set-clock', clockMissing]);
-    if (system.members === undefined) missing.push(['leave', `${system.name} keeps its members`]);
-    this.missing = new Map(missing);
     this.#plan = plan;
     this.#system = system;
     this.#questions = questions;
@@ -244,7 +241,7 @@ export class SimulationWorld implements DrivenWorld {
   #troubleOf(sid: number, disk: SimulatedDisk): DiskTrouble {
     const rules = this.#system.damageRules;
     if (rules !== undefined) disk.replaceFiles(DATA_DIR, rules.firstFiles(this.#plan.cluster));
-    const trouble = new DiskTrouble({
+    return new DiskTrouble({
       disk,
       root: DATA_DIR,
       queue: this.#stage.queue,
@@ -258,8 +255,12 @@ export class SimulationWorld implements DrivenWorld {
         ),
       log: (line) => this.#node(sid).log.push(line),
     });
-    if (this.#plan.faults.some(({ kind }) => kind === 'damage-older')) trouble.keepCopies();
-    return trouble;
+  }
+
+  /** Damage may bring back an older copy of the files, so the copies begin before the nodes start. */
+  expect(actions: readonly Injection['action'][]): void {
+    if (!actions.includes('damage')) return;
+    for (const { trouble } of this.#nodes.values()) trouble.keepCopies();
   }
 
   /** Queue entries taken so far. */
@@ -398,157 +399,158 @@ export class SimulationWorld implements DrivenWorld {
     if (machine !== undefined) this.#stage.network.unplug(machine);
   }
 
-  inject(injection: Injection, done: (error?: string) => void): void {
+  override inject(injection: Injection, done: Done): void {
     this.#stage.hash.value(injection);
-    if (injection.action === 'cut' || injection.action === 'join') {
-      this.#stage.network[injection.action](`${injection.from}`, `${injection.to}`);
-      this.#soon(done);
-      return;
-    }
-    if (injection.action === 'delay') {
-      const { from, to, delayMs } = injection;
-      this.#stage.network.delay(`${from}`, `${to}`, delayMs * 1000);
-      this.#soon(done);
-      return;
-    }
-    if ('client' in injection) {
-      if (injection.action === 'disconnect') this.#disconnect(injection);
-      else if (injection.action === 'connect') this.#connect(injection.client);
-      else this.#clientFaults.inject(injection);
-      this.#soon(done);
-      return;
-    }
-    const node = this.#node(injection.node);
-    switch (injection.action) {
-      case 'kill':
-        if (injection.graceMs === undefined) this.#kill(node, false, done);
-        else this.#stopCleanly(node, injection.graceMs, done);
-        return;
-      case 'power-loss':
-        this.#kill(node, true, done);
-        return;
-      case 'leave':
-      case 'rejoin':
-        this.#changeMembers(node, injection.action === 'rejoin', done);
-        return;
-      case 'fail-disk':
-      case 'damage':
-      case 'mend-disk':
-        node.trouble.inject(injection, () => this.#soon(done));
-        return;
-      case 'slow-disk':
-        node.disk.flushDelayUs = injection.delayMs * 1000;
-        this.#soon(done);
-        return;
-      case 'start': {
-        const isRunning = node.life !== undefined;
-        if (!isRunning) this.#startNode(node);
-        this.#soon(done, isRunning ? `server ${node.sid} runs already` : undefined);
-        return;
-      }
-      case 'pause':
-      case 'resume': {
-        const { life } = node;
-        if (injection.action === 'pause') life?.pause();
-        else life?.resume();
-        this.#soon(done, life === undefined ? `server ${node.sid} does not run` : undefined);
-        return;
-      }
-      case 'set-clock': {
-        const { offsetMs, ratePerMille = 1000 } = injection;
-        node.clock.wall = { offsetMs, ratePerMille, sinceUs: this.#stage.queue.nowUs };
-        this.#soon(done);
-      }
-    }
+    super.inject(injection, done);
   }
 
-  probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    if (probe.probe === 'network') {
-      this.#probeNetwork(probe.client, done);
-      return;
-    }
-    if ('client' in probe) {
-      const trueWallMs = (): number => EPOCH_MS + Math.floor(this.#stage.queue.nowUs / 1000);
-      this.#clientFaults.probe(probe, trueWallMs, done);
-      return;
-    }
-    switch (probe.probe) {
-      case 'member':
-        this.#probeMember(probe.node, done);
-        return;
-      case 'link': {
-        const from = this.#node(probe.from).machine;
-        const to = this.#node(probe.to).machine;
-        const timeoutUs =
-          LINK_PROBE_MS * 1000 + rangeUs(this.#plan.knobs.simulation.networkLatencyMs)[1];
-        this.#stage.network.ping(from, to, timeoutUs, (arrived) =>
-          done({ probe: 'link', state: arrived ? 'open' : 'blocked' }),
-        );
-        return;
-      }
-      case 'delay': {
-        const { queue, network } = this.#stage;
-        const sentUs = queue.nowUs;
-        const [from, to] = [this.#node(probe.from).machine, this.#node(probe.to).machine];
-        network.ping(from, to, LINK_PROBE_MS * 1000, (arrived) => {
-          done({ probe: 'delay', delayMs: arrived ? (queue.nowUs - sentUs) / 1000 : Infinity });
-        });
-        return;
-      }
-      case 'disk-failure':
-        this.schedule(0, () =>
-          done({ probe: 'disk-failure', state: this.#node(probe.node).disk.probeFailure() }),
-        );
-        return;
-      case 'damage':
-        this.schedule(0, () =>
-          done({
-            probe: 'damage',
-            state: this.#node(probe.node).trouble.isDamaged ? 'damaged' : 'intact',
-          }),
-        );
-        return;
-      case 'disk': {
-        const flushUs = this.#node(probe.node).disk.drawFlushUs();
-        this.#stage.queue.after(flushUs, () => done({ probe: 'disk', delayMs: flushUs / 1000 }));
-        return;
-      }
-      case 'process':
-        this.#ask(probe.node, this.#questions.alive, (end) => {
-          const state =
-            end.kind === 'answered' ? 'running' : end.kind === 'refused' ? 'dead' : 'paused';
-          // A machine without power is as silent as a paused process, so the probe looks at the machine itself.
-          const isOff = !this.#node(probe.node).machine.isPowered;
-          done({ probe: 'process', state: isOff ? 'dead' : state });
-        });
-        return;
-      case 'mode':
-        this.#ask(probe.node, this.#questions.mode, (end) => {
-          const mode = end.kind === 'answered' ? this.#questions.modeOf(end.text) : 'unreachable';
-          done({ probe: 'mode', mode });
-        });
-        return;
-      case 'clock':
-        this.#probeClock(this.#node(probe.node), done);
-    }
+  protected listPrimitives(): Primitives {
+    const { network, queue } = this.#stage;
+    const { name, clockMissing, members } = this.#system;
+    const atOnce =
+      <Asked>(act: (injection: Asked) => void) =>
+      (injection: Asked, done: Done): void => {
+        act(injection);
+        this.#soon(done);
+      };
+    const ofProcess: Pick<Steps<'kill'>, 'undo' | 'probe'> = {
+      undo: ({ node }, done) => {
+        const isRunning = this.#node(node).life !== undefined;
+        if (!isRunning) this.#startNode(this.#node(node));
+        this.#soon(done, isRunning ? `server ${node} runs already` : undefined);
+      },
+      probe: ({ node }, done) => this.#probeProcess(node, done),
+    };
+    const healDisk: Steps<'damage'>['undo'] = ({ node }, done) =>
+      this.#node(node).trouble.heal(() => this.#soon(done));
+    return {
+      cut: {
+        apply: atOnce(({ from, to }) => network.cut(`${from}`, `${to}`)),
+        undo: atOnce(({ from, to }) => network.join(`${from}`, `${to}`)),
+        probe: (link, done) => {
+          const latencyUs = rangeUs(this.#plan.knobs.simulation.networkLatencyMs)[1];
+          this.#ping(link, latencyUs, (delayMs) =>
+            done({ probe: 'link', state: delayMs === Infinity ? 'blocked' : 'open' }),
+          );
+        },
+      },
+      delay: {
+        apply: atOnce(({ from, to, delayMs }) => network.delay(`${from}`, `${to}`, delayMs * 1000)),
+        probe: (link, done) => this.#ping(link, 0, (delayMs) => done({ probe: 'delay', delayMs })),
+      },
+      kill: {
+        ...ofProcess,
+        apply: ({ node, graceMs }, done) => {
+          if (graceMs === undefined) this.#kill(this.#node(node), false, done);
+          else this.#stopCleanly(this.#node(node), graceMs, done);
+        },
+      },
+      'power-loss': {
+        ...ofProcess,
+        apply: ({ node }, done) => this.#kill(this.#node(node), true, done),
+      },
+      pause: {
+        apply: (injection, done) => this.#signal(injection, done),
+        undo: (injection, done) => this.#signal(injection, done),
+        probe: ofProcess.probe,
+      },
+      'set-clock': {
+        gap: clockMissing,
+        apply: atOnce(({ node, offsetMs, ratePerMille = 1000 }) => {
+          this.#node(node).clock.wall = { offsetMs, ratePerMille, sinceUs: queue.nowUs };
+        }),
+        probe: ({ node }, done) => this.#probeClock(this.#node(node), done),
+      },
+      'slow-disk': {
+        apply: atOnce(({ node, delayMs }) => {
+          this.#node(node).disk.flushDelayUs = delayMs * 1000;
+        }),
+        probe: ({ probe, node }, done) => {
+          const flushUs = this.#node(node).disk.drawFlushUs();
+          queue.after(flushUs, () => done({ probe, delayMs: flushUs / 1000 }));
+        },
+      },
+      'fail-disk': {
+        apply: atOnce(({ node, failure }) => {
+          this.#node(node).disk.failure = failure;
+        }),
+        undo: healDisk,
+        probe: ({ probe, node }, done) =>
+          this.#soon(() => done({ probe, state: this.#node(node).disk.probeFailure() })),
+      },
+      damage: {
+        apply: (damage, done) =>
+          this.#node(damage.node).trouble.damage(damage, () => this.#soon(done)),
+        undo: healDisk,
+        probe: ({ probe, node }, done) =>
+          this.#soon(() =>
+            done({ probe, state: this.#node(node).trouble.isDamaged ? 'damaged' : 'intact' }),
+          ),
+      },
+      leave:
+        members === undefined
+          ? `${name} keeps its members`
+          : {
+              apply: ({ node }, done) => this.#changeMembers(members, node, false, done),
+              undo: ({ node }, done) => this.#changeMembers(members, node, true, done),
+              probe: ({ node }, done) => this.#probeMember(members, node, done),
+            },
+      ...this.#clientFaults.steps(() => EPOCH_MS + Math.floor(queue.nowUs / 1000)),
+      disconnect: {
+        apply: atOnce((injection) => this.#disconnect(injection)),
+        undo: atOnce(({ client }) => this.#connect(client)),
+        probe: ({ client }, done) => this.#probeNetwork(client, done),
+      },
+    };
+  }
+
+  protected probeMode(node: number, done: (result: ProbeResult) => void): void {
+    this.#ask(node, this.#questions.mode, (end) => {
+      const mode = end.kind === 'answered' ? this.#questions.modeOf(end.text) : 'unreachable';
+      done({ probe: 'mode', mode });
+    });
+  }
+
+  #signal({ action, node }: { action: 'pause' | 'resume'; node: number }, done: Done): void {
+    const { life } = this.#node(node);
+    life?.[action]();
+    this.#soon(done, life === undefined ? `server ${node} does not run` : undefined);
+  }
+
+  /** Calls back with the time that a packet took, which is infinite if it was lost. */
+  #ping(
+    { from, to }: { from: number; to: number },
+    moreUs: number,
+    done: (delayMs: number) => void,
+  ): void {
+    const { queue, network } = this.#stage;
+    const sentUs = queue.nowUs;
+    const timeoutUs = LINK_PROBE_MS * 1000 + moreUs;
+    network.ping(this.#node(from).machine, this.#node(to).machine, timeoutUs, (hasArrived) =>
+      done(hasArrived ? (queue.nowUs - sentUs) / 1000 : Infinity),
+    );
+  }
+
+  #probeProcess(node: number, done: (result: ProbeResult) => void): void {
+    this.#ask(node, this.#questions.alive, (end) => {
+      const state =
+        end.kind === 'answered' ? 'running' : end.kind === 'refused' ? 'dead' : 'paused';
+      // A machine without power is as silent as a paused process, so the probe looks at the machine itself.
+      done({ probe: 'process', state: this.#node(node).machine.isPowered ? state : 'dead' });
+    });
   }
 
   /** Tries again and again: other faults may leave the cluster without a leader for a while. */
-  #changeMembers(node: Node, isMember: boolean, done: (error?: string) => void): void {
-    const { members } = this.#system;
-    if (members === undefined) {
-      this.#soon(done, this.missing.get('leave'));
-      return;
-    }
+  #changeMembers(members: Members, sid: number, isMember: boolean, done: Done): void {
     const limitNs = this.nowNs() + CHANGE_LIMIT_MS * 1e6;
-    const address = this.#addresses[node.sid - 1] as NodeAddress;
+    const address = this.#addresses[sid - 1] as NodeAddress;
     let attempts = 0;
     const attempt = (): void => {
       const client = this.openClient({
         id: ADMINISTRATOR,
         servers: [...this.#nodes.keys()],
         sessionTimeoutMs: this.#plan.knobs.sessionTimeoutMs,
-        label: `members/${node.sid}/${this.#stage.queue.nowUs}`,
+        label: `members/${sid}/${this.#stage.queue.nowUs}`,
       });
       attempts++;
       client.run(members.change(address, isMember, this.#plan.cluster), (outcome) => {
@@ -561,13 +563,12 @@ export class SimulationWorld implements DrivenWorld {
     attempt();
   }
 
-  #probeMember(node: number, done: (result: ProbeResult) => void): void {
-    const { members } = this.#system;
+  #probeMember(members: Members, node: number, done: (result: ProbeResult) => void): void {
     let newest: { readonly version: bigint; readonly nodes: readonly number[] } | undefined;
     let open = this.#nodes.size;
     for (const sid of this.#nodes.keys()) {
-      this.#ask(sid, members?.question ?? '', (end) => {
-        const listed = end.kind === 'answered' ? members?.listed(end.text) : undefined;
+      this.#ask(sid, members.question, (end) => {
+        const listed = end.kind === 'answered' ? members.listed(end.text) : undefined;
         if (listed !== undefined && listed.version >= (newest?.version ?? 0n)) newest = listed;
         if (--open > 0) return;
         const state = newest?.nodes.includes(node) === true ? 'inside' : 'outside';

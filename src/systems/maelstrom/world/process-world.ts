@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import { LagMeter } from '../../../harness/world/real/lag-meter.ts';
 import { Watchdog } from '../../../harness/world/real/watchdog.ts';
-import type { Injection } from '../../../harness/world/world.ts';
 import { NodeProcess } from './node-process.ts';
 import { type MaelstromOptions, MaelstromWorld, type NodeHost, type NodeReports } from './world.ts';
 
@@ -18,14 +17,6 @@ export interface NodeProcessesOptions extends MaelstromOptions {
 
 export class NodeProcessWorld extends MaelstromWorld {
   readonly name = 'process';
-  readonly missing: ReadonlyMap<Injection['action'], string> = new Map([
-    ['power-loss', 'a process cannot lose what the kernel holds for it'],
-    ['set-clock', 'nodes do not report their clocks'],
-    ['delay', 'links are as slow as their latencies say'],
-    ['fail-disk', 'nodes have no disks of their own'],
-    ['damage', 'nodes have no disks of their own'],
-    ['slow-disk', 'nodes have no disks of their own'],
-  ]);
   readonly #options: NodeProcessesOptions;
   readonly #directory = mkdtempSync(join(tmpdir(), 'umpire-maelstrom-'));
   readonly #watchdog = new Watchdog();

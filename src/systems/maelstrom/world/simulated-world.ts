@@ -4,7 +4,7 @@ import { exactText } from '../../../base/exact-text.ts';
 import { type Prng, prngStream } from '../../../base/prng.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
-import type { DrivenWorld, Injection, ServerFiles } from '../../../harness/world/world.ts';
+import type { DrivenWorld, ServerFiles } from '../../../harness/world/world.ts';
 import type { Message } from '../../../maelstrom-node/message.ts';
 import { Node, type NodeDefinition } from '../../../maelstrom-node/node.ts';
 import { readMessage } from '../../../maelstrom-node/read-message.ts';
@@ -27,14 +27,6 @@ const MAX_EVENTS = 10_000_000;
 export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
   readonly isResumable = true;
   readonly name = 'simulation';
-  readonly missing: ReadonlyMap<Injection['action'], string> = new Map([
-    ['power-loss', 'simulated nodes have no disk'],
-    ['set-clock', 'nodes do not report their clocks'],
-    ['delay', 'links are as slow as their latencies say'],
-    ['fail-disk', 'nodes have no disks of their own'],
-    ['damage', 'nodes have no disks of their own'],
-    ['slow-disk', 'nodes have no disks of their own'],
-  ]);
   readonly #options: SimulatedNodesOptions;
   readonly #queue = new EventQueue();
   readonly #hash = new TraceHash();

@@ -2,15 +2,15 @@
  * A world whose nodes speak Maelstrom's protocol. The harness carries all messages, so links need no addresses. How a
  * node runs is up to the subclass: as a child process, or as a pure core in a simulation.
  */
-import { unreachable } from '../../../base/assert.ts';
 import { prngStream } from '../../../base/prng.ts';
 import type { Service } from '../../../harness/index.ts';
 import { lastWordOf } from '../../../harness/world/last-words.ts';
+import { ListingWorld } from '../../../harness/world/listing-world.ts';
+import type { Done, Primitives, Steps } from '../../../harness/world/primitives.ts';
 import type { WireRecording } from '../../../harness/world/wire-tap/wire-tap.ts';
 import type {
   ClientSpec,
   Injection,
-  Probe,
   ProbeResult,
   ServerExit,
   ServerFiles,
@@ -24,7 +24,6 @@ import { type Latency, type MessageWatcher, Router } from '../protocol/router.ts
 import { makeServices, serviceNames } from '../protocol/services.ts';
 import { NodeClient } from './client.ts';
 
-type Done = (error?: string) => void;
 export type ProcessState = Extract<ProbeResult, { probe: 'process' }>['state'];
 
 /** One node over all its lives. */
@@ -80,9 +79,8 @@ const LINK_PROBE_MS = 500;
 /** Sends the greetings. */
 const STARTER = 'c0';
 
-export abstract class MaelstromWorld implements World {
+export abstract class MaelstromWorld extends ListingWorld implements World {
   abstract readonly name: WorldName;
-  abstract readonly missing: ReadonlyMap<Injection['action'], string>;
   protected readonly router: Router;
   readonly #options: MaelstromOptions;
   readonly #nodes = new Map<number, Node>();
@@ -97,6 +95,7 @@ export abstract class MaelstromWorld implements World {
   #isStopped = false;
 
   constructor(options: MaelstromOptions) {
+    super();
     this.#options = options;
     const { seed, latency, jitterMs, nodes } = options;
     this.#names = Array.from({ length: nodes }, (_, index) => this.#options.nodeName(index + 1));
@@ -110,7 +109,6 @@ export abstract class MaelstromWorld implements World {
   }
 
   abstract nowNs(): number;
-  abstract schedule(delayMs: number, action: () => void): { cancel(): void };
   abstract takeLagMs(): number;
   abstract traceHash(): string | null;
   protected abstract makeNode(node: number, name: string, reports: NodeReports): NodeHost;
@@ -281,90 +279,64 @@ export abstract class MaelstromWorld implements World {
     });
   }
 
-  inject(injection: Injection, done: Done): void {
-    const finish: Done = (error) => {
-      this.schedule(0, () => done(error));
-    };
-    if (injection.action === 'cut' || injection.action === 'join') {
-      this.router[injection.action](
-        this.#options.nodeName(injection.from),
-        this.#options.nodeName(injection.to),
-      );
-      finish();
-      return;
-    }
-    if ('client' in injection) {
-      finish('the clients of this world cannot have faults');
-      return;
-    }
-    if (injection.action === 'leave' || injection.action === 'rejoin') {
-      finish('the members of this world stay as they are');
-      return;
-    }
-    if (injection.action === 'delay' || injection.action === 'slow-disk') {
-      finish(this.missing.get(injection.action));
-      return;
-    }
-    const node = this.#node(injection.node);
-    switch (injection.action) {
-      case 'kill':
-        node.life++;
-        node.isReady = false;
-        node.host.kill(finish);
-        return;
-      case 'start':
-        this.#startNode(node, (problem) => {
-          // The check of the servers' lives reports a node that ended.
-          if (problem !== undefined && node.end === undefined) this.#break(problem);
-        });
-        finish();
-        return;
-      case 'pause':
-      case 'resume':
-        node.host[injection.action](finish);
-        return;
-      case 'fail-disk':
-      case 'damage':
-      case 'mend-disk':
-      case 'power-loss':
-      case 'set-clock':
-        finish(this.missing.get(injection.action) ?? `${injection.action} is not possible here`);
-        return;
-      default:
-        unreachable(injection);
-    }
+  override inject(injection: Injection, done: Done): void {
+    super.inject(injection, (error) => this.schedule(0, () => done(error)));
   }
 
-  probe(probe: Probe, done: (result: ProbeResult) => void): void {
-    const finish = (result: ProbeResult): void => {
-      this.schedule(0, () => done(result));
+  protected listPrimitives(): Primitives {
+    const { nodeName, latency, jitterMs } = this.#options;
+    const switchLink = (
+      { action, from, to }: Extract<Injection, { action: 'cut' | 'join' }>,
+      done: Done,
+    ): void => {
+      this.router[action](nodeName(from), nodeName(to));
+      done();
     };
-    switch (probe.probe) {
-      case 'link': {
-        const { mean } = this.#options.latency;
-        const waitMs = LINK_PROBE_MS + 10 * mean + (this.#options.jitterMs?.[1] ?? 0);
-        this.router.probe(
-          this.#options.nodeName(probe.from),
-          this.#options.nodeName(probe.to),
-          waitMs,
-          (hasArrived) => {
-            done({ probe: 'link', state: hasArrived ? 'open' : 'blocked' });
-          },
-        );
-        return;
-      }
-      case 'process':
-        finish({
-          probe: 'process',
-          state: 'client' in probe ? 'unknown' : this.#node(probe.node).host.state(),
-        });
-        return;
-      case 'clock':
-        finish({ probe: 'clock', wallOffsetMs: Number.NaN, monotonicDriftMs: Number.NaN });
-        return;
-      case 'mode':
-        finish({ probe: 'mode', mode: this.#modeOf(probe.node) });
-    }
+    const askProcess: Steps<'kill'>['probe'] = ({ probe, node }, done) => {
+      const state = this.#node(node).host.state();
+      this.schedule(0, () => done({ probe, state }));
+    };
+    return {
+      cut: {
+        apply: switchLink,
+        undo: switchLink,
+        probe: ({ probe, from, to }, done) => {
+          const waitMs = LINK_PROBE_MS + 10 * latency.mean + (jitterMs?.[1] ?? 0);
+          this.router.probe(nodeName(from), nodeName(to), waitMs, (hasArrived) =>
+            done({ probe, state: hasArrived ? 'open' : 'blocked' }),
+          );
+        },
+      },
+      kill: {
+        apply: (injection, done) => {
+          const node = this.#node(injection.node);
+          node.life++;
+          node.isReady = false;
+          node.host.kill(done);
+        },
+        undo: (injection, done) => {
+          const node = this.#node(injection.node);
+          this.#startNode(node, (problem) => {
+            // The check of the servers' lives reports a node that ended.
+            if (problem !== undefined && node.end === undefined) this.#break(problem);
+          });
+          done();
+        },
+        probe: askProcess,
+      },
+      pause: {
+        apply: ({ node }, done) => this.#node(node).host.pause(done),
+        undo: ({ node }, done) => this.#node(node).host.resume(done),
+        probe: askProcess,
+      },
+      delay: 'links are as slow as --latency says',
+      'set-clock': 'nodes do not report their clocks',
+    };
+  }
+
+  protected probeMode(node: number, done: (result: ProbeResult) => void): void {
+    const mode = this.#modeOf(node);
+    this.schedule(0, () => done({ probe: 'mode', mode }));
   }
 
   /** Nodes are equal. The harness wants to see one leader, so the first node plays it. */

@@ -13,6 +13,7 @@ import type { Engine as DockerEngine } from '../../../harness/world/container/do
 import type { DockerHost } from '../../../harness/world/container/docker-host.ts';
 import type { ServerImage } from '../../../harness/world/container/server-container.ts';
 import { diskProgram } from '../../../harness/world/fuse/mounted-disk.ts';
+import { gapIn } from '../../../harness/world/primitives.ts';
 import type { World } from '../../../harness/world/world.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import { findApache } from '../nodes/apache.ts';
@@ -100,8 +101,8 @@ export async function makeRealWorld(
 /** Why processes are the better world here; undefined if containers can have all their faults. Never rejects. */
 export async function whyNoContainers(say: Say): Promise<string | undefined> {
   try {
-    const { missing } = (await openEngineOnce(say)).host;
-    return missing.get('cut') ?? missing.get('pause');
+    const { support } = (await openEngineOnce(say)).host;
+    return gapIn(support, 'cut') ?? gapIn(support, 'pause');
   } catch (error) {
     return (error instanceof HarnessError ? error.why : undefined) ?? messageOf(error);
   }

@@ -90,12 +90,15 @@ describe('run options', () => {
     expect(parseRunOptions({ world: 'process' }).world).toBe('process');
   });
 
-  it('opens families, and owes only what was named itself', () => {
-    expect(resolveNemesis('clock')).toEqual({
-      names: ['clock-bump', 'clock-strobe', 'clock-rate'],
-      isOwed: false,
+  it('opens families, and keeps the names of the user', () => {
+    expect(resolveNemesis('pause,clock')).toMatchObject({
+      names: ['pause', 'clock-bump', 'clock-strobe', 'clock-rate'],
+      named: ['pause', 'clock'],
     });
-    expect(resolveNemesis('pause,kill')).toEqual({ names: ['kill', 'pause'], isOwed: true });
+    expect(parseRunOptions({ nemesis: 'crash' })).toMatchObject({
+      nemesis: ['kill', 'kill-all'],
+      namedFaults: ['crash'],
+    });
     expect(codeOf(() => resolveNemesis('kil'))).toBe('unknown-name');
     expect(codeOf(() => resolveNemesis(''))).toBe('unknown-name');
   });
@@ -130,10 +133,12 @@ describe('run options', () => {
     expect(codeOf(() => parseRunOptions({ nemesis: 'partition-halves', nodes: '1' }))).toBe(
       'too-few-nodes',
     );
-    expect(parseRunOptions({ nemesis: 'partition,kill', nodes: '1' }).nodes).toBe(1);
-    expect(codeOf(() => parseRunOptions({ nemesis: 'partition', nodes: '1' }))).toBe(
-      'too-few-nodes',
-    );
+    expect(parseRunOptions({ nemesis: 'partition', nodes: '2' }).nodes).toBe(2);
+    for (const [nemesis, nodes] of [
+      ['partition,kill', '1'],
+      ['members', '4'],
+    ])
+      expect(codeOf(() => parseRunOptions({ nemesis, nodes }))).toBe('too-few-nodes');
     expect(codeOf(() => parseRunOptions({ world: 'moon' }))).toBe('unknown-name');
   });
 

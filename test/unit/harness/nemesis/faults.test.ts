@@ -149,9 +149,9 @@ describe('the ledger', () => {
     expect(ledger.acquire('f1', cut)).toEqual(cut);
     expect(ledger.acquire('f2', cut)).toBeUndefined();
     expect(ledger.release('f1', cut)).toBeUndefined();
-    expect(ledger.isCut(1, 2)).toBe(true);
+    expect(ledger.holds(cut)).toBe(true);
     expect(ledger.release('f2', cut)).toEqual({ action: 'join', from: 1, to: 2 });
-    expect(ledger.isCut(1, 2)).toBe(false);
+    expect(ledger.holds(cut)).toBe(false);
   });
 
   test('killed and powerless are both down; one start brings back', () => {
@@ -162,7 +162,7 @@ describe('the ledger', () => {
       node: 3,
     });
     expect(ledger.release('f1', { action: 'kill', node: 3 })).toBeUndefined();
-    expect(ledger.isDown(3)).toBe(true);
+    expect(ledger.isStopped({ node: 3 })).toBe(true);
     const undo = ledger.release('f2', { action: 'power-loss', node: 3 });
     expect(undo).toEqual({ action: 'start', node: 3 });
   });

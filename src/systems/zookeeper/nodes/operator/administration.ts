@@ -93,5 +93,5 @@ export const operatorFault = {
   needs: [],
   lane: 'disk',
   isSpecial: true,
-  whyNot: ({ name }) => (name === 'simulation' ? undefined : 'it exists only in simulation'),
+  uses: 'operator',
 } satisfies Partial<FaultKind>;

@@ -10,7 +10,6 @@ import { zookeeper } from '../../../../../src/systems/zookeeper/system.ts';
 
 class LostWorld extends RealWorld {
   readonly name = 'container';
-  readonly missing = new Map<never, string>();
   readonly servers: RealServer[] = [];
   isReleased = false;
 
@@ -22,6 +21,10 @@ class LostWorld extends RealWorld {
       wires: () => Promise.reject(new Error('the engine is gone')),
     };
     return { servers: this.servers, network };
+  }
+
+  protected listSupport() {
+    return {};
   }
 
   protected async release() {

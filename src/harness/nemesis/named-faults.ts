@@ -1,0 +1,103 @@
+/** Each fault or family that the user has named must really have run. These functions judge that from results. */
+import type { RunResult } from '../result.ts';
+import type { FaultKind } from './fault-kind.ts';
+import { type FaultKinds, faultKinds, faultKindsNamed } from './faults.ts';
+
+/** The faults of a request. */
+export interface FaultRequest {
+  /** The kinds from which plans draw their faults. */
+  readonly nemesis: readonly string[];
+  /** The faults and families that the user has named. Each has to run; of a family, at least one kind. */
+  readonly namedFaults?: readonly string[] | undefined;
+  /** @deprecated Use `namedFaults`. True means that the user has named each kind of `nemesis`. */
+  readonly isNemesisOwed?: boolean;
+}
+
+/** The kinds that each name of the user stands for. Names that only other systems have are left out. */
+export function namedKinds(
+  { nemesis, isNemesisOwed, namedFaults = isNemesisOwed ? nemesis : [] }: FaultRequest,
+  kinds: FaultKinds,
+): ReadonlyMap<string, readonly FaultKind[]> {
+  const isAsked = ({ name, family }: FaultKind): boolean =>
+    family !== 'none' && nemesis.includes(name);
+  const named = namedFaults.map(
+    (name) => [name, faultKindsNamed(name, kinds)?.filter(isAsked) ?? []] as const,
+  );
+  return new Map(named.filter(([, members]) => members.length > 0));
+}
+
+export function titleOf(name: string, kinds: FaultKinds): string {
+  return `The ${kinds.has(name) ? 'fault' : 'family'} ${name}`;
+}
+
+/** `gaps`: a reason for each kind. Returns one text for each reason. */
+export function describeGaps(gaps: ReadonlyMap<string, string>): string[] {
+  return [...new Set(gaps.values())].map((why) => {
+    const names = [...gaps.keys()].filter((name) => gaps.get(name) === why);
+    return `${names.join(', ')} (${why})`;
+  });
+}
+
+interface NamedFaultsJudgement {
+  /** Names of which no fault ran. Each makes the verdict `not-exercised`. */
+  readonly reasons: readonly string[];
+  /** Families that ran only in part. They are shown with any verdict. */
+  readonly notes: readonly string[];
+}
+
+type Result = Pick<RunResult, 'faults' | 'notInjected'>;
+
+/** `results`: all runs of the request. A shard is not judged, because another shard may have the fault. */
+export function judgeNamedFaults(
+  request: FaultRequest,
+  results: readonly Result[],
+  kinds: FaultKinds = faultKinds,
+): NamedFaultsJudgement {
+  const records = results.flatMap(({ faults }) => faults);
+  const counted = records.filter((one) => one.verified !== undefined && one.whyUnmet === undefined);
+  const ran = new Set(counted.map(({ kind }) => kind));
+  const whyMissing = (name: string): string => {
+    if (records.some(({ kind }) => kind === name)) return 'no injection of it counted';
+    const [why, ...others] = results.map(({ notInjected }) => notInjected[name]);
+    return why === undefined || others.includes(undefined) ? NOT_DRAWN : why;
+  };
+  const reasons: string[] = [];
+  const notes: string[] = [];
+  for (const [name, members] of namedKinds(request, kinds)) {
+    const names = members.map((kind) => kind.name);
+    const gaps = new Map(names.filter((one) => !ran.has(one)).map((one) => [one, whyMissing(one)]));
+    const title = titleOf(name, kinds);
+    const whys = [...new Set(gaps.values())];
+    if (gaps.size === names.length) {
+      const advice = whys.includes(NOT_DRAWN) ? ' Raise --runs or --time-limit.' : '';
+      reasons.push(`${title} never ran: ${whys.join('; ')}.${advice}`);
+    } else if (gaps.size > 0) {
+      const others = names.filter((one) => ran.has(one));
+      notes.push(
+        `${title} ran without ${describeGaps(gaps).join(' and ')}. To ask only for the rest, use --nemesis ${others.join(',')}`,
+      );
+    }
+  }
+  return { reasons, notes };
+}
+
+const NOT_DRAWN = 'no run had it';
+
+/** Adds that judgement to the result of a single run. A run with a worse verdict may have ended before its faults. */
+export function withNamedFaults(
+  request: FaultRequest,
+  result: RunResult,
+  kinds: FaultKinds = faultKinds,
+): RunResult {
+  if (result.verdict !== 'pass' && result.verdict !== 'not-exercised') return result;
+  const { reasons, notes } = judgeNamedFaults(request, [result], kinds);
+  const [first] = reasons;
+  if (first === undefined || result.verdict !== 'pass')
+    return { ...result, reasons: [...result.reasons, ...notes] };
+  return {
+    ...result,
+    verdict: 'not-exercised',
+    sentence: `The run did not test what it should: ${first}`,
+    reasons: [...reasons, ...result.reasons, ...notes],
+  };
+}
