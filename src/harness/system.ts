@@ -18,6 +18,7 @@ import type {
 } from '../program/program.ts';
 import type { Evidence, SessionRecord } from './evidence.ts';
 import type { Feature } from './feature.ts';
+import type { MessageRecorder } from './message-trace.ts';
 import type { FaultKind } from './nemesis/fault-kind.ts';
 import type { ClusterSpec, Plan } from './plan/plan.ts';
 import type { UsedService } from './used-service.ts';
@@ -191,8 +192,8 @@ export interface System {
   readonly makeServer?: MakeServer;
   /** A simulation has no TLS. By the name of a listener: the name in the certificate of all that connect to it. */
   readonly subjects?: Readonly<Record<string, string>>;
-  /** A simulated world of its own, for nodes that do not speak over sockets. */
-  readonly simulation?: (plan: Plan) => DrivenWorld;
+  /** A simulated world of its own, for nodes that do not speak over sockets. It adds its messages to `recorder`. */
+  readonly simulation?: (plan: Plan, recorder?: MessageRecorder) => DrivenWorld;
 
   /** How a node is asked for its mode. A simulation needs texts. */
   readonly questions: TextQuestions | AskMode;

@@ -3,7 +3,7 @@ import type { ProtocolEvent, RoleName } from '../base/protocol-event.ts';
 import type { ServerExit } from '../harness/world/world.ts';
 import type { Happening } from './notes.ts';
 import { Track } from './track.ts';
-import type { Traffic } from './traffic.ts';
+import type { WrittenValues } from './written-values.ts';
 
 /** A write of the register in a server's log. */
 export interface LogEntry {
@@ -44,7 +44,7 @@ const newborn: ServerView = {
 
 export class Ensemble {
   readonly servers: ReadonlyMap<number, Track<ServerView>>;
-  readonly #traffic: Traffic;
+  readonly #written: WrittenValues;
   readonly #note: (note: Happening) => void;
   /** Values of the register by the zxid of their write. */
   readonly #values = new Map<bigint, string>();
@@ -54,8 +54,8 @@ export class Ensemble {
   readonly #unanswered = new Set<string>();
   #exits = 0;
 
-  constructor(nodes: number, traffic: Traffic, note: (note: Happening) => void) {
-    this.#traffic = traffic;
+  constructor(nodes: number, written: WrittenValues, note: (note: Happening) => void) {
+    this.#written = written;
     this.#note = note;
     this.servers = new Map(
       Array.from({ length: nodes }, (_, index) => {
@@ -145,7 +145,7 @@ export class Ensemble {
         return { isServing: true, leader: event.args.leader };
       case 'ProposalSent': {
         const { session, cxid, zxid } = event.args;
-        const value = this.#traffic.valueOf(session, cxid);
+        const value = this.#written.valueOf(session, cxid);
         if (value !== undefined) this.#values.set(BigInt(zxid), value);
         return this.#logged(log, BigInt(zxid), atUs);
       }

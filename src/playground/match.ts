@@ -11,10 +11,12 @@ import {
 } from '../../workloads/shared/operations.ts';
 import { prngStream } from '../base/prng.ts';
 import type { ProtocolEvent } from '../base/protocol-event.ts';
+import { firstIndex } from '../base/search.ts';
 import type { TracedEvent } from '../base/server-core.ts';
 import { type Program, ZkError } from '../client/core/program.ts';
 import { toText, zk } from '../client/core/zk.ts';
 import { HistoryRecorder } from '../harness/history.ts';
+import { type Endpoint, MessageRecorder } from '../harness/message-trace.ts';
 import type { Ending } from '../harness/outcome.ts';
 import type { Plan, PlanOperation } from '../harness/plan/plan.ts';
 import { ClientRunner, type RunContext } from '../harness/run/client-runner.ts';
@@ -28,7 +30,7 @@ import { Ensemble } from './ensemble.ts';
 import type { Happening, Note } from './notes.ts';
 import { SharedLock, STORE } from './shared-lock.ts';
 import { Track } from './track.ts';
-import { Traffic } from './traffic.ts';
+import { WrittenValues } from './written-values.ts';
 
 /** Each client waits so long between two operations. */
 const GAP_MS = [400, 1400] as const;
@@ -64,7 +66,7 @@ export class Match {
   readonly apart = new Track<readonly number[]>();
   /** The clients that are cut off, and those that stand still, by the numbers of their servers. */
   readonly clients = new Track<Readonly<Record<'cut' | 'paused', readonly number[]>>>();
-  readonly traffic: Traffic;
+  readonly traffic = new MessageRecorder();
   readonly ensemble: Ensemble;
   readonly calls = new Track<EndedCall>();
   /** The calls that wait for their answers now, by client. */
@@ -72,6 +74,7 @@ export class Match {
   readonly notes = new Track<Note>();
   /** Undefined if the clients do not share a lock. */
   readonly lock: SharedLock | undefined;
+  readonly #written = new WrittenValues();
   readonly #planned: Act[];
   /** The servers' own rule of what a majority is. */
   readonly #quorums: QuorumVerifier;
@@ -101,11 +104,15 @@ export class Match {
             (note) => this.#note(note),
           );
     this.lock = lock;
-    this.traffic = new Traffic(() => this.#clockUs());
     const plan = planOf(options);
     const system = { ...zookeeperNodes, causes: [], checkers: [], goals: [] };
-    this.#world = new SimulationWorld({ plan, system, watch: this.traffic.watcher });
-    this.ensemble = new Ensemble(nodes, this.traffic, (note) => this.#note(note));
+    this.#world = new SimulationWorld({
+      plan,
+      system,
+      recorder: this.traffic,
+      watch: { message: (event) => this.#written.sent(event) },
+    });
+    this.ensemble = new Ensemble(nodes, this.#written, (note) => this.#note(note));
     this.#recorder = new HistoryRecorder(this.#world, nodes + 1);
     this.#context = {
       plan,
@@ -162,7 +169,8 @@ export class Match {
   patienceOf(node: number, atUs: number): number | undefined {
     const { life, role, isServing, leader = 0 } = this.ensemble.viewOf(node, atUs);
     if (life !== 'running' || !isServing) return undefined;
-    const heardUs = (from: number): number => this.traffic.lastHeardUs(from, node, atUs) ?? 0;
+    const heard = this.#lastHeard(node, atUs);
+    const heardUs = (from: number): number => heard.get(from) ?? 0;
     let silentUs = atUs - heardUs(leader);
     if (role === 'leading') {
       const others = this.#quorums.voters
@@ -175,6 +183,22 @@ export class Match {
       silentUs = atUs - heardUs(others[count] ?? 0);
     }
     return Math.max(0, 1 - silentUs / PATIENCE_US);
+  }
+
+  /** When a server last received a message from each sender. Older messages than these cannot restore its patience. */
+  #lastHeard(node: number, atUs: number): ReadonlyMap<Endpoint, number> {
+    const { messages } = this.traffic;
+    const after = (us: number): number =>
+      firstIndex(messages.length, (at) => (messages[at]?.sentUs ?? 0) > us);
+    const heard = new Map<Endpoint, number>();
+    for (const { from, to, arrivedUs } of messages.slice(
+      after(atUs - 2 * PATIENCE_US),
+      after(atUs),
+    )) {
+      if (to !== node || arrivedUs === null || arrivedUs > atUs) continue;
+      heard.set(from, Math.max(arrivedUs, heard.get(from) ?? 0));
+    }
+    return heard;
   }
 
   advance(untilUs: number): void {
@@ -346,7 +370,7 @@ export class Match {
       const value = f === 'write' ? `${this.#nextValue++}` : undefined;
       const call: Call = { client: id, f, value, startUs: this.#clockUs() };
       this.waiting.set(id, call);
-      if (value !== undefined) this.traffic.writes(id, value);
+      if (value !== undefined) this.#written.writes(id, value);
       const op: PlanOperation = {
         id: `${id}-${this.#recorder.entries.length}`,
         f,

@@ -1,4 +1,6 @@
 /** Values over time: each one holds from its time until the next one begins. */
+import { firstIndex } from '../base/search.ts';
+
 export class Track<T> {
   readonly times: number[] = [];
   readonly #values: T[] = [];
@@ -25,13 +27,6 @@ export class Track<T> {
 }
 
 /** How many of the sorted times are at `atUs` or earlier. */
-export function countUntil(times: readonly number[], atUs: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) <= atUs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+function countUntil(times: readonly number[], atUs: number): number {
+  return firstIndex(times.length, (at) => (times[at] as number) > atUs);
 }

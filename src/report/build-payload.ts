@@ -3,7 +3,7 @@
 import { printable } from '../base/plain-text.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
-import type { Film, ProgramFilm } from '../harness/recording.ts';
+import type { MessageTrace } from '../harness/message-trace.ts';
 import type { FaultRecord } from '../harness/result.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';
@@ -17,8 +17,6 @@ import {
   type Payload,
   type PayloadAnomaly,
   type PayloadFault,
-  type PayloadFilm,
-  type PayloadProgramFilm,
 } from './payload.ts';
 import { serverTimeline } from './server-spans.ts';
 import { anomalyTimes, endOfRun } from './times.ts';
@@ -56,9 +54,7 @@ export function buildPayload(input: ReportInput): Payload {
     anomalies,
     main: anomalies.findIndex(({ message }) => headline.includes(message.toLowerCase())),
     cut: failure === undefined ? null : cutOf(failure, input.result.nodes),
-    film: input.film === undefined ? null : payloadFilm(input.film, dictionary),
-    programFilm:
-      input.programFilm === undefined ? null : payloadProgramFilm(input.programFilm, dictionary),
+    messageTrace: input.messageTrace === undefined ? null : printableTrace(input.messageTrace),
     loss: payloadLoss(input),
     opening: openingOf(failure?.check.loss, input),
     output: (input.output ?? []).map(({ time, node, text, omitted = 0 }) => [
@@ -71,47 +67,13 @@ export function buildPayload(input: ReportInput): Payload {
   };
 }
 
-function payloadFilm({ fromUs, toUs, flights }: Film, dictionary: Dictionary): PayloadFilm {
-  let last = 0;
-  return {
-    from: fromUs,
-    to: toUs,
-    sent: flights.map(({ sentUs }) => {
-      const step = Math.round(sentUs - last);
-      last += step;
-      return step;
-    }),
-    due: flights.map(({ sentUs, dueUs }) => Math.round(dueUs - sentUs)),
-    arrived: flights.map(({ sentUs, arrivedUs }) =>
-      arrivedUs === null ? -1 : Math.round(arrivedUs - sentUs),
-    ),
-    source: flights.map(({ from }) => from),
-    target: flights.map(({ to }) => to),
-    message: flights.map(({ message }) => dictionary.add(message)),
-  };
-}
-
-function payloadProgramFilm(
-  { toUs, programs, messages, cuts }: ProgramFilm,
-  dictionary: Dictionary,
-): PayloadProgramFilm {
-  const named = messages.flatMap(({ from, to }) => [from, to]).sort();
-  const names = [...new Set([...programs, ...named])];
-  const endsOf = ({ from, to }: { from: string; to: string }): [number, number] => [
-    names.indexOf(from),
-    names.indexOf(to),
-  ];
-  return {
-    to: toUs,
-    machines: names.map((name, at) => (at > 0 && at < programs.length ? `node ${at}` : name)),
-    messages: messages.map((one) => [
-      one.sentUs,
-      one.arrivedUs,
-      ...endsOf(one),
-      dictionary.add(printable(one.text)),
-    ]),
-    cuts: cuts.map((cut) => [cut.fromUs, cut.toUs, ...endsOf(cut)]),
-  };
+function printableTrace(trace: MessageTrace): MessageTrace {
+  const messages = trace.messages.map(({ text, detail, ...rest }) => ({
+    ...rest,
+    text: printable(text),
+    ...(detail === undefined ? {} : { detail: printable(detail) }),
+  }));
+  return { ...trace, messages };
 }
 
 function operationColumns(

@@ -3,7 +3,7 @@ import type { HistoryEntry } from '../checker/history.ts';
 import type { TimedEvent } from '../harness/evidence.ts';
 import type { Claim, JobDetails } from '../harness/judge/job-result.ts';
 import type { Plan } from '../harness/plan/plan.ts';
-import type { Film, Recording } from '../harness/recording.ts';
+import type { Recording } from '../harness/recording.ts';
 import type { Goal, RunResult, Verdict } from '../harness/result.ts';
 import type { ToleranceJudgement } from '../harness/tolerance/judge-tolerance.ts';
 
@@ -15,8 +15,7 @@ export interface ReportInput {
   readonly history: readonly HistoryEntry[];
   /** By sid, in each node's own order. */
   readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
-  readonly film?: Film | undefined;
-  readonly programFilm?: Recording['programFilm'];
+  readonly messageTrace?: Recording['messageTrace'];
   readonly output?: Recording['output'];
 }
 

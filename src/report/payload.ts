@@ -3,6 +3,7 @@
  * times as differences), the faults, and what the servers did. Columns compress about ten times better than
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
+import type { MessageTrace } from '../harness/message-trace.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;
@@ -90,46 +91,6 @@ export interface PayloadCut {
   readonly to: number | null;
 }
 
-/** The messages around the main anomaly, as columns; microseconds. */
-export interface PayloadFilm {
-  readonly from: number;
-  readonly to: number;
-  /** As difference to the previous row. */
-  readonly sent: readonly number[];
-  /** Since it was sent. */
-  readonly due: readonly number[];
-  /** Since it was sent; −1 if it never arrived. */
-  readonly arrived: readonly number[];
-  /** A server by its sid, a client by −1 − its number. */
-  readonly source: readonly number[];
-  readonly target: readonly number[];
-  /** Index into `Payload.texts`. */
-  readonly message: readonly number[];
-}
-
-/** `arrived` is null if it never did. `text` is an index into `Payload.texts`. */
-export type PayloadMessage = readonly [
-  sent: number,
-  arrived: number | null,
-  from: number,
-  to: number,
-  text: number,
-];
-
-/** The messages of simulated programs. Times are in microseconds, and machines are indices into `machines`. */
-export interface PayloadProgramFilm {
-  readonly to: number;
-  /** The test, the nodes, and then the machines of services. */
-  readonly machines: readonly string[];
-  readonly messages: readonly PayloadMessage[];
-  readonly cuts: readonly (readonly [
-    since: number,
-    until: number | null,
-    from: number,
-    to: number,
-  ])[];
-}
-
 export interface PayloadLoss {
   readonly text: string;
   /** When each lost write was acknowledged, ascending. */
@@ -154,8 +115,7 @@ export interface Payload {
   readonly main: number;
   /** The partition that was open when the main anomaly showed. */
   readonly cut: PayloadCut | null;
-  readonly film: PayloadFilm | null;
-  readonly programFilm: PayloadProgramFilm | null;
+  readonly messageTrace: MessageTrace | null;
   readonly loss: PayloadLoss | null;
   /** The window that the page opens on, and its moment. Null: those of the main anomaly. */
   readonly opening: { readonly from: number; readonly to: number; readonly moment: number } | null;

@@ -164,20 +164,17 @@ ${checkersSection(result)}${goalsSection(result)}${operationsSection(input)}
 ${replaySection(result.replay)}${environmentSection(input)}`;
 }
 
-const filmPart = html`<details id="film" class="script"><summary>See it happen: every message, in slow motion</summary>
-<div class="canvas-box"><canvas role="img" aria-label="Servers, clients and the messages between them; the timeline above has the roles and the operations"></canvas></div>
-<div class="toolbar"><button></button><input type="range" step="any" aria-label="Time"></div><p></p></details>`;
-
-function programFilmPart({ programFilm }: ReportInput): Html {
-  if (programFilm === undefined) return html``;
-  const { omitted } = programFilm;
-  return html`<details id="program-film" class="script"><summary>See it happen: the messages beside the output</summary>
-<div class="canvas-box"><canvas role="img" aria-label="Nodes, servers and the messages between them; the list below holds the same messages"></canvas></div>
-<div class="toolbar"><button></button><input type="range" step="any" aria-label="Time"><output aria-live="off"></output></div>
+function messagesPart({ messageTrace }: ReportInput): Html {
+  if (messageTrace === undefined) return html``;
+  const { omitted } = messageTrace;
+  return html`<details id="messages" class="script"><summary>See it happen: the messages, in slow motion at the violation</summary>
+<div class="canvas-box"><canvas role="img" aria-label="Nodes, clients and the messages between them; the list below holds the same messages"></canvas></div>
+<div class="toolbar"><button>Play</button><input type="range" step="any" aria-label="Time"><output aria-live="off"></output></div>
 <div class="toolbar"><button name="earlier">← Fault or loss</button><button name="later">Fault or loss →</button>
+<button name="earlier" value="any">← Step</button><button name="later" value="any">Step →</button>
 <select aria-label="Whose messages"><option>all nodes</option></select><label><input type="checkbox"> calls of the test</label></div>
-<div class="logs"></div>
-<p class="quiet">A dotted wire is cut.${omitted === 0 ? '' : ` Left out: ${plural(omitted, 'message')}, the farthest from the faults and the violation.`}</p></details>`;
+<p class="caption"></p><div class="logs"></div>
+<p class="quiet">A dotted line is a cut, and ✕ is a message that never arrives.${omitted === 0 ? '' : ` Left out: ${plural(omitted, 'message')}, the farthest from the faults and the violation.`}</p></details>`;
 }
 
 const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
@@ -218,11 +215,11 @@ is drawn with JavaScript. Everything below stands without it.</p>
 <th>Outcome</th><th>Answer</th><th>Server</th>${hasZxid ? html`<th>zxid</th>` : ''}</tr></thead><tbody id="list-body"></tbody>
 </table></div></details>`;
   if (failure === undefined) {
-    return html`<section id="timeline">${toolbar(input, hasZxid)}${caption}${minimap}${canvas}${hint}${chosen}${programFilmPart(input)}${nodesPart(input)}${list}${tip}</section>`;
+    return html`<section id="timeline">${toolbar(input, hasZxid)}${caption}${minimap}${canvas}${hint}${chosen}${messagesPart(input)}${nodesPart(input)}${list}${tip}</section>`;
   }
   return html`<section id="timeline" class="lead">${canvas}${chosen}
 <ol id="reasons">${reasonsOf(failure, input).map((reason) => html`<li>${reason}</li>`)}</ol>
-${input.film === undefined ? '' : filmPart}${programFilmPart(input)}
+${messagesPart(input)}
 ${result.replay.slice(0, 1).map(commandBox)}
 <details id="tools" class="script"><summary>Explore the timeline: zoom, search, other findings</summary>
 ${toolbar(input, hasZxid, html`<button data-action="plots">Latency and rate of the window</button>`)}${minimap}${hint}${list}</details>

@@ -146,25 +146,42 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
 
   for (const width of [1200, 400]) {
     it(`plays the messages of a simulation up to the violation, ${width} px wide`, async () => {
-      const flights = Array.from({ length: 100 }, (_, number) => {
+      const messages = Array.from({ length: 100 }, (_, number) => {
         const sentUs = 8_400_000 + number * 9_000;
-        const ends = number % 2 === 0 ? { from: -1, to: 2 } : { from: 3, to: 1 };
+        const ends = number % 2 === 0 ? { from: 'client 0', to: 2 } : { from: 3, to: 1 };
         const arrivedUs = number % 2 === 0 ? sentUs + 20_000 : null;
-        return { ...ends, sentUs, dueUs: sentUs + 20_000, arrivedUs, message: 'ACK' };
+        return { ...ends, sentUs, dueUs: sentUs + 20_000, arrivedUs, text: 'ACK' };
       });
-      const film = { fromUs: 8_400_000, toUs: 9_500_000, flights };
-      const page = await open({ ...failing({ time: 8.5 * S, nodes: [1, 3] }), film }, width);
-      await page.evaluate(`document.querySelector('#film > summary').scrollIntoView(false)`);
-      await page.click('#film > summary');
+      const messageTrace = {
+        ...{ fromUs: 8_400_000, toUs: 9_500_000, messages, omitted: 0 },
+        nodeNames: ['server 1', 'server 2', 'server 3'],
+        cuts: [2, 3].map((to) => ({ from: 1, to, fromUs: 7_650_000, toUs: null })),
+      };
+      const page = await open(
+        { ...failing({ time: 8.5 * S, nodes: [1, 3] }), messageTrace },
+        width,
+      );
+      await page.evaluate(`document.querySelector('#messages > summary').scrollIntoView(false)`);
+      await page.click('#messages > summary');
       // The picture comes into view.
-      const hidden = `document.querySelector('#film').getBoundingClientRect().bottom - innerHeight`;
+      const hidden = `document.querySelector('#messages canvas').getBoundingClientRect().bottom - innerHeight`;
       await expect.poll(() => page.evaluate<number>(hidden)).toBeLessThanOrEqual(1);
       // It stops by itself.
-      await expect
-        .poll(() => page.locator('#film p.out').textContent())
-        .toBe(`8.500 s: ${message}`);
-      expect(await page.locator('#film button').textContent()).toBe('Play');
-      expect((await page.locator('#film canvas').boundingBox())?.width).toBeLessThanOrEqual(width);
+      await expect.poll(() => page.textContent('#messages .out')).toBe(message);
+      expect(await page.textContent('#messages output')).toBe('8.500 s');
+      expect(await page.textContent('#messages button')).toBe('Play');
+      await page.click('#messages [name=earlier][value=any]');
+      expect(await page.textContent('#messages p:has(+ hr)')).toBe(
+        '8.499 s server 3 → server 1  ACK (never arrived)',
+      );
+      expect(await page.textContent('#messages .caption')).toBe(
+        'servers 1 and 2, 3 cannot reach each other',
+      );
+      await page.press('#messages [type=range]', 'ArrowRight');
+      expect(await page.textContent('#messages output')).toBe('8.510 s');
+      expect((await page.locator('#messages canvas').boundingBox())?.width).toBeLessThanOrEqual(
+        width,
+      );
       expect(await page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
       await page.close();
     });
@@ -172,33 +189,33 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
 
   it('plays the messages of programs beside their output, and keeps both as text', async () => {
     const text = '</script><img src=x>';
-    const programFilm = {
-      ...{ toUs: 9e6, programs: ['test', 'n1', 'n2', 'n3', 'n4', 'n5'], omitted: 7 },
-      cuts: [{ from: 'n1', to: 'zk-1', fromUs: 8e6, toUs: null }],
+    const messageTrace = {
+      ...{ fromUs: 8.25e6, toUs: 9e6, nodeNames: ['node 1', 'node 2', 'node 3'], omitted: 7 },
+      cuts: [{ from: 1, to: 'zk-1', fromUs: 8e6, toUs: null }],
       messages: [
-        { from: 'test', to: 'n1', text: 'GET /role', sentUs: 1e6, arrivedUs: 1.001e6 },
-        { from: 'zk-1', to: 'n1', text, sentUs: 8.3e6, arrivedUs: null },
+        { from: 'test', to: 1, text: 'GET /role', sentUs: 1e6, dueUs: 1.001e6, arrivedUs: 1.001e6 },
+        { from: 'zk-1', to: 1, text, sentUs: 8.3e6, dueUs: 8.3e6, arrivedUs: null },
       ],
     };
     const output = [
       { node: 1, time: 8 * S, text },
       { node: 2, time: 8.4 * S, text: 'leading' },
     ];
-    const page = await open({ ...failing({ time: 8.5 * S }), programFilm, output }, 400);
-    const film = page.locator('#program-film');
-    const newest = () => film.locator('p:has(+ hr)').allTextContents();
-    await film.locator('summary').click();
+    const page = await open({ ...failing({ time: 8.5 * S }), messageTrace, output }, 400);
+    const player = page.locator('#messages');
+    const newest = () => player.locator('p:has(+ hr)').allTextContents();
+    await player.locator('summary').click();
     await expect.poll(newest).toEqual([`8.500 s ${message}`, '8.400 s node 2: leading']);
-    await film.locator('[name=earlier]').click();
+    await player.getByText('← Fault or loss').click();
     expect(await newest()).toEqual([
       `8.300 s zk-1 → node 1  ${text} (never arrived)`,
       `8.000 s node 1: ${text}`,
     ]);
-    expect(await film.textContent()).not.toContain('GET /role');
-    await film.getByLabel('calls of the test').check();
-    expect(await film.textContent()).toMatch(/GET \/role.*Left out: 7 messages/s);
-    await film.locator('select').selectOption('node 2');
-    expect(await film.textContent()).not.toContain('GET /role');
+    expect(await player.textContent()).not.toContain('GET /role');
+    await player.getByLabel('calls of the test').check();
+    expect(await player.textContent()).toMatch(/GET \/role.*Left out: 7 messages/s);
+    await player.locator('select').selectOption('node 2');
+    expect(await player.textContent()).not.toContain('GET /role');
     expect(await page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
     await page.close();
   });

@@ -1,4 +1,4 @@
-/** Runs the code blocks of the guide to testing an application, and looks at the film of its violation. */
+/** Runs the code blocks of the guide to testing an application, and looks at the messages of its violation. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -65,23 +65,23 @@ async function run(program: string): Promise<SimulationRun> {
   );
 }
 
-test('the naive election has two leaders, and the film shows why', async () => {
+test('the naive election has two leaders, and its messages show why', async () => {
   const { result, recording } = await run(naive);
   expect(result.sentence).toContain('both claimed to lead');
-  const { messages = [], cuts = [] } = recording?.programFilm ?? {};
-  const leader = `n${result.faults[1]?.nodes[0]}`;
+  const { messages = [], cuts = [] } = recording?.messageTrace ?? {};
+  const leader = result.faults[1]?.nodes[0];
   const lines = messages.map(({ from, to, text, arrivedUs }) =>
     `${from} ${to} ${text}${arrivedUs === null ? ' LOST' : ''}`.replace(/zk-\d/, 'zk'),
   );
   for (const line of [
-    'test n1 GET /role',
-    'n1 test 200 OK',
-    'n1 zk open a session',
+    'test 1 GET /role',
+    '1 test 200 OK',
+    '1 zk open a session',
     `${leader} zk create /leader LOST`,
     `zk ${leader} session expired`,
   ])
     expect(lines).toContain(line);
-  for (const node of ['n1', 'n2', 'n3']) {
+  for (const node of [1, 2, 3]) {
     expect(lines).toContainEqual(expect.stringMatching(`^zk ${node} create /leader: .* LOST`));
   }
   // The link's own connections, by which it ends the session, are not the program's.
@@ -93,10 +93,14 @@ test('the naive election has two leaders, and the film shows why', async () => {
     (result.faults[1]?.healed as number) / 1e9,
     0,
   );
+  expect(recording?.programFilm?.programs).toEqual(['test', 'n1', 'n2', 'n3']);
+  expect(recording?.programFilm?.messages).toContainEqual(
+    expect.objectContaining({ from: 'test', to: 'n1', text: 'GET /role' }),
+  );
 });
 
-test('the fixed election passes, and is not filmed', async () => {
+test('the fixed election passes, and has no message trace', async () => {
   const { result, recording } = await run(patched(naive, diff));
   expect(result.verdict, result.sentence).toBe('pass');
-  expect(recording?.programFilm).toBeUndefined();
+  expect(recording?.messageTrace).toBeUndefined();
 });

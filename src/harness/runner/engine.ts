@@ -11,8 +11,8 @@ import { likelihoodOf } from '../shrink/likelihood.ts';
 import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from '../shrink/shrink.ts';
 import type { Workload } from '../workload.ts';
 import type { World } from '../world/world.ts';
-import { filmOf } from './film.ts';
 import { runPlan, runSimulated, type SimulatedSettings, traceHashOf } from './one-run.ts';
+import { withMessageTrace } from './trace-violation.ts';
 
 export interface SimulationTask {
   readonly plan: Plan;
@@ -85,15 +85,15 @@ function simulate(
   shared: SimulatedSettings,
 ): SimulationRun {
   const settings = { ...shared, commit, ...(isInert ? { wrap: withoutInjection } : {}) };
-  const { result, recording } = runSimulated(plan, workload, settings);
-  const hasFilm = keep !== 'never' && result.verdict === 'violation' && plan.file === undefined;
-  const film = hasFilm ? filmOf(plan, workload, settings, result, recording) : undefined;
+  const outcome = runSimulated(plan, workload, settings);
+  const { result } = outcome;
   // A run that broke off has no whole trace to compare.
   const isRepeated = isTwice && result.verdict !== 'harness-error';
   const secondTraceHash = isRepeated ? traceHashOf(plan, workload, settings) : undefined;
-  const filmed = film === undefined ? recording : { ...recording, film };
+  const recording =
+    keep === 'never' ? outcome.recording : withMessageTrace(outcome, workload, settings);
   return {
-    ...toSimulationRun({ result, recording: filmed }, keep),
+    ...toSimulationRun({ result, recording }, keep),
     ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
   };
 }

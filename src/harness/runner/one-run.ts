@@ -8,6 +8,7 @@ import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
 import { namingPlantedBugs } from '../judge/planted-bugs.ts';
+import type { MessageRecorder } from '../message-trace.ts';
 import { faultKinds, whyNotInjectable } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planHash } from '../plan/plan-hash.ts';
@@ -78,6 +79,7 @@ export interface SimulatedSettings extends RunSettings {
   /** One step counts as an endless loop after so much real time. Default: 30 seconds. */
   readonly stepLimitMs?: number;
   readonly watch?: WireWatcher;
+  readonly recorder?: MessageRecorder;
   /** Wraps the world. The self-check uses this to break the harness on purpose. */
   readonly wrap?: (world: World) => World;
 }
@@ -116,14 +118,22 @@ interface Simulated {
 function simulate(
   plan: Plan,
   workload: Workload,
-  { makeServer, maxEvents, stepLimitMs = STEP_LIMIT_MS, watch, wrap, signal }: SimulatedSettings,
+  {
+    makeServer,
+    maxEvents,
+    stepLimitMs = STEP_LIMIT_MS,
+    watch,
+    recorder,
+    wrap,
+    signal,
+  }: SimulatedSettings,
   hasTrialStarts = false,
 ): Simulated {
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
-    system.simulation?.(plan) ??
-    new SimulationWorld({ plan, system, makeServer, watch, hasTrialStarts, ...limit });
+    system.simulation?.(plan, recorder) ??
+    new SimulationWorld({ plan, system, makeServer, watch, recorder, hasTrialStarts, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
   let end: Simulated['end'] | undefined;
   const finish = (recording: Recording): void => {

@@ -1,15 +1,14 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
+import type { MessageRecorder } from '../message-trace.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { System } from '../system.ts';
 import type { Workload } from '../workload.ts';
 import { Audit } from '../world/programs/audit.ts';
 import type { Aliases } from '../world/programs/guest.ts';
 import { importModule } from '../world/programs/loader.ts';
-import { hostnameOf, ProgramWorld } from '../world/programs/program-world.ts';
+import { ProgramWorld } from '../world/programs/program-world.ts';
 import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
-import { programFilmOf } from './film.ts';
 import { traceHashOf } from './one-run.ts';
-import { ProgramCamera } from './program-camera.ts';
 
 /** `file` is the absolute path of the module that exports `described`. The engine must not be called in a promise reaction. */
 export function programEngine(
@@ -18,7 +17,6 @@ export function programEngine(
   aliases: Aliases,
 ): Engine {
   const audited = new Set<string>();
-  let camera: ProgramCamera | undefined;
   let audit: Audit | undefined;
 
   function simulated(outer: Workload): Workload {
@@ -30,8 +28,15 @@ export function programEngine(
       return own.system;
     };
     const { system } = outer;
-    const simulation = (plan: Plan): ProgramWorld =>
-      new ProgramWorld({ plan, system, loadSystem, aliases, audit, watch: camera?.watch });
+    // The audit compares two runs, so the run that records the messages is not a part of it.
+    const simulation = (plan: Plan, recorder?: MessageRecorder): ProgramWorld =>
+      new ProgramWorld({
+        plan,
+        system,
+        loadSystem,
+        aliases,
+        ...(recorder === undefined ? { audit } : { recorder }),
+      });
     return {
       ...outer,
       system: { ...system, simulation, errorOf: (error) => own.system.errorOf(error) },
@@ -61,23 +66,5 @@ export function programEngine(
     }
   }
 
-  /** A violation runs once more, in front of a camera. The trace hash shows that it was the same run. */
-  function withFilm(plan: Plan, run: SimulationRun): SimulationRun {
-    const { result, recording } = run;
-    if (recording === undefined || result.verdict !== 'violation') return run;
-    const workload = engine.workloads.get(plan.workload) as Workload;
-    camera = new ProgramCamera(
-      Array.from({ length: result.nodes + 1 }, (_, node) => hostnameOf(node)),
-    );
-    try {
-      if (traceHashOf(plan, workload, { now: Date.now, commit: null }) !== result.traceHash)
-        return run;
-      const programFilm = programFilmOf(camera, result, recording);
-      return { ...run, recording: { ...recording, programFilm } };
-    } finally {
-      camera = undefined;
-    }
-  }
-
-  return { ...engine, simulate: (task) => withFilm(task.plan, simulate(task)) };
+  return { ...engine, simulate };
 }

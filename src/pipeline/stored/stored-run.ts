@@ -10,6 +10,7 @@ import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { Recording } from '../../harness/recording.ts';
 import { RESULT_FORMAT } from '../../harness/result.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
+import { readMessageTrace, saveMessageTrace } from '../../harness/store/message-trace-file.ts';
 import { readPlan } from '../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import type { StoredFormat } from '../../harness/stored-format.ts';
@@ -43,8 +44,8 @@ export interface StoredRun {
 }
 
 export function reportInput(plan: Plan, result: RunResult, recording: Recording): ReportInput {
-  const { history, events, film, programFilm, output } = recording;
-  return { plan, result, history, events, film, programFilm, output };
+  const { history, events, messageTrace, output } = recording;
+  return { plan, result, history, events, messageTrace, output };
 }
 
 /** Returns the path of the report. */
@@ -62,7 +63,15 @@ export function saveRun(
   for (const [sid, files] of recording.files) {
     for (const [name, bytes] of files) directory.write(`servers/${sid}/${name}`, bytes);
   }
-  const { history: _, sessions: __, events: ___, files: ____, logs, wires, ...rest } = recording;
+  const {
+    history: _,
+    sessions: __,
+    events: ___,
+    files: ____,
+    logs,
+    wires,
+    ...rest
+  } = saveMessageTrace(directory, recording);
   const stored: RecordingMetadata = { ...rest, logs: [...logs], ...saveTap(directory, wires) };
   directory.write('recording.json', `${toJson({ v: RECORDING.version, ...stored }, 1)}\n`);
   directory.writeResult(result);
@@ -159,6 +168,7 @@ export function loadRun(path: string): StoredRun {
   const recording: Recording = {
     ...rest,
     logs: new Map(rest.logs),
+    messageTrace: readMessageTrace(directory, rest, result.nodes),
     history: directory.readHistory(),
     ...(sessions === undefined ? {} : { sessions: [...parseJournal(sessions)] }),
     ...(wires === undefined ? {} : { wires: { ...wires, events: directory.readTap() } }),

@@ -1,4 +1,5 @@
 /** The page of the playground: one loop that shows the match, and what the visitor can do. */
+import { Playback, prefersReducedMotion } from '../../report/browser/playback.ts';
 import { type Deed, type Work, works } from '../acts.ts';
 import { formatLink, parseLink } from '../link.ts';
 import type { ModelPlay } from '../model-play.ts';
@@ -33,8 +34,6 @@ const MODEL_STEP_MS = 450;
 /** The pace of scenes. */
 const SLOW = '0.3';
 const WRONG_CLOCK_MS = 3_600_000;
-/** A frame that took longer does not make the match jump. */
-const FRAME_MAX_MS = 50;
 
 interface Lecture {
   readonly play: ModelPlay;
@@ -56,8 +55,7 @@ const menu = byId('menu');
 /** The language stays in the address, as on the page of the claims, so that links and the way back keep it. */
 const wanted = new URL(location.href).searchParams.get('lang') ?? navigator.language;
 let language: Language = wanted.startsWith('zh') ? 'zh' : 'en';
-const isCalm = matchMedia('(prefers-reduced-motion: reduce)').matches;
-let isPlaying = !isCalm;
+const playback = new Playback(frame, showPlaying);
 let played: Played | undefined;
 /** A behaviour of a model, in the place of the match. */
 let lecture: Lecture | undefined;
@@ -77,7 +75,7 @@ const panelEvents = {
     if (played === undefined) return;
     played.guess = index;
     played.goOn();
-    setPlaying(true);
+    playback.isPlaying = true;
     refresh();
     // On a phone the match is above the question.
     byId('match').scrollIntoView({ block: 'nearest' });
@@ -155,7 +153,7 @@ function explain(scene: ModelScene): void {
     guess: undefined,
     facts: undefined,
   };
-  setPlaying(false);
+  playback.isPlaying = false;
   refresh();
 }
 
@@ -178,7 +176,7 @@ function stageScene(scene: Scene): void {
     guess: undefined,
     facts: undefined,
   };
-  setPlaying(false);
+  playback.isPlaying = false;
   arrive();
 }
 
@@ -187,7 +185,7 @@ function leave(): void {
   played = undefined;
   lecture = undefined;
   refresh();
-  setPlaying(true);
+  playback.isPlaying = true;
 }
 
 function act(deed: Deed): void {
@@ -244,9 +242,8 @@ function closeMenu(): void {
   menuButton?.focus();
 }
 
-function setPlaying(value: boolean): void {
-  isPlaying = value;
-  byId('play').textContent = texts[language][value ? 'halt' : 'play'];
+function showPlaying(isPlaying: boolean): void {
+  byId('play').textContent = texts[language][isPlaying ? 'halt' : 'play'];
 }
 
 function speak(): void {
@@ -262,23 +259,16 @@ function speak(): void {
   const choices = [['', words.noBug], ...bugs.map((id) => [id, words[id as keyof Texts] ?? id])];
   bug.replaceChildren(...choices.map(([id, name]) => new Option(name, id)));
   work.replaceChildren(...works.map((id) => new Option(words[id], id)));
-  setPlaying(isPlaying);
+  showPlaying(playback.isPlaying);
   refresh();
 }
 
-let lastMs = performance.now();
-
-function frame(nowMs: number): void {
-  const passedMs = Math.min(FRAME_MAX_MS, nowMs - lastMs);
-  lastMs = nowMs;
-  if (isPlaying) advance(passedMs * Number(pace.value));
-  if (isPlaying && game.isOver) {
-    setPlaying(false);
-    notice = texts[language].ended;
-    refresh();
-  }
-  draw();
-  requestAnimationFrame(frame);
+function frame(passedMs: number): void {
+  advance(passedMs * Number(pace.value));
+  if (!game.isOver) return;
+  playback.isPlaying = false;
+  notice = texts[language].ended;
+  refresh();
 }
 
 /** Lets so much time of the match pass, or of the model, where a step takes `MODEL_STEP_MS`. */
@@ -289,10 +279,11 @@ function advance(ms: number): void {
   }
   const { frames } = lecture.play;
   lecture.position = Math.min(frames.length, lecture.position + ms / MODEL_STEP_MS);
-  if (lecture.position === frames.length) setPlaying(false);
+  if (lecture.position === frames.length) playback.isPlaying = false;
 }
 
 function draw(): void {
+  requestAnimationFrame(draw);
   if (lecture === undefined) drawMatch();
   else drawLecture(lecture);
   if (played?.guess !== undefined && played.facts === undefined) {
@@ -315,7 +306,7 @@ function list<T>(
 
 /** Shows an earlier moment of the match, or of the model. */
 function seek(moment: number): void {
-  setPlaying(false);
+  playback.isPlaying = false;
   if (lecture === undefined) game.show(Math.min(moment, game.match.nowUs));
   else lecture.position = Math.round(moment);
 }
@@ -386,7 +377,7 @@ function open(): void {
     played = undefined;
     notice = undefined;
     arrive();
-    setPlaying(!isCalm);
+    playback.isPlaying = !prefersReducedMotion();
     return;
   }
   begin();
@@ -399,10 +390,10 @@ function open(): void {
 
 byId('play').onclick = () => {
   if (played !== undefined && played.guess === undefined) panelEvents.guess(-1);
-  else setPlaying(!isPlaying);
+  else playback.isPlaying = !playback.isPlaying;
 };
 byId('step').onclick = () => {
-  setPlaying(false);
+  playback.isPlaying = false;
   if (lecture === undefined) game.show(game.cursorUs + STEP_US);
   else advance((Math.floor(lecture.position) + 1 - lecture.position) * MODEL_STEP_MS);
 };
@@ -446,10 +437,10 @@ addEventListener('keydown', (event) => {
   if (key === '.') byId('step').click();
 });
 
+playback.isPlaying = !prefersReducedMotion();
 open();
 speak();
-requestAnimationFrame((nowMs) => {
-  lastMs = nowMs;
-  frame(nowMs);
+requestAnimationFrame(() => {
+  draw();
   document.documentElement.dataset.ready = '';
 });

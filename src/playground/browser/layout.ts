@@ -1,10 +1,8 @@
 /** Where servers and clients stand: in a circle, or in two with a wall between them while the network is cut. */
-import type { End } from '../traffic.ts';
+import type { Place, Wall } from '../../report/browser/draw-traffic.ts';
 
-export interface Place {
-  readonly x: number;
-  readonly y: number;
-}
+/** A server has its number, and a client has minus the number of its server. */
+export type End = number;
 
 export interface Side {
   readonly nodes: readonly number[];
@@ -15,8 +13,8 @@ export interface Side {
 export interface Layout {
   readonly places: ReadonlyMap<End, Place>;
   readonly sides: readonly Side[];
-  /** The line where a coordinate has this value; undefined if the network is whole. */
-  readonly wall: { readonly axis: 'x' | 'y'; readonly at: number } | undefined;
+  /** There is no wall while the network is whole. */
+  readonly wall: Wall | undefined;
 }
 
 /** Space around the circle for clients and words, in pixels. */

@@ -1,10 +1,24 @@
 /** Draws one moment of a match: servers and clients as buttons, and what passes between them on a canvas. */
+
+import {
+  clientEndpoint,
+  clientNumber,
+  type Endpoint,
+  type Link,
+} from '../../harness/message-trace.ts';
+import { emptyCanvas } from '../../report/browser/canvas.ts';
+import {
+  drawTraffic,
+  type Place,
+  type Route,
+  routeBetween,
+} from '../../report/browser/draw-traffic.ts';
+import { prefersReducedMotion } from '../../report/browser/playback.ts';
 import { letterOf } from '../acts.ts';
 import type { ServerView } from '../ensemble.ts';
 import type { EndedCall, Match } from '../match.ts';
 import type { Language } from '../scenes.ts';
-import type { End, Flight } from '../traffic.ts';
-import { type Layout, layoutOf, type Place } from './layout.ts';
+import { type End, type Layout, layoutOf } from './layout.ts';
 import { fill, hoursOf, texts } from './texts.ts';
 
 export interface StageEvents {
@@ -17,8 +31,6 @@ const RECENT_US = 3_000_000;
 /** A write that is in a log for so long and not committed is shown beside the server. */
 const PENDING_US = 500_000;
 const STORE_LINES = 4;
-/** Messages that are shown at a wall, for each direction of a link. */
-const PILE = 2;
 
 interface Spot {
   readonly element: HTMLElement;
@@ -30,7 +42,6 @@ export class Stage {
   readonly #root: HTMLElement;
   readonly #canvas: HTMLCanvasElement;
   readonly #events: StageEvents;
-  readonly #isCalm = matchMedia('(prefers-reduced-motion: reduce)');
   readonly #spots = new Map<End, Spot>();
   readonly #places = new Map<End, Place>();
   #labels: HTMLElement[] = [];
@@ -72,13 +83,13 @@ export class Stage {
     this.#drawStore(match, atUs, language);
     // A client may wait long for a lock, so a share of answers would mislead.
     this.#drawSides(match.lock === undefined ? layout.sides : [], calls, language);
-    this.#drawWires(match, atUs, layout, width, height);
+    this.#drawTraffic(match, atUs, layout, width, height);
   }
 
   #move({ places }: Layout): void {
     for (const [end, target] of places) {
       const now = this.#places.get(end);
-      const pace = now === undefined || this.#isCalm.matches ? 1 : 0.14;
+      const pace = now === undefined || prefersReducedMotion() ? 1 : 0.14;
       const x = (now?.x ?? 0) + (target.x - (now?.x ?? 0)) * pace;
       const y = (now?.y ?? 0) + (target.y - (now?.y ?? 0)) * pace;
       this.#places.set(end, { x, y });
@@ -160,70 +171,28 @@ export class Stage {
     }
   }
 
-  #drawWires(match: Match, atUs: number, layout: Layout, width: number, height: number): void {
-    const pen = penOf(this.#canvas, width, height);
+  #drawTraffic(match: Match, atUs: number, { wall }: Layout, width: number, height: number): void {
     const style = getComputedStyle(this.#root);
     const color = (name: string): string => style.getPropertyValue(`--${name}`);
-    const apart = match.apart.at(atUs) ?? [];
-    const isCut = (a: End, b: End): boolean =>
-      a > 0 && b > 0 && apart.includes(a) !== apart.includes(b);
-    const place = (end: End): Place => this.#places.get(end) as Place;
+    const colors = {
+      line: color('line'),
+      fault: color('trouble'),
+      accent: color('accent'),
+      quiet: color('quiet'),
+    };
+    const place = (end: Endpoint): Place =>
+      this.#places.get(typeof end === 'number' ? end : -Number(clientNumber(end))) as Place;
     const { cut = [] } = match.clients.at(atUs) ?? {};
-    pen.lineWidth = 1;
-    pen.strokeStyle = color('line');
-    pen.beginPath();
-    for (let a = 1; a <= match.options.nodes; a++) {
-      for (let b = a + 1; b <= match.options.nodes; b++)
-        if (!isCut(a, b)) line(pen, place(a), place(b));
-      if (!cut.includes(a)) line(pen, place(a), place(-a));
+    const links = [];
+    for (let from = 1; from <= match.options.nodes; from++) {
+      for (let to = 1; to < from; to++) links.push({ from, to, isCut: false });
+      links.push({ from, to: clientEndpoint(from), isCut: cut.includes(from) });
     }
-    pen.stroke();
-    if (layout.wall !== undefined) {
-      pen.strokeStyle = color('trouble');
-      pen.lineWidth = 2;
-      pen.setLineDash([2, 7]);
-      pen.beginPath();
-      const { axis, at } = layout.wall;
-      if (axis === 'x') line(pen, { x: at, y: 16 }, { x: at, y: height - 16 });
-      else line(pen, { x: 16, y: at }, { x: width - 16, y: at });
-      pen.stroke();
-      pen.setLineDash([]);
-    }
-    const colors = { vote: color('trouble'), write: color('accent'), other: color('quiet') };
-    const piles = new Map<string, number>();
-    for (const flight of match.traffic.at(atUs)) {
-      const from = place(flight.from);
-      const to = place(flight.to);
-      let way = this.#isCalm.matches ? 0.5 : wayOf(flight, atUs);
-      const isLoose = cut.includes(-Math.min(flight.from, flight.to));
-      const { wall } = layout;
-      if (isLoose || (isCut(flight.from, flight.to) && wall !== undefined)) {
-        const wallAt =
-          isLoose || wall === undefined
-            ? 0.6
-            : (wall.at - from[wall.axis]) / (to[wall.axis] - from[wall.axis]);
-        const pair = `${flight.from}>${flight.to}`;
-        const waiting = piles.get(pair) ?? 0;
-        const stop = wallAt - 0.04 - 0.045 * waiting;
-        if (way > stop) {
-          piles.set(pair, waiting + 1);
-          if (waiting >= PILE) continue;
-          way = stop;
-        }
-      }
-      pen.fillStyle = colors[flight.kind];
-      pen.globalAlpha = flight.kind === 'other' ? 0.45 : 1;
-      pen.beginPath();
-      const radius = flight.kind === 'other' ? 1.7 : flight.from < 0 || flight.to < 0 ? 3.5 : 4.5;
-      pen.arc(from.x + (to.x - from.x) * way, from.y + (to.y - from.y) * way, radius, 0, 7);
-      pen.fill();
-    }
-    pen.globalAlpha = 1;
+    const route = ({ from, to }: Link): Route => routeBetween(place(from), place(to));
+    const pen = emptyCanvas(this.#canvas, width, height);
+    const isStill = prefersReducedMotion();
+    drawTraffic({ pen, colors, wall, links, route, isStill }, match.traffic, atUs);
   }
-}
-
-function wayOf({ sentUs, dueUs }: Flight, atUs: number): number {
-  return Math.min(1, (atUs - sentUs) / Math.max(1, dueUs - sentUs));
 }
 
 interface ClientWords {
@@ -298,25 +267,4 @@ function write(element: HTMLElement | undefined, text: string): void {
 
 function label(element: HTMLElement, text: string): void {
   if (element.ariaLabel !== text) element.ariaLabel = text;
-}
-
-function line(pen: CanvasRenderingContext2D, from: Place, to: Place): void {
-  pen.moveTo(from.x, from.y);
-  pen.lineTo(to.x, to.y);
-}
-
-/** The pen for an empty canvas of that size, in CSS pixels. */
-export function penOf(
-  canvas: HTMLCanvasElement,
-  width: number,
-  height: number,
-): CanvasRenderingContext2D {
-  const scale = devicePixelRatio || 1;
-  const [w, h] = [Math.round(width * scale), Math.round(height * scale)];
-  if (canvas.width !== w) canvas.width = w;
-  if (canvas.height !== h) canvas.height = h;
-  const pen = canvas.getContext('2d') as CanvasRenderingContext2D;
-  pen.setTransform(scale, 0, 0, scale, 0, 0);
-  pen.clearRect(0, 0, width, height);
-  return pen;
 }

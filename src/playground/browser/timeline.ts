@@ -1,7 +1,8 @@
 /** The strip below the match: answered and unanswered calls, who led, and what the visitor did. */
+
+import { emptyCanvas } from '../../report/browser/canvas.ts';
 import { letterOf } from '../acts.ts';
 import type { Match } from '../match.ts';
-import { penOf } from './stage.ts';
 
 const SLOT_US = 250_000;
 /** The strip shows at least so much, so that it does not jump at the beginning. */
@@ -13,7 +14,7 @@ export function lengthOf(match: Match): number {
 
 export function drawTimeline(canvas: HTMLCanvasElement, match: Match, cursorUs: number): void {
   const { clientWidth: width, clientHeight: height } = canvas;
-  const pen = penOf(canvas, width, height);
+  const pen = emptyCanvas(canvas, width, height);
   const style = getComputedStyle(canvas);
   const color = (name: string): string => style.getPropertyValue(`--${name}`);
   const scale = width / lengthOf(match);

@@ -2,12 +2,11 @@
 import type { Payload } from '../payload.ts';
 import { Chart, type Hit } from './chart.ts';
 import { fillFacts, fillList, hitFacts, operationFacts } from './details.ts';
-import { Film } from './film.ts';
 import { showLogs } from './logs.ts';
 import { Marks } from './marks.ts';
+import { playMessages } from './message-player.ts';
 import { Minimap } from './minimap.ts';
 import { Overview } from './overview.ts';
-import { playPrograms } from './program-film.ts';
 import { search } from './search.ts';
 
 const DRAG_MIN_PIXELS = 4;
@@ -55,11 +54,8 @@ class Page {
     this.#setMoment(
       payload.opening?.moment ?? payload.anomalies[payload.main]?.time ?? payload.end,
     );
-    const film = document.querySelector<HTMLDetailsElement>('#film');
-    if (film !== null) new Film(film, this.chart.scene);
-    const { programFilm } = this.chart.scene.payload;
-    if (programFilm !== null)
-      playPrograms(element('program-film') as HTMLDetailsElement, this.chart.scene, programFilm);
+    if (payload.messageTrace !== null)
+      playMessages(element('messages'), this.chart.scene, payload.messageTrace);
     addEventListener('hashchange', () => this.#followHash());
     this.#followHash();
   }

@@ -2,6 +2,7 @@
 import { formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
 import { operationBox, serverNodes } from './boxes.ts';
+import { emptyStrip } from './canvas.ts';
 import { decodeOperations, lanesOf } from './columns.ts';
 import {
   drawClients,
@@ -96,13 +97,9 @@ export class Chart {
   resize(): void {
     const { scene } = this;
     const width = (this.#canvas.parentElement as HTMLElement).clientWidth;
-    const scale = devicePixelRatio || 1;
-    this.#canvas.style.height = `${scene.layout.height}px`;
-    this.#canvas.width = Math.round(width * scale);
-    this.#canvas.height = Math.round(scene.layout.height * scale);
+    emptyStrip(this.#canvas, scene.layout.height);
     scene.view.left = GUTTER;
     scene.view.width = Math.max(100, width - GUTTER - RIGHT_MARGIN);
-    scene.pen.setTransform(scale, 0, 0, scale, 0, 0);
     this.redraw();
   }
 

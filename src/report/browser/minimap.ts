@@ -1,17 +1,16 @@
 /** The whole run in one strip: how busy it was, where faults held, where anomalies are, and the window. */
+import { emptyStrip } from './canvas.ts';
 import type { Scene } from './scene.ts';
 
 const HEIGHT = 34;
 
 export class Minimap {
   readonly #canvas: HTMLCanvasElement;
-  readonly #pen: CanvasRenderingContext2D;
   readonly #scene: Scene;
   #grip: number | null = null;
 
   constructor(canvas: HTMLCanvasElement, scene: Scene) {
     this.#canvas = canvas;
-    this.#pen = canvas.getContext('2d') as CanvasRenderingContext2D;
     this.#scene = scene;
     canvas.addEventListener('pointerdown', (event) => {
       canvas.setPointerCapture(event.pointerId);
@@ -42,15 +41,8 @@ export class Minimap {
 
   draw(): void {
     const { view, theme, operations, payload } = this.#scene;
-    const scale = devicePixelRatio || 1;
     const width = view.left + view.width;
-    this.#canvas.style.height = `${HEIGHT}px`;
-    this.#canvas.width = Math.round(
-      (this.#canvas.parentElement as HTMLElement).clientWidth * scale,
-    );
-    this.#canvas.height = HEIGHT * scale;
-    const pen = this.#pen;
-    pen.setTransform(scale, 0, 0, scale, 0, 0);
+    const pen = emptyStrip(this.#canvas, HEIGHT);
     const x = (time: number) => view.left + (time / view.end) * view.width;
     pen.fillStyle = theme.page;
     pen.fillRect(view.left, 0, view.width, HEIGHT);

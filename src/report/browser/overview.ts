@@ -1,4 +1,5 @@
 /** The whole run below the window of a failure: faults, lost writes, latency and rate, and a frame around that window. */
+import { emptyStrip } from './canvas.ts';
 import { drawAxis } from './chart.ts';
 import { drawFaults, drawFaultTints } from './draw-lanes.ts';
 import { drawLatency, drawLosses, drawRate, latencyScale } from './draw-plots.ts';
@@ -37,15 +38,10 @@ export class Overview {
 
   #paint(): void {
     const scene = this.#scene;
-    const canvas = this.#canvas;
-    const scale = devicePixelRatio || 1;
     scene.theme = this.#main.theme;
     scene.view.left = this.#main.view.left;
     scene.view.width = this.#main.view.width;
-    canvas.style.height = `${scene.layout.height}px`;
-    canvas.width = Math.round(canvas.clientWidth * scale);
-    canvas.height = Math.round(scene.layout.height * scale);
-    scene.pen.setTransform(scale, 0, 0, scale, 0, 0);
+    emptyStrip(this.#canvas, scene.layout.height);
     drawAxis(scene);
     drawFaultTints(scene);
     drawFaults(scene);

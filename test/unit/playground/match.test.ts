@@ -1,5 +1,6 @@
 /** A match is decided by its options and acts alone, however it is watched. */
 import { expect, test } from 'vitest';
+import { messagesUnderWay } from '../../../src/harness/message-trace.ts';
 import type { Deed } from '../../../src/playground/acts.ts';
 import { Judge } from '../../../src/playground/judge.ts';
 import { Match } from '../../../src/playground/match.ts';
@@ -50,11 +51,20 @@ test('a cut holds messages up until it is mended, and a write without a majority
   const match = play(16_000);
   const [cut, , mend] = match.acts.map(({ atUs }) => atUs) as [number, number, number];
   const apart = match.apart.at(cut) as readonly number[];
-  const crossing = match.traffic
-    .at(mend)
-    .filter(({ from, to }) => from > 0 && to > 0 && apart.includes(from) !== apart.includes(to));
+  const crossing = messagesUnderWay(match.traffic, mend - 1).filter(
+    ({ message: { from, to } }) =>
+      typeof from === 'number' &&
+      typeof to === 'number' &&
+      apart.includes(from) !== apart.includes(to),
+  );
   expect(crossing.length).toBeGreaterThan(0);
-  for (const { arrivedUs } of crossing) expect(arrivedUs).toBeGreaterThan(mend);
+  for (const { message, isHeld } of crossing) {
+    expect(message.arrivedUs ?? Infinity).toBeGreaterThan(mend);
+    if (message.dueUs < mend) expect(isHeld).toBe(true);
+  }
+  // A leader without a majority runs out of patience.
+  expect(match.patienceOf(apart[0] as number, cut)).toBeGreaterThan(0.75);
+  expect(match.patienceOf(apart[0] as number, cut + 1_000_000)).toBeLessThanOrEqual(0.5);
 
   const [leader] = apart as [number];
   const held = match.ensemble.viewOf(leader, mend).log.at(-1);

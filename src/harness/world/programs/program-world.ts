@@ -1,11 +1,13 @@
 /** The simulation world for a test file whose nodes are ordinary Node programs. */
 import { messageOf } from '../../../base/thrown.ts';
+import { type MessageRecorder, TEST_ENDPOINT } from '../../message-trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { NodeAddress, NodeProgram, System } from '../../system.ts';
 import { ListingWorld } from '../listing-world.ts';
 import { NodeStarts } from '../node-starts.ts';
 import type { Done, Primitives, Steps } from '../primitives.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
+import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { TimedOutput } from '../timed-output.ts';
 import { UsedServices } from '../used-services.ts';
 import type {
@@ -25,7 +27,8 @@ import { Site, type SiteOptions } from './site.ts';
 import { ask, TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
-export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audit' | 'watch'> {
+export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audit'> {
+  readonly recorder?: MessageRecorder | undefined;
   readonly plan: Plan;
   readonly system: System;
   /** Evaluates the test file in the running guest. */
@@ -35,7 +38,7 @@ export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audi
 const PROBE_MS = 500;
 const LAST_LINES = 200;
 
-export const hostnameOf = (node: number): string => (node === CLIENTS ? 'test' : `n${node}`);
+const hostnameOf = (node: number): string => (node === CLIENTS ? 'test' : `n${node}`);
 
 export class ProgramWorld extends ListingWorld implements DrivenWorld {
   readonly name = 'simulation';
@@ -53,7 +56,9 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
 
   constructor(options: ProgramWorldOptions) {
     super();
-    const { plan, system, aliases, audit, watch } = options;
+    const { plan, system, aliases, audit, recorder } = options;
+    const tracer = recorder && new SocketTracer(recorder, system);
+    const watch = tracer?.watch;
     const { ports } = system;
     this.#options = options;
     this.#site = new Site({ seed: plan.seed, knobs: plan.knobs.simulation, aliases, audit, watch });
@@ -68,6 +73,9 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       name: 'the test file',
       hostname: hostnameOf(CLIENTS),
     });
+    tracer?.follow(clients.machine, TEST_ENDPOINT);
+    for (const [index, { machine }] of this.#computers.entries())
+      tracer?.follow(machine, index + 1, `node ${index + 1}`);
     this.#test = new TestProcess(clients.startResident(), system, () => this.#addresses);
   }
 

@@ -7,6 +7,7 @@
 import { prngStream } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { HarnessError } from '../../harness-error.ts';
+import { clientEndpoint, type MessageRecorder } from '../../message-trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { MakeServer, NodeAddress, System, TextQuestions } from '../../system.ts';
 import { ClientFaults } from '../client-faults.ts';
@@ -42,6 +43,7 @@ import type { Stage } from './host.ts';
 import { type Machine, Network, type WatchSegment } from './network.ts';
 import { type ServerClock, ServerHost } from './server-host.ts';
 import { simulatedOperator } from './simulated-operator.ts';
+import { SocketTracer } from './socket-tracer.ts';
 import { TraceHash } from './trace-hash.ts';
 import type { Trial } from './trial-start.ts';
 
@@ -58,12 +60,14 @@ export interface SimulationOptions {
   readonly isTapped?: boolean;
   /** Follows what passes on the simulated wires as it happens. Changes nothing either. */
   readonly watch?: WireWatcher | undefined;
+  /** Receives the messages of the nodes and of the plan's clients, in place of `watch.segment`. */
+  readonly recorder?: MessageRecorder | undefined;
 }
 
 export interface WireWatcher {
   /** One decoded message. It comes before the segment that carries its last byte is sent. */
   readonly message: (event: WireEvent) => void;
-  readonly segment: WatchSegment;
+  readonly segment?: WatchSegment;
 }
 
 interface Node {
@@ -135,6 +139,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   readonly #listeners: Array<(event: TracedEvent) => void> = [];
   readonly #exits: ServerExit[] = [];
   readonly #tap: WireTap | undefined;
+  readonly #tracer: SocketTracer | undefined;
   #nextHostId = 1000;
   #isStopped = false;
   #failure: string | undefined;
@@ -172,6 +177,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       const links = Object.keys(system.ports);
       this.#tap = new WireTap(links, () => this.nowNs(), system.decodeWire, watch?.message);
     }
+    this.#tracer = options.recorder && new SocketTracer(options.recorder, system);
     const network = new Network({
       queue,
       seed,
@@ -179,11 +185,14 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       splitPerMille,
       windowBytes,
       tap: (...ends) => this.#tapped(...ends),
-      watch: watch?.segment,
+      watch: this.#tracer?.watch ?? watch?.segment,
     });
     this.#stage = { queue, network, hash: new TraceHash(), seed, epochMs: EPOCH_MS };
     this.#observer = this.#addMachine('observer', '10.0.255.1');
-    for (let sid = 1; sid <= plan.cluster.nodes; sid++) this.#addNode(sid);
+    for (let sid = 1; sid <= plan.cluster.nodes; sid++) {
+      this.#addNode(sid);
+      this.#tracer?.follow(this.#node(sid).machine, sid, `server ${sid}`);
+    }
   }
 
   #addMachine(name: string, address: string): Machine {
@@ -310,6 +319,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     const machine = this.#addMachine(`c${spec.label}`, address);
     machine.isUnplugged = this.#cutClients.has(spec.id);
     this.#clientMachines.set(spec.id, machine);
+    if (spec.label.startsWith('client/')) this.#tracer?.follow(machine, clientEndpoint(spec.id));
     const client = new ClientHost({
       stage: this.#stage,
       machine,

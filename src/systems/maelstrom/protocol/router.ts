@@ -3,6 +3,8 @@
  * journal of all of them. The simulator and the world of real processes use the same router.
  */
 import type { Prng } from '../../../base/prng.ts';
+import type { Endpoint, MessageRecorder, TracedMessage } from '../../../harness/message-trace.ts';
+import { describeMessage } from '../../../harness/world/narrator.ts';
 import type { Message } from '../../../maelstrom-node/message.ts';
 import { excerpt } from './parse-message.ts';
 
@@ -42,6 +44,7 @@ interface RouterOptions {
   readonly latency: Latency;
   readonly prng: Prng;
   readonly onMessage?: MessageWatcher | undefined;
+  readonly recorder?: MessageRecorder | undefined;
   /** More latency in milliseconds, uniformly drawn for each message: so messages overtake each other. */
   readonly jitterMs?: readonly [number, number];
 }
@@ -49,12 +52,19 @@ interface RouterOptions {
 type Receive = (message: Message) => void;
 type Kind = 'node' | 'service' | 'client';
 
+/** How a message trace shows a node, a service or a client. A message to a dead node is shown as lost. */
+interface Traced {
+  readonly endpoint: Endpoint;
+  readonly isDead?: () => boolean;
+}
+
 /** After this many messages the router keeps only those of clients, whose replies are checked. It counts all. */
 const MAX_JOURNAL = 1_000_000;
 
 export class Router {
   readonly #options: RouterOptions;
   readonly #ends = new Map<string, { readonly kind: Kind; readonly receive: Receive }>();
+  readonly #traced = new Map<string, Traced>();
   readonly #cuts = new Set<string>();
   readonly #journal: JournalEntry[] = [];
   #count = 0;
@@ -72,8 +82,12 @@ export class Router {
     return this.#count;
   }
 
-  attach(name: string, kind: Kind, receive: Receive): void {
+  attach(name: string, kind: Kind, receive: Receive, traced?: Traced): void {
     this.#ends.set(name, { kind, receive });
+    const { recorder } = this.#options;
+    if (recorder === undefined || traced === undefined) return;
+    this.#traced.set(name, traced);
+    if (typeof traced.endpoint === 'number') recorder.nodeNames[traced.endpoint - 1] = name;
   }
 
   detach(name: string): void {
@@ -91,10 +105,12 @@ export class Router {
   /** Messages that are under way on the link are lost too. */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from} ${to}`);
+    this.#traceCut(from, to);
   }
 
   join(from: string, to: string): void {
     this.#cuts.delete(`${from} ${to}`);
+    this.#traceCut(from, to);
   }
 
   /**
@@ -105,9 +121,13 @@ export class Router {
     const { dest } = message;
     this.#note(message, sender);
     this.#options.onMessage?.('send', message);
-    this.#carry(sender, dest, () => {
+    const delayMs = this.#delayMs(sender, dest);
+    const traced = this.#traceMessage(message, sender, delayMs);
+    this.#carry(sender, dest, delayMs, () => {
       const end = this.#ends.get(dest);
       if (end === undefined) return;
+      if (traced !== undefined && !this.#traced.get(dest)?.isDead?.())
+        traced.arrivedUs = traced.dueUs;
       this.#options.onMessage?.('recv', message);
       end.receive(message);
     });
@@ -126,11 +146,11 @@ export class Router {
       done(hasArrived);
     };
     const timeout = this.#options.timeline.schedule(timeoutMs, () => finish(false));
-    this.#carry(from, to, () => finish(true));
+    this.#carry(from, to, this.#delayMs(from, to), () => finish(true));
   }
 
-  #carry(from: string, to: string, arrive: () => void): void {
-    this.#options.timeline.schedule(this.#delayMs(from, to), () => {
+  #carry(from: string, to: string, delayMs: number, arrive: () => void): void {
+    this.#options.timeline.schedule(delayMs, () => {
       if (!this.#cuts.has(`${from} ${to}`)) arrive();
     });
   }
@@ -150,6 +170,28 @@ export class Router {
     return kinds.includes('service') ? 'services' : 'nodes';
   }
 
+  #traceMessage(
+    { dest, body }: Message,
+    sender: string,
+    delayMs: number,
+  ): TracedMessage | undefined {
+    const [from, to] = [sender, dest].map((name) => this.#traced.get(name)?.endpoint);
+    if (from === undefined || to === undefined) return undefined;
+    const { recorder, timeline } = this.#options;
+    const { type: _, ...fields } = body;
+    const text = describeMessage(typeName(body), fields, excerpt);
+    const nowUs = timeline.nowNs() / 1000;
+    return recorder?.add({ from, to }, text, nowUs, nowUs + Math.round(delayMs * 1000));
+  }
+
+  #traceCut(one: string, other: string): void {
+    const [from, to] = [one, other].map((name) => this.#traced.get(name)?.endpoint);
+    if (from === undefined || to === undefined) return;
+    const { recorder, timeline } = this.#options;
+    const isCut = this.#cuts.has(`${one} ${other}`) || this.#cuts.has(`${other} ${one}`);
+    recorder?.setCut({ from, to }, isCut, timeline.nowNs() / 1000);
+  }
+
   #note({ dest, body }: Message, sender: string): void {
     this.#count++;
     const link = this.#linkOf(sender, dest);
@@ -161,11 +203,14 @@ export class Router {
       connection: 1,
       from: sender,
       to: dest,
-      message: typeof body.type === 'string' ? body.type : excerpt(body.type),
+      message: typeName(body),
       body,
     });
   }
 }
+
+const typeName = ({ type }: Message['body']): string =>
+  typeof type === 'string' ? type : excerpt(type);
 
 /** Without logarithms, whose last digits differ between machines, an exponential delay is a sum of coin tosses. */
 function delayOf({ mean, distribution }: Latency, prng: Prng): number {

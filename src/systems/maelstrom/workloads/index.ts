@@ -43,12 +43,13 @@ export function makeWorkloads(
     ...(node === undefined
       ? {}
       : {
-          simulation: (plan) =>
+          simulation: (plan, recorder) =>
             new SimulatedNodesWorld({
               ...worldOptions(plan.workload, params, plan),
               jitterMs: plan.knobs.simulation.networkLatencyMs,
               definition: node,
-              onMessage,
+              // The run that records the messages repeats one that has reported them already.
+              ...(recorder === undefined ? { onMessage } : { recorder }),
             }),
         }),
   };

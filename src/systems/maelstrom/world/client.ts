@@ -8,6 +8,7 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import { ProgramClient } from '../../../harness/define/program-client.ts';
+import { clientEndpoint } from '../../../harness/message-trace.ts';
 import type { ClientSpec, WorldClient } from '../../../harness/world/world.ts';
 import type { Body, Message } from '../../../maelstrom-node/message.ts';
 import type { Router, Timeline } from '../protocol/router.ts';
@@ -50,7 +51,9 @@ export class NodeClient implements WorldClient {
     this.#node = spec.servers[Math.max(0, spec.id) % spec.servers.length] as number;
     const { sessionTimeoutMs, label } = spec;
     this.#core = new ProgramClient({ hosts: [], sessionTimeoutMs, seed: `${seed}/${label}` });
-    router.attach(name, 'client', (message) => this.#received(message));
+    router.attach(name, 'client', (message) => this.#received(message), {
+      endpoint: clientEndpoint(spec.id),
+    });
   }
 
   run(program: Program<unknown>, done: (outcome: ProgramOutcome) => void): { cancel(): void } {

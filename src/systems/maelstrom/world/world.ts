@@ -4,6 +4,7 @@
  */
 import { prngStream } from '../../../base/prng.ts';
 import type { Service } from '../../../harness/index.ts';
+import type { MessageRecorder } from '../../../harness/message-trace.ts';
 import { lastWordOf } from '../../../harness/world/last-words.ts';
 import { ListingWorld } from '../../../harness/world/listing-world.ts';
 import type { Done, Primitives, Steps } from '../../../harness/world/primitives.ts';
@@ -53,6 +54,7 @@ export interface MaelstromOptions {
   readonly nodes: number;
   readonly nodeName: (node: number) => string;
   readonly onMessage?: MessageWatcher | undefined;
+  readonly recorder?: MessageRecorder | undefined;
   readonly seed: string;
   readonly latency: Latency;
   readonly jitterMs?: readonly [number, number];
@@ -103,6 +105,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
       timeline: this,
       latency,
       onMessage: options.onMessage,
+      recorder: options.recorder,
       prng: prngStream(seed, 'network'),
       ...(jitterMs === undefined ? {} : { jitterMs }),
     });
@@ -150,13 +153,14 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
   #startServices(): void {
     const services = makeServices((label) => prngStream(this.#options.seed, label));
     for (const [name, service] of services) {
-      this.router.attach(name, 'service', ({ src, body }) => {
+      const receive = ({ src, body }: Message): void => {
         const reply =
           typeof body.type === 'string'
             ? service.answer(body, src, Math.floor(this.nowNs() / 1e6))
             : { type: 'error', code: 12, text: 'a request needs a text "type"' };
         this.#reply({ src, dest: name, body }, reply);
-      });
+      };
+      this.router.attach(name, 'service', receive, { endpoint: name });
     }
   }
 
@@ -173,13 +177,15 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     });
     const node: Node = { name, host, hasName: false, isReady: false, life: 0, end: undefined };
     this.#nodes.set(number, node);
-    this.router.attach(name, 'node', (message) => {
+    const receive = (message: Message): void => {
       const isGreeting = message.src === STARTER;
       if (isGreeting) node.hasName = true;
       // While it starts, a node may need services and other nodes. Clients have to wait.
       const isFromClient = isClientName(message.src);
       if (isGreeting || node.isReady || (node.hasName && !isFromClient)) host.deliver(message);
-    });
+    };
+    const isDead = (): boolean => host.state() === 'dead';
+    this.router.attach(name, 'node', receive, { endpoint: number, isDead });
   }
 
   #sent(name: string, message: Message): void {

@@ -1,4 +1,4 @@
-/** The words of the film for the bytes of a client's connection. */
+/** The words of a message trace for the bytes of a client's connection. */
 import { expect, test } from 'vitest';
 import { zooKeeperNarrator } from '../../../../src/systems/zookeeper/service/narrator.ts';
 import {

@@ -1,0 +1,171 @@
+/** Plays a message trace when its fold opens. The picture, the list of messages and the nodes' output follow one time. */
+import { firstIndex } from '../../base/search.ts';
+import {
+  type Endpoint,
+  type MessageTrace,
+  TEST_ENDPOINT,
+  type TracedMessage,
+} from '../../harness/message-trace.ts';
+import { formatDuration, formatTime } from '../format.ts';
+import type { Payload } from '../payload.ts';
+import { logBox, make, rowsOf, scrollToMarks } from './logs.ts';
+import { isOfTest, MessageStage } from './message-stage.ts';
+import { Playback, prefersReducedMotion } from './playback.ts';
+import type { Scene } from './scene.ts';
+
+const LEAD_US = 500_000;
+/** Playing begins at the last fault, but at most so long before the violation. */
+const LONGEST_US = 10_000_000;
+/** Around the violation, only this share of a simulated second passes in a second. */
+const SLOW = { pace: 0.2, beforeUs: 1_200_000, afterUs: 500_000 };
+/** A message that took longer shows how long. */
+const LATE_US = 150_000;
+
+/** Its time is in nanoseconds. */
+type Row = readonly [time: number, kind: '' | 'late' | 'lost' | 'fault' | 'out', text: string];
+
+export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: MessageTrace): void {
+  const find = <T extends HTMLElement>(selector: string): T => root.querySelector(selector) as T;
+  const { payload } = scene;
+  const { fromUs, toUs, nodeNames } = trace;
+  const anomaly = payload.anomalies[payload.main];
+  const violationUs = Math.min(toUs, (anomaly?.time ?? Infinity) / 1000);
+  const faultsUs = payload.faults
+    .map(({ applied }) => (applied ?? Infinity) / 1000)
+    .filter((us) => us < violationUs);
+  const causeUs = Math.max(violationUs - LONGEST_US, ...faultsUs) - LEAD_US;
+  const startUs = Math.max(fromUs, Math.min(causeUs, violationUs - SLOW.beforeUs));
+  const output = payload.output.map(
+    ([time, node, text, omitted]) =>
+      [time, node, `${nodeNames[node - 1] ?? TEST_ENDPOINT}: ${text}`, omitted] as const,
+  );
+  const hasPrograms = trace.messages.some(({ from }) => from === TEST_ENDPOINT);
+  const slider = find<HTMLInputElement>('[type=range]');
+  const choice = find<HTMLSelectElement>('select');
+  const withTest = find<HTMLInputElement>('[type=checkbox]');
+  const isCall = ({ from, to }: TracedMessage): boolean => isOfTest(from) || isOfTest(to);
+  choice.append(...nodeNames.map((name) => new Option(name)));
+  withTest.checked = !hasPrograms || trace.messages.every(isCall);
+  slider.min = `${fromUs}`;
+  slider.max = `${toUs}`;
+  let nowUs = startUs;
+  let stage: MessageStage;
+  let rows: readonly Row[] = [];
+  /** The lists are made anew only when the time has passed one of their rows. */
+  let passed = '';
+
+  function choose(): void {
+    const node = choice.selectedIndex;
+    const messages = trace.messages
+      .filter((message) => withTest.checked || !isCall(message))
+      .filter(({ from, to }) => node === 0 || from === node || to === node);
+    stage = new MessageStage(scene, trace, { ...trace, messages }, violationUs);
+    rows = listRows(payload, { ...trace, messages });
+  }
+
+  function show(atUs: number): void {
+    nowUs = atUs;
+    if (!root.open) return;
+    const time = Math.round(atUs * 1000);
+    const sides = stage.draw(find('canvas'), atUs)?.map((side) => side.join(', '));
+    const isOut = atUs >= violationUs;
+    const apart =
+      sides === undefined ? '' : `servers ${sides.join(' and ')} cannot reach each other`;
+    find('.caption').textContent = isOut ? (anomaly?.message ?? '') : apart;
+    find('.caption').classList.toggle('out', isOut);
+    find('output').textContent = formatTime(time);
+    slider.value = `${atUs}`;
+    const counts = [rows, output].map((list) =>
+      firstIndex(list.length, (at) => (list[at]?.[0] ?? 0) > time),
+    );
+    if (counts.join() === passed) return;
+    passed = counts.join();
+    const title = output.length === 0 ? 'The programs printed nothing' : 'Output';
+    find('.logs').replaceChildren(
+      logBox('Messages and faults', rows, time, rowElements),
+      ...(hasPrograms || output.length > 0 ? [logBox(title, output, time, rowsOf)] : []),
+    );
+    scrollToMarks(root, 0.75);
+  }
+
+  function advance(passedMs: number): void {
+    const isSlow = nowUs >= violationUs - SLOW.beforeUs && nowUs < violationUs + SLOW.afterUs;
+    const nextUs = nowUs + passedMs * 1000 * (isSlow ? SLOW.pace : 1);
+    // It stops where the violation shows, and at the end.
+    const stopUs = nowUs < violationUs ? violationUs : toUs;
+    if (nextUs < stopUs) show(nextUs);
+    else stopAt(stopUs);
+  }
+
+  function stopAt(atUs: number): void {
+    playback.isPlaying = false;
+    show(Math.max(fromUs, atUs));
+  }
+
+  function redraw(): void {
+    passed = '';
+    show(nowUs);
+  }
+
+  const playback = new Playback(advance, (isPlaying) => {
+    find('button').textContent = isPlaying ? 'Pause' : 'Play';
+  });
+  choose();
+  root.addEventListener('toggle', () => {
+    show(prefersReducedMotion() ? violationUs : startUs);
+    playback.isPlaying = root.open && !prefersReducedMotion();
+    if (root.open) root.scrollIntoView({ block: 'nearest' });
+  });
+  find('button').addEventListener('click', () => {
+    if (nowUs >= toUs) nowUs = startUs;
+    playback.isPlaying = !playback.isPlaying;
+  });
+  slider.addEventListener('input', () => stopAt(Number(slider.value)));
+  for (const button of root.querySelectorAll<HTMLButtonElement>('[name=earlier], [name=later]')) {
+    button.addEventListener('click', () => {
+      const stopsUs = rows
+        .filter(([, kind]) => button.value === 'any' || (kind !== '' && kind !== 'late'))
+        .map(([time]) => time / 1000);
+      if (button.name === 'earlier') stopAt(stopsUs.findLast((us) => us < nowUs) ?? fromUs);
+      else stopAt(stopsUs.find((us) => us > nowUs) ?? toUs);
+    });
+  }
+  root.addEventListener('change', ({ target }) => {
+    if (target === slider) return;
+    choose();
+    redraw();
+  });
+  // The arrow keys belong to the slider and the menu here, and not to the timeline.
+  root.addEventListener('keydown', (event) => {
+    if (event.key.startsWith('Arrow')) event.stopPropagation();
+  });
+  new ResizeObserver(redraw).observe(find('.toolbar'));
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
+}
+
+function listRows({ faults, anomalies, main }: Payload, trace: MessageTrace): readonly Row[] {
+  const name = (end: Endpoint): string =>
+    typeof end === 'number' ? (trace.nodeNames[end - 1] ?? '') : end;
+  const rows = trace.messages.map(({ from, to, text, detail = '', sentUs, arrivedUs }): Row => {
+    const words = `${name(from)} → ${name(to)}  ${text} ${detail}`.trimEnd();
+    if (arrivedUs === null) return [sentUs * 1000, 'lost', `${words} (never arrived)`];
+    if (arrivedUs - sentUs < LATE_US) return [sentUs * 1000, '', words];
+    const duration = formatDuration((arrivedUs - sentUs) * 1000);
+    return [sentUs * 1000, 'late', `${words} (took ${duration})`];
+  });
+  for (const { kind, nodes, applied, verified, healed, evidence } of faults) {
+    const fault = nodes.length === 0 ? kind : `${kind} of ${nodes.map(name).join(', ')}`;
+    if (applied !== null) rows.push([applied, 'fault', `${fault} begins`]);
+    if (verified !== null) rows.push([verified, 'fault', `${fault} is verified: ${evidence}`]);
+    if (healed !== null) rows.push([healed, 'fault', `${fault} ends`]);
+  }
+  const anomaly = anomalies[main];
+  if (anomaly !== undefined) rows.push([anomaly.time, 'out', anomaly.message]);
+  return rows.filter(([time]) => time <= trace.toUs * 1000).sort(([a], [b]) => a - b);
+}
+
+function rowElements([time, kind, text]: Row): HTMLElement[] {
+  const row = make('p', make('time', formatTime(time)), ` ${text}`);
+  row.dataset.kind = kind;
+  return [row];
+}
