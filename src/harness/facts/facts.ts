@@ -1,7 +1,9 @@
 /** The facts of a run: what every checker and the report derive from its evidence. Each is derived once, on first use. */
+
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
 import type { LeadersSeen } from '../recording.ts';
+import type { DiskEvent } from '../world/world.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
 
@@ -11,6 +13,7 @@ interface Notes {
   /** The role that each node reported, by its id. */
   readonly modes: Readonly<Record<number, string>>;
   readonly leaders: LeadersSeen;
+  readonly disk: DiskEvent;
 }
 
 export class Facts {
@@ -37,7 +40,7 @@ export class Facts {
     return this.#timeline;
   }
 
-  /** The phases of the run, or the roles that the harness saw. */
+  /** The phases of the run, the roles that the harness saw, or what faults of disks caused. */
   notes<Kind extends keyof Notes>(kind: Kind): readonly (HistoryEntry & { value: Notes[Kind] })[] {
     return this.#source.history.filter(
       (entry): entry is HistoryEntry & { value: Notes[Kind] } =>

@@ -4,15 +4,17 @@
  */
 
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
-import { diskFaults } from '../nemesis/disk-faults.ts';
+import { factsOf } from '../facts/facts.ts';
 import type { Recording } from '../recording.ts';
 import { CLIENTS } from '../world/world.ts';
-import { excusedEnds } from './disk-notes.ts';
+import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
 
 const MAX_REASON_CHARACTERS = 1500;
 
 function summaryOfPass(recording: Recording): string {
-  const mayStop = recording.faults.some(({ kind }) => diskFaults.some(({ name }) => name === kind));
+  const mayStop = factsOf(recording).timeline.faults.some(({ effects }) =>
+    effects.includes('disk'),
+  );
   return mayStop
     ? [...excusedEnds(recording), 'no server ended without a kill or a fault of its disk'].join(
         '; ',
@@ -33,6 +35,7 @@ export function checkServersLived(recording: Recording): CheckResult {
     };
   });
   const looked = recording.events.size;
+  const ends = countExcusedEnds(recording);
   return {
     checker: 'servers-lived',
     verdict: anomalies.length > 0 ? 'violation' : looked === 0 ? 'not-exercised' : 'pass',
@@ -43,6 +46,7 @@ export function checkServersLived(recording: Recording): CheckResult {
         ? summaryOfPass(recording)
         : `${anomalies.length} times a server ended without being killed`,
     anomalies,
+    ...(ends === 0 ? {} : { excused: { 'ends after a fault of the disk': ends } }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** What a verdict has to say about disk faults beside its findings: excused ends, the harness's help, and idle faults. */
+import { factsOf } from '../facts/facts.ts';
 import type { Recording } from '../recording.ts';
 import type { DiskEvent } from '../world/world.ts';
 
@@ -13,10 +14,17 @@ const texts: Readonly<Record<DiskEvent['event'], (server: string, times: string)
     `${server} ran on after a disk error, so Umpire killed and started it before the final reads`,
 };
 
-function describe({ history }: Run, kinds: readonly DiskEvent['event'][]): string[] {
-  const events = history
-    .filter(({ process, f, op }) => process === 'nemesis' && f === 'disk' && op === undefined)
-    .map(({ value }) => value as DiskEvent);
+const eventsOf = (run: Run): readonly DiskEvent[] =>
+  factsOf(run)
+    .notes('disk')
+    .map(({ value }) => value);
+
+export const countExcusedEnds = (run: Run): number =>
+  eventsOf(run).filter(({ event }) => event === 'stopped-by-error' || event === 'stopped-by-damage')
+    .length;
+
+function describe(run: Run, kinds: readonly DiskEvent['event'][]): string[] {
+  const events = eventsOf(run);
   return [...new Set(events.map(({ node }) => node))].flatMap((node) =>
     kinds.flatMap((kind) => {
       const count = events.filter((one) => one.node === node && one.event === kind).length;

@@ -251,7 +251,9 @@ function findings(
   for (const fault of recording.faults) {
     const name = `fault ${fault.id} (${fault.kind})`;
     if (fault.applied !== undefined && fault.verified === undefined && fault.isMissed !== true) {
-      const hint = isFaked && fault.kind.startsWith('clock-') ? FAKETIME_HINT : '';
+      const { effects } =
+        factsOf(recording).timeline.faults.find(({ id }) => id === fault.id) ?? {};
+      const hint = isFaked && effects?.includes('clock') === true ? FAKETIME_HINT : '';
       add('harness-error', `${name} could not be verified: ${fault.evidence}${hint}`);
     } else if (fault.healed !== undefined && fault.healVerified === undefined) {
       add('harness-error', `the heal of ${name} could not be verified: ${fault.evidence}`);

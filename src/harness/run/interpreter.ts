@@ -39,8 +39,6 @@ export interface RunStatus {
 
 const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
-/** Another attempt would take as long again. */
-const TIMEOUT = 'a timeout';
 const FINAL_ATTEMPTS = 8;
 const FINAL_RETRY_MS = 500;
 const LAG_POLL_MS = 250;
@@ -300,14 +298,14 @@ class Interpreter {
       yield* workload.system.close();
     }
     let isDone = false;
-    const finish = (error: string | undefined): void => {
+    const finish = (error: string | undefined, mayRetry = true): void => {
       if (isDone) return;
       isDone = true;
       timeout.cancel();
       client.drop();
       if (error === undefined) {
         this.#work();
-      } else if (attempt < attempts.length && error !== TIMEOUT) {
+      } else if (attempt < attempts.length && mayRetry) {
         world.schedule(SETUP_RETRY_MS, () => this.#setup(attempt + 1, modes));
       } else {
         this.#unavailableIn('setup', `the setup failed ${attempt} times, last with: ${error}`);
@@ -316,7 +314,8 @@ class Interpreter {
     };
     client.run(body(), (outcome) => finish(outcome.ok ? undefined : String(outcome.error)));
     // The same time limit as for other waits, because a setup may have many operations.
-    const timeout = world.schedule(plan.final.timeoutMs, () => finish(TIMEOUT));
+    // Another attempt would take as long again.
+    const timeout = world.schedule(plan.final.timeoutMs, () => finish('a timeout', false));
   }
 
   #work(): void {

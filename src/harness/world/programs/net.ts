@@ -1,8 +1,9 @@
 /** `node:net` on the simulated network. Node's real streams, `http` and `fetch` run on top of it. */
+
 import type { AddressInfo, Server } from 'node:net';
 import process from 'node:process';
 import { Duplex } from 'node:stream';
-import type { Accept, SocketOwner, Socket as Wire } from '../simulation/network.ts';
+import type { Accept, CloseCode, SocketOwner, Socket as Wire } from '../simulation/network.ts';
 import { addressOf, unknownHost } from './dns.ts';
 import { type Guest, guest, perGuest, refuse } from './guest.ts';
 import {
@@ -46,12 +47,6 @@ function optionsOf([first, second]: readonly unknown[]): Options {
   if (options.fd !== undefined || options.onread !== undefined)
     refuse('a socket with `fd` or `onread`');
   return options;
-}
-
-function codeOf(reason: string): string {
-  if (reason.endsWith('refused')) return 'ECONNREFUSED';
-  if (reason.startsWith('unknown host')) return 'EHOSTUNREACH';
-  return reason.startsWith('no connection') ? 'ETIMEDOUT' : 'ECONNRESET';
 }
 
 export class Socket extends Duplex {
@@ -163,7 +158,7 @@ export class Socket extends Duplex {
         if (this.#unsentBytes === 0 && this.#onSent !== undefined) post(() => this.#sent());
       },
       ended: () => post(() => this.#ended()),
-      closed: (reason) => post(() => this.#closed(reason)),
+      closed: (_, code) => post(() => this.#closed(code)),
     };
   }
 
@@ -180,10 +175,11 @@ export class Socket extends Duplex {
     this.read(0);
   }
 
-  #closed(reason: string): void {
+  #closed(code: CloseCode): void {
     if (this.connecting) {
-      this.destroy(networkError('connect', codeOf(reason), this.remoteAddress, this.remotePort));
-    } else if (reason.startsWith('closed') && this.#unsentBytes === 0) {
+      const why = code === 'EOF' ? 'ECONNRESET' : code;
+      this.destroy(networkError('connect', why, this.remoteAddress, this.remotePort));
+    } else if (code === 'EOF' && this.#unsentBytes === 0) {
       this.#owner.references.delete(this);
       this.#ended();
     } else this.destroy(networkError('read', 'ECONNRESET'));

@@ -39,9 +39,9 @@ export function askWord(
       socket.consumed(bytes.length);
     },
     drained: () => undefined,
-    closed: (reason) => {
+    closed: (_, code) => {
       if (text.length > 0) finish({ kind: 'answered', text });
-      else if (reason.endsWith('refused')) finish({ kind: 'refused' });
+      else if (code === 'ECONNREFUSED') finish({ kind: 'refused' });
       else finish({ kind: 'silent', isHungUp: isConnected });
     },
   });

@@ -16,6 +16,9 @@ import type { Narration } from '../narrator.ts';
 import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
 
+/** Why a connection ended. `EOF`: the other end closed it in good order. */
+export type CloseCode = 'EOF' | 'ECONNRESET' | 'ECONNREFUSED' | 'EHOSTUNREACH' | 'ETIMEDOUT';
+
 /**
  * The events that a socket reports to its owner. `received` bytes fill the window until the owner calls
  * `consumed`.
@@ -24,7 +27,8 @@ export interface SocketOwner {
   established(): void;
   received(bytes: Uint8Array): void;
   drained(sizeBytes: number): void;
-  closed(reason: string): void;
+  /** `reason` is for people, and `code` for programs. */
+  closed(reason: string, code: CloseCode): void;
   /** The other end sends no more, but still reads. An owner without this method gets `closed`. */
   ended?(): void;
 }
@@ -220,7 +224,7 @@ export class Network {
     const socket = new Socket(this, machine, target ?? machine, owner);
     this.#sockets.add(socket);
     if (target === undefined) {
-      this.queue.after(0, () => socket.fail(`unknown host ${host}`));
+      this.queue.after(0, () => socket.fail(`unknown host ${host}`, 'EHOSTUNREACH'));
       return socket;
     }
     if (machine.isOffline === true) {
@@ -228,7 +232,8 @@ export class Network {
       return socket;
     }
     this.queue.after(timeoutMs * 1000, () => {
-      if (!socket.isOpen) socket.fail(`no connection to ${host}:${port} within ${timeoutMs} ms`);
+      if (!socket.isOpen)
+        socket.fail(`no connection to ${host}:${port} within ${timeoutMs} ms`, 'ETIMEDOUT');
     });
     this.#knock(socket, port, SYN_RETRY_US);
     return socket;
@@ -254,7 +259,7 @@ export class Network {
       this.queue.after(this.latencyUs(remote, machine), () => {
         if (socket.isEnded) return;
         if (accept === undefined) {
-          socket.fail(`connection to ${remote.address}:${port} refused`);
+          socket.fail(`connection to ${remote.address}:${port} refused`, 'ECONNREFUSED');
           return;
         }
         this.#connect(socket, accept, port);
@@ -406,12 +411,12 @@ export class Socket {
     this.pump();
   }
 
-  fail(reason: string): void {
+  fail(reason: string, code: CloseCode = 'ECONNRESET'): void {
     if (this.isEnded) return;
     this.isEnded = true;
     const { owner } = this;
     this.#network.forget(this);
-    owner?.closed(reason);
+    owner?.closed(reason, code);
   }
 
   /** The bytes leave at the next `pump`. */
@@ -593,7 +598,7 @@ export class Socket {
       peer.#accept();
     } else if (segment.kind === 'reset') {
       peer.#input.length = 0;
-      peer.#end('reset by the other end');
+      peer.#end('reset by the other end', 'ECONNRESET');
     } else if (peer.#isReadingPaused) {
       peer.#input.push(segment);
     } else {
@@ -622,7 +627,7 @@ export class Socket {
         }
         this.#transmit({ kind: 'fin' });
       }
-      this.#end('closed by the other end');
+      this.#end('closed by the other end', 'EOF');
       return;
     }
     const { bytes } = segment;
@@ -635,13 +640,13 @@ export class Socket {
     if (at < bytes.length) this.owner?.received(bytes.subarray(at));
   }
 
-  #end(reason: string): void {
+  #end(reason: string, code: CloseCode): void {
     const { owner } = this;
     const wasEnded = this.isEnded;
     this.isEnded = true;
     this.#output.length = 0;
     this.#network.forget(this);
-    if (!wasEnded) owner?.closed(reason);
+    if (!wasEnded) owner?.closed(reason, code);
   }
 }
 
