@@ -23,8 +23,12 @@ export function workloadsPage(): string {
     ),
     '### Checkers',
     table(
-      ['checker', 'promise'],
-      checkersIn(workloads.values()).map(({ name, promise }) => [code(name), promise]),
+      ['checker', 'promise', 'needs'],
+      checkersIn(workloads.values()).map(({ name, promise, needs = [] }) => [
+        code(name),
+        promise,
+        needs.map(({ description }) => description).join(', '),
+      ]),
     ),
     '## Maelstrom',
     'These are the workloads of `umpire maelstrom` and `simulateNode`.',

@@ -73,17 +73,19 @@ function stage({ limitMs }: { readonly limitMs?: number } = {}) {
       for (const { action, isOn } of timers) if (isOn) action();
     },
     hasActed: () => hasActed,
+    last: () => recorder.entries.at(-1),
     endings: () => recorder.entries.slice(1).map(({ type, error }) => [type, error]),
   };
 }
 
 describe('an operation', () => {
   test('that was reported as never begun does not begin afterwards', () => {
-    const { timeOut, connect, hasActed, endings } = stage();
+    const { timeOut, connect, hasActed, endings, last } = stage();
     timeOut();
     connect();
     expect(hasActed()).toBe(false);
     expect(endings()).toEqual([['fail', 'NotConnected']]);
+    expect(last()).toMatchObject({ isAnswered: false });
   });
 
   test('that began in time ends as it ended', () => {
