@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { familyOf, faultKinds, faultKindsNamed } from '../../../../src/harness/nemesis/faults.ts';
+import { judgeNamedFaults, withNamedFaults } from '../../../../src/harness/nemesis/named-faults.ts';
+
+const namesOf = (name: string, kinds = faultKinds) =>
+  faultKindsNamed(name, kinds).map((kind) => kind.name);
+const asking = (...namedFaults: string[]) => ({
+  namedFaults,
+  nemesis: namedFaults.flatMap((name) => namesOf(name)),
+});
+const runWith = (kinds: string[], more = {}) => ({
+  verdict: 'pass',
+  reasons: [],
+  notInjected: {},
+  faults: kinds.map((kind) => ({ kind, verified: 1 })),
+  ...more,
+});
+
+test('each family that a report shows selects exactly its kinds', () => {
+  const all = [...faultKinds.keys()];
+  for (const family of new Set(all.map(familyOf)))
+    expect(namesOf(family), family).toEqual(all.filter((name) => familyOf(name) === family));
+});
+
+test('released names keep their meaning', () => {
+  expect(namesOf('process')).toEqual(['kill', 'kill-all', 'pause']);
+  expect(namesOf('slow')).toEqual(['slow-links', 'slow-disk']);
+  expect(namesOf('disk')).toEqual(['power-loss', 'power-loss-all', 'disk-full', 'disk-error']);
+  const own = new Map([...faultKinds, ['crash-db', { name: 'crash-db', family: 'own' }]]);
+  expect(namesOf('crash', own)).toEqual(['crash-db']);
+});
+
+test('a name of which nothing was verified in any run is a reason against a pass', () => {
+  const unverified = runWith([], { faults: [{ kind: 'pause' }] });
+  const { reasons } = judgeNamedFaults(asking('kill', 'pause', 'clock', 'none'), [
+    unverified,
+    runWith(['kill']),
+  ]);
+  expect(reasons).toEqual([
+    'The fault pause never ran: no injection of it counted.',
+    'The family clock never ran: no run had it. Raise --runs or --time-limit.',
+  ]);
+});
+
+test('faults that the user has not named need not run', () => {
+  expect(judgeNamedFaults({ nemesis: ['kill'] }, [runWith([])])).toEqual({
+    reasons: [],
+    notes: [],
+  });
+  expect(
+    judgeNamedFaults({ nemesis: ['kill'], isNemesisOwed: true }, [runWith([])]).reasons,
+  ).toHaveLength(1);
+});
+
+test('a family that ran in part passes, and says what is missing', () => {
+  const run = runWith(['slow-links'], { notInjected: { 'slow-disk': 'no FUSE' } });
+  expect(withNamedFaults(asking('latency'), run)).toMatchObject({
+    verdict: 'pass',
+    reasons: [expect.stringContaining('The family latency ran without slow-disk (no FUSE)')],
+  });
+});
+
+test('a single run without its fault is not exercised, unless it found a violation', () => {
+  expect(withNamedFaults(asking('crash'), runWith([]))).toMatchObject({
+    verdict: 'not-exercised',
+    sentence: expect.stringContaining('The family crash never ran'),
+  });
+  const violation = runWith([], { verdict: 'violation' });
+  expect(withNamedFaults(asking('crash'), violation)).toBe(violation);
+});
