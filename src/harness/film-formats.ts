@@ -2,6 +2,7 @@
  * The two formats in which releases up to d06119f5 kept messages. Their stored runs are converted to a message trace, and
  * a message trace is converted back for programs that read the deprecated members of a recording.
  */
+
 import {
   clientEndpoint,
   clientNumber,
@@ -11,6 +12,7 @@ import {
   type TracedCut,
   type TracedMessage,
 } from './message-trace.ts';
+import { faultKinds } from './nemesis/faults.ts';
 import type { FaultRecord } from './result.ts';
 
 type WithEnds<Item, End> = Readonly<Omit<Item, 'from' | 'to'> & { from: End; to: End }>;
@@ -43,7 +45,7 @@ const mapEnds =
 export function fromFilm(film: Film, faults: readonly FaultRecord[], nodes: number): MessageTrace {
   const all = Array.from({ length: nodes }, (_, index) => index + 1);
   const cuts = faults.flatMap(({ kind, nodes: side, applied, healed }) => {
-    if (applied === undefined || !['partition-one', 'partition-halves'].includes(kind)) return [];
+    if (applied === undefined || faultKinds.get(kind)?.isTwoSided !== true) return [];
     const times = { fromUs: applied / 1000, toUs: healed === undefined ? null : healed / 1000 };
     const others = all.filter((node) => !side.includes(node));
     return side.flatMap((from) => others.map((to) => ({ from, to, ...times })));

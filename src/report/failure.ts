@@ -2,17 +2,19 @@
  * The violation that the headline of a run names: when it showed, the faults of that time, and three sentences
  * about it. All of it is read from the run's records.
  */
+
 import { violationsIn } from '../checker/findings.ts';
 import { clientOf, sentenceCase } from '../checker/report.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { faultName, faultsNear, timesOfLoss } from '../harness/judge/losses.ts';
+import { faultKinds } from '../harness/nemesis/faults.ts';
 import type { FaultRecord } from '../harness/result.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import { formatTime, plural } from './format.ts';
 import type { ReportInput } from './input.ts';
 import { spreadSentence } from './lost-writes.ts';
 import { type ReportOperation, reportOperations, valueWords } from './operations.ts';
-import { type PayloadCut, type ServerSpan, twoSided } from './payload.ts';
+import type { PayloadCut, ServerSpan } from './payload.ts';
 import { serverTimeline } from './server-spans.ts';
 import { anomalyTimes, endOfRun } from './times.ts';
 
@@ -54,7 +56,9 @@ export function failureOf(input: ReportInput): Failure | undefined {
 
 /** The last partition into two sides that was open when the violation showed. */
 export function cutOf({ faults }: Failure, nodes: number): PayloadCut | null {
-  const cut = faults.findLast(({ kind, verified }) => twoSided.has(kind) && verified !== undefined);
+  const cut = faults.findLast(
+    ({ kind, verified }) => faultKinds.get(kind)?.isTwoSided && verified !== undefined,
+  );
   if (cut?.applied === undefined) return null;
   const others = Array.from({ length: nodes }, (_, index) => index + 1).filter(
     (node) => !cut.nodes.includes(node),

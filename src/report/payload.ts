@@ -79,9 +79,6 @@ export interface PayloadAnomaly {
   readonly nodes: readonly number[];
 }
 
-/** Kinds of partitions with exactly two sides: the servers of the fault, and all others. */
-export const twoSided: ReadonlySet<string> = new Set(['partition-one', 'partition-halves']);
-
 /** A partition into two sides that cannot reach each other. */
 export interface PayloadCut {
   /** Servers of each side. */

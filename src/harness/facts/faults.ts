@@ -3,56 +3,16 @@
 import type { HistoryEntry } from '../../checker/history.ts';
 import { field, textField } from '../../checker/report.ts';
 import type { Evidence } from '../evidence.ts';
-import type { HeldInjection } from '../nemesis/fault-kind.ts';
 import type { FaultRecord } from '../result.ts';
+import { type Effect, type HeldInjection, rowOf } from '../world/primitives.ts';
 import type { Span } from './spans.ts';
 
 /** Evidence, a recording, or only a history. */
 export type FactSource = Pick<Evidence, 'history'> & Partial<Pick<Evidence, 'plan' | 'faults'>>;
 
-/**
- * What a fault does to the system.
- *
- * - `cut`: messages between two servers do not arrive.
- * - `stop`, `pause`: a server is dead, or stands still.
- * - `disk`: the disk of a server fails or is damaged. The server may stop or go on.
- * - `members`: a server has left the cluster.
- * - `delay`: a link or a disk is slow.
- * - `clock`: the wall clock of a server or a client is wrong.
- * - `client`: a client is paused or has no network.
- * - `unknown`: the fault has steps of its own, which may do anything.
- */
-export type Effect =
-  | 'cut'
-  | 'stop'
-  | 'pause'
-  | 'disk'
-  | 'members'
-  | 'delay'
-  | 'clock'
-  | 'client'
-  | 'unknown';
+export type { Effect };
 
-const EFFECTS: Readonly<Record<HeldInjection['action'], Effect>> = {
-  cut: 'cut',
-  kill: 'stop',
-  'power-loss': 'stop',
-  pause: 'pause',
-  'fail-disk': 'disk',
-  damage: 'disk',
-  leave: 'members',
-  delay: 'delay',
-  'slow-disk': 'delay',
-  'set-clock': 'clock',
-  disconnect: 'client',
-  'lose-packets': 'unknown',
-  'cut-clients': 'unknown',
-};
-
-export function effectOf(injection: HeldInjection): Effect {
-  const effect = EFFECTS[injection.action];
-  return 'client' in injection && effect !== 'clock' ? 'client' : effect;
-}
+export const effectOf = (injection: HeldInjection): Effect => rowOf(injection).effect;
 
 /** A fault that was applied. A checker excuses the system while the fault is `open`, and blames it only while it is `certain`. */
 export interface Fault extends FaultRecord {

@@ -195,7 +195,31 @@ export type Expectation =
   /** The wall clock runs faster or slower by this rate between two readings. The monotonic clock does not. */
   | ({ readonly probe: 'clock-rate'; readonly ratePerMille: number } & Party);
 
+/**
+ * What a fault does to the system.
+ *
+ * - `cut`: messages between two servers do not arrive.
+ * - `stop`, `pause`: a server is dead, or stands still.
+ * - `disk`: the disk of a server fails or is damaged. The server may stop or go on.
+ * - `members`: a server has left the cluster.
+ * - `delay`: a link or a disk is slow.
+ * - `clock`: the wall clock of a server or a client is wrong.
+ * - `client`: a client is paused or has no network.
+ * - `unknown`: anything may happen, as with lost packets or with a fault that has steps of its own.
+ */
+export type Effect =
+  | 'cut'
+  | 'stop'
+  | 'pause'
+  | 'disk'
+  | 'members'
+  | 'delay'
+  | 'clock'
+  | 'client'
+  | 'unknown';
+
 interface Row {
+  readonly effect: Effect;
   /** The action that applies it. */
   readonly apply: Injection['action'];
   /** The action that undoes it. Without `undo` and `amount` it happens once, and leaves nothing to undo. */
@@ -219,6 +243,7 @@ interface Row {
 
 const table = {
   cut: {
+    effect: 'cut',
     apply: 'cut',
     undo: 'join',
     probe: 'link',
@@ -226,6 +251,7 @@ const table = {
     isOfMachine: true,
   },
   delay: {
+    effect: 'delay',
     apply: 'delay',
     amount: 'delayMs',
     probe: 'delay',
@@ -233,6 +259,7 @@ const table = {
     isSlowToVerify: true,
   },
   'lose-packets': {
+    effect: 'unknown',
     apply: 'lose-packets',
     amount: 'percent',
     probe: 'loss',
@@ -240,14 +267,16 @@ const table = {
     isSlowToVerify: true,
   },
   'cut-clients': {
+    effect: 'unknown',
     apply: 'cut-clients',
     undo: 'join-clients',
     probe: 'clients',
     healed: [{ probe: 'clients', state: 'open' }],
     isSlowToVerify: true,
   },
-  kill: { apply: 'kill', undo: 'start', probe: 'process', stops: true },
+  kill: { effect: 'stop', apply: 'kill', undo: 'start', probe: 'process', stops: true },
   'power-loss': {
+    effect: 'stop',
     apply: 'power-loss',
     undo: 'start',
     probe: 'process',
@@ -255,9 +284,10 @@ const table = {
     isRepeated: true,
     isOfMachine: true,
   },
-  pause: { apply: 'pause', undo: 'resume', probe: 'process', stops: true },
-  'set-clock': { apply: 'set-clock', amount: 'offsetMs', probe: 'clock' },
+  pause: { effect: 'pause', apply: 'pause', undo: 'resume', probe: 'process', stops: true },
+  'set-clock': { effect: 'clock', apply: 'set-clock', amount: 'offsetMs', probe: 'clock' },
   'slow-disk': {
+    effect: 'delay',
     apply: 'slow-disk',
     amount: 'delayMs',
     probe: 'disk',
@@ -265,6 +295,7 @@ const table = {
     isOfMachine: true,
   },
   'fail-disk': {
+    effect: 'disk',
     apply: 'fail-disk',
     undo: 'mend-disk',
     probe: 'disk-failure',
@@ -274,6 +305,7 @@ const table = {
     ],
   },
   damage: {
+    effect: 'disk',
     apply: 'damage',
     undo: 'mend-disk',
     probe: 'damage',
@@ -282,20 +314,29 @@ const table = {
     isOfMachine: true,
   },
   leave: {
+    effect: 'members',
     apply: 'leave',
     undo: 'rejoin',
     probe: 'member',
     healed: [{ probe: 'member', state: 'inside' }],
   },
   'client-pause': {
+    effect: 'client',
     apply: 'pause',
     undo: 'resume',
     probe: 'process',
     isOfClient: true,
     stops: true,
   },
-  'client-clock': { apply: 'set-clock', amount: 'offsetMs', probe: 'clock', isOfClient: true },
+  'client-clock': {
+    effect: 'clock',
+    apply: 'set-clock',
+    amount: 'offsetMs',
+    probe: 'clock',
+    isOfClient: true,
+  },
   disconnect: {
+    effect: 'client',
     apply: 'disconnect',
     undo: 'connect',
     probe: 'network',

@@ -1,10 +1,12 @@
 /** The table of a comparison: what each system did under the same fault. The terminal and the page show the same rows. */
+
 import type {
   DeadProvider,
   DiscoveryNumbers,
   SideNumbers,
 } from '../../checker/discovery/measure.ts';
 import { serversOf } from '../../checker/report.ts';
+import { injects } from '../../harness/nemesis/faults.ts';
 import type { RunResult } from '../../harness/result.ts';
 import { formatDuration } from '../format.ts';
 
@@ -74,7 +76,7 @@ export function comparisonRows(systems: readonly ComparedSystem[]): readonly Com
 }
 
 export function describeFault(kind: string): string {
-  return kind.startsWith('partition') ? 'cut off' : `hit by ${kind}`;
+  return injects(kind, 'cut') ? 'cut off' : `hit by ${kind}`;
 }
 
 const lasting = (ms: number): string => (ms === 0 ? '0 s' : formatDuration(ms * 1e6));

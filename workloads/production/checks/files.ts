@@ -1,7 +1,9 @@
 /** Compares the logs and snapshots that a server has left with its settings for directories, compression and purging. */
+
 import { LogMessage } from '../../../src/base/log-message.ts';
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
+import { injects } from '../../../src/harness/nemesis/faults.ts';
 import type { Goal } from '../../../src/harness/result.ts';
 import type {
   Evidence,
@@ -11,7 +13,6 @@ import type {
 import { shownIn, snapshotsIn } from './answers.ts';
 
 const NAME = 'production-files';
-const RESTARTS: ReadonlySet<string> = new Set(['kill', 'power-loss']);
 
 export const productionFiles: Checker<Evidence> = {
   name: NAME,
@@ -98,7 +99,7 @@ export function fileGoals(evidence: Evidence): Goal[] {
     servers.length === 0 ? [] : [{ name, isOwed: true, count: Math.min(...servers.map(count)) }];
   const isPurgePlanned =
     plan.clients.some(({ ops }) => ops.some(({ f }) => f === 'snapshot')) &&
-    plan.faults.some(({ kind }) => RESTARTS.has(kind));
+    plan.faults.some(({ kind }) => injects(kind, 'kill', 'power-loss'));
   return [
     ...onEach(
       'each server wrote a log of preAllocSize into its dataLogDir',
