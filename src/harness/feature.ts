@@ -1,24 +1,28 @@
-/** A feature that few clusters of a system use. The features take turns in a portfolio, so that every seed tests each of them. */
+/** The released form of an entry of `System.features`. Any system may have one, so the harness itself has to read it. */
 import type { Prng } from '../base/prng.ts';
-import type { FaultKind } from './nemesis/fault-kind.ts';
+import { fastDisks, type Scenario } from './generate/scenario.ts';
 import type { ClusterSpec, PlanFault } from './plan/plan.ts';
 
-export interface Feature {
-  readonly name: string;
-  /** The sizes of the clusters that can have it. */
-  readonly nodes: readonly number[];
-  /** Names of the workloads that surely use it. Others get it only if the request has none of these. */
-  readonly workloads?: readonly string[];
-  /** All nodes vote. */
+/** @deprecated Write a `Scenario`. */
+export interface Feature
+  extends Pick<Scenario, 'name' | 'nodes' | 'workloads' | 'faults' | 'admits'> {
   readonly hasNoObservers?: true;
-  /** They replace the drawn ones. */
   settings?(prng: Prng, nodes: number): Partial<ClusterSpec>;
-  /** Its settings cost so many flushes that slow disks would keep no timeout. */
   readonly hasFastDisks?: true;
-  /** Kinds that use the feature. They have their lanes to themselves. */
-  readonly faults?: readonly string[];
-  /** False for a kind that such a cluster need not survive. */
-  admits?(kind: FaultKind): boolean;
-  /** Faults that lead to a rare situation. They replace the drawn ones. */
   readonly script?: { readonly timeLimitMs: number; faults(prng: Prng): readonly PlanFault[] };
+}
+
+export function scenarioOf(feature: Scenario | Feature): Scenario {
+  const { hasNoObservers, hasFastDisks, script, ...same } = feature as Feature;
+  const hasFaults = script !== undefined && 'faults' in script;
+  return {
+    why: feature.name,
+    ...(hasFaults ? same : (feature as Omit<Scenario, 'why'>)),
+    ...(hasNoObservers && { observers: 0 }),
+    ...(hasFastDisks && { simulation: fastDisks }),
+    ...(hasFaults && {
+      timeLimitMs: script.timeLimitMs,
+      plannedFaults: (prng) => script.faults(prng),
+    }),
+  };
 }

@@ -18,6 +18,7 @@ import type {
 } from '../program/program.ts';
 import type { Evidence, SessionRecord } from './evidence.ts';
 import type { Feature } from './feature.ts';
+import type { Scenario } from './generate/scenario.ts';
 import type { MessageRecorder } from './message-trace.ts';
 import type { FaultKind } from './nemesis/fault-kind.ts';
 import type { ClusterSpec, Plan } from './plan/plan.ts';
@@ -223,8 +224,8 @@ export interface System {
   /** Present if the harness does not choose the system's timeouts. Some faults and gaps then wait for the system. */
   readonly failover?: Failover;
 
-  /** They take turns in the plans of a portfolio. */
-  readonly features?: readonly Feature[];
+  /** Scenarios that take turns in a batch of random plans. */
+  readonly features?: readonly (Scenario | Feature)[];
   /** The drill of a simulated plan, if it has one. */
   drill?(plan: Plan): Drill | undefined;
 
@@ -264,8 +265,12 @@ export interface System {
   isPlannedOutage?(event: TracedEvent): boolean;
   journal?(nowNs: () => number): SessionJournal;
 
-  /** Protocol steps at which a fault may start: frequent ones and rare ones. */
-  readonly triggers?: { readonly frequent: readonly string[]; readonly rare: readonly string[] };
+  /** Protocol steps at which a fault may start: frequent ones, rare ones, and those that only a script names. */
+  readonly triggers?: {
+    readonly frequent: readonly string[];
+    readonly rare: readonly string[];
+    readonly scripted?: readonly string[];
+  };
   /** For nodes that report no events: texts in their logs, each with the protocol step that it shows. Faults may start there. */
   readonly loggedSteps?: Readonly<Record<string, string>>;
   /**

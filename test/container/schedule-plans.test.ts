@@ -8,7 +8,8 @@ import { type Plan, type RunResult, runPlan, type Workload } from '../../src/har
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import type { World } from '../../src/harness/world/world.ts';
-import { zabRuns } from '../../src/systems/zookeeper/scenarios/zab-plans.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { zabScenarios } from '../../src/systems/zookeeper/scenarios/zab.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
@@ -31,7 +32,8 @@ async function runAll(
   name: 'process' | 'container',
   makeWorld: (plan: Plan) => World,
 ): Promise<readonly string[]> {
-  const plans = zabRuns({ seed: '5eed', world: name, workloads }, COUNT).map(({ plan }) => plan);
+  const draw = { seed: '5eed', world: name, workloads };
+  const plans = zabScenarios(draw, COUNT).map((scenario) => planOf(scenario, draw));
   const bad: string[] = [];
   let operations = 0;
   for (const [index, plan] of plans.entries()) {

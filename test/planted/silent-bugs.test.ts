@@ -1,16 +1,17 @@
 /** Planted bugs that no client notices in a short run. */
 import { expect, test } from 'vitest';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { toJson } from '../../src/harness/plan/plan-hash.ts';
-import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';
-import { longEnd } from '../../src/systems/zookeeper/scenarios/features/scripts.ts';
+import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const workload = workloads.get('register');
 const options = { seed: '1', workload, nemesis: usualFaults, nodes: 3, concurrency: 3 };
-const drawn = featuredPlan({ ...options, timeLimitMs: 4000, world: 'simulation' }, longEnd);
+const longEnd = features.find(({ name }) => name === 'a log that is cut by several files');
+const drawn = generatePlan({ ...options, timeLimitMs: 4000, world: 'simulation' }, longEnd);
 // Only the partition stays, so no server loses power in the run itself.
 const plan = { ...drawn, faults: drawn.faults.slice(0, 1) };
 

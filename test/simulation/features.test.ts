@@ -1,12 +1,11 @@
 /** The features of the default plans: they take turns, reach their goals, and are judged by the quorums in force. */
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
+import { generatePlan, runSimulated } from '../../src/harness/index.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
-import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
-import { portfolioPlans } from '../../src/harness/runner/portfolio.ts';
-import { zookeeperFeatures } from '../../src/systems/zookeeper/scenarios/features/features.ts';
+import { portfolioPlans, swarmPlan } from '../../src/harness/runner/portfolio.ts';
+import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const counter = workloads.get('counter');
@@ -41,7 +40,7 @@ function violated(plan, recording) {
 }
 
 function changing(way: string, nodes = 3) {
-  const plan = featuredPlan({ ...options, nodes, nemesis: ['reconfig'] });
+  const plan = generatePlan({ ...options, nodes, nemesis: ['reconfig'] });
   const fault = {
     id: 'f1',
     at: 300,
@@ -58,7 +57,7 @@ test.each(['1', 'beef'])(
   (seed) => {
     const settingsUnder = (nemesis) => {
       const plans = portfolioPlans({ seed, nemesis, concurrency: 1 }, [workload]);
-      return Array.from({ length: 2 * zookeeperFeatures.length + 2 }, () =>
+      return Array.from({ length: 2 * features.length + 2 }, () =>
         Object.keys(plans.next().value.cluster),
       ).flat();
     };
@@ -70,7 +69,6 @@ test.each(['1', 'beef'])(
       'localSessions',
       'txnsPerEpoch',
       'restores',
-      'isScripted',
     ];
     expect(settingsUnder(usualFaults)).toEqual(expect.arrayContaining(settings));
     expect(settingsUnder(['kill']).filter((name) => settings.includes(name))).toEqual([]);
@@ -85,15 +83,55 @@ test.each([
   ['a stalled disk', 'leader gave up because of its disk'],
   ['moved ports', 'members of the ensemble changed'],
 ])('%s: %s', (name, goal) => {
-  const feature = zookeeperFeatures.find((one) => one.name === name);
-  expect(passing(featuredPlan({ ...options, nodes: 3 }, feature)).reached).toContain(goal);
+  const feature = features.find((one) => one.name === name);
+  expect(passing(generatePlan({ ...options, nodes: 3 }, feature)).reached).toContain(goal);
 });
 
 const scripted = (name, more = {}) =>
-  featuredPlan(
+  generatePlan(
     { ...options, nodes: 3, ...more },
-    zookeeperFeatures.find((one) => one.name === name),
+    features.find((one) => one.name === name),
   );
+
+test("the script of a user's workload strikes the node that takes a protocol step", () => {
+  const planWith = (step) =>
+    generatePlan({ ...options, nodes: 3, workload: { ...workload, script: [step] } });
+  const when = { act: 'ProposalReceived', node: 2, nth: 3 };
+  const step = { fault: 'kill', target: 'reporter', when, forMs: 300 };
+  expect(passing(planWith(step)).recording.faults[0]).toMatchObject({ triggeredBy: 2, nodes: [2] });
+  for (const [wrong, text] of [
+    [{ when: { act: 'ProposalRecieved' } }, 'unknown protocol step `ProposalRecieved`'],
+    [{ when: 'ProposalReceived' }, 'no name in `when.act`'],
+    [{ when: { ...when, node: 4 } }, '`when.node` 4'],
+    [{ when: { ...when, within: 4 } }, 'unknown member `within`'],
+    [{ during: [{ fault: 'pause' }] }, 'has both `during` and `when`'],
+  ])
+    expect(() => planWith({ ...step, ...wrong })).toThrow(text);
+});
+
+test('a system with the released form of a feature gets its settings, its disks and its faults', () => {
+  const fault = {
+    id: 'own',
+    at: 7,
+    kind: 'pause',
+    target: { pick: 'any' },
+    params: {},
+    heal: 'final',
+  };
+  const feature = {
+    ...{ name: 'old', nodes: [5], hasNoObservers: true, hasFastDisks: true },
+    settings: (_, nodes) => ({ snapCount: nodes }),
+    script: { timeLimitMs: 1234, faults: () => [fault] },
+  };
+  const old = { ...workload, system: { ...workload.system, features: [feature] } };
+  const plan = swarmPlan({ seed: '1', nemesis: usualFaults, concurrency: 1 }, [old], 1);
+  expect(plan).toMatchObject({
+    cluster: { nodes: 5, snapCount: 5 },
+    knobs: { timeLimitMs: 1234, simulation: { diskLatencyMs: [0.5, 4] } },
+    faults: [fault],
+  });
+  expect(plan.cluster.observers).toBeUndefined();
+});
 
 test('a leader that logged alone cuts several of its files', () => {
   const { recording } = passing(scripted('a log that is cut by several files', { concurrency: 5 }));
@@ -146,7 +184,7 @@ test('a commit without a quorum of the proposed members is a violation, and so i
 });
 
 test('a server that is cut off may acknowledge writes only if its weight is a quorum', () => {
-  const drawn = featuredPlan({ ...options, nodes: 3 });
+  const drawn = generatePlan({ ...options, nodes: 3 });
   const cut = {
     id: 'f1',
     at: 100,
@@ -168,7 +206,7 @@ test('a server that is cut off may acknowledge writes only if its weight is a qu
 });
 
 test('a voter without weight refuses a restore, because the others would never get its data', () => {
-  const drawn = featuredPlan({ ...options, nodes: 3 });
+  const drawn = generatePlan({ ...options, nodes: 3 });
   const cluster = { ...drawn.cluster, weight3: 0, restores: 1 };
   const { recording } = passing({ ...drawn, cluster, final: { settleMs: 500, timeoutMs: 60_000 } });
   const restored = recording.logRecords.filter(({ message }) => message === 'restored');

@@ -3,14 +3,17 @@
 import { describe, expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
 import { coverageOf } from '../../src/harness/judge/coverage.ts';
+import { goalNames } from '../../src/harness/judge/goals.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
 import { familiesOf, gridPlans } from '../../src/systems/zookeeper/job/job-list.ts';
-import { capRun } from '../../src/systems/zookeeper/scenarios/cap-plans.ts';
-import { mixedPlan } from '../../src/systems/zookeeper/scenarios/mixed-plan.ts';
-import { zabRuns } from '../../src/systems/zookeeper/scenarios/zab-plans.ts';
+import { aimedScenarios, mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';
+import { capScenario } from '../../src/systems/zookeeper/scenarios/cap.ts';
+import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { zabScenarios } from '../../src/systems/zookeeper/scenarios/zab.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
 
@@ -20,6 +23,8 @@ const draw = {
   workloads: new Map([...workloads, ['mixed', mixed]]),
 };
 const request = { workloads: ['lock', 'counter'], nemesis: usualFaults, concurrency: 2 };
+
+const planned = (scenario) => ({ ...scenario, plan: planOf(scenario, draw) });
 
 function passing(plan) {
   expect(checkPlan(plan)).toHaveProperty('plan');
@@ -32,7 +37,7 @@ function passing(plan) {
 }
 
 describe('behaviours of the ZAB model', () => {
-  const runs = zabRuns(draw, 12);
+  const runs = zabScenarios(draw, 12).map(planned);
 
   test('have different faults of all three kinds', () => {
     const faults = runs.map(({ plan }) =>
@@ -71,7 +76,7 @@ test.each([
 ])(
   '%i servers refuse the %i requests that the CAP model refuses',
   (nodes, refusals, evenSplits) => {
-    const { plan, model } = capRun(draw, nodes);
+    const { plan, model } = planned(capScenario(draw, nodes));
     const run = passing(plan);
     const steps = model.compare(run);
     expect(steps.filter(({ isFollowed }) => !isFollowed)).toEqual([]);
@@ -85,7 +90,7 @@ test.each([
 );
 
 test('each part of the mixed workload meets each fault, and is judged by its own checkers', () => {
-  const plan = mixedPlan(draw, request);
+  const plan = planOf(mixedScenario, draw, request);
   const { result, recording } = passing(plan);
   const met = coverageOf([result]).filter(({ verified }) => verified > 0);
   expect(met.map(({ workload, family }) => `${workload} ${family}`)).toEqual(
@@ -104,8 +109,14 @@ test('each part of the mixed workload meets each fault, and is judged by its own
   expect(failed[0].anomalies[0].entries).toContain(read.index);
 });
 
+test('each goal of a scenario is a goal of the system', () => {
+  const goals = [...features, ...aimedScenarios].flatMap((scenario) => scenario.goals ?? []);
+  expect(goals).not.toEqual([]);
+  expect(goalNames(workloads.values())).toEqual(expect.arrayContaining(goals));
+});
+
 test('the grid plans every kind of fault, and every family for each workload', () => {
-  const plans = gridPlans(request, draw).map((planOf) => planOf());
+  const plans = gridPlans(request, draw).map((drawPlan) => drawPlan());
   for (const name of request.workloads) {
     const own = plans.filter(({ workload }) => workload === name).flatMap(({ faults }) => faults);
     expect(familiesOf(own.map(({ kind }) => kind)).sort()).toEqual(familiesOf(usualFaults).sort());
@@ -119,7 +130,10 @@ test('the search for a planted bug gets all plans of the job, and then more', ()
   const count = defaultPlanCount(asked, draw.workloads);
   const plans = endlessPlans(asked, draw.workloads);
   const seeds = Array.from({ length: count + 3 }, () => plans.next().value.seed);
-  const listed = [...gridPlans(asked, draw).map((planOf) => planOf()), mixedPlan(draw, asked)];
+  const listed = [
+    ...gridPlans(asked, draw).map((drawPlan) => drawPlan()),
+    planOf(mixedScenario, draw, asked),
+  ];
   expect(seeds.slice(0, count)).toEqual(expect.arrayContaining(listed.map(({ seed }) => seed)));
   expect(new Set(seeds).size).toBe(count + 3);
 });

@@ -5,28 +5,28 @@ import { judgeMany } from '../../src/harness/runner/many-runs.ts';
 import { runPlan } from '../../src/harness/runner/one-run.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import { engine } from '../../src/pipeline/systems/engine.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import {
-  ensembleRun,
-  restartsRun,
-} from '../../src/systems/zookeeper/scenarios/production-plans.ts';
+  ensembleScenario,
+  restartsScenario,
+} from '../../src/systems/zookeeper/scenarios/production.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
-const request = { nemesis: ['kill', 'pause', 'power-loss'] };
+const request = { seed: '1', nemesis: ['kill', 'pause', 'power-loss'] };
 const simulate = (plan, wrap = (world) => world) =>
   runSimulated(plan, engine.workloads.get('production'), { now: () => 0, commit: null, wrap });
-const kindsOf = ({ plan }) => [...new Set(plan.faults.map(({ kind }) => kind))];
+const kindsOf = (scenario) => planOf(scenario, draw).faults.map(({ kind }) => kind);
 
 test('a host that cannot mount disks kills its server instead, and says why', () => {
-  const listed = restartsRun(draw, request, 'no FUSE');
-  expect(kindsOf(listed)).toEqual(['kill', 'pause']);
+  const listed = restartsScenario(request, 'no FUSE');
+  expect([...new Set(kindsOf(listed))]).toEqual(['kill', 'pause']);
   expect(listed.note).toBe('Real servers lost no power, and their disks did not fail: no FUSE.');
-  const { faults } = ensembleRun(draw, request, 'no FUSE').plan;
-  expect(faults.map(({ kind }) => kind)).toEqual(['kill', 'kill']);
+  expect(kindsOf(ensembleScenario(request, 'no FUSE'))).toEqual(['kill', 'kill']);
 });
 
 /** One write for each pause. Each of them but the first has a fault of this kind. */
 function boundPlan(kind, pausesMs) {
-  const { plan } = restartsRun(draw, { nemesis: [] });
+  const plan = planOf(restartsScenario({ ...request, nemesis: [] }), draw);
   const write = { f: 'write', key: '/production', value: { bytes: 10 } };
   const ops = [...pausesMs, ...Array(400).fill(100)].map((after, index) => ({
     ...write,
@@ -124,12 +124,12 @@ test('a run that misses an owed goal of its workload is not exercised', () => {
 });
 
 test('a request without faults gets none', () => {
-  for (const make of [restartsRun, ensembleRun])
-    expect(make(draw, { nemesis: [] }).plan.faults).toEqual([]);
+  for (const make of [restartsScenario, ensembleScenario])
+    expect(kindsOf(make({ ...request, nemesis: [] }))).toEqual([]);
 });
 
 test('each fault begins with its operation, and the plan also passes in simulation', () => {
-  const { plan } = restartsRun(draw, request, 'no FUSE');
+  const plan = planOf(restartsScenario(request, 'no FUSE'), draw);
   const { result, recording } = simulate(plan);
   expect(result.verdict, result.sentence).toBe('pass');
   const stops = result.faults.map(({ evidence }) => evidence).slice(-3, -1);

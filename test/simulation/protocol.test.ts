@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { generatePlan, type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
 import { forRunningCluster } from '../../src/systems/zookeeper/hosts/running.ts';
-import type { Draw } from '../../src/systems/zookeeper/scenarios/listed-run.ts';
-import { ruleRuns } from '../../src/systems/zookeeper/scenarios/protocol-plans.ts';
+import { aimedScenarios } from '../../src/systems/zookeeper/scenarios/aimed.ts';
+import { type Draw, planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { register, workloads } from '../../workloads/index.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };
-const plans = ruleRuns(draw).map(({ plan }) => plan);
+const rulePlan = planOf(aimedScenarios[0], draw);
 
 /** The servers differ from the plan in these settings. */
 function run(plan: Plan, workload: Workload, wrong: Partial<ServerConfig> = {}) {
@@ -31,9 +31,9 @@ test.each([
 ])('%s notices servers with %o', (visit, wrong, sentence) => {
   const final: Workload['final'] = (params) =>
     protocol.final(params).filter(({ f }) => f === `final-${visit}`);
-  expect(
-    run({ ...(plans[0] as Plan), clients: [] }, { ...protocol, final }, wrong).sentence,
-  ).toMatch(sentence);
+  expect(run({ ...rulePlan, clients: [] }, { ...protocol, final }, wrong).sentence).toMatch(
+    sentence,
+  );
 });
 
 test.each([

@@ -2,10 +2,13 @@
 import { expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
 import { engine } from '../../src/pipeline/systems/engine.ts';
-import { rejoinRuns } from '../../src/systems/zookeeper/scenarios/rejoin-plans.ts';
+import { aimedRuns } from '../../src/systems/zookeeper/job/job-list.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
-const plansOf = (...nemesis) => rejoinRuns(draw, { nemesis }).map(({ plan }) => plan);
+const plansOf = (...nemesis) =>
+  aimedRuns({ seed: '1', nemesis, maxRuns: 0 }, draw)
+    .map(({ plan }) => plan)
+    .filter(({ seed }) => seed.startsWith('1-008'));
 
 test.each([0, 1])('plan %i commits during snapshots, and stalls one of them', (index) => {
   const plan = plansOf('kill', 'partition-one')[index];

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { CommandAnswer } from '../../src/base/server-core.ts';
 import { zk } from '../../src/client/core/zk.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/index.ts';
-import { featuredPlan } from '../../src/harness/runner/featured-plan.ts';
 import type { Drill } from '../../src/harness/system.ts';
 import type { Injection, World } from '../../src/harness/world/world.ts';
 import type { Program } from '../../src/program/program.ts';
@@ -35,8 +35,8 @@ function play(
     run: (world, done) => perform(prepared(world), done),
   });
   const counter = workloads.get('counter');
-  const workload = { ...counter, system: { ...counter.system, tune: undefined, drill } };
-  const drawn = featuredPlan({
+  const workload = { ...counter, system: { ...counter.system, drill } };
+  const drawn = generatePlan({
     seed: '5eed',
     workload,
     nemesis: [],

@@ -1,15 +1,18 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
 import { expect, test } from 'vitest';
 import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
+import { aimedRuns } from '../../src/systems/zookeeper/job/job-list.ts';
 import { perform } from '../../src/systems/zookeeper/nodes/operator/administration.ts';
 import { Bystanders } from '../../src/systems/zookeeper/nodes/operator/bystanders.ts';
-import type { Draw } from '../../src/systems/zookeeper/scenarios/listed-run.ts';
-import { staleServerRuns } from '../../src/systems/zookeeper/scenarios/stale-server-plans.ts';
+import type { Draw } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { workloads } from '../../workloads/index.ts';
 
-const draw: Draw = { seed: '1', workloads, world: 'simulation' };
+const draw: Draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
 const plansUnder = (nemesis: string[]): Plan[] =>
-  staleServerRuns(draw, { nemesis }).map(({ plan }) => plan);
+  aimedRuns({ seed: '1', nemesis, maxRuns: 0 }, draw)
+    .map(({ plan }) => plan)
+    .filter(({ seed }) => seed.startsWith('1-007'));
 const plans = plansUnder(['kill', 'partition-one']);
 
 function run(plan: Plan, workload = workloads.get(plan.workload) as Workload) {

@@ -10,9 +10,13 @@ import { prngStream } from '../../src/base/prng.ts';
 import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/discovery/measure.ts';
 import type { HistoryEntry } from '../../src/checker/history.ts';
 import { factsOf } from '../../src/harness/facts/facts.ts';
-import { generatePlan, type Plan, type RunResult } from '../../src/harness/index.ts';
+import {
+  generatePlan,
+  type Plan,
+  type RunResult,
+  type ScriptStep,
+} from '../../src/harness/index.ts';
 import { faultKinds } from '../../src/harness/nemesis/faults.ts';
-import type { FaultTarget, PlanFault } from '../../src/harness/plan/plan.ts';
 import type { WorldName } from '../../src/harness/world/world.ts';
 import { type DiscoveryWorkload, discoveryClients, type Life, type Schedule } from './workload.ts';
 
@@ -40,37 +44,32 @@ export function comparisonPlan(workload: DiscoveryWorkload, request: ComparisonR
   const { fault, nodes, seed, timeLimitMs, world } = request;
   const isSimulated = world === 'simulation';
   const concurrency = nodes * (1 + PROVIDERS_PER_NODE);
-  const plan = generatePlan({
-    seed,
-    workload,
-    nemesis: [],
-    nodes,
+  const params = {
     concurrency,
-    timeLimitMs,
-    // Draws no parameters at random.
-    world: 'process',
-  });
-  const clients = discoveryClients(
-    {
-      concurrency,
-      nodes,
-      // The clients go on after the time limit, to show that they are served again.
-      timeLimitMs: 1.5 * timeLimitMs,
-      prng: (label) => prngStream(seed, label),
-    },
-    scheduleOf(request),
-  );
-  return {
-    ...plan,
-    clients,
-    cluster: isSimulated ? { ...plan.cluster, ...workload.timings } : plan.cluster,
-    knobs: {
-      ...plan.knobs,
-      operationTimeoutMs: OPERATION_TIMEOUT_MS,
-      ...(isSimulated ? { sessionTimeoutMs: SESSION_TIMEOUT_MS } : {}),
-    },
-    faults: fault === 'none' ? [] : [planFault(request)],
+    nodes,
+    // The clients go on after the time limit, to show that they are served again.
+    timeLimitMs: 1.5 * timeLimitMs,
+    prng: (label: string) => prngStream(seed, label),
   };
+  return generatePlan(
+    { seed, workload, nemesis: [], nodes, concurrency, timeLimitMs, world },
+    {
+      name: 'comparison',
+      why: 'Each registry gets the same operations and the same fault.',
+      nodes: [nodes],
+      timeLimitMs,
+      isSteady: true,
+      skipsTuning: true,
+      settings: isSimulated ? { ...workload.timings } : {},
+      knobs: {
+        operationTimeoutMs: OPERATION_TIMEOUT_MS,
+        ...(isSimulated && { sessionTimeoutMs: SESSION_TIMEOUT_MS }),
+      },
+      final: { settleMs: 2 * workload.system.cluster(nodes).tickTimeMs },
+      script: fault === 'none' ? [] : [stepOf(request)],
+      operations: () => ({ clients: discoveryClients(params, scheduleOf(request)) }),
+    },
+  );
 }
 
 function scheduleOf({ nodes, timeLimitMs }: ComparisonRequest): Schedule {
@@ -102,20 +101,20 @@ function scheduleOf({ nodes, timeLimitMs }: ComparisonRequest): Schedule {
 }
 
 /** A leader is not the same node in every system, so the victim is drawn. */
-function planFault({ fault, nodes, seed, timeLimitMs }: ComparisonRequest): PlanFault {
+function stepOf({ fault, nodes, seed, timeLimitMs }: ComparisonRequest): ScriptStep {
   const kind = faultKinds.get(fault);
   if (kind === undefined) throw new Error(`no fault is called ${fault}`);
   const prng = prngStream(seed, 'comparison/fault');
   const { target, params } = kind.draw(prng, { nodes, sessionTimeoutMs: SESSION_TIMEOUT_MS });
-  const isOne = 'pick' in target && target.pick !== 'all';
-  const fixed: FaultTarget = isOne ? { nodes: [prng.int(1, nodes)] } : target;
+  const victims =
+    'nodes' in target ? target.nodes : target.pick === 'all' ? 'all' : prng.int(1, nodes);
   return {
-    id: 'f1',
-    at: Math.round(FAULT_FROM * timeLimitMs),
-    kind: fault,
-    target: fixed,
+    fault,
+    // A fault of clients draws its victims from the seed, so they are the same in every system.
+    ...(kind.family !== 'client' && { target: victims }),
     params,
-    heal: { after: Math.round((FAULT_UNTIL - FAULT_FROM) * timeLimitMs) },
+    atMs: Math.round(FAULT_FROM * timeLimitMs),
+    forMs: Math.round((FAULT_UNTIL - FAULT_FROM) * timeLimitMs),
   };
 }
 

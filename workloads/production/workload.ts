@@ -1,6 +1,6 @@
 /**
  * The workload of the main job for real servers that are set up as in production. It has the operations of `protocol`, and those
- * below. ZooKeeper's contract judges every reply. `job/production-plans.ts` lists the operations and their faults.
+ * below. ZooKeeper's contract judges every reply. `scenarios/production.ts` lists the operations and their faults.
  *
  *   f          invoke value         what the client does
  *   write      {bytes}              writes a value in which each position differs

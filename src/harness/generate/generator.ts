@@ -7,7 +7,6 @@
 
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { isQuorum } from '../../base/quorum-rule.ts';
-import { HarnessError } from '../harness-error.ts';
 import type { DrawContext, FaultKind } from '../nemesis/fault-kind.ts';
 import { faultKindsOf, laneOf, lanes } from '../nemesis/faults.ts';
 import {
@@ -33,7 +32,8 @@ import { quorumRuleOf } from '../plan/voters.ts';
 import type { Failover, System } from '../system.ts';
 import type { Workload } from '../workload.ts';
 import type { WorldName } from '../world/world.ts';
-import { planScript } from './script.ts';
+import type { Overrides, Scenario, ScenarioDraw } from './scenario.ts';
+import { checkOperations, type PlannedScript, planScript } from './script.ts';
 import { sparingNodes } from './spare-nodes.ts';
 
 /** The options of `generatePlan`. */
@@ -73,30 +73,31 @@ export interface PlanOptions {
 
 const MODES_EVERY_MS = 1000;
 
-export function generatePlan(options: PlanOptions): Plan {
-  const { seed, workload, nodes, concurrency, world, zoo, calm = 1 } = options;
-  const script = scriptOf(options);
-  const timeLimitMs = Math.max(options.timeLimitMs, script?.lengthMs ?? 0);
-  const stream = (label: string): Prng => prngStream(seed, label);
-  const knobPrng = stream('knobs');
-  const isSimulated = world === 'simulation';
+/** All plans come from here. The members of `scenario` replace options, and parts that would be drawn. */
+export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
+  const { seed, workload, nodes, world, zoo } = asked;
   const { system } = workload;
-  const drawn = system.cluster(nodes, isSimulated ? knobPrng : undefined);
-  const { observers = 0 } = system.hasObservers === true ? options : {};
-  const kinds = (script?.faults.map(({ kind }) => kind) ?? options.nemesis)
+  const stream = (label: string): Prng => prngStream(seed, label);
+  const isSimulated = world === 'simulation';
+  const knobPrng = isSimulated && scenario?.isSteady !== true ? stream('knobs') : undefined;
+  const prng = stream(scenario?.stream ?? 'feature');
+  const drawnCluster = drawCluster(asked, scenario, knobPrng, prng);
+  const draw = { ...asked, prng, cluster: drawnCluster };
+  const script = scriptOf(asked, scenario, draw);
+  const options = withSizes(asked, scenario, draw);
+  const { concurrency, calm = 1 } = options;
+  const timeLimitMs =
+    scenario?.timeLimitMs === undefined
+      ? Math.max(options.timeLimitMs, script?.lengthMs ?? 0)
+      : options.timeLimitMs;
+  const kinds = (
+    script?.faults.map(({ kind }) => kind) ?? [...options.nemesis, ...(scenario?.faults ?? [])]
+  )
     .map((name) => kindNamed(name, system))
-    .filter(({ name }) => name !== 'none');
-  if (isSimulated) kinds.forEach(requireSimulated);
-  const changesMembers = kinds.some(({ family }) => family === 'members');
-  const cluster = {
-    ...drawn,
-    ...(isSimulated ? system.settings?.(stream('settings'), options.hasRareSettings === true) : {}),
-    ...(observers === 0 ? {} : { observers }),
-    ...(changesMembers ? { changesMembers: 1 } : {}),
-    ...options.settings,
-    ...(kinds.some(({ name }) => name === 'cut-clients') ? { cutsClients: 1 } : {}),
-  };
-  const knobs = isSimulated ? drawKnobs(knobPrng, cluster, timeLimitMs) : fixedKnobs(timeLimitMs);
+    .filter(({ family }) => family !== 'none');
+  const needed = Object.fromEntries(kinds.flatMap(({ settings = {} }) => Object.entries(settings)));
+  const cluster = { ...needed, ...drawnCluster };
+  const knobs = knobPrng ? drawKnobs(knobPrng, cluster, timeLimitMs) : fixedKnobs(timeLimitMs);
   const short =
     script?.faults ??
     drawFaults(sparingNodes(kinds, system, nodes), {
@@ -115,69 +116,111 @@ export function generatePlan(options: PlanOptions): Plan {
   // Enough operations for faults that had to wait, and for the recovery.
   const opsForMs = Math.ceil((timeLimitMs * 1.5) / calm) + 4000 + reserveMs;
   const params = { concurrency, nodes, timeLimitMs: opsForMs, prng: stream };
-  const { clients: busy, workloadParams } = workload.plan(params);
-  const clients = calm === 1 ? busy : busy.map((client) => calmed(client, calm));
-  return {
+  const { clients: busy, workloadParams: drawnParams } = workload.plan(params);
+  const drawn = {
+    clients: calm === 1 ? busy : busy.map((client) => calmed(client, calm)),
+    workloadParams: drawnParams,
+  };
+  const { clients, workloadParams } = { ...drawn, ...scenario?.operations?.(drawn, draw) };
+  checkOperations(faults, clients);
+  const plan = withoutUndefined<Plan>({
     v: PLAN_VERSION,
     seed,
     workload: workload.name,
     workloadParams,
     cluster,
-    knobs: { ...knobs, operationTimeoutMs: workload.timeoutMs ?? knobs.operationTimeoutMs },
+    knobs: {
+      ...knobs,
+      operationTimeoutMs: workload.timeoutMs ?? knobs.operationTimeoutMs,
+      ...scenario?.knobs,
+      simulation: { ...knobs.simulation, ...scenario?.simulation },
+    },
     clients,
     faults,
-    final: {
+    final: withoutUndefined<Plan['final']>({
       settleMs: 2 * cluster.tickTimeMs,
-      timeoutMs: faults.reduce(
-        (ms, { servingWithinMs = 0 }) => Math.max(ms, servingWithinMs),
+      timeoutMs: Math.max(
         60_000,
+        ...faults.flatMap(({ servingWithinMs }) => servingWithinMs ?? []),
       ),
-      ...(workload.quietMs === undefined ? {} : { quietMs: workload.quietMs }),
-      ...(isSimulated && system.needsMajority === true
-        ? drawEnd(params, cluster, stream('end'))
-        : {}),
-    },
+      quietMs: workload.quietMs,
+      ...(knobPrng && system.needsMajority && drawEnd(params, cluster, stream('end'))),
+      ...scenario?.final,
+    }),
+    modesEveryMs: scenario?.modesEveryMs,
     ...watched,
-    ...(options.system === undefined ? {} : { system: options.system }),
-    ...(options.systemFolder === undefined ? {} : { systemFolder: options.systemFolder }),
-    ...(options.file === undefined ? {} : { file: options.file }),
-    ...(options.running === undefined ? {} : { running: options.running }),
-    ...(zoo === undefined || zoo.length === 0 ? {} : { zoo }),
-  };
+    goals: scenario?.goals,
+    system: options.system,
+    systemFolder: options.systemFolder,
+    file: options.file,
+    running: options.running,
+    zoo: zoo?.length === 0 ? undefined : zoo,
+  });
+  const isTuned = scenario !== undefined && scenario.skipsTuning !== true;
+  return (isTuned ? system.tune?.(plan) : undefined) ?? plan;
 }
 
-function scriptOf({
-  workload: { script, system },
-  isNemesisChosen,
-  seed,
-  nodes,
-  failoverMs = system.failover?.timeMs,
-}: PlanOptions): ReturnType<typeof planScript> | undefined {
-  if (script === undefined || isNemesisChosen === true) return undefined;
-  return planScript(script, {
+function withoutUndefined<T>(members: Overrides<T>): T {
+  return Object.fromEntries(
+    Object.entries(members).filter(([, value]) => value !== undefined),
+  ) as T;
+}
+
+/** Without `knobPrng`, the system draws nothing. `prng` is the scenario's stream. */
+function drawCluster(
+  options: PlanOptions,
+  scenario: Scenario | undefined,
+  knobPrng: Prng | undefined,
+  prng: Prng,
+): ClusterSpec {
+  const { seed, nodes, workload, hasRareSettings = false } = options;
+  const { system } = workload;
+  const { observers = options.observers, settings } = scenario ?? {};
+  return withoutUndefined<ClusterSpec>({
+    ...system.cluster(nodes, knobPrng),
+    ...(knobPrng && system.settings?.(prngStream(seed, 'settings'), hasRareSettings)),
+    ...(system.hasObservers && (observers ?? 0) > 0 && { observers }),
+    ...options.settings,
+    ...(typeof settings === 'function' ? settings(prng, nodes) : settings),
+  });
+}
+
+function withSizes(
+  options: PlanOptions,
+  scenario: Scenario | undefined,
+  draw: ScenarioDraw,
+): PlanOptions {
+  const { concurrency = options.concurrency, timeLimitMs: own, calm = 1 } = scenario ?? {};
+  if (own === undefined) return { ...options, concurrency };
+  return { ...options, concurrency, calm, timeLimitMs: typeof own === 'number' ? own : own(draw) };
+}
+
+/** Returns undefined if the faults are drawn. */
+function scriptOf(
+  { workload, isNemesisChosen, seed, nodes, failoverMs: askedMs }: PlanOptions,
+  scenario: Scenario | undefined,
+  draw: ScenarioDraw,
+): PlannedScript | undefined {
+  const { script, plannedFaults } = scenario ?? {};
+  if (plannedFaults !== undefined) return { faults: plannedFaults(draw.prng), lengthMs: 0 };
+  const own = typeof script === 'function' ? script(draw) : script;
+  if (own?.length === 0) return { faults: [], lengthMs: 0 };
+  const steps = own ?? (isNemesisChosen === true ? undefined : workload.script);
+  if (steps === undefined) return undefined;
+  const { system } = workload;
+  const failoverMs = askedMs ?? system.failover?.timeMs;
+  return planScript(steps, {
     hasRoles: system.failover?.hasRoles !== false,
     seed,
     nodes,
     kinds: faultKindsOf(system),
+    acts: Object.values({ ...system.triggers, ...system.loggedSteps }).flat(),
     sessionTimeoutMs: fixedKnobs(0).sessionTimeoutMs,
     servingWithinMs: Math.max(
       MIN_SERVING_LIMIT_MS,
       typeof failoverMs === 'number' ? 2 * failoverMs : 0,
     ),
   });
-}
-
-/** Throws HarnessError for a kind that needs real servers. */
-export function requireSimulated({ name, isRealOnly }: FaultKind): void {
-  if (isRealOnly !== true) return;
-  const real =
-    name === 'lossy-links' ? 'a world in which `umpire doctor` finds it' : 'real servers';
-  throw new HarnessError(
-    'fault-not-injectable',
-    `The fault ${name} cannot be simulated.`,
-    `Choose other faults with --nemesis, or use ${real}.`,
-    'It acts on a real network or on real processes.',
-  );
 }
 
 function withFailovers(

@@ -3,28 +3,57 @@ import { nearest } from '../../base/nearest.ts';
 import { prngStream } from '../../base/prng.ts';
 import { HarnessError } from '../harness-error.ts';
 import type { DrawContext, FaultKind, FaultParams } from '../nemesis/fault-kind.ts';
-import { type FaultKinds, laneOf } from '../nemesis/faults.ts';
-import type { FaultTarget, PlanFault } from '../plan/plan.ts';
+import { type FaultKinds, injects, laneOf } from '../nemesis/faults.ts';
+import type { FaultTarget, Plan, PlanFault } from '../plan/plan.ts';
 
 /** A node by its id, several nodes, or a rule that is resolved when the fault begins. */
 export type ScriptTarget = number | readonly number[] | 'leader' | 'follower' | 'any' | 'all';
 
-/** One fault of a script. It begins when the step before it is healed. */
+/**
+ * One fault of a script. It begins when the step before it is healed. A timed step, which has `atMs`, `when` or `withOperation`,
+ * does not depend on the steps before it. The outer steps of a script are all timed, or none is.
+ */
 export interface ScriptStep {
   /** The name of a built-in fault, or of one in `faults` of the system. */
   readonly fault: string;
-  /** Default: drawn, as without a script. */
-  readonly target?: ScriptTarget;
+  /**
+   * Default: drawn, as without a script. With `when`, `reporter` is the node that took the protocol step, and `partner` is the
+   * node that its events named last.
+   */
+  readonly target?: ScriptTarget | 'reporter' | 'partner';
   /** They replace drawn parameters, such as `delayMs` of `slow-links`. */
   readonly params?: Readonly<Record<string, number | string | boolean>>;
   /** The pause before it begins. Default: 1000, and 0 within `during`. */
   readonly afterMs?: number;
-  /** The time from its verification to its heal. Default: until the steps of `during` end, or else 2000. */
+  /** It begins so long after the start of the workload. Like a drawn fault, it waits while another one of its lane holds. */
+  readonly atMs?: number;
+  /**
+   * From `atMs` on, it waits until a node, or this `node`, takes the protocol step `act` for the `nth` time (default: 1). After
+   * `withinMs` it begins without that step.
+   */
+  readonly when?: {
+    readonly act: string;
+    readonly node?: number;
+    readonly nth?: number;
+    readonly withinMs?: number;
+  };
+  /** The id of an operation of the plan. `atMs` then counts from the moment at which a client begins it. */
+  readonly withOperation?: string;
+  /**
+   * The time from its verification to its heal, and for a timed step from its begin. Default: until the steps of `during` end, or
+   * else 2000.
+   */
   readonly forMs?: number;
   /** Steps that begin one after the other while this fault holds. The last may outlast it. */
   readonly during?: readonly ScriptStep[];
-  /** With false it begins even if the system does not serve again yet. Steps of `during` never wait. */
+  /** With false it begins even if the system does not serve again yet. A timed step waits only with true. Steps of `during` never wait. */
   readonly awaitsService?: boolean;
+}
+
+/** The step that cuts all links between these groups of nodes. */
+export function cutBetween(sides: readonly (readonly number[])[]): ScriptStep {
+  const groups = sides.map((side) => side.join(' ')).join('|');
+  return { fault: 'partition-datacenters', params: { groups, sites: sides.length, periodMs: 0 } };
 }
 
 const members: readonly string[] = [
@@ -32,10 +61,21 @@ const members: readonly string[] = [
   'target',
   'params',
   'afterMs',
+  'atMs',
+  'when',
+  'withOperation',
   'forMs',
   'during',
   'awaitsService',
 ] satisfies (keyof ScriptStep)[];
+/** The steps of `during` need a time that is known in advance. */
+const exclusive: readonly (readonly [keyof ScriptStep, keyof ScriptStep])[] = [
+  ['afterMs', 'atMs'],
+  ['afterMs', 'when'],
+  ['afterMs', 'withOperation'],
+  ['during', 'when'],
+  ['during', 'withOperation'],
+];
 const rules: readonly unknown[] = ['leader', 'follower', 'any', 'all'] satisfies ScriptTarget[];
 const stopping: FaultKind['needs'] = ['kill', 'power-loss'];
 const PAUSE_MS = 1000;
@@ -46,19 +86,49 @@ export interface ScriptContext extends DrawContext {
   readonly seed: string;
   readonly hasRoles: boolean;
   readonly kinds: FaultKinds;
+  /** The protocol steps that the system reports. */
+  readonly acts: readonly string[];
   readonly servingWithinMs: number;
 }
 
-/** `lengthMs`: the time limit that the script needs. Throws HarnessError for a mistake, with the number of its step. */
-export function planScript(
-  script: readonly ScriptStep[],
-  context: ScriptContext,
-): { readonly faults: readonly PlanFault[]; readonly lengthMs: number } {
+export interface PlannedScript {
+  readonly faults: readonly PlanFault[];
+  /** The time limit that the script needs. */
+  readonly lengthMs: number;
+}
+
+/** Throws HarnessError for a mistake, with the number of its step. */
+export function planScript(script: readonly ScriptStep[], context: ScriptContext): PlannedScript {
   const { faults, endMs } = planSteps(script, '', 0, context);
-  for (const [index, fault] of faults.entries()) {
-    if (fault.kind === 'pause') checkPause(fault, faults.slice(0, index), context);
+  const ordered = faults.filter(({ isScripted }) => isScripted === true);
+  for (const [index, fault] of ordered.entries()) {
+    if (injects(fault.kind, 'pause')) checkPause(fault, ordered.slice(0, index), context);
   }
-  return { faults, lengthMs: endMs + PAUSE_MS };
+  return {
+    faults: script.some(isTimed) ? faults.map(asTimed) : faults,
+    lengthMs: endMs + PAUSE_MS,
+  };
+}
+
+const isTimed = (step: ScriptStep): boolean =>
+  (step.atMs ?? step.when ?? step.withOperation) !== undefined;
+
+/** Timed faults are numbered like drawn ones, and the time of the plan goes on while they are applied and healed. */
+function asTimed({ stopsClock: _, ...fault }: PlanFault, index: number): PlanFault {
+  return { ...fault, id: `f${index + 1}` };
+}
+
+/** Throws HarnessError if a fault waits for an operation that no client has. */
+export function checkOperations(faults: readonly PlanFault[], clients: Plan['clients']): void {
+  for (const { kind, during } of faults) {
+    if (during === undefined || clients.some(({ ops }) => ops.some(({ id }) => id === during)))
+      continue;
+    throw mistake(
+      `the step ${kind} of the script`,
+      `has \`withOperation\` ${JSON.stringify(during)}, but no client has this operation`,
+      `Write the id of an operation, such as ${clients[0]?.ops[0]?.id}.`,
+    );
+  }
 }
 
 interface Planned {
@@ -85,9 +155,18 @@ function planSteps(
   let endMs = fromMs;
   for (const [index, step] of steps.entries()) {
     const number = parent === '' ? `${index + 1}` : `${parent}.${index + 1}`;
+    const subject = `step ${number} of the script`;
+    checkMembers(subject, step);
+    if (isTimed(step) !== (parent === '' && isTimed(steps[0]))) {
+      throw mistake(
+        subject,
+        isTimed(step) ? 'is timed, but belongs to a sequence' : 'is not timed, but step 1 is',
+        'Give `atMs`, `when` or `withOperation` to all outer steps or to none, and to no step of `during`.',
+      );
+    }
     const planned = planStep(step, number, endMs, context);
     faults.push(...planned.faults);
-    endMs = planned.endMs;
+    endMs = Math.max(endMs, planned.endMs);
   }
   return { faults, endMs };
 }
@@ -99,7 +178,6 @@ function planStep(
   context: ScriptContext,
 ): Planned {
   const subject = `step ${number} of the script`;
-  checkMembers(subject, step);
   const kind = kindOf(subject, step.fault, context);
   if (isRole(step.target) && !context.hasRoles) {
     throw mistake(
@@ -109,7 +187,8 @@ function planStep(
     );
   }
   const isOuter = !number.includes('.');
-  const at = fromMs + (step.afterMs ?? (isOuter ? PAUSE_MS : 0));
+  const { atMs, when, withOperation, afterMs = isOuter ? PAUSE_MS : 0 } = step;
+  const at = isTimed(step) ? (atMs ?? 0) : fromMs + afterMs;
   const inner = step.during === undefined ? undefined : planSteps(step.during, number, at, context);
   const forMs = step.forMs ?? (inner === undefined ? LENGTH_MS : inner.endMs - at);
   for (const other of inner?.faults ?? []) {
@@ -123,11 +202,15 @@ function planStep(
         'Raise its `forMs`, or leave that out.',
       );
   }
-  const waits = isOuter && number !== '1' && step.awaitsService !== false;
+  const waits = isTimed(step)
+    ? step.awaitsService === true
+    : isOuter && number !== '1' && step.awaitsService !== false;
   const fault: PlanFault = {
     id: `s${number}`,
-    at,
-    isScripted: true,
+    ...(withOperation === undefined || atMs !== undefined ? { at } : {}),
+    ...(withOperation === undefined ? {} : { during: withOperation }),
+    ...(when === undefined ? {} : { when: checkedTrigger(subject, when, context) }),
+    ...(isTimed(step) && inner === undefined ? {} : { isScripted: true }),
     stopsClock: true,
     ...(waits ? { servingWithinMs: context.servingWithinMs } : {}),
     kind: kind.name,
@@ -150,21 +233,65 @@ function checkMembers(subject: string, step: ScriptStep): void {
   if (typeof step?.fault !== 'string') {
     throw mistake(subject, 'has no name in `fault`', "Write, for example, { fault: 'kill' }.");
   }
-  for (const name of Object.keys(step)) {
-    if (!members.includes(name)) throw unknown(subject, 'member', name, members);
+  checkNames(subject, step, members);
+  checkNumber(subject, 'afterMs', step.afterMs, 0);
+  checkNumber(subject, 'atMs', step.atMs, 0);
+  checkNumber(subject, 'forMs', step.forMs, isTimed(step) ? 0 : 1);
+  for (const [one, other] of exclusive) {
+    if (step[one] === undefined || step[other] === undefined) continue;
+    throw mistake(subject, `has both \`${one}\` and \`${other}\``, 'Leave one of them out.');
   }
-  for (const [name, least] of [
-    ['afterMs', 0],
-    ['forMs', 1],
-  ] as const) {
-    const ms = step[name] ?? least;
-    if (Number.isInteger(ms) && ms >= least && ms <= MAX_MS) continue;
+}
+
+function checkNames(subject: string, given: object, known: readonly string[]): void {
+  for (const name of Object.keys(given)) {
+    if (!known.includes(name)) throw unknown(subject, 'member', name, known);
+  }
+}
+
+function checkNumber(
+  subject: string,
+  name: string,
+  value: number | undefined,
+  least: number,
+  most = MAX_MS,
+): void {
+  const given = value ?? least;
+  if (Number.isInteger(given) && given >= least && given <= most) return;
+  const unit = name.endsWith('Ms') ? ' of milliseconds' : '';
+  throw mistake(
+    subject,
+    `has \`${name}\` ${String(given)}`,
+    `Write a whole number${unit} from ${least} to ${most}.`,
+  );
+}
+
+function checkedTrigger(
+  subject: string,
+  when: NonNullable<ScriptStep['when']>,
+  { acts, nodes }: ScriptContext,
+): NonNullable<PlanFault['when']> {
+  if (acts.length === 0) {
     throw mistake(
       subject,
-      `has \`${name}\` ${String(ms)}`,
-      `Write a whole number of milliseconds from ${least} to ${MAX_MS}.`,
+      'has `when`, but the system reports no protocol steps',
+      'Use `atMs` or `withOperation`.',
     );
   }
+  if (typeof when?.act !== 'string') {
+    throw mistake(
+      subject,
+      'has no name in `when.act`',
+      `Write, for example, { act: '${acts[0]}' }.`,
+    );
+  }
+  checkNames(subject, when, ['act', 'node', 'nth', 'withinMs']);
+  if (!acts.includes(when.act))
+    throw unknown(subject, 'protocol step', when.act, [...new Set(acts)]);
+  checkNumber(subject, 'when.node', when.node, 1, nodes);
+  checkNumber(subject, 'when.nth', when.nth, 1);
+  checkNumber(subject, 'when.withinMs', when.withinMs, 0);
+  return { ...when, nth: when.nth ?? 1 };
 }
 
 function kindOf(subject: string, name: string, { kinds, nodes }: ScriptContext): FaultKind {
@@ -189,7 +316,7 @@ function kindOf(subject: string, name: string, { kinds, nodes }: ScriptContext):
 function checkOverlap(subject: string, outer: FaultKind, inner: FaultKind): void {
   const isMeasured = ({ family }: FaultKind): boolean => family === 'latency' || family === 'links';
   const isSameLane =
-    laneOf(outer) === laneOf(inner) && (laneOf(outer) !== 'process' || outer === inner);
+    laneOf(outer) === laneOf(inner) && (laneOf(outer) === 'network' || outer === inner);
   if (!isSameLane || ![outer, inner].some(isMeasured)) return;
   throw mistake(
     subject,
@@ -227,7 +354,7 @@ function certainVictims(target: FaultTarget, nodes: number): readonly number[] {
   return isAll ? Array.from({ length: nodes }, (_, index) => index + 1) : [];
 }
 
-export const isRole = (target: ScriptTarget | undefined): boolean =>
+export const isRole = (target: ScriptStep['target']): boolean =>
   target === 'leader' || target === 'follower';
 
 type Aim = Pick<PlanFault, 'target' | 'params'>;
@@ -237,14 +364,15 @@ function aim(subject: string, step: ScriptStep, kind: FaultKind, drawn: Aim, nod
   if (kind.family !== 'own')
     checkBuiltInParams(subject, kind, given, { ...kind.optional, ...drawn.params });
   const params = { ...drawn.params, ...given };
-  if (step.target === undefined) return { target: drawn.target, params };
-  const target = checkedTarget(subject, step.target, nodes);
-  if (
-    kind.family === 'client' ||
-    ['partition-halves', 'partition-majorities-ring', 'kill-all', 'power-loss-all'].includes(
-      kind.name,
-    )
-  ) {
+  if (kind.optional?.groups !== undefined) checkGroups(subject, given.groups, nodes);
+  const isDrawnAll = 'pick' in drawn.target && drawn.target.pick === 'all';
+  if (step.target === undefined || (step.target === 'all' && isDrawnAll))
+    return { target: drawn.target, params };
+  const target: FaultTarget =
+    step.when !== undefined && (step.target === 'reporter' || step.target === 'partner')
+      ? { pick: step.target }
+      : checkedTarget(subject, step.target, nodes);
+  if (kind.family === 'client' || kind.hasOwnTarget === true) {
     throw mistake(
       subject,
       `has a target, but ${kind.name} chooses its own`,
@@ -260,6 +388,18 @@ function aim(subject: string, step: ScriptStep, kind: FaultKind, drawn: Aim, nod
     );
   }
   return { target, params };
+}
+
+function checkGroups(subject: string, groups: unknown, nodes: number): void {
+  if (typeof groups !== 'string') return;
+  const ids = groups.split(/[ |]/).map(Number);
+  const areNodes = ids.every((id) => Number.isInteger(id) && id >= 1 && id <= nodes);
+  if (areNodes && groups.includes('|') && new Set(ids).size === ids.length) return;
+  throw mistake(
+    subject,
+    `has \`groups\` ${JSON.stringify(groups)}`,
+    `Write two or more groups of different nodes from 1 to ${nodes}, such as '1 2|3'.`,
+  );
 }
 
 function checkBuiltInParams(
@@ -284,7 +424,11 @@ function checkBuiltInParams(
   }
 }
 
-export function checkedTarget(subject: string, target: ScriptTarget, nodes: number): FaultTarget {
+export function checkedTarget(
+  subject: string,
+  target: NonNullable<ScriptStep['target']>,
+  nodes: number,
+): FaultTarget {
   if (typeof target === 'string' && rules.includes(target)) return { pick: target };
   const ids = [target].flat();
   const isNode = (id: unknown): id is number =>

@@ -160,6 +160,8 @@ export interface Plan {
   readonly modesEveryMs?: number;
   /** If the noted modes show a leader, it has to change. Otherwise the run is not exercised. */
   readonly owesFailover?: boolean;
+  /** Names of the system's goals that the plan aims at. The run reports them also if it misses them. */
+  readonly goals?: readonly string[];
   /** Which servers are put under test, where the system has more than one kind. */
   readonly system?: string;
   /** Where its servers are installed, if not at the usual place. */
@@ -259,6 +261,7 @@ const planSchema = object<Plan>({
   }),
   modesEveryMs: count.optional(),
   owesFailover: z.boolean().optional(),
+  goals: z.array(z.string()).optional(),
   system: z.string().optional(),
   systemFolder: z.string().optional(),
   file: z.string().optional(),

@@ -1,17 +1,18 @@
 /** The plans of many simulated runs: first every fault alone under a few workloads, then swarms of faults. */
 
 import { type Prng, prngStream } from '../../base/prng.ts';
-import type { PlanOptions } from '../generate/generator.ts';
+import { generatePlan, type PlanOptions } from '../generate/generator.ts';
+import { plainScenario } from '../generate/scenario.ts';
 import { type FaultKinds, faultKindsOf, laneOf, lanes } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Workload } from '../workload.ts';
-import { admittedFaults, featureAt, featuredPlan, featuresOf } from './featured-plan.ts';
 import { possibleFaults, type RunRequest } from './plan-run.ts';
+import { admittedFaults, scenarioAt, scenariosOf } from './scenario-turns.ts';
 
 const DEFAULT_NODES = 3;
 const DEFAULT_TIME_LIMIT_MS = 5_000;
 const WORKLOADS_PER_FAULT = 3;
-/** Of so many swarms, one has no feature. */
+/** Of so many swarms, one has the plain scenario. */
 const PLAIN_EVERY = 3;
 const SWARMS_PER_SINGLE = 4;
 
@@ -69,7 +70,7 @@ function turnsOf({ seed }: RunRequest, workloads: readonly Workload[]): readonly
 
 /** Where a number of runs has to leave room for features, each fault is alone only once. */
 function plansPerFault(request: RunRequest, workloads: readonly Workload[]): number {
-  const hasFeatures = workloads.some(({ system }) => featuresOf(request, system).length > 0);
+  const hasFeatures = workloads.some(({ system }) => scenariosOf(request, system).length > 0);
   return hasFeatures && request.maxRuns !== undefined
     ? 1
     : Math.min(WORKLOADS_PER_FAULT, workloads.length);
@@ -93,15 +94,18 @@ function coveragePlan(request: RunRequest, workloads: readonly Workload[], index
     faultKindsOf(workload.system).get(fault) ?? {};
   // The leading 0 keeps these seeds apart from those of the swarms.
   const seed = `${request.seed}-0${index.toString(16)}`;
-  return featuredPlan({
-    ...request,
-    ...drawPace(prngStream(seed, 'portfolio/pace'), timeLimitMs),
-    seed,
-    workload,
-    nemesis: [fault],
-    nodes: nodes ?? Math.max(bestNodes, minNodes),
-    world: 'simulation',
-  });
+  return generatePlan(
+    {
+      ...request,
+      ...drawPace(prngStream(seed, 'portfolio/pace'), timeLimitMs),
+      seed,
+      workload,
+      nemesis: [fault],
+      nodes: nodes ?? Math.max(bestNodes, minNodes),
+      world: 'simulation',
+    },
+    plainScenario,
+  );
 }
 
 /**
@@ -134,18 +138,18 @@ export function swarmPlan(
   const prng = prngStream(seed, 'portfolio');
   const next = workloads[index % workloads.length] as Workload;
   const turn = index - Math.ceil(index / PLAIN_EVERY);
-  const feature =
+  const scenario =
     index % PLAIN_EVERY === 0
-      ? undefined
-      : featureAt(featuresOf(request, next.system), request.seed, turn);
+      ? plainScenario
+      : scenarioAt(scenariosOf(request, next.system), request.seed, turn);
   const suited = workloads.filter(
-    ({ name, system }) => system.name === next.system.name && feature?.workloads?.includes(name),
+    ({ name, system }) => system.name === next.system.name && scenario.workloads?.includes(name),
   );
   const workload = suited.length === 0 ? next : prng.pick(suited);
-  const nodes = request.nodes ?? prng.pick(feature?.nodes ?? [3, 3, 3, 3, 5, 5, 4, 1]);
+  const nodes = request.nodes ?? prng.pick(scenario.nodes);
   const kinds = faultKindsOf(workload.system);
-  const able = possibleFaults(admittedFaults(feature, nemesis, workload.system), nodes, kinds);
-  return featuredPlan(
+  const able = possibleFaults(admittedFaults(scenario, nemesis, workload.system), nodes, kinds);
+  return generatePlan(
     {
       ...request,
       ...drawPace(prngStream(seed, 'portfolio/pace'), timeLimitMs),
@@ -156,7 +160,7 @@ export function swarmPlan(
       observers: request.observers ?? drawObservers(nodes, prngStream(seed, 'portfolio/observers')),
       world: 'simulation',
     },
-    feature,
+    scenario,
   );
 }
 
@@ -169,7 +173,7 @@ export function* portfolioPlans(
   named: readonly Workload[],
 ): Generator<Plan, never> {
   const request = { ...asked, maxRuns: Number.POSITIVE_INFINITY };
-  const every = named.some(({ system }) => featuresOf(request, system).length > 0)
+  const every = named.some(({ system }) => scenariosOf(request, system).length > 0)
     ? SWARMS_PER_SINGLE
     : 1;
   const workloads = turnsOf(request, named);

@@ -29,7 +29,7 @@ import { reconfig } from './nodes/operator/reconfig.ts';
 import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
 import { tune } from './nodes/tuning.ts';
-import { zookeeperFeatures } from './scenarios/features/features.ts';
+import { features } from './scenarios/features.ts';
 
 /** Every server is this project's, or every server is Apache's, or every second one is Apache's. */
 export type SystemName = 'umpire' | 'apache' | 'mixed';
@@ -78,6 +78,7 @@ export const zookeeper: AnsweringSystem = {
       'LeaderEstablished',
       'LearnerActivated',
     ],
+    scripted: ['Truncated', 'SnapshotInstalled', 'AckReceived', 'CommitReceived'],
   },
   // The logs of Apache's servers. The steps have the names that our own servers report.
   loggedSteps: {
@@ -114,7 +115,7 @@ export const zookeeper: AnsweringSystem = {
     };
   },
   faults: [reconfig, snapshot, wrongLearner],
-  features: zookeeperFeatures,
+  features,
   drill: restoreDrill,
   needsMajority: true,
   hasObservers: true,

@@ -1,11 +1,11 @@
 /** The simulated plans of the main job. The job and the commands that measure it both take them from here. */
 import type { Plan, Workload } from '../../../harness/index.ts';
 import { portfolioPlans } from '../../../harness/runner/portfolio.ts';
-import type { Draw, JobRequest, ListedRun } from '../scenarios/listed-run.ts';
+import type { Draw, JobRequest, ScenarioPlan } from '../scenarios/job-scenario.ts';
 import { aimedRuns, gridPlans, PORTFOLIO_RUNS } from './job-list.ts';
 
 export interface SimulatedList {
-  readonly aimed: readonly ListedRun[];
+  readonly aimed: readonly ScenarioPlan[];
   readonly grid: readonly (() => Plan)[];
   /** The job takes `PORTFOLIO_RUNS` of these, and more while its budget lasts. */
   readonly random: Generator<Plan, never>;

@@ -2,21 +2,25 @@
 
 import { faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
 import { prngStream } from '../../../base/prng.ts';
-import type { Plan, Workload } from '../../../harness/index.ts';
+import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
 import { familyOf } from '../../../harness/judge/coverage.ts';
 import { faultKinds, laneOf } from '../../../harness/nemesis/faults.ts';
-import { featureAt, featuredPlan, fittingFeatures } from '../../../harness/runner/featured-plan.ts';
-import { capRun } from '../scenarios/cap-plans.ts';
-import { largeTreePlan } from '../scenarios/large-tree-plan.ts';
-import { type Draw, type JobRequest, type ListedRun, seedOf } from '../scenarios/listed-run.ts';
-import { mixedPlan } from '../scenarios/mixed-plan.ts';
-import { ensembleRun, restartsRun } from '../scenarios/production-plans.ts';
-import { ruleRuns } from '../scenarios/protocol-plans.ts';
+import { fitsPlan, scenarioAt, scenariosOf } from '../../../harness/runner/scenario-turns.ts';
+import { aimedScenarios, mixedScenario } from '../scenarios/aimed.ts';
+import { capScenario } from '../scenarios/cap.ts';
+import {
+  type Draw,
+  idOf,
+  type JobRequest,
+  type JobScenario,
+  planOf,
+  type ScenarioPlan,
+  seedOf,
+} from '../scenarios/job-scenario.ts';
+import { ensembleScenario, restartsScenario } from '../scenarios/production.ts';
 import { wordOf } from '../scenarios/quorum/patterns.ts';
-import { rejoinRuns } from '../scenarios/rejoin-plans.ts';
-import { staleServerRuns } from '../scenarios/stale-server-plans.ts';
 import { crashPatterns, type Pattern } from '../scenarios/tolerance/index.ts';
-import { zabRuns } from '../scenarios/zab-plans.ts';
+import { zabScenarios } from '../scenarios/zab.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
 export const REAL_SIZES = [3, 4] as const;
@@ -27,25 +31,24 @@ const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
 
 /** Runs whose plans come from models or aim at one situation. On real servers these are all runs. */
-export function aimedRuns(request: JobRequest, draw: Draw): ListedRun[] {
+export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   const { isFromModel = false, maxRuns, nemesis } = request;
   const isSimulated = draw.world === 'simulation';
+  const planned = (...scenarios: readonly JobScenario[]): ScenarioPlan[] =>
+    scenarios.map((scenario) => ({ scenario, plan: planOf(scenario, draw, request) }));
+  const isAsked = ({ plan }: ScenarioPlan): boolean =>
+    plan.faults.every(({ kind }) => nemesis.includes(kind));
   // The mixed plan already cuts off a minority of three real servers.
   const capSizes = isSimulated ? SIMULATED_SIZES : isFromModel ? REAL_SIZES : [4];
-  const fromModels = [
-    ...zabRuns(draw, maxRuns ?? (isSimulated ? SIMULATED_ZAB_RUNS : 1)),
-    ...capSizes.map((nodes) => capRun(draw, nodes)),
-  ].filter(({ plan }) => plan.faults.every(({ kind }) => nemesis.includes(kind)));
+  const fromModels = planned(
+    ...zabScenarios(draw, maxRuns ?? (isSimulated ? SIMULATED_ZAB_RUNS : 1)),
+    ...capSizes.map((nodes) => capScenario(draw, nodes)),
+  ).filter(isAsked);
   if (isFromModel) return fromModels;
   const own = isSimulated
-    ? [
-        ...ruleRuns(draw),
-        { plan: largeTreePlan(draw) },
-        ...rejoinRuns(draw, request),
-        ...staleServerRuns(draw, request),
-      ]
-    : [restartsRun(draw, request), ensembleRun(draw, request)];
-  return [{ plan: mixedPlan(draw, request) }, ...fromModels, ...own];
+    ? planned(...aimedScenarios).filter(isAsked)
+    : planned(restartsScenario(request), ensembleScenario(request));
+  return [...planned(mixedScenario), ...fromModels, ...own];
 }
 
 /** Returns a note if the request lacks faults that plans from models have. */
@@ -92,7 +95,7 @@ export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
     })),
   );
   return cells.map(({ workload, pair }, index) => () => {
-    const seed = seedOf(draw.seed, 'grid', index);
+    const seed = seedOf(draw, idOf('grid', index));
     const nemesis = pair.flat();
     const longest = Math.max(...pair.map((kinds) => kinds.length));
     const { concurrency, timeLimitMs = MS_PER_KIND * longest } = request;
@@ -102,8 +105,10 @@ export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
       ? prngStream(seed, 'grid').pick([3, 4, 5])
       : 3;
     const options = { ...draw, seed, workload, nemesis, nodes, concurrency, timeLimitMs, calm };
-    const features = index % FEATURE_EVERY === 0 ? fittingFeatures(request, options) : [];
-    return featuredPlan(options, featureAt(features, draw.seed, index / FEATURE_EVERY));
+    const { system } = workload;
+    const features = index % FEATURE_EVERY === 0 ? scenariosOf(request, system) : [];
+    const fitting = features.filter((scenario) => fitsPlan(scenario, nodes, nemesis, system));
+    return generatePlan(options, scenarioAt(fitting, draw.seed, index / FEATURE_EVERY));
   });
 }
 

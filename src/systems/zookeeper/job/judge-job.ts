@@ -6,7 +6,7 @@ import type { Claim, JobDetails, PartTime } from '../../../harness/judge/job-res
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
-import type { JobRequest } from '../scenarios/listed-run.ts';
+import type { JobRequest } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum/patterns.ts';
 import { judgeTolerance, type WorldObservations } from '../scenarios/tolerance/index.ts';
 import { judgeClaims, placeOf } from './claims.ts';

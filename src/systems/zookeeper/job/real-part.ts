@@ -5,7 +5,7 @@ import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../../../harness/runner/context.ts';
 import type { RealWorldName } from '../../../harness/runner/testbed.ts';
-import { compareWithModel, type JobRequest, type ListedRun } from '../scenarios/listed-run.ts';
+import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import { observeForReal } from '../scenarios/quorum/observe-tolerance.ts';
 import { wordOf } from '../scenarios/quorum/patterns.ts';
 import { judgeTolerance, type Observation } from '../scenarios/tolerance/index.ts';
@@ -26,7 +26,7 @@ export interface RealPart {
 
 export interface RealWork {
   readonly request: JobRequest;
-  readonly listed: readonly ListedRun[];
+  readonly listed: readonly ScenarioPlan[];
   readonly lane: Lane;
   /** Resolves when the simulation no longer uses the cores. */
   readonly simulated: Promise<unknown>;
@@ -85,13 +85,10 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const { lane, listed, request } = work;
   const { context } = lane;
   const { world } = part;
-  for (const entry of listed) {
-    const { plan, model } = entry;
-    const { name = model === undefined ? 'locks, counters, registration' : `${model.name} model` } =
-      entry;
-    if (entry.note !== undefined) note(part, lane, entry.note);
+  for (const { scenario, plan } of listed) {
+    if (scenario.note !== undefined) note(part, lane, scenario.note);
     const attempts: FinishedRun[] = [];
-    const run = await attempt(name, part, work, async () => {
+    const run = await attempt(scenario.name, part, work, async () => {
       const finished = await carryOut(plan, world, context);
       attempts.push(finished);
       return [finished, finished.result];
@@ -99,7 +96,7 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
     if (run === undefined) continue;
     part.runs.push(run);
     part.setAside.push(...attempts.slice(0, -1));
-    part.modelRuns.push(...compareWithModel(entry, run));
+    part.modelRuns.push(...compareWithModel(scenario, run));
     if (world === 'container' && worldFailure(part) !== undefined) return part;
   }
   const lists = REAL_SIZES.map((size) => realPatterns(request, size));

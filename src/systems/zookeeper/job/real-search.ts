@@ -2,7 +2,7 @@
 import type { Plan } from '../../../harness/index.ts';
 import { type BugSearch, searchPlans } from '../../../harness/runner/bug-search.ts';
 import type { RunContext } from '../../../harness/runner/context.ts';
-import type { JobRequest } from '../scenarios/listed-run.ts';
+import type { JobRequest } from '../scenarios/job-scenario.ts';
 import { aimedRuns } from './job-list.ts';
 
 /**
@@ -12,9 +12,9 @@ import { aimedRuns } from './job-list.ts';
 export async function realPlans(request: JobRequest, context: RunContext): Promise<Plan[]> {
   const { workloads } = await context.testbed.importEngine([]);
   const listed = aimedRuns(request, { seed: request.seed, workloads, world: 'process' });
-  for (const { note } of listed) if (note !== undefined) context.progress.line(note);
+  for (const { scenario } of listed) if (scenario.note) context.progress.line(scenario.note);
   return listed
-    .filter(({ model }) => model === undefined)
+    .filter(({ scenario }) => scenario.model === undefined)
     .map(({ plan }) => plan)
     .sort((a, b) => a.cluster.nodes - b.cluster.nodes || a.knobs.timeLimitMs - b.knobs.timeLimitMs);
 }

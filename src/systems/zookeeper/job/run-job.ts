@@ -3,7 +3,7 @@
 import type { RunContext } from '../../../harness/runner/context.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
-import type { Draw, JobRequest } from '../scenarios/listed-run.ts';
+import type { Draw, JobRequest } from '../scenarios/job-scenario.ts';
 import { simulatedList } from './default-plans.ts';
 import { aimedRuns } from './job-list.ts';
 import { type JudgedJob, judgeJob } from './judge-job.ts';

@@ -12,11 +12,13 @@ import {
 import { type NumberedTask, portfolioPlansOf } from '../../../harness/runner/series.ts';
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
-import { compareWithModel, type JobRequest, type ListedRun } from '../scenarios/listed-run.ts';
+import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import type { Observation } from '../scenarios/tolerance/index.ts';
 import type { SimulatedList } from './default-plans.ts';
 import { PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
+
+type Listed = Pick<ScenarioPlan, 'plan'> & Partial<ScenarioPlan>;
 
 export interface SimulatedPart {
   readonly checked: readonly CheckedItem[];
@@ -53,12 +55,13 @@ export async function runSimulatedPart(
     if (next < count && total !== '') lane.leftOut.push(`${part} (${count - next}${total})`);
   }
 
-  const simulate = (part: string, count: number, listedAt: (place: number) => ListedRun) =>
+  const simulate = (part: string, count: number, listedAt: (place: number) => Listed) =>
     lane.timed(part, async (): Promise<void> => {
-      function* tasks(): Generator<NumberedTask & { readonly listed: ListedRun }> {
+      function* tasks(): Generator<NumberedTask & { readonly listed: Listed }> {
         for (const place of numbers(part, count)) {
           const [index, listed] = [begun++, listedAt(place)];
-          const keep = index === 0 || listed.model !== undefined ? 'always' : 'unless-pass';
+          const keep =
+            index === 0 || listed.scenario?.model !== undefined ? 'always' : 'unless-pass';
           yield { index, listed, plan: listed.plan, keep, isTwice: isTwice(index) };
         }
       }
@@ -67,7 +70,8 @@ export async function runSimulatedPart(
         const { index, listed } = task;
         tally.add(portfolioRun(index, run));
         if (recording === undefined) continue;
-        modelRuns.push(...compareWithModel(listed, { ...run, recording }));
+        if (listed.scenario)
+          modelRuns.push(...compareWithModel(listed.scenario, { ...run, recording }));
         if (index === 0 || result.verdict !== 'pass') tally.keep({ ...run, index, recording });
       }
     });
@@ -80,7 +84,7 @@ export async function runSimulatedPart(
       }
     }
     const first = request.isFromModel === true ? 'model plans' : 'mixed and model plans';
-    await simulate(first, aimed.length, (index) => aimed[index] as ListedRun);
+    await simulate(first, aimed.length, (index) => aimed[index] as Listed);
     const patterns = SIMULATED_SIZES.flatMap((size) =>
       simulatedPatterns(request, size).map((pattern, index) => ({ pattern, label: `${index}` })),
     );
@@ -94,7 +98,7 @@ export async function runSimulatedPart(
       await simulate('workloads × faults', grid.length, (index) => ({
         plan: (grid[index] as SimulatedList['grid'][number])(),
       }));
-      const nextRandom = (): ListedRun => ({ plan: random.next().value });
+      const nextRandom = (): Listed => ({ plan: random.next().value });
       await simulate('random plans', PORTFOLIO_RUNS, nextRandom);
       if (request.budgetMs !== undefined && !lane.isOver)
         await simulate('more random plans', Number.POSITIVE_INFINITY, nextRandom);

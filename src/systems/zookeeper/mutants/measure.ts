@@ -7,8 +7,8 @@ import { findingOf } from '../../../harness/runner/bug-search.ts';
 import { cores, type RunContext } from '../../../harness/runner/context.ts';
 import { defaultPlans } from '../job/default-plans.ts';
 import { realPlans, searchForReal } from '../job/real-search.ts';
-import type { JobRequest } from '../scenarios/listed-run.ts';
-import { mixedPlan } from '../scenarios/mixed-plan.ts';
+import { mixedScenario } from '../scenarios/aimed.ts';
+import { type JobRequest, planOf } from '../scenarios/job-scenario.ts';
 import { CORES, RUNTIME } from '../source-folders.ts';
 import { huntForReal, huntSimulated, type MutantRow, withoutFaults } from './hunt.ts';
 import type { ProbedRun } from './probe-worker.ts';
@@ -53,7 +53,11 @@ async function inSimulation(
   report: Report,
 ): Promise<void> {
   const { workloads } = await context.testbed.importEngine([]);
-  const mixed = mixedPlan({ seed: request.seed, workloads, world: 'simulation' }, request);
+  const mixed = planOf(
+    mixedScenario,
+    { seed: request.seed, workloads, world: 'simulation' },
+    request,
+  );
   const plans = [withoutFaults(mixed), ...defaultPlans(request, workloads)];
   const all = await measureReach(sites, plans, engine, context);
   const failed = all.find(({ plan, result }) => findingOf(plan, result) !== undefined);

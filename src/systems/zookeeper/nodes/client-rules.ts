@@ -86,14 +86,14 @@ function withRules(config: ServerConfig, cluster: ClusterSpec): ServerConfig {
 /** A whole conversation with a server must fit into one epoch. */
 const MIN_TXNS_PER_EPOCH = 60;
 
-/** ZooKeeper with plain sockets for its clients, and in simulation with one of these sets of rules. */
-export function zookeeperWithRules(sets = clientRules): AnsweringSystem {
+/** ZooKeeper with plain sockets for its clients, and in simulation with one set of `clientRules`. */
+export function zookeeperWithRules(): AnsweringSystem {
   return {
     ...zookeeper,
     cluster: (nodes, prng) => ({ ...zookeeper.cluster(nodes, prng), hasRawSockets: 1 }),
     settings(prng, areRare) {
       const { clientsHaveChroot: _, ...settings } = zookeeper.settings?.(prng, areRare) ?? {};
-      return { ...settings, ...prng.pick(sets) };
+      return { ...settings, ...prng.pick(clientRules) };
     },
     tune(drawn) {
       const plan = zookeeper.tune?.(drawn) ?? drawn;

@@ -33,10 +33,6 @@ export interface EnsembleSpec extends ClusterSpec {
   readonly observerMasterPort?: number;
   /** 1: in simulation, an operator restores a snapshot after the run. */
   readonly restores?: number;
-  /** 1: the faults are one of the scripts that lead to rare situations. */
-  readonly isScripted?: number;
-  /** 1: a script cuts off a former leader again while it joins the next one. */
-  readonly hasInterruptedReturn?: number;
   /** Default: that of the servers. */
   readonly snapshotSizeFactor?: number;
   /** Real servers are set up as in production (`production/setup.ts`), and their keys are derived from this number. */

@@ -4,6 +4,7 @@
  * `ServerConfig`, `Thresholds` or `ClientOptions`.
  */
 import { type Prng, prngStream } from '../../../base/prng.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
 import type { ClusterSpec, Plan, PlanFault } from '../../../harness/plan/plan.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { defaultThresholds, type Thresholds } from '../../../server/core/context/thresholds.ts';
@@ -43,10 +44,10 @@ export function tune(plan: Plan): Plan {
   };
 }
 
-export const isDamage = ({ kind }: Pick<PlanFault, 'kind'>): boolean => kind.startsWith('damage-');
+export const isDamage = ({ kind }: Pick<PlanFault, 'kind'>): boolean => injects(kind, 'damage');
 
 function withCleanStop(fault: PlanFault, prng: Prng): PlanFault {
-  const isClean = ['kill', 'kill-all'].includes(fault.kind) && prng.chance(300);
+  const isClean = injects(fault.kind, 'kill') && prng.chance(300);
   return isClean ? { ...fault, params: { ...fault.params, graceMs: GRACE_MS } } : fault;
 }
 
@@ -58,7 +59,7 @@ interface Room {
 }
 
 function roomOf({ knobs, faults, workloadParams, clients }: Plan): Room {
-  const isSlowed = faults.some(({ kind }) => kind === 'slow-disk');
+  const isSlowed = faults.some(({ kind }) => injects(kind, 'slow-disk'));
   const isLarge = clients.some(({ ops }) =>
     ops.some(({ f }) => f === workloadParams.largeRequests),
   );

@@ -264,6 +264,24 @@ test('the sentence of a loss has one count, and calls an element so', async () =
   expect(result.sentence).toMatch(/\. On node \d, element \d+ is lost/);
 });
 
+test('timed steps begin at their times or with their operations, in any order', async () => {
+  const withOperation = planOf({}).clients[0]?.ops[20]?.id as string;
+  const { result, recording } = await run({
+    script: [
+      { fault: 'kill', target: 1, withOperation, forMs: 100 },
+      { fault: 'pause', target: 2, atMs: 700, forMs: 100 },
+    ],
+  });
+  const begunNs = recording.history.find(({ op }) => op === withOperation)?.time;
+  expect(result.faults.map(({ kind, requested }) => [kind, requested])).toEqual([
+    ['pause', recording.workloadNs[0] + 700e6],
+    ['kill', begunNs],
+  ]);
+  expect(() => planOf({ script: [{ fault: 'kill', atMs: 1 }, { fault: 'kill' }] })).toThrow(
+    'step 2 of the script is not timed',
+  );
+});
+
 test('chosen faults replace the script', () => {
   const { faults } = planOf({ script: [{ fault: 'kill' }], options: { isNemesisChosen: true } });
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['drain']));
@@ -291,6 +309,14 @@ test.each<[unknown, string]>([
   [{ fault: 'partition-one-way', params: { direction: 'up' } }, '`direction` "up"'],
   [{ fault: 'drain', params: { list: [] } }, 'not an object of numbers'],
   [{ fault: 'slow-links', during: [{ fault: 'partition-one' }] }, 'cannot be verified together'],
+  [{ fault: 'kill', atMs: -1 }, '`atMs` -1'],
+  [{ fault: 'kill', atMs: 5, afterMs: 5 }, 'has both `afterMs` and `atMs`'],
+  [{ fault: 'kill', during: [{ fault: 'drain', atMs: 5 }] }, 'step 1.1 of the script is timed'],
+  [{ fault: 'kill', when: { act: 'Elected' } }, 'the system reports no protocol steps'],
+  [{ fault: 'kill', target: 'reporter' }, 'has the target "reporter"'],
+  [{ fault: 'kill', withOperation: 'c9' }, 'no client has this operation'],
+  [{ fault: 'partition-datacenters', params: { groups: '1|4' } }, '`groups` "1|4"'],
+  [{ fault: 'partition-datacenters', params: { groups: '1 2|2' } }, '`groups` "1 2|2"'],
 ])('the step %j is refused: %s', (step, text) => {
   expect(() => planOf({ script: [step as ScriptStep] })).toThrow(text);
 });

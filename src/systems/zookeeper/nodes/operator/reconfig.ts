@@ -1,4 +1,5 @@
 /** The fault `reconfig`: an operator changes the members while the ensemble runs, and later changes them back. */
+import type { Prng } from '../../../../base/prng.ts';
 import type { Members } from '../../../../base/quorum-rule.ts';
 import { type ConfigChange, ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
@@ -22,17 +23,29 @@ interface Target extends Members {
 
 const ways = ['leave', 'leave', 'swap', 'observe', 'observe', 'weigh', 'move'] as const;
 
+export function drawChange(prng: Prng): {
+  readonly target: 'leader' | 'follower';
+  readonly way: string;
+  readonly isWhole: boolean;
+} {
+  const target = prng.pick(['leader', 'leader', 'follower'] as const);
+  return { target, way: prng.pick(ways), isWhole: prng.chance(400) };
+}
+
 export const reconfig: FaultKind = {
   ...operatorFault,
   name: 'reconfig',
   family: 'members',
+  settings: { changesMembers: 1 },
   title: 'servers leave, replace each other, become observers, or get other weights or ports',
   minNodes: 3,
   maxHoldMs: 1500,
-  draw: (prng) => ({
-    target: { pick: prng.pick(['leader', 'leader', 'follower'] as const) },
-    params: { way: prng.pick(ways), isWhole: prng.chance(400) },
-  }),
+  optional: { movesClients: false, crashAfterMs: 0, restartedAtChange: 0 },
+  allowed: { way: [...new Set(ways)], crashAfterMs: { least: 0, most: 60_000 } },
+  draw(prng) {
+    const { target, ...params } = drawChange(prng);
+    return { target: { pick: target }, params };
+  },
   effect: (context) => ({
     nodes: context.victims,
     injections: [],

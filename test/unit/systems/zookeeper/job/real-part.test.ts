@@ -27,7 +27,9 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     whyNoContainers: async () => why,
   };
   const lane = new Lane('real servers', contextFor(testbed), deadlineMs);
-  const listed = [{ plan: { cluster: { nodes: 3 } } }];
+  const listed = [
+    { scenario: { name: 'locks, counters, registration' }, plan: { cluster: { nodes: 3 } } },
+  ];
   const part = await runRealPart({ request, listed, lane, simulated: Promise.resolve() }, asked);
   const verdicts = part.runs.map(({ result }) => result.verdict);
   return {

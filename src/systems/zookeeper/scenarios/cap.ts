@@ -1,5 +1,5 @@
 /**
- * Behaviours of the CAP model as ordinary plans. The model's two replicas are the sides of a partition, and each of its
+ * Behaviours of the CAP model as scenarios. The model's two replicas are the sides of a partition, and each of its
  * requests has a client that reaches only one side. Of an odd ensemble the larger side answers. Of an even one neither does.
  */
 
@@ -7,13 +7,13 @@ import { CONSISTENT, ONE_SIDED, type Replica } from '../../../../spec/models/cap
 import { type CapStep, capBehaviour } from '../../../../spec/schedule/cap.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { formatTime, serversOf } from '../../../checker/report.ts';
-import { generatePlan, type Workload } from '../../../harness/index.ts';
+import { cutBetween } from '../../../harness/generate/script.ts';
 import type { ComparedStep } from '../../../harness/judge/job-result.ts';
-import type { PlanClient, PlanFault } from '../../../harness/plan/plan.ts';
+import type { ClusterSpec, PlanClient } from '../../../harness/plan/plan.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import { sidsOf } from '../../../harness/tolerance/pattern.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
-import { type Draw, type ListedRun, seedOf } from './listed-run.ts';
+import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 
 type Sides = Readonly<Record<Replica, readonly number[]>>;
 
@@ -24,57 +24,52 @@ const REFUSED_MS = 1000;
 const ELECTION_MS = 3000;
 /** The first request after a fault may only find that its session has expired. */
 const ATTEMPTS = 2;
-const FAULT_ID = 'cut';
 
-export function capRun(draw: Draw, nodes: number): ListedRun {
-  const seed = seedOf(draw.seed, 'cap', nodes);
-  const prng = prngStream(seed, 'cap');
+export function capScenario(draw: Draw, nodes: number): JobScenario {
+  const id = idOf('cap', nodes);
+  const prng = prngStream(seedOf(draw, id), 'cap');
   const steps = capBehaviour(nodes % 2 === 0 ? CONSISTENT : ONE_SIDED, prng);
   // The largest sid usually leads, so the smaller side begins with the leader.
   const larger = Math.ceil(nodes / 2);
   const sides = { a: sidsOf(nodes).slice(0, larger), b: sidsOf(nodes).slice(larger) };
-  const workload = draw.workloads.get('register') as Workload;
-  const common = { ...draw, seed, workload, nodes, concurrency: nodes, nemesis: [] };
-  const { syncLimit, tickTimeMs } = ensembleOf(generatePlan({ ...common, timeLimitMs: 1 }).cluster);
-  const times = timesOf(steps, (syncLimit + 1) * tickTimeMs + ELECTION_MS);
-  const timeOf = (action: CapStep['action']): number =>
-    times[steps.findIndex((step) => step.action === action)] as number;
-  const plan = generatePlan({ ...common, timeLimitMs: Math.max(...times) + STEP_MS });
-  const keys = Number(plan.workloadParams.keys);
-  const asking = steps.flatMap((step, index): PlanClient[] => {
-    if (!('at' in step)) return [];
-    const ops = Array.from({ length: step.isAnswered ? ATTEMPTS : 1 }, (_, attempt) => {
-      const id = `step${index}-${attempt}`;
-      const value = step.action === 'write' ? { value: id } : {};
-      const limit = step.isAnswered ? {} : { limitMs: REFUSED_MS };
-      return {
-        id,
-        at: times[index] as number,
-        f: step.action,
-        key: `r${keys}`,
-        ...value,
-        ...limit,
-      };
-    });
-    return [{ id: nodes + index, node: prng.pick(sides[step.at]), ops }];
-  });
-  const cut: PlanFault = {
-    id: FAULT_ID,
-    at: timeOf('cut'),
-    kind: 'partition-datacenters',
-    target: { pick: 'all' },
-    params: { groups: `${sides.a.join(' ')}|${sides.b.join(' ')}`, periodMs: 0 },
-    heal: { after: timeOf('heal') - timeOf('cut') },
-  };
-  const { settleMs, timeoutMs } = plan.final;
+  const requests = steps.flatMap((step, index) =>
+    'at' in step ? [{ step, index, node: prng.pick(sides[step.at]) }] : [],
+  );
   return {
-    plan: {
-      ...plan,
-      workloadParams: { keys: keys + 1, clients: nodes + steps.length },
-      // Each server also has a client that works all the time.
-      clients: [...plan.clients.map(({ id, ops }) => ({ id, node: id + 1, ops })), ...asking],
-      faults: [cut],
-      final: { settleMs, timeoutMs },
+    id,
+    name: 'CAP model',
+    why: 'Each side of a cut answers or refuses its requests as a consistent policy of the model does.',
+    workloads: ['register'],
+    nodes: [nodes],
+    concurrency: nodes,
+    timeLimitMs: ({ cluster }) => Math.max(...timesOf(steps, cluster)) + STEP_MS,
+    final: { missing: undefined, crashes: undefined },
+    skipsTuning: true,
+    script({ cluster }) {
+      const [atMs = 0, healMs = 0] = timesOf(steps, cluster).filter(
+        (_, index) => !requests.some((request) => request.index === index),
+      );
+      return [{ ...cutBetween([sides.a, sides.b]), atMs, forMs: healMs - atMs }];
+    },
+    operations({ clients, workloadParams }, { cluster }) {
+      const times = timesOf(steps, cluster);
+      const keys = Number(workloadParams.keys);
+      const asking = requests.map(({ step: { action, isAnswered }, index, node }): PlanClient => {
+        const ops = Array.from({ length: isAnswered ? ATTEMPTS : 1 }, (_, attempt) => ({
+          id: `step${index}-${attempt}`,
+          at: times[index] as number,
+          f: action,
+          key: `r${keys}`,
+          ...(action === 'write' && { value: `step${index}-${attempt}` }),
+          ...(!isAnswered && { limitMs: REFUSED_MS }),
+        }));
+        return { id: nodes + index, node, ops };
+      });
+      return {
+        workloadParams: { keys: keys + 1, clients: nodes + steps.length },
+        // Each server also has a client that works all the time.
+        clients: [...clients.map((client) => ({ ...client, node: client.id + 1 })), ...asking],
+      };
     },
     model: {
       name: 'CAP',
@@ -83,8 +78,10 @@ export function capRun(draw: Draw, nodes: number): ListedRun {
   };
 }
 
-/** During the cut, an answer and the heal wait until the servers have had `settleMs` to react. */
-function timesOf(steps: readonly CapStep[], settleMs: number): number[] {
+/** During the cut, an answer and the heal wait until the servers have had time to react. */
+function timesOf(steps: readonly CapStep[], cluster: ClusterSpec): number[] {
+  const { syncLimit, tickTimeMs } = ensembleOf(cluster);
+  const settleMs = (syncLimit + 1) * tickTimeMs + ELECTION_MS;
   let nowMs = 0;
   let settledMs = 0;
   return steps.map((step) => {
@@ -101,7 +98,7 @@ function compare(
   sides: Sides,
   { result, recording }: FinishedRun,
 ): ComparedStep {
-  const record = result.faults.find(({ id }) => id === FAULT_ID);
+  const [record] = result.faults;
   if (!('at' in step)) {
     const [time, done] =
       step.action === 'cut'

@@ -1,12 +1,12 @@
-/** Behaviours of the ZAB model as ordinary plans: clients work, and each fault strikes after the same step as in the model. */
+/** Behaviours of the ZAB model as scenarios: clients work, and each fault strikes after the same step as in the model. */
 import { faultsOf, type ModelFault } from '../../../../spec/schedule/faults.ts';
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf } from '../../../../spec/schedule/scopes.ts';
 import { walk } from '../../../../spec/schedule/walk.ts';
-import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
-import type { PlanFault } from '../../../harness/plan/plan.ts';
+import { cutBetween, type ScriptStep } from '../../../harness/generate/script.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
-import { type Draw, type ListedRun, seedOf } from './listed-run.ts';
+import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 import { compareZabSteps } from './zab-steps.ts';
 
 const SERVERS = 3;
@@ -37,12 +37,13 @@ const scope = {
 };
 
 /** The plans have different faults. The first fault of the first plan strikes the leader. */
-export function zabRuns(draw: Draw, count: number): ListedRun[] {
+export function zabScenarios(draw: Draw, count: number): JobScenario[] {
   const { spec } = specOf(scope);
-  const runs = new Map<string, ListedRun>();
+  const runs = new Map<string, JobScenario>();
   const taken = new Map<string, number>();
   for (let index = 0; runs.size < count; index++) {
-    const seed = seedOf(draw.seed, 'zab', index);
+    const id = idOf('zab', index);
+    const seed = seedOf(draw, id);
     // The cluster serves before its first fault, so the model has to get that far too.
     const options = { seed, taken, faultPerMille: FAULT_PER_MILLE, calmUntil: 'ProposalSent' };
     const faults = faultsOf([...walk(spec, startOf(spec), options)]).slice(0, FAULTS_MAX);
@@ -51,9 +52,17 @@ export function zabRuns(draw: Draw, count: number): ListedRun[] {
     if (runs.size === 0 && !strikesLeader(first)) continue;
     const key = JSON.stringify(faults.map(({ kind, servers, after }) => [kind, servers, after]));
     if (runs.has(key)) continue;
-    const workload = draw.workloads.get(runs.size % 2 === 0 ? 'register' : 'counter') as Workload;
+    const timed = (cluster: ClusterSpec): Timed => timedSteps(faults, cluster, draw);
     runs.set(key, {
-      plan: planOf(faults, workload, { ...draw, seed }),
+      id,
+      name: 'ZAB model',
+      why: 'Each fault strikes after the same protocol step as in a behaviour of the model.',
+      workloads: [runs.size % 2 === 0 ? 'register' : 'counter'],
+      nodes: [SERVERS],
+      concurrency: CONCURRENCY,
+      timeLimitMs: ({ cluster }) => timed(cluster).endMs + REST_MS,
+      skipsTuning: true,
+      script: ({ cluster }) => timed(cluster).steps,
       model: { name: 'ZAB', compare: (run) => compareZabSteps(faults, run) },
     });
   }
@@ -73,34 +82,35 @@ const isInBroadcast = ({ after }: ModelFault): boolean => BROADCAST.includes(aft
 const strikesLeader = ({ kind, servers }: ModelFault): boolean =>
   kind !== 'cut' && servers.every((sid) => sid === LEADER);
 
-function planOf(faults: readonly ModelFault[], workload: Workload, draw: Draw): Plan {
-  const common = { ...draw, workload, nemesis: [], nodes: SERVERS, concurrency: CONCURRENCY };
-  const { syncLimit, tickTimeMs } = ensembleOf(generatePlan({ ...common, timeLimitMs: 1 }).cluster);
+interface Timed {
+  readonly steps: readonly ScriptStep[];
+  readonly endMs: number;
+}
+
+function timedSteps(faults: readonly ModelFault[], cluster: ClusterSpec, { world }: Draw): Timed {
+  const { syncLimit, tickTimeMs } = ensembleOf(cluster);
   // Real servers start at different times, so another one may lead than in the model.
-  const isReal = draw.world !== 'simulation';
-  let at = FIRST_MS;
-  let endMs = at;
-  const planned = faults.map((fault, index): PlanFault => {
+  const isReal = world !== 'simulation';
+  let atMs = FIRST_MS;
+  let endMs = atMs;
+  const steps = faults.map((fault, index): ScriptStep => {
     const { after } = fault;
-    const holdMs = holdMsOf(fault, (syncLimit + 2) * tickTimeMs);
+    const forMs = holdMsOf(fault, (syncLimit + 2) * tickTimeMs);
     // The step may belong to the recovery from the fault before, so the wait lasts beyond its heal.
-    const withinMs = Math.max(0, endMs - at) + PATIENCE_MS;
-    const next: PlanFault = {
-      id: `model-${index + 1}`,
-      at,
-      ...(after === undefined
-        ? {}
-        : { when: { act: after.act, node: after.server, nth: after.nth, withinMs } }),
-      ...injectionOf(fault),
-      ...(isReal && index === 0 && strikesLeader(fault) ? { target: { pick: 'leader' } } : {}),
-      heal: { after: holdMs },
+    const withinMs = Math.max(0, endMs - atMs) + PATIENCE_MS;
+    const step: ScriptStep = {
+      ...stepOf(fault),
+      ...(isReal && index === 0 && strikesLeader(fault) && { target: 'leader' }),
+      ...(after && { when: { act: after.act, node: after.server, nth: after.nth, withinMs } }),
+      atMs,
+      forMs,
     };
-    const struckMs = at + (index === 0 || after === undefined ? 0 : withinMs);
-    endMs = Math.max(endMs, struckMs) + holdMs;
-    at = struckMs + BETWEEN_MS;
-    return next;
+    const struckMs = atMs + (index === 0 || after === undefined ? 0 : withinMs);
+    endMs = Math.max(endMs, struckMs) + forMs;
+    atMs = struckMs + BETWEEN_MS;
+    return step;
   });
-  return { ...generatePlan({ ...common, timeLimitMs: endMs + REST_MS }), faults: planned };
+  return { steps, endMs };
 }
 
 /** A step of the model stands for a few tens of milliseconds. A pause lasts until the others time out. */
@@ -112,10 +122,7 @@ function holdMsOf({ kind, steps }: ModelFault, timeoutMs: number): number {
 const between = (low: number, value: number, high: number): number =>
   Math.min(Math.max(low, value), high);
 
-function injectionOf({ kind, servers }: ModelFault): Pick<PlanFault, 'kind' | 'target' | 'params'> {
-  if (kind === 'cut') {
-    const params = { groups: servers.join('|'), periodMs: 0 };
-    return { kind: 'partition-datacenters', target: { pick: 'all' }, params };
-  }
-  return { kind: kind === 'crash' ? 'kill' : 'pause', target: { nodes: servers }, params: {} };
+function stepOf({ kind, servers }: ModelFault): ScriptStep {
+  if (kind === 'cut') return cutBetween(servers.map((sid) => [sid]));
+  return { fault: kind === 'crash' ? 'kill' : 'pause', target: servers };
 }

@@ -1,28 +1,29 @@
 /**
- * The main job's plans for the runtime that ships: its files, sockets and timers. Their real servers are set up as in production.
+ * The main job's scenarios for the runtime that ships: its files, sockets and timers. Their real servers are set up as in production.
  * `obstacle` says why this host cannot mount the disks that lose power and fail.
  */
 
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
-import type { ClusterSpec, PlanFault, PlanOperation } from '../../../harness/plan/plan.ts';
+import type { ScriptStep } from '../../../harness/generate/script.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
+import type { PlanOperation } from '../../../harness/plan/plan.ts';
 import { whyNoMount } from '../../../harness/world/fuse/mount.ts';
 import { PLAIN_SERVER, RETAINED_SNAPSHOTS } from '../nodes/production-setup.ts';
-import { type Draw, type JobRequest, type ListedRun, seedOf } from './listed-run.ts';
+import { powerLoss } from './features.ts';
+import { idOf, type JobRequest, type JobScenario, seedOf } from './job-scenario.ts';
 import { LARGE_NODES, SMALL_NODE, type Writes } from './production-writes.ts';
 
 type Op = Omit<PlanOperation, 'id'>;
-type Strike = Pick<PlanFault, 'kind'> & Partial<PlanFault>;
+type Request = Pick<JobRequest, 'seed' | 'nemesis'>;
 
 /** The operations of a client, and then a fault that begins with the operation `end`. */
 interface Stage {
   readonly ops: readonly Op[];
-  readonly strike: Strike;
+  readonly step: ScriptStep;
   readonly end: Op;
 }
 
-const POWER_LOSS: Strike = { kind: 'power-loss' };
-const SIGTERM: Strike = { kind: 'kill', params: { graceMs: 10_000 } };
+const SIGTERM: ScriptStep = { fault: 'kill', params: { graceMs: 10_000 } };
 const READ_ALL: Op = { f: 'read-all' };
 const SNAPSHOT: Op = { f: 'snapshot', limitMs: 20_000 };
 /** After such a pause a server has time to spare, and flushes a small write in its own thread. */
@@ -54,11 +55,11 @@ function fill(prng: Prng, least: number, most: number): Op[] {
 function lives(prng: Prng): Stage[] {
   const small = (count: number): Op[] => times(count, write(prng.int(20, 2000)));
   const medium = prng.int(33_000, 64_000);
-  const failing = (kind: string, params = {}): Strike => ({ kind, params, heal: { after: 250 } });
+  const failing = (fault: string, params = {}): ScriptStep => ({ fault, params, forMs: 250 });
   const error = failing('disk-error', { operation: 'write' });
-  const life = (ops: readonly Op[], strike = POWER_LOSS, during?: Writes): Stage => ({
+  const life = (ops: readonly Op[], step = powerLoss, during?: Writes): Stage => ({
     ops,
-    strike,
+    step,
     end: restart(during),
   });
   // Each later start has a snapshot to purge, however slow the server's own snapshots are. The tree is still small.
@@ -82,82 +83,83 @@ function lives(prng: Prng): Stage[] {
     // Writes reach the end of the padding, and snapshots begin. The power fails in the middle of a burst.
     life(
       [pipeline(12, 300_000), ...times(12, { ...write(25_000), after: 0 }), pipeline(500, 50)],
-      { ...POWER_LOSS, at: prng.int(20, 100) },
+      { ...powerLoss, atMs: prng.int(20, 100) },
       { bytes: 9000, requests: 40 },
     ),
     // The server starts from a large snapshot, and cuts its log when it stops.
     life([READ_ALL, ...times(3, pipeline(300, 100))], SIGTERM),
     // All timers are late.
-    { ops: [], strike: { kind: 'pause', heal: { after: 500 } }, end: READ_ALL },
+    { ops: [], step: { fault: 'pause', forMs: 500 }, end: READ_ALL },
   ];
 }
 
 /** Operations for the time after the heal. */
 const REST = 400;
 
-/** One server, many restarts. */
-export function restartsRun(draw: Draw, request: JobRequest, obstacle = whyNoMount()): ListedRun {
-  const { plan, prng } = emptyPlan(draw, 1, 4000, { tickTimeMs: 200, snapCount: 300 });
-  const { ops, faults } = staged(lives(prng), request, obstacle);
-  const clients = [{ id: 0, ops: numbered(0, [...ops, ...times(REST, write(100))]) }];
-  const isMissed = obstacle !== undefined && request.nemesis.includes(POWER_LOSS.kind);
+export function restartsScenario(request: Request, obstacle = whyNoMount()): JobScenario {
+  const { common, prng, productionSeed } = begin(request, 1);
+  const { ops, script } = staged(lives(prng), request, obstacle);
+  const isMissed = obstacle !== undefined && request.nemesis.includes(powerLoss.fault);
   return {
-    plan: { ...plan, clients, faults },
+    ...common,
     name: 'restarts of one server',
+    why: 'A server loses power directly after each way of flushing, and each way fails.',
+    timeLimitMs: 4000,
+    settings: { tickTimeMs: 200, snapCount: 300, productionSeed },
+    script,
+    operations: () => ({
+      clients: [{ id: 0, ops: numbered(0, [...ops, ...times(REST, write(100))]) }],
+    }),
     ...(isMissed && {
       note: `Real servers lost no power, and their disks did not fail: ${obstacle}.`,
     }),
   };
 }
 
-/** One client reads large answers slowly and two write. A server stops and catches up from a log, then all lose power. */
-export function ensembleRun(draw: Draw, request: JobRequest, obstacle = whyNoMount()): ListedRun {
+export function ensembleScenario(request: Request, obstacle = whyNoMount()): JobScenario {
+  const { common, prng, productionSeed } = begin(request, 3);
+  const loss = { ...powerLoss, atMs: prng.int(100, 400), awaitsService: true };
+  const stages: Stage[] = [
+    { ops: [], step: { ...SIGTERM, target: PLAIN_SERVER, forMs: 500 }, end: pipeline(20, 100) },
+    { ops: [...fill(prng, 200_000, 400_000), pipeline(60, 3000)], step: loss, end: READ_ALL },
+  ];
+  const { ops, script } = staged(stages, request, obstacle);
   // Half of the usual tick shortens the run, and the timeouts stay the same.
   const ticks = { tickTimeMs: 250, initLimit: 20, syncLimit: 10 };
   // A server that was away misses more than its leader has in memory, and less than is worth a snapshot.
   const sync = { snapCount: 40, commitLogCount: 10, snapshotSizeFactor: 1000 };
-  const { plan, prng } = emptyPlan(draw, 3, 3500, { ...ticks, ...sync, isAudited: 1 });
-  const stop: Strike = { ...SIGTERM, target: { nodes: [PLAIN_SERVER] }, heal: { after: 500 } };
-  const loss: Strike = { ...POWER_LOSS, at: prng.int(100, 400), servingWithinMs: 30_000 };
-  const stages: Stage[] = [
-    { ops: [], strike: stop, end: pipeline(20, 100) },
-    { ops: [...fill(prng, 200_000, 400_000), pipeline(60, 3000)], strike: loss, end: READ_ALL },
-  ];
-  const { ops, faults } = staged(stages, request, obstacle);
-  const lists = [
-    [...ops, ...times(REST, write(3000, LARGE_NODES[0]))],
-    times(REST, { f: 'slow-reading', after: 200 }),
-    times(3 * REST, write(100)),
-  ];
-  // The large writes go to a server that does not stop.
-  const clients = lists.map((list, id) => ({
-    id,
-    ops: numbered(id, list),
-    ...(id === 0 && { node: 3 }),
-  }));
-  return { plan: { ...plan, clients, faults }, name: 'an ensemble as in production' };
+  return {
+    ...common,
+    name: 'an ensemble as in production',
+    why: 'One client reads large answers slowly and two write. A server stops and catches up from a log, then all lose power.',
+    timeLimitMs: 3500,
+    settings: { ...ticks, ...sync, isAudited: 1, productionSeed },
+    script,
+    operations: () => ({
+      clients: [
+        // The large writes go to a server that does not stop.
+        { id: 0, node: 3, ops: numbered(0, [...ops, ...times(REST, write(3000, LARGE_NODES[0]))]) },
+        { id: 1, ops: numbered(1, times(REST, { f: 'slow-reading', after: 200 })) },
+        { id: 2, ops: numbered(2, times(3 * REST, write(100))) },
+      ],
+    }),
+  };
 }
 
-function emptyPlan(
-  draw: Draw,
-  nodes: number,
-  timeLimitMs: number,
-  settings: Partial<ClusterSpec>,
-): { readonly plan: Plan; readonly prng: Prng } {
-  const seed = seedOf(draw.seed, 'production', nodes);
-  const prng = prngStream(seed, 'production');
-  const plan = generatePlan({
-    ...{ ...draw, seed, nodes, timeLimitMs, concurrency: 1, nemesis: [] },
-    workload: draw.workloads.get('production') as Workload,
-    settings: { ...settings, productionSeed: prng.int(1, 2 ** 31 - 1) },
-  });
-  return { plan, prng };
+interface Begun {
+  readonly common: Omit<JobScenario, 'name' | 'why'>;
+  readonly prng: Prng;
+  readonly productionSeed: number;
 }
 
-/** Disks fail if the request lets them lose power. */
-function isPossible(kind: string, { nemesis }: JobRequest, obstacle?: string): boolean {
-  if (kind === 'kill' || kind === 'pause') return nemesis.includes(kind);
-  return obstacle === undefined && nemesis.includes(POWER_LOSS.kind);
+function begin(request: Request, nodes: number): Begun {
+  const id = idOf('production', nodes);
+  const prng = prngStream(seedOf(request, id), 'production');
+  return {
+    common: { id, workloads: ['production'], nodes: [nodes], concurrency: 1, skipsTuning: true },
+    prng,
+    productionSeed: prng.int(1, 2 ** 31 - 1),
+  };
 }
 
 function numbered(client: number, ops: readonly Op[]): PlanOperation[] {
@@ -167,27 +169,21 @@ function numbered(client: number, ops: readonly Op[]): PlanOperation[] {
 /** The operations of client 0. A stage whose fault is not possible lacks its end too. */
 function staged(
   stages: readonly Stage[],
-  request: JobRequest,
+  { nemesis }: Request,
   obstacle: string | undefined,
-): { readonly ops: Op[]; readonly faults: PlanFault[] } {
+): { readonly ops: Op[]; readonly script: ScriptStep[] } {
+  // Disks fail if the request lets them lose power.
+  const hasDisks = obstacle === undefined && nemesis.includes(powerLoss.fault);
   const ops: Op[] = [];
-  const faults: PlanFault[] = [];
-  for (const { ops: own, strike, end } of stages) {
-    ops.push(...own);
+  const script: ScriptStep[] = [];
+  for (const stage of stages) {
+    ops.push(...stage.ops);
     // A kill still loses all that the server has not handed to the operating system.
-    const kind = obstacle !== undefined && strike.kind === POWER_LOSS.kind ? 'kill' : strike.kind;
-    if (!isPossible(kind, request, obstacle)) continue;
-    const [id, during] = [`f${faults.length + 1}`, `c0-${ops.length}`];
-    faults.push({
-      id,
-      during,
-      target: { pick: 'all' },
-      params: {},
-      heal: { after: 0 },
-      ...strike,
-      kind,
-    });
-    ops.push(end);
+    const isReplaced = obstacle !== undefined && stage.step.fault === powerLoss.fault;
+    const step = isReplaced ? { ...stage.step, fault: 'kill', params: {} } : stage.step;
+    if (!(injects(step.fault, 'kill', 'pause') ? nemesis.includes(step.fault) : hasDisks)) continue;
+    script.push({ target: 'all', forMs: 0, ...step, withOperation: `c0-${ops.length}` });
+    ops.push(stage.end);
   }
-  return { ops, faults };
+  return { ops, script };
 }

@@ -1,0 +1,82 @@
+/** The request for the main job, and the scenarios of its list. */
+
+import type { Scenario } from '../../../harness/generate/scenario.ts';
+import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
+import type { ComparedStep, ModelRun } from '../../../harness/judge/job-result.ts';
+import type { FinishedRun } from '../../../harness/runner/context.ts';
+import type { RunRequest } from '../../../harness/runner/plan-run.ts';
+import type { WorldName } from '../../../harness/world/world.ts';
+
+export interface JobRequest extends RunRequest {
+  /** Only the part of the job that runs in this world. Default: the simulation and real servers. */
+  readonly world?: WorldName | undefined;
+  /** Only the plans and patterns that come from models. `maxRuns` is then the number of behaviours of ZAB in each world. */
+  readonly isFromModel?: boolean;
+}
+
+/** The input for drawing plans of the job. */
+export interface Draw extends Pick<RunRequest, 'seed' | 'zoo'> {
+  readonly world: WorldName;
+  readonly workloads: ReadonlyMap<string, Workload>;
+}
+
+/** A scenario that gives one run of the job. */
+export interface JobScenario extends Scenario {
+  /** The seed of the run is that of the job, a dash, and this result of `idOf`. */
+  readonly id: string;
+  readonly workloads: readonly [string];
+  readonly nodes: readonly [number];
+  /** Says which part of the run this host cannot do. */
+  readonly note?: string;
+  /** Present if the scenario is a behaviour of a model. */
+  readonly model?: {
+    readonly name: 'ZAB' | 'CAP';
+    compare(run: FinishedRun): readonly ComparedStep[];
+  };
+}
+
+export interface ScenarioPlan {
+  readonly scenario: JobScenario;
+  readonly plan: Plan;
+}
+
+const groups = {
+  tolerance: '006',
+  stale: '007',
+  rejoin: '008',
+  production: '009',
+  zab: '00a',
+  cap: '00b',
+  mixed: '00c',
+  grid: '00d',
+  tree: '00e',
+  protocol: '00f',
+} as const;
+
+/** No seed of a random plan goes on after a dash and two zeros. So a seed names its group and its place there. */
+export function idOf(group: keyof typeof groups, index: number): string {
+  return `${groups[group]}${index.toString(16)}`;
+}
+
+export function seedOf({ seed }: Pick<Draw, 'seed'>, id: string): string {
+  return `${seed}-${id}`;
+}
+
+export function planOf(
+  scenario: JobScenario,
+  draw: Draw,
+  { nemesis = [], concurrency = 1, timeLimitMs = 0 }: Partial<JobRequest> = {},
+): Plan {
+  const workload = draw.workloads.get(scenario.workloads[0]) as Workload;
+  const size = { nodes: scenario.nodes[0], concurrency, timeLimitMs };
+  return generatePlan(
+    { ...draw, ...size, seed: seedOf(draw, scenario.id), workload, nemesis },
+    scenario,
+  );
+}
+
+export function compareWithModel({ model }: JobScenario, run: FinishedRun): ModelRun[] {
+  if (model === undefined) return [];
+  const { world, nodes, seed, verdict } = run.result;
+  return [{ model: model.name, world, nodes, seed, verdict, steps: model.compare(run) }];
+}
