@@ -149,7 +149,10 @@ export function serversOf(nodes: Iterable<number>): string {
 }
 
 /** `by server 2 at 12.481 s` */
-export function whenAndWhere(entry: HistoryEntry): string {
+export function whenAndWhere(entry: {
+  readonly node?: number | undefined;
+  readonly time: number;
+}): string {
   const node = entry.node === undefined ? '' : `by server ${entry.node} `;
   return `${node}at ${formatTime(entry.time)}`;
 }

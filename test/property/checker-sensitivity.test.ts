@@ -1,7 +1,7 @@
 /** The checkers are tested by mutation: every anomaly of the catalogue is found wherever it is injected. */
 import { describe, expect, test } from 'vitest';
 import { checkServers } from '../../src/systems/zookeeper/checkers/server-checks.ts';
-import { checkSessionWrites } from '../../src/systems/zookeeper/checkers/session-writes.ts';
+import { sessionWrites } from '../../src/systems/zookeeper/checkers/session-writes.ts';
 import { checkCounterWorkload } from '../../workloads/counter/checks.ts';
 import { checkLockWorkload } from '../../workloads/lock/checks.ts';
 import { checkRegisterWorkload } from '../../workloads/register/checks.ts';
@@ -30,7 +30,7 @@ function judge(anomaly: InjectedAnomaly): void {
     const results = [
       ...checks[anomaly.workload](run),
       ...checkServers(run),
-      checkSessionWrites(run),
+      ...sessionWrites.check(run),
     ];
     const kinds = results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
     const found = kinds.filter((kind) => anomaly.found.includes(kind));

@@ -24,11 +24,8 @@ import { swarmPlan } from '../../src/harness/runner/portfolio.ts';
 import type { MakeServer } from '../../src/harness/system.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import {
-  checkConformance,
-  checkWireConformance,
-  observationsOf,
-} from '../../src/systems/zookeeper/checkers/conformance.ts';
+import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers/checkers.ts';
+import { observationsOf } from '../../src/systems/zookeeper/checkers/conformance.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
@@ -78,6 +75,11 @@ function recordPlan(plan: Plan, makeServer: MakeServer = makeUmpireServer): Ran 
   const { commitLogCount, nodes } = ensembleOf(plan.cluster);
   return { plan, recording, wires, scope: { servers: nodes, commitLogCount } };
 }
+
+const checkerOf = (name: string) => (evidence: Evidence) =>
+  zookeeperCheckers.filter((one) => one.name === name).flatMap((one) => one.check(evidence));
+const checkConformance = checkerOf('conformance');
+const checkWireConformance = checkerOf('wire-conformance');
 
 /** As if its servers were Apache's. */
 function check({ plan, recording, wires }: Ran): CheckResult {

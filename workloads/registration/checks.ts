@@ -20,7 +20,7 @@ import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/ch
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
-import { standingApplications } from '../../src/systems/zookeeper/facts/applied.ts';
+import { reportedCommits } from '../../src/systems/zookeeper/facts/commits.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';
 import { layers, promises } from '../shared/checks/promises.ts';
@@ -43,7 +43,7 @@ export const registrationCheckers = checkersOf<Evidence>(
 
 export function checkRegistrationWorkload(evidence: ServerEvidence): readonly CheckResult[] {
   return withOperations(evidence, (operations) => [
-    checkRegistration(operations, evidence.events),
+    checkRegistration(operations, evidence),
     checkKeptRegistration(operations),
     checkSessionExpiry(evidence),
     checkFinalReads(operations, { nodes: evidence.disks.keys() }),
@@ -69,11 +69,11 @@ interface ListView extends View {
 
 export function checkRegistration(
   operations: readonly Operation[],
-  events: ServerEvidence['events'],
+  evidence: ServerEvidence,
 ): CheckResult {
   const findings = new Findings();
   const lists = listViews(operations);
-  const providers = providersOf(findings, operations, events);
+  const providers = providersOf(findings, operations, evidence);
   for (const list of lists) noteAbsences(list, providers);
   const byPzxid = new Map<string, ListView>();
   for (const list of lists) {
@@ -102,10 +102,10 @@ function listViews(operations: readonly Operation[]): readonly ListView[] {
 function providersOf(
   findings: Findings,
   operations: readonly Operation[],
-  events: ServerEvidence['events'],
+  evidence: ServerEvidence,
 ): ReadonlyMap<string, Provider> {
   const answered = answersOf(operations);
-  const ends = sessionEnds(events);
+  const ends = sessionEnds(evidence);
   const providers = new Map<string, Provider>();
   for (const register of operations) {
     const { completion, invoke } = register;
@@ -180,16 +180,12 @@ function answersOf(operations: readonly Operation[]): ReadonlyMap<string | undef
 }
 
 /** By session: the zxid of the transaction that closed it, and with it its ephemeral nodes. */
-function sessionEnds(events: ServerEvidence['events']): ReadonlyMap<string, bigint> {
+function sessionEnds(evidence: ServerEvidence): ReadonlyMap<string, bigint> {
   const ends = new Map<string, bigint>();
-  for (const sequence of events.values()) {
-    const standing = new Set<string>();
-    for (const { args } of standingApplications(sequence)) standing.add(args.zxid);
-    for (const { act, args, post } of sequence) {
-      const zxid = act === 'SessionClosed' && standing.has(post.lastApplied);
-      const at = zxid ? hexOf(post.lastApplied) : undefined;
-      if (at !== undefined && 'session' in args) ends.set(String(args.session), at);
-    }
+  for (const { act, args, post } of [...evidence.events.values()].flat()) {
+    if (act !== 'SessionClosed') continue;
+    const zxid = hexOf(post.lastApplied) ?? -1n;
+    if (reportedCommits(evidence).has(zxid)) ends.set(args.session, zxid);
   }
   return ends;
 }

@@ -7,7 +7,7 @@ import { formatHex } from '../../base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { clientOf, Findings, whenAndWhere } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import { acknowledgedWrites } from '../../systems/zookeeper/facts/acknowledged.ts';
+import { writesInHistory } from '../../systems/zookeeper/facts/acknowledged-in-history.ts';
 
 /** @deprecated Use `checkZooKeeper` of `umpire/systems`, which judges the journal of the sessions. */
 export function checkWriteOrder(
@@ -16,7 +16,7 @@ export function checkWriteOrder(
 ): CheckResult {
   const findings = new Findings();
   const writes = new Map(
-    acknowledgedWrites(history).map((write) => [write.entry.index, write] as const),
+    writesInHistory(history).map((write) => [write.entry.index, write] as const),
   );
   const invocations = new Map<number, number>();
   for (const { invoke, completion } of operations) {

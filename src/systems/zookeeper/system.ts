@@ -1,5 +1,6 @@
 /** ZooKeeper as a system under test: an ensemble of this project's servers, of Apache's, or of both. */
 
+import type { Checker } from '../../checker/checker.ts';
 import type { Evidence as AnyEvidence } from '../../harness/evidence.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
@@ -10,10 +11,11 @@ import type {
   System,
 } from '../../harness/system.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
-import { serverCheckers, zookeeperCheckers } from './checkers/checkers.ts';
+import { zookeeperCheckers } from './checkers/checkers.ts';
 import { exceptionsIn } from './checkers/exceptions.ts';
 import { zookeeperGoals } from './checkers/goals.ts';
 import { measureRun } from './checkers/measures.ts';
+import { serverCheckers } from './checkers/server-checks.ts';
 import { isEpochUsedUp } from './facts/causes.ts';
 import { readServerDisk, seenThrough } from './facts/disk-evidence.ts';
 import { readsDurableStates } from './facts/durable-state.ts';
@@ -121,7 +123,7 @@ export const zookeeper: AnsweringSystem = {
   hasObservers: true,
   readsDurableStates,
   hasTrialStarts: true,
-  causes: serverCheckers,
+  causes: serverCheckers as readonly Checker<Evidence>[],
   checkers: zookeeperCheckers,
   goals: zookeeperGoals,
   measure: measureRun,

@@ -16,14 +16,12 @@ import type { Operation } from '../../../src/checker/history.ts';
 import { clientOf, Findings, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
-import { reignsIn } from '../../../src/systems/zookeeper/checkers/exact-time.ts';
 import type { Session } from '../../../src/systems/zookeeper/contract/journal/call.ts';
-import {
-  SessionCollector,
-  type Sessions,
-} from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
+import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import { isEpochUsedUp } from '../../../src/systems/zookeeper/facts/causes.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
+import { hasJournal, sessionsOf } from '../../../src/systems/zookeeper/facts/sessions.ts';
+import { termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
 import { type Grant, grantsOf, type HoldNames } from './holds.ts';
 import { nodesLeftBehind, type QueueNode, queuedTwice } from './queue-nodes.ts';
 
@@ -52,22 +50,19 @@ export function checkHoldProgress(
   names: HoldNames,
 ): readonly CheckResult[] {
   const phase = recoveryPhase(evidence);
-  const { sessions } = evidence;
-  if (phase === undefined || sessions === undefined) return [];
-  const check = (): CheckResult =>
-    judgeProgress({ ...evidence, sessions }, operations, names, phase);
+  if (phase === undefined || !hasJournal(evidence)) return [];
+  const check = (): CheckResult => judgeProgress(evidence, operations, names, phase);
   return checkSafely(`${names.name}-progress`, check, undefined);
 }
 
 function judgeProgress(
-  { disks, events, sessions: journal }: ServerEvidence & Required<Pick<ServerEvidence, 'sessions'>>,
+  evidence: ServerEvidence,
   operations: readonly Operation[],
   names: HoldNames,
   phase: RecoveryPhase,
 ): CheckResult {
-  const collector = new SessionCollector();
-  for (const record of journal) collector.push(record);
-  const sessions = collector.finish();
+  const { disks, events } = evidence;
+  const sessions = sessionsOf(evidence);
   const grants = grantsOf(operations, names);
   const acquisitions = operations.filter(({ f }) => names.grants.has(f));
   const waiting = acquisitions.filter(({ invoke }) => invoke.time >= phase.from);
@@ -76,7 +71,7 @@ function judgeProgress(
   for (const node of nodesLeftBehind(disks, acquisitions, grants, sessions, phase)) {
     addLeftBehind(findings, node, waiting, phase);
   }
-  for (const { earlier, later, txn } of queuedTwice(disks)) {
+  for (const { earlier, later, txn } of queuedTwice(evidence)) {
     findings.add({
       kind: 'queued-twice',
       message: `${later} was created while the same acquisition still had ${earlier} in the queue`,
@@ -85,7 +80,7 @@ function judgeProgress(
       zxid: formatHex(txn.zxid),
     });
   }
-  const reigns = [...events.values()].flatMap(reignsIn).map(({ from }) => from);
+  const reigns = termsOf(evidence).map(({ from }) => from);
   reigns.sort((a, b) => a - b);
   const busy = [...busySpans(grants, sessions, phase, reigns), ...epochChangesIn(events, reigns)];
   const free = longestFree(waiting, busy, phase);

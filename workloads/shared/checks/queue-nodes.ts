@@ -9,7 +9,9 @@ import type { Operation } from '../../../src/checker/history.ts';
 import type { RecoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import type { PlainWrite } from '../../../src/systems/zookeeper/contract/plain-tree.ts';
+import { storedTxns } from '../../../src/systems/zookeeper/facts/commits.ts';
 import type { LoggedTxn, ServerDisk } from '../../../src/systems/zookeeper/facts/server-disk.ts';
+import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 import type { Grant } from './holds.ts';
 
 export interface QueueNode {
@@ -61,13 +63,11 @@ export interface QueuedTwice {
 }
 
 /** Acquisitions that created a queue node while their session still had another one. A contender waits for the older one. */
-export function queuedTwice(disks: ReadonlyMap<number, ServerDisk>): readonly QueuedTwice[] {
-  const txns = new Map([...disks.values()].flatMap(({ log }) => log).map((txn) => [txn.zxid, txn]));
-  const inOrder = [...txns.values()].sort((a, b) => (a.zxid < b.zxid ? -1 : 1));
+export function queuedTwice(evidence: ServerEvidence): readonly QueuedTwice[] {
   const queued = new Map<string, string>();
   const deleted = new Set<string>();
   const found: QueuedTwice[] = [];
-  for (const txn of inOrder) {
+  for (const txn of storedTxns(evidence)) {
     for (const path of txn.paths) {
       const id = QUEUE_NODE.exec(path)?.[1];
       if (id === undefined) continue;

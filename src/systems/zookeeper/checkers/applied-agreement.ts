@@ -5,11 +5,11 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import type { Findings } from '../../../checker/report.ts';
 import { hexOf } from '../contract/hex.ts';
-import { standingApplications } from '../facts/applied.ts';
+import { reportedCommits } from '../facts/commits.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { defineChecker, SOME_EVENTS } from './define.ts';
 
 interface Applied {
   readonly node: number;
@@ -17,37 +17,35 @@ interface Applied {
   readonly digest: string;
 }
 
-export function checkAppliedAgreement({ events }: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const first = new Map<bigint, Applied>();
-  for (const [node, sequence] of events) {
-    for (const event of sequence) {
-      if (event.act !== 'TxnApplied') continue;
-      const zxid = hexOf(event.args.zxid);
-      if (zxid === undefined) continue;
-      findings.looked++;
-      const { op, digest } = event.args;
-      const applied = { node, op, digest };
-      const known = first.get(zxid);
-      if (known === undefined) first.set(zxid, applied);
-      else compare(findings, zxid, known, applied);
+export const appliedAgreement = defineChecker<ServerEvidence>(
+  {
+    name: 'applied-agreement',
+    promise: 'all servers apply the same transactions in one order: from events',
+    layer: 'replicas',
+    needs: [SOME_EVENTS],
+    items: 'applied transactions',
+    good: 'All servers applied the same transactions in one order and got the same trees',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const { events } = evidence;
+    const first = new Map<bigint, Applied>();
+    for (const [node, sequence] of events) {
+      for (const event of sequence) {
+        if (event.act !== 'TxnApplied') continue;
+        const zxid = hexOf(event.args.zxid);
+        if (zxid === undefined) continue;
+        findings.looked++;
+        const { op, digest } = event.args;
+        const applied = { node, op, digest };
+        const known = first.get(zxid);
+        if (known === undefined) first.set(zxid, applied);
+        else compare(findings, zxid, known, applied);
+      }
     }
-  }
-  const standing = new Set<bigint>();
-  for (const sequence of events.values()) {
-    for (const { args } of standingApplications(sequence)) {
-      const zxid = hexOf(args.zxid);
-      if (zxid !== undefined) standing.add(zxid);
-    }
-  }
-  const all = [...standing].sort((a, b) => (a < b ? -1 : 1));
-  judgeOrder(findings, events, all);
-  return findings.result(
-    'applied-agreement',
-    'applied transactions',
-    'All servers applied the same transactions in one order and got the same trees',
-  );
-}
+    judgeOrder(findings, events, [...reportedCommits(evidence)]);
+  },
+);
 
 function compare(findings: Findings, zxid: bigint, one: Applied, other: Applied): void {
   if (one.op === other.op && one.digest === other.digest) return;
@@ -70,7 +68,7 @@ function compare(findings: Findings, zxid: bigint, one: Applied, other: Applied)
   }
 }
 
-/** Each incarnation applies growing zxids, and skips no transaction that another server applied. */
+/** Each incarnation applies growing zxids, and skips no transaction that another server committed or applied. */
 function judgeOrder(
   findings: Findings,
   events: ServerEvidence['events'],

@@ -2,7 +2,7 @@
  * Checks conformance with the model of ZAB. No state on the way may break a promise of the model.
  *
  * - `conformance` follows the events that the servers report, one by one. Apache's servers report none.
- * - If the events do not say how the members changed, it checks the quorums of leaders instead (`server-checks/members.ts`).
+ * - If the events do not say how the members changed, it checks the quorums of leaders instead (`members.ts`).
  * - `wire-conformance` follows the messages on the wires between the servers, where a world records them. It
  *   trusts no server, but the run is only partially observed.
  */
@@ -22,14 +22,13 @@ import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import type { TapEvent } from '../nodes/wire-tap/tap-event.ts';
-import { namingKnownBug } from './known-bugs.ts';
+import { knownOnWire } from './known-bugs.ts';
 import { checkMembers } from './members.ts';
 
-/** Returns no result if the servers report no events, or if the model does not have an ensemble of this size. */
-export function checkConformance({ events, plan, reports }: Evidence): readonly CheckResult[] {
+/** Returns no result if the model does not have an ensemble of this size. */
+export function checkConformance({ events, plan }: Evidence): readonly CheckResult[] {
   const scope = scopeOf(plan);
-  const { system = 'umpire' } = plan;
-  if (scope === undefined || system !== 'umpire' || reports !== undefined) return [];
+  if (scope === undefined) return [];
   if (plan.cluster.changesMembers !== undefined && hasUnreportedChange(events))
     return [checkMembers({ events })];
   // A client with plain sockets may join as a learner that is not a member.
@@ -38,13 +37,11 @@ export function checkConformance({ events, plan, reports }: Evidence): readonly 
   return [ofAnyVersion(hasObservers ? ofVoters(events, scope.servers) : events, scope)];
 }
 
-/** Returns no result if the wires between the servers were not recorded. */
 export function checkWireConformance(evidence: Evidence): readonly CheckResult[] {
   const { plan, wires } = evidence;
   const scope = scopeOf(plan);
-  const isTapped = wires?.links.includes('quorum') === true;
-  if (scope === undefined || !isTapped || !isShownByWires(plan)) return [];
-  return [namingKnownBug(ofWires(wires.events, scope), evidence)];
+  if (scope === undefined || wires === undefined || !isShownByWires(plan)) return [];
+  return [ofWires(wires.events, scope, evidence)];
 }
 
 /** The tap does not decode changes of the members. A server that is a quorum by itself leads and commits unseen. */
@@ -139,7 +136,7 @@ function ofEvents(events: Evidence['events'], scope: EnsembleScope): CheckResult
   });
 }
 
-function ofWires(seen: readonly TapEvent[], scope: EnsembleScope): CheckResult {
+function ofWires(seen: readonly TapEvent[], scope: EnsembleScope, evidence: Evidence): CheckResult {
   // A client with plain sockets may dial the quorum port too.
   const isVoter = (node: number): boolean => node >= 1 && node <= scope.servers;
   const between = observationsOf(seen).filter(({ from, to }) => isVoter(from) && isVoter(to));
@@ -160,12 +157,18 @@ function ofWires(seen: readonly TapEvent[], scope: EnsembleScope): CheckResult {
     return explained(common, summary);
   }
   const { event } = rejected;
-  return violation(common, describeWireRejection(rejected, scope), {
-    kind: kindOf(rejected, 'message-not-explained'),
-    nodes: [event.from],
-    ...(event.time === undefined ? {} : { time: event.time }),
-    ...('zxid' in event ? { zxid: event.zxid } : {}),
-  });
+  const text = describeWireRejection(rejected, scope);
+  const sentence = text.sentence + knownOnWire(rejected, evidence);
+  return violation(
+    common,
+    { ...text, sentence },
+    {
+      kind: kindOf(rejected, 'message-not-explained'),
+      nodes: [event.from],
+      ...(event.time === undefined ? {} : { time: event.time }),
+      ...('zxid' in event ? { zxid: event.zxid } : {}),
+    },
+  );
 }
 
 type Common = Pick<CheckResult, 'checker' | 'looked' | 'items' | 'findings'>;

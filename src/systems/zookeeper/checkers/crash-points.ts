@@ -1,32 +1,43 @@
 /** Judges the starts that the simulation has tried on what a loss of power would leave between two changes of a server's files. */
+
 import type { ProtocolState } from '../../../base/protocol-event.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { Findings, formatTime } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { CrashPoint } from '../../../harness/world/crash-point.ts';
 import { hexOf } from '../contract/hex.ts';
-import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import type { TimedEvent } from '../facts/evidence.ts';
+import { defineChecker } from './define.ts';
 import { COMPLAINTS_OF_DAMAGE } from './undamaged-files.ts';
 
-export function checkCrashPoints({ crashPoints = [], events }: Evidence): readonly CheckResult[] {
-  if (crashPoints.length === 0) return [];
-  const findings = new Findings();
-  const owed = new Map([...events].map(([node, own]) => [node, owedTransactions(own)]));
-  for (const point of crashPoints) {
-    const { node, time, change } = point;
-    findings.looked++;
-    const problem = problemOf(point, owed.get(node)?.findLast((one) => one.time < time)?.zxid);
-    if (problem === undefined) continue;
-    findings.add({
-      kind: 'crash-point',
-      message: `if server ${node} lost power at ${formatTime(time)}, just after ${change}, it would ${problem} (tried on a copy of its disk)`,
-      entries: [],
-      time,
-      nodes: [node],
-    });
-  }
-  return [findings.result('crash-points', 'trial starts', 'Each had all that was committed')];
-}
+export const crashPoints = defineChecker(
+  {
+    name: 'crash-points',
+    promise:
+      'after a loss of power between two changes of its files, a server starts with all that was committed: in simulation',
+    layer: 'disk',
+    needs: [SIMULATION],
+    items: 'trial starts',
+    good: 'Each had all that was committed',
+  },
+  ({ crashPoints: points = [], events }, findings) => {
+    if (points.length === 0) return;
+    const owed = new Map([...events].map(([node, own]) => [node, owedTransactions(own)]));
+    for (const point of points) {
+      const { node, time, change } = point;
+      findings.looked++;
+      const problem = problemOf(point, owed.get(node)?.findLast((one) => one.time < time)?.zxid);
+      if (problem === undefined) continue;
+      findings.add({
+        kind: 'crash-point',
+        message: `if server ${node} lost power at ${formatTime(time)}, just after ${change}, it would ${problem} (tried on a copy of its disk)`,
+        entries: [],
+        time,
+        nodes: [node],
+      });
+    }
+  },
+);
 
 function problemOf({ exit, warnings, state }: CrashPoint, owed = 0n): string | undefined {
   if (exit !== undefined) return `not start: ${exit}`;

@@ -7,37 +7,39 @@
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { clientOf, Findings, serversOf, whenAndWhere } from '../../../checker/report.ts';
-import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import { type Findings, serversOf, whenAndWhere } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
-import { standingApplications } from '../facts/applied.ts';
+import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import { quorumsOf } from '../facts/quorums.ts';
-import { knownServers, type ServerEvidence } from '../facts/server-evidence.ts';
+import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { ALL_EVENTS, defineChecker } from './define.ts';
 
-export function checkDurability(evidence: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const disks = indexDisks(evidence.disks);
-  const rule =
-    evidence.rule === undefined ? { voters: [...evidence.disks.keys()] } : quorumsOf(evidence).last;
-  const readable = disks.filter((disk) => !disk.isUnreadable);
-  const lost: number[] = [];
-  if (disks.length > 0) {
-    for (const write of acknowledgedWrites(evidence.history)) {
-      findings.looked++;
-      judgeWrite(findings, write, readable, disks.length, rule);
-      if (!readable.some((disk) => disk.holds(write.zxid, write.path)))
-        lost.push(write.entry.index);
-    }
-  }
-  if (readable.length === disks.length) findings.noteLoss(lost, findings.looked);
-  return findings.result(
-    'durability',
-    'acknowledged writes',
-    'Every acknowledged write is on the disks of a quorum',
-  );
-}
+export const durability = defineChecker<ServerEvidence>(
+  {
+    name: 'durability',
+    promise: 'acknowledged writes are on the disks of a quorum: read from the files',
+    layer: 'replicas',
+    items: 'acknowledged writes',
+    good: 'Every acknowledged write is on the disks of a quorum',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const { first, last } = quorumsOf(evidence);
+    const disks = indexDisks(evidence.disks).filter(({ node }) => first.voters.includes(node));
+    if (disks.length === 0) return;
+    const readable = disks.filter((disk) => !disk.isUnreadable);
+    const writes = acknowledgedWrites(evidence);
+    findings.looked = writes.length;
+    for (const write of writes) judgeWrite(findings, write, readable, disks.length, last);
+    if (readable.length < disks.length) return;
+    const lost = writes.filter(({ zxid, path }) => !disks.some((disk) => disk.holds(zxid, path)));
+    const entries = lost.flatMap(({ entry }) => entry?.index ?? []);
+    findings.noteLoss(entries, writes.length, { lost: lost.length });
+  },
+);
 
 function judgeWrite(
   findings: Findings,
@@ -92,140 +94,86 @@ function isAboutSomethingElse(disk: DiskIndex, { zxid, path }: AcknowledgedWrite
 }
 
 /** `setData /r/3 zxid 0x200000011 acknowledged to client 4 by server 2 at 12.481 s` */
-function acknowledgement({ op, path, zxid, entry }: AcknowledgedWrite): string {
+function acknowledgement({ op, path, zxid, client, ...answer }: AcknowledgedWrite): string {
   const what = path === undefined ? op : `${op} ${path}`;
-  const whom = clientOf(entry);
-  return `${what} zxid ${formatHex(zxid)} acknowledged to ${whom} ${whenAndWhere(entry)}`;
+  return `${what} zxid ${formatHex(zxid)} acknowledged to ${client} ${whenAndWhere(answer)}`;
 }
 
 function anomalyOf(
-  { zxid, path, entry }: AcknowledgedWrite,
+  { zxid, path, entry, time }: AcknowledgedWrite,
   nodes: readonly number[],
 ): Omit<Anomaly, 'kind' | 'message'> {
-  const base = { entries: [entry.index], time: entry.time, nodes, zxid: formatHex(zxid) };
+  const base = {
+    entries: entry === undefined ? [] : [entry.index],
+    time,
+    nodes,
+    zxid: formatHex(zxid),
+  };
   return path === undefined ? base : { ...base, path };
 }
 
-/**
- * The same check from the servers' events: a quorum flushed the write, and it was committed, before the
- * answer.
- */
-export function checkDurabilityEvents(evidence: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const quorums = quorumsOf(evidence);
-  const account = accountOf(evidence.events);
-  if (account.eventCount > 0) {
-    for (const write of acknowledgedWrites(evidence.history)) {
-      if (!write.isAnswered) continue;
+export const durabilityEvents = defineChecker<ServerEvidence>(
+  {
+    name: 'durability-events',
+    promise: 'flushed by a quorum before they are acknowledged: from protocol events',
+    layer: 'protocol',
+    needs: [ALL_EVENTS],
+    items: 'acknowledged writes and commits',
+    good: 'Every acknowledged write was flushed by a quorum and committed, by the servers’ own account',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const { events } = evidence;
+    if ([...events.values()].every(({ length }) => length === 0)) return;
+    const quorums = quorumsOf(evidence);
+    const committed = reportedCommits(evidence);
+    const flushers = [...events].map(([node, own]) => ({ node, hasFlushed: flushesIn(own) }));
+    for (const write of acknowledgedWrites(evidence).filter(({ isAnswered }) => isAnswered)) {
       findings.looked++;
-      judgeAccount(findings, write, account, quorums.at(write.zxid));
+      const add = (kind: string, nodes: readonly number[], text: string): void =>
+        findings.add({
+          ...anomalyOf(write, nodes),
+          kind,
+          message: `${acknowledgement(write)} ${text}`,
+        });
+      if (!committed.has(write.zxid))
+        add('acknowledged-without-commit', [], 'was committed by no server');
+      const nodes = flushers
+        .filter(({ hasFlushed }) => hasFlushed(write.zxid))
+        .map(({ node }) => node);
+      if (isQuorum(quorums.at(write.zxid), nodes)) continue;
+      const by = nodes.length === 0 ? 'no server' : `${serversOf(nodes)} only`;
+      add('acknowledged-before-flush', nodes, `was flushed by ${by}, never by a quorum`);
     }
-    findings.looked += account.committed.size;
-    for (const { node, zxid, acks } of account.commits) {
-      const voters = knownServers(acks, evidence);
-      const rule = quorums.at(hexOf(zxid) ?? 0n);
-      if (isQuorum(rule, voters)) continue;
-      findings.add({
-        kind: 'commit-without-quorum',
-        message:
-          `server ${node} committed zxid ${zxid} after ACKs of ${serversOf(voters)} only, ` +
-          `which is not a quorum of ${describeRule(rule)}`,
-        entries: [],
-        nodes: [node],
-        zxid,
-      });
+    findings.looked += committed.size;
+    for (const [node, own] of events) {
+      for (const { act, args } of own) {
+        if (act !== 'ProposalCommitted') continue;
+        const { zxid, acks } = args;
+        const rule = quorums.at(hexOf(zxid) ?? 0n);
+        if (isQuorum(rule, acks)) continue;
+        findings.add({
+          kind: 'commit-without-quorum',
+          message:
+            `server ${node} committed zxid ${zxid} after ACKs of ${serversOf(quorums.votersAmong(acks))} only, ` +
+            `which is not a quorum of ${describeRule(rule)}`,
+          entries: [],
+          nodes: [node],
+          zxid,
+        });
+      }
     }
-  }
-  return findings.result(
-    'durability-events',
-    'acknowledged writes and commits',
-    'Every acknowledged write was flushed by a quorum and committed, by the servers’ own account',
-  );
-}
+  },
+);
 
-interface Account {
-  eventCount: number;
-  /** By zxid: the servers that reported it as flushed. */
-  readonly flushed: Map<bigint, Set<number>>;
-  /** By node and epoch: up to which zxid the log is durable. */
-  readonly watermark: Map<number, Map<bigint, bigint>>;
-  readonly committed: Set<bigint>;
-  readonly commits: { readonly node: number; readonly zxid: string; readonly acks: number[] }[];
-}
-
-function accountOf(events: ReadonlyMap<number, readonly ProtocolEvent[]>): Account {
-  const account: Account = {
-    eventCount: 0,
-    flushed: new Map(),
-    watermark: new Map(),
-    committed: new Set(),
-    commits: [],
-  };
-  for (const [node, sequence] of events) {
-    const marks = new Map<bigint, bigint>();
-    account.watermark.set(node, marks);
-    let last: string | undefined;
-    for (const event of sequence) {
-      account.eventCount++;
-      const { lastFlushed } = event.post;
-      const durable = lastFlushed === last ? undefined : hexOf(lastFlushed);
-      last = lastFlushed;
-      if (durable !== undefined) raise(marks, durable);
-      noteEvent(account, node, event);
-    }
-    for (const { args } of standingApplications(sequence)) {
-      account.committed.add(hexOf(args.zxid) ?? -1n);
-    }
+/** Returns a function that is true if the server ever reported its log as durable up to the zxid, within the same epoch. */
+function flushesIn(events: readonly ProtocolEvent[]): (zxid: bigint) => boolean {
+  const single = new Set<bigint | undefined>();
+  const watermarks = new Map<bigint, bigint>();
+  for (const { act, args, post } of events) {
+    if (act === 'TxnFlushed') single.add(hexOf(args.zxid));
+    const zxid = hexOf(post.lastFlushed) ?? -1n;
+    if (zxid > (watermarks.get(zxid >> 32n) ?? -1n)) watermarks.set(zxid >> 32n, zxid);
   }
-  return account;
-}
-
-function raise(marks: Map<bigint, bigint>, zxid: bigint): void {
-  const epoch = zxid >> 32n;
-  if (zxid > (marks.get(epoch) ?? -1n)) marks.set(epoch, zxid);
-}
-
-function noteEvent(account: Account, node: number, event: ProtocolEvent): void {
-  switch (event.act) {
-    case 'TxnFlushed': {
-      const zxid = hexOf(event.args.zxid);
-      if (zxid === undefined) return;
-      const nodes = account.flushed.get(zxid) ?? new Set();
-      account.flushed.set(zxid, nodes.add(node));
-      return;
-    }
-    case 'ProposalCommitted':
-      account.commits.push({ node, zxid: event.args.zxid, acks: event.args.acks });
-      account.committed.add(hexOf(event.args.zxid) ?? -1n);
-      return;
-    default:
-  }
-}
-
-function judgeAccount(
-  findings: Findings,
-  write: AcknowledgedWrite,
-  account: Account,
-  rule: QuorumRule,
-): void {
-  const { zxid } = write;
-  const nodes = new Set(account.flushed.get(zxid));
-  for (const [node, marks] of account.watermark) {
-    if ((marks.get(zxid >> 32n) ?? -1n) >= zxid) nodes.add(node);
-  }
-  const text = acknowledgement(write);
-  if (!account.committed.has(zxid)) {
-    findings.add({
-      ...anomalyOf(write, []),
-      kind: 'acknowledged-without-commit',
-      message: `${text} was committed by no server`,
-    });
-  }
-  if (isQuorum(rule, nodes)) return;
-  const by = nodes.size === 0 ? 'no server' : `${serversOf(nodes)} only`;
-  findings.add({
-    ...anomalyOf(write, [...nodes]),
-    kind: 'acknowledged-before-flush',
-    message: `${text} was flushed by ${by}, never by a quorum`,
-  });
+  return (zxid) => single.has(zxid) || (watermarks.get(zxid >> 32n) ?? -1n) >= zxid;
 }

@@ -1,37 +1,45 @@
 /** Compares what servers report as durable with what a loss of power at that moment would have left on their disks. */
+
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
-import { Findings, formatTime } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { DurableState } from '../facts/durable-state.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { defineChecker } from './define.ts';
 
-/** Nothing to look at where the disks were not read during the run. */
-export function checkDurableReports({ events }: ServerEvidence): readonly CheckResult[] {
-  const findings = new Findings();
-  /** The last transaction of the synchronization that a server is in, or was in last. */
-  const synced = new Map<number, string>();
-  for (const event of [...events.values()].flat()) {
-    const { durable, node, time = 0 } = event;
-    if (event.act === 'SyncReceived') synced.set(node, event.args.zxid);
-    else if (event.act === 'ElectionStarted') synced.delete(node);
-    if (durable === undefined) continue;
-    findings.looked++;
-    const missing = missingIn(event, durable, synced.get(node));
-    if (missing === undefined) continue;
-    findings.add({
-      kind: 'reported-before-durable',
-      message:
-        `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
-        `power would have left ${missing.left}`,
-      entries: [],
-      time,
-      nodes: [node],
-    });
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('durable-reports', 'reports', 'All that was reported was durable')];
-}
+export const durableReports = defineChecker<ServerEvidence>(
+  {
+    name: 'durable-reports',
+    promise: 'what a server reports as durable survives a loss of power: read from simulated disks',
+    layer: 'disk',
+    needs: [SIMULATION],
+    items: 'reports',
+    good: 'All that was reported was durable',
+  },
+  ({ events }, findings) => {
+    /** The last transaction of the synchronization that a server is in, or was in last. */
+    const synced = new Map<number, string>();
+    for (const event of [...events.values()].flat()) {
+      const { durable, node, time = 0 } = event;
+      if (event.act === 'SyncReceived') synced.set(node, event.args.zxid);
+      else if (event.act === 'ElectionStarted') synced.delete(node);
+      if (durable === undefined) continue;
+      findings.looked++;
+      const missing = missingIn(event, durable, synced.get(node));
+      if (missing === undefined) continue;
+      findings.add({
+        kind: 'reported-before-durable',
+        message:
+          `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
+          `power would have left ${missing.left}`,
+        entries: [],
+        time,
+        nodes: [node],
+      });
+    }
+  },
+);
 
 interface Missing {
   /** Continues `server 1 …`. */

@@ -3,27 +3,20 @@
  * every delay has a cause in the plan.
  */
 
-import { Findings, formatTime } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import { lonelySpans } from '../../../harness/judge/quorum-spans.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
+import type { Timeline } from '../../../harness/facts/timeline.ts';
 import { recoveryPhase } from '../../../harness/judge/recovery-phase.ts';
-import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
-import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import { longestBackoffUs } from '../../../harness/world/simulation/network.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import { quorumsOf } from '../facts/quorums.ts';
+import { roleEndsDuring, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
+import { defineChecker } from './define.ts';
 import { describeLoss, hasOutrunWrite } from './lost-connection.ts';
-
-/** Disks are read during a run only in simulation. */
-export function isSimulated({ events }: Evidence): boolean {
-  return [...events.values()].some((own) => own.some(({ durable }) => durable !== undefined));
-}
-
-export interface Reign {
-  readonly from: number;
-  readonly until: number;
-}
 
 /**
  * When a leader must have given up that lost its quorum at `lostNs`. It looks for its quorum in every tick, and gives up when
@@ -45,113 +38,108 @@ function lastBacklogNs({ cluster }: Plan, own: readonly TimedEvent[], untilNs: n
 }
 
 /** In nanoseconds. A paused server counts no ticks. */
-function pausesOf(faults: NonNullable<Evidence['faults']>, node: number, span: Reign): number {
+function pausedNs({ faults }: Timeline, node: number, { from, until }: Span): number {
   return faults
-    .filter(({ kind, nodes }) => kind.startsWith('pause') && nodes.includes(node))
-    .map(({ applied = Infinity, healed = Infinity }) => {
-      return Math.max(0, Math.min(healed, span.until) - Math.max(applied, span.from));
-    })
+    .filter(({ effects, nodes }) => effects.includes('pause') && nodes.includes(node))
+    .map(({ held }) => Math.max(0, Math.min(held.until, until) - Math.max(held.from, from)))
     .reduce((sum, ns) => sum + ns, 0);
 }
 
-export function checkLonelyLeaders(evidence: Evidence): readonly CheckResult[] {
-  const { plan, history, events, faults = [] } = evidence;
-  // Whether a server was cut off is known only where every fault was verified.
-  const isKnown = faults.every(
-    ({ applied, verified }) => applied === undefined || verified !== undefined,
-  );
-  if (!isSimulated(evidence) || !isKnown || plan.cluster.nodes === 1) return [];
-  const findings = new Findings();
-  const voters = voterCount(plan.cluster);
-  for (const [node, own] of events) {
-    if (node > voters) continue;
-    const spans = lonelySpans(history, quorumRuleOf(plan.cluster), node);
-    for (const reign of reignsIn(own)) {
+export const lonelyLeaders = defineChecker(
+  {
+    name: 'lonely-leaders',
+    promise: 'a leader that has lost its quorum stops in time: in simulation',
+    layer: 'protocol',
+    needs: [SIMULATION],
+    items: 'leaders',
+    good: 'Every leader without a quorum gave up',
+  },
+  (evidence, findings) => {
+    const { plan, events } = evidence;
+    if (plan.cluster.nodes === 1) return;
+    const { timeline } = factsOf(evidence);
+    for (const { node, ...term } of termsOf(evidence)) {
       findings.looked++;
-      for (const span of spans) {
-        const from = Math.max(reign.from, span.from);
-        const until = Math.min(reign.until, span.until);
-        const last = own.findLast(
-          ({ act, time = 0 }) => act === 'FollowerInfoReceived' && time <= until,
-        );
-        const connectedNs = last?.time ?? 0;
-        const pausedNs = pausesOf(faults, node, { from: connectedNs, until: from });
-        const heardNs = Math.max(from, lastBacklogNs(plan, own, until));
-        if (until <= dueNs(plan, heardNs, connectedNs + pausedNs)) continue;
-        findings.add({
-          kind: 'leader-without-quorum-stays',
-          message:
-            `server ${node} went on leading until ${formatTime(until)}, although it was cut off from a quorum since ` +
-            formatTime(from),
-          entries: [],
-          time: until,
-          nodes: [node],
-        });
+      const own = events.get(node) ?? [];
+      for (const span of timeline.withoutQuorum(quorumsOf(evidence).first, node)) {
+        const from = Math.max(term.from, span.from);
+        const until = Math.min(term.until, span.until);
+        if (until <= dueNs(plan, from, -Infinity)) continue;
+        const connectedNs =
+          own.findLast(({ act, time = 0 }) => act === 'FollowerInfoReceived' && time <= until)
+            ?.time ?? 0;
+        const awaitedNs =
+          connectedNs + pausedNs(timeline, node, { from: connectedNs, until: from });
+        if (until <= dueNs(plan, from, awaitedNs)) findings.excuse('a server had just connected');
+        else if (until <= dueNs(plan, lastBacklogNs(plan, own, until), awaitedNs))
+          findings.excuse('a socket still accepted proposals');
+        else
+          findings.add({
+            kind: 'leader-without-quorum-stays',
+            message:
+              `server ${node} went on leading until ${formatTime(until)}, although it was cut off from a quorum since ` +
+              formatTime(from),
+            entries: [],
+            time: until,
+            nodes: [node],
+          });
       }
     }
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('lonely-leaders', 'leaders', 'Every leader without a quorum gave up')];
-}
+  },
+);
 
-export function reignsIn(events: readonly TimedEvent[]): readonly Reign[] {
-  const reigns: Reign[] = [];
-  let from: number | undefined;
-  let last = 0;
-  let incarnation = -1;
-  const end = (until: number): void => {
-    if (from !== undefined) reigns.push({ from, until });
-    from = undefined;
-  };
-  for (const { act, time = 0, incarnation: life } of events) {
-    if (life !== incarnation) end(last);
-    incarnation = life;
-    last = time;
-    if (act === 'LeaderEstablished') from = time;
-    else if (act === 'RoleEnded') end(time);
-  }
-  end(last);
-  return reigns;
-}
-
-/**
- * Every server serves, and stays with its leader. So none has a reason to close the connection of a client. But a client
- * may give up while it sends a large request, because its pings wait behind it. `largeRequests` among the parameters of the
- * workload names such operations. And a handshake that a client gave up during a fault may arrive late: it moves the
- * session to a server that the client has left.
- */
-export function checkKeptConnections(evidence: Evidence): readonly CheckResult[] {
-  const phase = recoveryPhase(evidence);
-  if (!isSimulated(evidence) || phase === undefined) return [];
-  // Leaders of short epochs step down without a fault.
-  if (evidence.plan.cluster.txnsPerEpoch !== undefined) return [];
-  const { largeRequests } = evidence.plan.workloadParams;
-  const findings = new Findings();
-  const begun = new Map<unknown, number>();
-  for (const { process, type, time, error, f, client, index, session } of evidence.history) {
-    if (type === 'invoke') {
-      begun.set(process, time);
-      continue;
+/** After the heal every server serves, and stays with its leader. So none has a reason to close the connection of a client. */
+export const keptConnections = defineChecker(
+  {
+    name: 'kept-connections',
+    promise: 'after the heal no client loses its connection: in simulation',
+    layer: 'progress',
+    needs: [SIMULATION],
+    items: 'operations',
+    good: 'No client lost its connection',
+  },
+  (evidence, findings) => {
+    const phase = recoveryPhase(evidence);
+    if (phase === undefined) return;
+    for (const { invoke, completion } of factsOf(evidence).operations) {
+      if (completion === undefined || invoke.time < phase.from || completion.time > phase.until)
+        continue;
+      findings.looked++;
+      const { error, client, f, time, index, session = '' } = completion;
+      if (error !== 'ConnectionLoss') continue;
+      const excuse = excuseOfLoss(evidence, f, session, time);
+      if (excuse !== undefined) {
+        findings.excuse(excuse);
+        continue;
+      }
+      const how = describeLoss(evidence, session, time);
+      findings.add({
+        kind: 'connection-lost-without-fault',
+        message:
+          `client ${client} lost its connection during ${f} at ${formatTime(time)}, although every fault had ended at ` +
+          `${formatTime(phase.from)}${how === undefined ? '' : `: ${how}`}`,
+        entries: [index],
+        time,
+      });
     }
-    const fromNs = begun.get(process) ?? 0;
-    if (process === 'nemesis' || fromNs < phase.from || time > phase.until) continue;
-    findings.looked++;
-    if (error !== 'ConnectionLoss' || f === largeRequests) continue;
-    if (session !== undefined && hasMovedAway(evidence, session, time)) continue;
-    if (hasEndedInBackoff(evidence, time)) continue;
-    if (hasOutrunWrite(evidence, session ?? '', time)) continue;
-    const how = describeLoss(evidence, session ?? '', time);
-    findings.add({
-      kind: 'connection-lost-without-fault',
-      message:
-        `client ${client} lost its connection during ${f} at ${formatTime(time)}, although every fault had ended at ` +
-        `${formatTime(phase.from)}${how === undefined ? '' : `: ${how}`}`,
-      entries: [index],
-      time,
-    });
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('kept-connections', 'operations', 'No client lost its connection')];
+  },
+);
+
+function excuseOfLoss(
+  evidence: Evidence,
+  f: string,
+  session: string,
+  time: number,
+): string | undefined {
+  const { cluster, workloadParams } = evidence.plan;
+  if (cluster.txnsPerEpoch !== undefined)
+    return 'leaders of short epochs step down without a fault';
+  if (f === workloadParams.largeRequests) return 'pings waited behind a large request';
+  if (hasMovedAway(evidence, session, time)) return 'a late handshake moved the session';
+  if (hasEndedInBackoff(evidence, time)) return 'a role ended before the next retransmission';
+  return hasOutrunWrite(evidence, session, time)
+    ? 'a write may take longer than the client waits'
+    : undefined;
 }
 
 /** A client notices within this time that the role of its server has ended. */
@@ -161,16 +149,12 @@ const NOTICED_NS = 1e9;
  * After a partition a connection stays silent until its next retransmission. A leader or a follower may give up meanwhile,
  * although the fault has ended. Returns true if that happened just before `timeNs`.
  */
-function hasEndedInBackoff({ events, faults = [] }: Evidence, timeNs: number): boolean {
-  const ends = [...events.values()]
-    .flat()
-    .filter(({ act, time = 0 }) => act === 'RoleEnded' && time <= timeNs)
-    .filter(({ time = 0 }) => time >= timeNs - NOTICED_NS);
-  return faults.some(({ kind, applied, healed }) => {
-    if (faultKinds.get(kind)?.family !== 'partition') return false;
-    if (applied === undefined || healed === undefined) return false;
-    const untilNs = healed + 1000 * longestBackoffUs((healed - applied) / 1000);
-    return ends.some(({ time = 0 }) => time >= healed && time <= untilNs);
+function hasEndedInBackoff(evidence: Evidence, timeNs: number): boolean {
+  return factsOf(evidence).timeline.faults.some(({ effects, held }) => {
+    if (!effects.includes('cut') || held.until > timeNs) return false;
+    const silentNs = held.until + 1000 * longestBackoffUs((held.until - held.from) / 1000);
+    const from = Math.max(held.until, timeNs - NOTICED_NS);
+    return roleEndsDuring(evidence, { from, until: Math.min(silentNs, timeNs) }).length > 0;
   });
 }
 
@@ -183,17 +167,15 @@ function hasMovedAway(
   session: string,
   timeNs: number,
 ): boolean {
-  let fromNs = 0;
-  let node: number | undefined;
-  for (const record of sessions) {
-    if (record.type !== 'connecting' || record.session !== session || record.time > timeNs)
-      continue;
-    fromNs = record.time;
-    node = record.node;
-  }
+  const newest = sessions
+    .filter((record) => record.type === 'connecting')
+    .findLast((record) => record.session === session && record.time <= timeNs);
   const handshakes = [...events.values()].flat().filter(({ act, args, time = 0 }) => {
     const isOfSession = act === 'SessionRevalidated' && args.session === session;
-    return isOfSession && time >= fromNs && time <= timeNs;
+    return isOfSession && time >= (newest?.time ?? 0) && time <= timeNs;
   });
-  return handshakes.length > 1 || handshakes.some(({ args }) => 'via' in args && args.via !== node);
+  return (
+    handshakes.length > 1 ||
+    handshakes.some(({ args }) => 'via' in args && args.via !== newest?.node)
+  );
 }

@@ -2,9 +2,9 @@
  * Exceptions in the logs of Apache's servers that only a mistake in their code explains. The server then loses a thread or
  * its leader. It often recovers, so that clients and disks show nothing.
  */
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import type { Evidence, ServerException } from '../facts/evidence.ts';
+
+import type { ServerException } from '../facts/evidence.ts';
+import { defineChecker } from './define.ts';
 import { knownByFrame } from './known-bugs.ts';
 
 const MISTAKE =
@@ -24,20 +24,26 @@ export function exceptionsIn(log: string): readonly ServerException[] {
   return found;
 }
 
-export function checkExceptions({ exceptions }: Evidence): readonly CheckResult[] {
-  if (exceptions === undefined) return [];
-  const findings = new Findings();
-  for (const [node, own] of exceptions) {
-    findings.looked++;
-    for (const frame of new Set(own.map((one) => one.frame))) {
-      const { name } = own.find((one) => one.frame === frame) as ServerException;
-      findings.add({
-        kind: 'exception',
-        message: `server ${node} threw a ${name} in ${frame}${knownByFrame(frame)}`,
-        entries: [],
-        nodes: [node],
-      });
+export const exceptions = defineChecker(
+  {
+    name: 'exceptions',
+    promise: "the logs of Apache's servers show no mistake in their code",
+    layer: 'protocol',
+    items: 'logs of servers',
+    good: 'None shows a mistake of the server',
+  },
+  (evidence, findings) => {
+    for (const [node, own] of evidence.exceptions ?? []) {
+      findings.looked++;
+      for (const frame of new Set(own.map((one) => one.frame))) {
+        const { name } = own.find((one) => one.frame === frame) as ServerException;
+        findings.add({
+          kind: 'exception',
+          message: `server ${node} threw a ${name} in ${frame}${knownByFrame(frame)}`,
+          entries: [],
+          nodes: [node],
+        });
+      }
     }
-  }
-  return [findings.result('exceptions', 'logs of servers', 'None shows a mistake of the server')];
-}
+  },
+);

@@ -5,12 +5,15 @@
 
 import type { ProtocolAct, RoleEndCode, RoleName } from '../../../base/protocol-event.ts';
 import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
-import type { FaultRecord } from '../../../harness/result.ts';
+import { isDone } from '../contract/transactions.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';
+import { sessionsOf } from '../facts/sessions.ts';
 import { deposedLeadersAsked, readersOfUncommittedLogs } from '../facts/stale-servers.ts';
+import { termsOf } from '../facts/terms.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
 
 type Count = (evidence: Evidence) => number;
@@ -186,7 +189,7 @@ function leaderChanges(evidence: Evidence): number {
   const epochs = new Set<bigint>();
   for (const { log } of evidence.disks.values())
     for (const { zxid } of log) epochs.add(zxid >> 32n);
-  return Math.max(1, epochs.size, countOf('LeaderEstablished')(evidence)) - 1;
+  return Math.max(1, epochs.size, termsOf(evidence).length) - 1;
 }
 
 function countOf(act: ProtocolAct): Count {
@@ -236,31 +239,20 @@ function memberChanges({ events }: Evidence): number {
   return changes.size;
 }
 
-function readOnlyAnswers({ sessions = [] }: Evidence): number {
-  const readers = new Set<string>();
-  let count = 0;
-  for (const record of sessions) {
-    if (record.type === 'connected' && record.isReadOnly === true) readers.add(record.client);
-    else if (record.type === 'disconnected') readers.delete(record.client);
-    else if (record.type === 'reply' && readers.has(record.client)) {
-      if (record.reply.error === undefined) count++;
-    }
-  }
-  return count;
+function readOnlyAnswers(evidence: Evidence): number {
+  return [...sessionsOf(evidence).calls].filter(
+    (call) => call.connection.session.isReadOnly && isDone(call),
+  ).length;
 }
 
 /** The leader has never heard of them, so no server created them in a transaction. */
-function localSessions({ events, sessions = [] }: Evidence): number {
+function localSessions(evidence: Evidence): number {
   const known = new Set<string>();
-  for (const { act, args } of [...events.values()].flat()) {
+  for (const { act, args } of [...evidence.events.values()].flat()) {
     if (act === 'SessionCreated') known.add(args.session);
   }
-  const local = new Set<string>();
-  for (const record of sessions) {
-    if (record.type !== 'connected' || record.isReadOnly === true) continue;
-    if (!known.has(record.session)) local.add(record.session);
-  }
-  return local.size;
+  const sessions = [...sessionsOf(evidence).sessions.values()];
+  return sessions.filter(({ id, isReadOnly }) => !isReadOnly && !known.has(id)).length;
 }
 
 function countEvents(events: Evidence['events'], isMeant: (event: TimedEvent) => boolean): number {
@@ -269,22 +261,17 @@ function countEvents(events: Evidence['events'], isMeant: (event: TimedEvent) =>
   return count;
 }
 
-const kills: ReadonlySet<string> = new Set(['kill', 'kill-all', 'power-loss']);
-
 /** A leader was killed after it had proposed a transaction that it never committed. */
-function leadersKilledWithProposals({ events, faults = [] }: Evidence): number {
-  let count = 0;
-  for (const fault of faults) {
-    if (!kills.has(fault.kind) || fault.applied === undefined) continue;
-    for (const node of fault.nodes) {
-      if (hasOutstanding(events.get(node) ?? [], fault)) count++;
-    }
-  }
-  return count;
+function leadersKilledWithProposals(evidence: Evidence): number {
+  return factsOf(evidence)
+    .timeline.faults.filter(({ effects }) => effects.includes('stop'))
+    .flatMap(({ nodes, applied }) =>
+      nodes.filter((node) => hasOutstanding(evidence.events.get(node) ?? [], applied)),
+    ).length;
 }
 
-function hasOutstanding(lines: readonly TimedEvent[], fault: FaultRecord): boolean {
-  const before = lines.filter((line) => (line.time ?? 0) <= (fault.applied ?? 0));
+function hasOutstanding(lines: readonly TimedEvent[], killedNs: number): boolean {
+  const before = lines.filter(({ time = 0 }) => time <= killedNs);
   const last = before.at(-1);
   if (last?.post.role !== 'leading') return false;
   const life = before.filter((line) => line.incarnation === last.incarnation);

@@ -2,7 +2,10 @@
  * Names the bugs of Apache ZooKeeper that its developers know, where a run shows one. Source of the versions: the release notes
  * of 3.9.2 and 3.9.3.
  */
-import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+
+import type { Observation } from '../../../../spec/conform/observation.ts';
+import type { Refused } from '../../../../spec/conform/rejection.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
 /** By the class and the method that throws. */
@@ -34,31 +37,25 @@ export function knownByFrame(frame: string): string {
   return byFrame[frame] ?? '';
 }
 
-/** `result`: of `wire-conformance`, which stops at the first message that the model does not explain. */
-export function namingKnownBug(result: CheckResult, evidence: Evidence): CheckResult {
-  const [anomaly, ...others] = result.anomalies;
-  const [node = 0] = anomaly?.nodes ?? [];
-  if (anomaly === undefined || evidence.exceptions?.has(node) !== true) return result;
-  const message = anomaly.message + knownByMessage(node, anomaly, evidence);
-  return { ...result, summary: message, anomalies: [{ ...anomaly, message }, ...others] };
+/** The end of a sentence about a message that the model does not explain. Empty unless one of Apache's servers sent it. */
+export function knownOnWire(
+  { event, refusals: [first] }: Pick<Refused<Observation>, 'event' | 'refusals'>,
+  evidence: Evidence,
+): string {
+  if (evidence.exceptions?.has(event.from) !== true) return '';
+  if (first?.kind === 'lost-log') return knownLoss(event, evidence);
+  return first?.kind === 'unsendable' && event.message === 'UPTODATE' ? EARLY_ACK : '';
 }
 
-function knownByMessage(node: number, anomaly: Anomaly, evidence: Evidence): string {
-  if (anomaly.message.includes('came back with nothing after')) {
-    return knownLoss(node, anomaly, evidence);
-  }
-  return anomaly.message.includes('does not send UPTODATE now') ? EARLY_ACK : '';
-}
-
-function knownLoss(node: number, { time = 0 }: Anomaly, { faults = [], wires }: Evidence): string {
-  const lastAck = (wires?.events ?? []).findLast(
-    (event) => event.message === 'ACK' && event.from === node && (event.time ?? 0) < time,
+function knownLoss({ from: node, time = 0 }: Observation, evidence: Evidence): string {
+  const lastAck = evidence.wires?.events.findLast(
+    (event) => event.message === 'ACK' && event.from === node && event.time < time,
   );
-  const wasKilled = faults.some(({ kind, nodes, applied = 0 }) => {
+  const hasCrashed = factsOf(evidence).timeline.faults.some(({ effects, nodes, applied }) => {
     const isBetween = applied > (lastAck?.time ?? 0) && applied < time;
-    return kind.startsWith('kill') && nodes.includes(node) && isBetween;
+    return effects.includes('stop') && nodes.includes(node) && isBetween;
   });
-  if (wasKilled) return LOST_BY_CRASH;
+  if (hasCrashed) return LOST_BY_CRASH;
   // Counter 0 acknowledges a new leader, and with it all transactions of the synchronization.
   const isNewLeaders = lastAck?.message === 'ACK' && lastAck.zxid.endsWith('00000000');
   return isNewLeaders

@@ -5,48 +5,48 @@
 
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import {
-  clientOf,
-  Findings,
-  formatTime,
-  serversOf,
-  whenAndWhere,
-} from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import { formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { quorumsOf } from '../facts/quorums.ts';
-import { knownServers, type ServerEvidence } from '../facts/server-evidence.ts';
+import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { termsOf } from '../facts/terms.ts';
+import { defineChecker, SOME_EVENTS } from './define.ts';
 
-export function checkLeaders(evidence: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const all = establishments(evidence);
-  findings.looked = all.length;
-  const lacking = new Set(all.filter(({ rule, voters }) => !isQuorum(rule, voters)));
-  const reported = new Set<Establishment>();
-  for (const [index, one] of all.entries()) {
-    for (const other of all.slice(index + 1)) {
-      const problem = conflict(one, other);
-      if (problem === undefined) continue;
-      const pair = [one, other];
-      // The split brain includes these steps, and says more than each of them.
-      const causes = pair.filter((leader) => lacking.has(leader));
-      for (const leader of causes) reported.add(leader);
-      const causeTime = Math.min(...causes.map(({ time }) => time ?? Infinity));
-      const cause = Number.isFinite(causeTime) ? { causeTime } : {};
-      const nodes = pair.map(({ node }) => node);
-      findings.add({ ...problem, ...since(one, other), ...cause, entries: [], nodes });
+export const oneLeaderPerEpoch = defineChecker<ServerEvidence>(
+  {
+    name: 'one-leader-per-epoch',
+    promise: 'each epoch has one established leader at most, made by a quorum',
+    layer: 'protocol',
+    needs: [SOME_EVENTS],
+    items: 'established leaders',
+    good: 'Each epoch had at most one established leader, made by a quorum',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const all = establishments(evidence);
+    findings.looked = all.length;
+    const lacking = new Set(all.filter(({ rule, voters }) => !isQuorum(rule, voters)));
+    const reported = new Set<Establishment>();
+    for (const [index, one] of all.entries()) {
+      for (const other of all.slice(index + 1)) {
+        const problem = conflict(one, other);
+        if (problem === undefined) continue;
+        const pair = [one, other];
+        // The split brain includes these steps, and says more than each of them.
+        const causes = pair.filter((leader) => lacking.has(leader));
+        for (const leader of causes) reported.add(leader);
+        const causeTime = Math.min(...causes.map(({ time }) => time ?? Infinity));
+        const cause = Number.isFinite(causeTime) ? { causeTime } : {};
+        const nodes = pair.map(({ node }) => node);
+        findings.add({ ...problem, ...since(one, other), ...cause, entries: [], nodes });
+      }
     }
-  }
-  for (const one of lacking) {
-    if (!reported.has(one)) findings.add(withoutQuorum(one, evidence));
-  }
-  return findings.result(
-    'one-leader-per-epoch',
-    'established leaders',
-    'Each epoch had at most one established leader, made by a quorum',
-  );
-}
+    for (const one of lacking) {
+      if (!reported.has(one)) findings.add(withoutQuorum(one, evidence));
+    }
+  },
+);
 
 interface Establishment {
   readonly node: number;
@@ -62,26 +62,12 @@ interface Establishment {
 }
 
 function establishments(evidence: ServerEvidence): Establishment[] {
-  const found: Establishment[] = [];
   const quorums = quorumsOf(evidence);
-  for (const [node, sequence] of evidence.events) {
-    for (const event of sequence) {
-      if (event.act !== 'LeaderEstablished') continue;
-      const { epoch, quorum } = event.args;
-      const lastLogged = hexOf(event.post.lastLogged) ?? 0n;
-      const { now, time } = event;
-      found.push({
-        node,
-        epoch,
-        now,
-        time,
-        voters: knownServers(quorum, evidence),
-        lastLogged,
-        rule: quorums.at(lastLogged),
-      });
-    }
-  }
-  return found;
+  return termsOf(evidence).map(({ node, start: { args, post, now, time } }) => {
+    const lastLogged = hexOf(post.lastLogged) ?? 0n;
+    const [voters, rule] = [quorums.votersAmong(args.quorum), quorums.at(lastLogged)];
+    return { node, epoch: args.epoch, now, time, voters, lastLogged, rule };
+  });
 }
 
 /** The time from which all of these leaders were established. */
@@ -169,48 +155,52 @@ function twoLeaders(one: Establishment, other: Establishment): string {
 }
 
 /** The check from outside: the zxids that clients received, and the epochs on the disks. */
-export function checkEpochs(evidence: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const first = new Map<bigint, AcknowledgedWrite>();
-  for (const write of acknowledgedWrites(evidence.history)) {
-    findings.looked++;
-    const known = first.get(write.zxid);
-    first.set(write.zxid, known ?? write);
-    if (known !== undefined) findings.add(sharedZxid(known, write));
-  }
-  for (const [node, disk] of evidence.disks) {
-    const { acceptedEpoch, currentEpoch, lastZxid } = disk;
-    if (currentEpoch === undefined) continue;
-    findings.looked++;
-    if (acceptedEpoch !== undefined && currentEpoch > acceptedEpoch) {
-      findings.add({
-        kind: 'epoch-order',
-        message: `server ${node} is in epoch ${currentEpoch} but accepted only ${acceptedEpoch}`,
-        entries: [],
-        nodes: [node],
-      });
+export const oneTransactionPerZxid = defineChecker<ServerEvidence>(
+  {
+    name: 'one-transaction-per-zxid',
+    promise: 'a zxid names one transaction',
+    layer: 'protocol',
+    items: 'acknowledged zxids and epochs',
+    good: 'No two writes were acknowledged under one zxid, and epochs on disk are in order',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const first = new Map<bigint, AcknowledgedWrite>();
+    for (const write of acknowledgedWrites(evidence)) {
+      findings.looked++;
+      const known = first.get(write.zxid);
+      first.set(write.zxid, known ?? write);
+      if (known !== undefined) findings.add(sharedZxid(known, write));
     }
-    // This is allowed for the moment between writing a leader's snapshot and writing its epoch.
-    if (Number(lastZxid >> 32n) > currentEpoch) findings.count('disks ahead of their epoch');
-  }
-  return findings.result(
-    'one-transaction-per-zxid',
-    'acknowledged zxids and epochs',
-    'No two writes were acknowledged under one zxid, and epochs on disk are in order',
-  );
-}
+    for (const [node, disk] of evidence.disks) {
+      const { acceptedEpoch, currentEpoch, lastZxid } = disk;
+      if (currentEpoch === undefined) continue;
+      findings.looked++;
+      if (acceptedEpoch !== undefined && currentEpoch > acceptedEpoch) {
+        findings.add({
+          kind: 'epoch-order',
+          message: `server ${node} is in epoch ${currentEpoch} but accepted only ${acceptedEpoch}`,
+          entries: [],
+          nodes: [node],
+        });
+      }
+      // This is allowed for the moment between writing a leader's snapshot and writing its epoch.
+      if (Number(lastZxid >> 32n) > currentEpoch) findings.count('disks ahead of their epoch');
+    }
+  },
+);
 
 function sharedZxid(one: AcknowledgedWrite, other: AcknowledgedWrite) {
-  const describe = ({ op, path, entry }: AcknowledgedWrite): string =>
-    `${[op, path].filter(Boolean).join(' ')} (${clientOf(entry)}, ${whenAndWhere(entry)})`;
-  const nodes = [one.entry.node, other.entry.node].filter((node) => node !== undefined);
+  const describe = ({ op, path, client, ...answer }: AcknowledgedWrite): string =>
+    `${[op, path].filter(Boolean).join(' ')} (${client}, ${whenAndWhere(answer)})`;
+  const nodes = [one.node, other.node].filter((node) => node !== undefined);
   return {
     kind: 'zxid-acknowledged-twice',
     message:
       `split brain: zxid ${formatHex(one.zxid)} was acknowledged for ${describe(one)} and for ` +
       `${describe(other)}`,
-    entries: [one.entry.index, other.entry.index],
-    time: other.entry.time,
+    entries: [one, other].flatMap(({ entry }) => entry?.index ?? []),
+    time: other.time,
     nodes,
     zxid: formatHex(one.zxid),
   };

@@ -8,7 +8,7 @@
  *    replaced transactions that the server had missed.
  *  - Log matching: a server that accepts (e,n) has followed the leader of e, so it has everything that the leader had
  *    before. So two logs that both contain a transaction agree on everything before it.
- *  - If a client saw a transaction acknowledged, or a server applied it, every log that continues after it must
+ *  - If a client saw a transaction acknowledged, or a server committed it, every log that continues after it must
  *    contain it.
  *
  * Recovery does not read a log below its newest snapshot. That part may still contain a tail that the snapshot
@@ -16,37 +16,43 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import { hexOf } from '../contract/hex.ts';
+import type { Findings } from '../../../checker/report.ts';
 import { acknowledgedWrites } from '../facts/acknowledged.ts';
-import { standingApplications } from '../facts/applied.ts';
+import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import type { LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { defineChecker } from './define.ts';
 
-export function checkLogAgreement(evidence: ServerEvidence): CheckResult {
-  const findings = new Findings();
-  const disks = indexDisks(evidence.disks).filter((disk) => !disk.isUnreadable);
-  for (const disk of disks) {
-    findings.looked += disk.disk.log.length;
-    const hasEvents = (evidence.events.get(disk.node)?.length ?? 0) > 0;
-    judgeOrder(findings, disk, hasEvents ? 'ours' : 'foreign');
-  }
-  judgeFingerprints(findings, disks);
-  const committed = committedZxids(evidence);
-  for (const [index, one] of disks.entries()) {
-    for (const other of disks.slice(index + 1)) judgePair(findings, one, other, committed);
-  }
-  for (const disk of disks) judgeCommitted(findings, disk, committed);
-  return findings.result(
-    'log-agreement',
-    'log entries',
-    disks.length === 1
-      ? 'The only log that was read is in order'
-      : 'The logs of all servers agree entry by entry',
-  );
-}
+export const logAgreement = defineChecker<ServerEvidence>(
+  {
+    name: 'log-agreement',
+    promise: 'the logs of all servers agree entry by entry: read from the files',
+    layer: 'replicas',
+    items: 'log entries',
+    good: ({ disks }) =>
+      disks.size === 1
+        ? 'The only log that was read is in order'
+        : 'The logs of all servers agree entry by entry',
+    isRequired: true,
+  },
+  (evidence, findings) => {
+    const disks = indexDisks(evidence.disks).filter((disk) => !disk.isUnreadable);
+    for (const disk of disks) {
+      findings.looked += disk.disk.log.length;
+      const hasEvents = (evidence.events.get(disk.node)?.length ?? 0) > 0;
+      judgeOrder(findings, disk, hasEvents ? 'ours' : 'foreign');
+    }
+    judgeFingerprints(findings, disks);
+    // The logs are under test here, so only the clients and the events say what is committed.
+    const acknowledged = acknowledgedWrites(evidence).map(({ zxid }) => zxid);
+    const committed = new Set([...acknowledged, ...reportedCommits(evidence)]);
+    for (const [index, one] of disks.entries()) {
+      for (const other of disks.slice(index + 1)) judgePair(findings, one, other, committed);
+    }
+    for (const disk of disks) judgeCommitted(findings, disk, committed);
+  },
+);
 
 const describeTxn = ({ op, paths, zxid }: LoggedTxn): string =>
   `${[op, ...paths.slice(0, 3)].join(' ')} zxid ${formatHex(zxid)}`;
@@ -114,18 +120,6 @@ function judgeFingerprints(findings: Findings, disks: readonly DiskIndex[]): voi
       }
     }
   }
-}
-
-/** Known to be committed: a client saw it acknowledged, or a server applied it. */
-function committedZxids({ history, events }: ServerEvidence): ReadonlySet<bigint> {
-  const committed = new Set(acknowledgedWrites(history).map(({ zxid }) => zxid));
-  for (const sequence of events.values()) {
-    for (const { args } of standingApplications(sequence)) {
-      const zxid = hexOf(args.zxid);
-      if (zxid !== undefined) committed.add(zxid);
-    }
-  }
-  return committed;
 }
 
 /** Log matching below the last transaction that both logs hold. */

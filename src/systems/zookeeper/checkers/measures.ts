@@ -2,10 +2,10 @@
 
 import type { CheckResult } from '../../../checker/verdict.ts';
 import { plainName } from '../../../harness/define/combine-workloads.ts';
-import { partitionsIn } from '../../../harness/judge/partitions.ts';
-import { quorumRuleOf } from '../../../harness/plan/voters.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
-import { Quorums } from '../facts/quorums.ts';
+import { quorumsOf } from '../facts/quorums.ts';
+import { termsOf } from '../facts/terms.ts';
 import { partitionedWrites } from './minority-writes.ts';
 
 export type Measure =
@@ -30,7 +30,9 @@ export function measureRun(
   const [reads] = passed('zookeeper-reads');
   const writes = partitionedWrites(evidence);
   const acknowledged = writes.filter((write) => write.acknowledged !== undefined);
-  const leaders = leadersByEpoch(evidence);
+  const leaders = termsOf(evidence)
+    .toSorted((one, other) => one.start.args.epoch - other.start.args.epoch)
+    .map(({ node }) => node);
   return {
     linearizable: passed('linearizability').reduce((sum, { looked }) => sum + looked, 0),
     minorityWrites: writes.filter(({ hasQuorum }) => !hasQuorum).length,
@@ -44,20 +46,13 @@ export function measureRun(
   };
 }
 
-function leadersByEpoch({ events }: Evidence): number[] {
-  return [...events.values()]
-    .flat()
-    .filter((event) => event.act === 'LeaderEstablished')
-    .sort((a, b) => a.args.epoch - b.args.epoch)
-    .map(({ node }) => node);
-}
-
 /** A split counts if each half began an election and had a tick for it. A shorter one cannot cause a split brain. */
 function countEvenSplits(evidence: Evidence): number {
   const { plan, events } = evidence;
-  const quorums = new Quorums(quorumRuleOf(plan.cluster), events);
+  const quorums = quorumsOf(evidence);
   const tickNs = plan.cluster.tickTimeMs * 1e6;
-  return partitionsIn(evidence).filter(({ from, until, sides }) => {
+  const partitions = factsOf(evidence).timeline.partitions(plan.cluster.nodes);
+  return partitions.filter(({ from, until, sides }) => {
     const [rule, ...changes] = quorums.during(from, until);
     // Halves are equal only among the same voters of equal weight.
     if (rule === undefined || rule.groups !== undefined || changes.length > 0) return false;

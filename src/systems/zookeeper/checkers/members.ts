@@ -3,6 +3,7 @@
  * A decision of a leader needs a quorum of the members that are in force there. The commit of a change needs one of the new
  * members too.
  */
+import { isQuorum } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { Findings, serversOf } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
@@ -29,7 +30,7 @@ export function checkMembers({ events }: Pick<ServerEvidence, 'events'>): CheckR
       // A leader completes the change in its history at once. A commit activates the members of its own transaction only.
       const isOwn = isLeader || changed?.version === hexOf(event.args.zxid);
       for (const members of [active, isOwn ? changed : undefined]) {
-        if (members === undefined || isQuorum(agreed, members)) continue;
+        if (members === undefined || isQuorum(members, agreed)) continue;
         const decision = isLeader
           ? `became leader of epoch ${event.args.epoch}`
           : `committed zxid ${event.args.zxid}`;
@@ -57,8 +58,4 @@ function membersIn(args: {
   readonly voters: readonly number[];
 }): Members {
   return { version: hexOf(args.version) ?? 0n, voters: args.voters };
-}
-
-function isQuorum(agreed: ReadonlySet<number>, { voters }: Members): boolean {
-  return voters.filter((sid) => agreed.has(sid)).length * 2 > voters.length;
 }

@@ -3,83 +3,75 @@
  * partitions, so the check trusts no report of a server, except about changes of the members.
  */
 
-import { Findings, formatTime, serversOf } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import { type Partition, partitionsIn } from '../../../harness/judge/partitions.ts';
-import { quorumRuleOf } from '../../../harness/plan/voters.ts';
-import type { JournalReply } from '../contract/journal/journal.ts';
+import { formatTime, serversOf } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Partition } from '../../../harness/facts/timeline.ts';
+import { isDone } from '../contract/transactions.ts';
+import { changesNodes } from '../facts/acknowledged.ts';
+import { derived } from '../facts/derived.ts';
 import type { Evidence } from '../facts/evidence.ts';
-import { Quorums } from '../facts/quorums.ts';
+import { quorumsOf } from '../facts/quorums.ts';
+import { sessionsOf } from '../facts/sessions.ts';
+import { defineChecker } from './define.ts';
 
 /** A write that a client sent while a partition held. */
-export interface PartitionedWrite {
+interface PartitionedWrite {
   /** The operation and its path. */
   readonly request: string;
   readonly node: number;
   readonly partition: Partition;
   readonly side: readonly number[];
   readonly hasQuorum: boolean;
-  /** Nanoseconds. Absent unless the write succeeded before the heal began. */
-  acknowledged?: number;
+  /** Nanoseconds. Undefined unless the write succeeded before the heal began. */
+  readonly acknowledged: number | undefined;
 }
 
-const WRITES: ReadonlySet<string> = new Set(['create', 'delete', 'setData', 'setAcl', 'multi']);
-
-export function partitionedWrites(evidence: Evidence): readonly PartitionedWrite[] {
-  const { plan, sessions = [] } = evidence;
-  const partitions = partitionsIn(evidence);
-  if (partitions.length === 0) return [];
-  const quorums = new Quorums(quorumRuleOf(plan.cluster), evidence.events);
+export const partitionedWrites = derived((evidence: Evidence): readonly PartitionedWrite[] => {
+  const partitions = factsOf(evidence).timeline.partitions(evidence.plan.cluster.nodes);
   const writes: PartitionedWrite[] = [];
-  const connections = new Map<string, { node?: number; open: Map<number, PartitionedWrite> }>();
-  for (const record of sessions) {
-    const { client, time } = record;
-    if (record.type === 'connecting') connections.set(client, { ...record, open: new Map() });
-    const connection = connections.get(client);
-    if (connection?.node === undefined) continue;
-    const { node, open } = connection;
-    if (record.type === 'request' && WRITES.has(record.request.op)) {
-      const partition = partitions.find(({ from, until }) => from < time && time < until);
-      const side = partition?.sides.find((nodes) => nodes.includes(node));
-      if (partition === undefined || side === undefined) continue;
-      const { op } = record.request;
-      const request = 'path' in record.request ? `${op} ${record.request.path}` : op;
-      const hasQuorum = quorums.hadQuorum(side, time, partition.until);
-      const write = { request, node, partition, side, hasQuorum };
-      writes.push(write);
-      open.set(record.xid, write);
-    } else if (record.type === 'reply' && hasSucceeded(record.reply)) {
-      const write = open.get(record.xid);
-      if (write !== undefined && time < write.partition.until) write.acknowledged = time;
-    }
+  for (const call of partitions.length === 0 ? [] : sessionsOf(evidence).calls) {
+    if (!changesNodes(call)) continue;
+    const {
+      connection: { node = 0 },
+      op,
+      request: sent,
+      startTime,
+      endTime,
+    } = call;
+    const partition = partitions.find(({ from, until }) => from < startTime && startTime < until);
+    const side = partition?.sides.find((nodes) => nodes.includes(node));
+    if (partition === undefined || side === undefined) continue;
+    const request = 'path' in sent ? `${op} ${sent.path}` : op;
+    const hasQuorum = quorumsOf(evidence).hadQuorum(side, startTime, partition.until);
+    const acknowledged = isDone(call) && endTime < partition.until ? endTime : undefined;
+    writes.push({ request, node, partition, side, hasQuorum, acknowledged });
   }
   return writes;
-}
+});
 
-function hasSucceeded({ error, results = [] }: JournalReply): boolean {
-  return error === undefined && results.every((part) => part.error === undefined);
-}
-
-export function checkMinorityWrites(evidence: Evidence): CheckResult {
-  const findings = new Findings();
-  for (const write of partitionedWrites(evidence)) {
-    const { request, node, partition, side, hasQuorum, acknowledged } = write;
-    if (hasQuorum) continue;
-    findings.looked++;
-    if (acknowledged === undefined) continue;
-    findings.add({
-      kind: 'minority-acknowledged-write',
-      message:
-        `server ${node} acknowledged ${request} at ${formatTime(acknowledged)} without a quorum: since ` +
-        `${formatTime(partition.from)} its side of the partition was only ${serversOf(side)}`,
-      entries: [],
-      time: acknowledged,
-      nodes: side,
-    });
-  }
-  return findings.result(
-    'minority-writes',
-    'writes sent to a side without a quorum',
-    'No side without a quorum acknowledged a write',
-  );
-}
+export const minorityWrites = defineChecker(
+  {
+    name: 'minority-writes',
+    promise: 'servers that are cut off from a quorum acknowledge no write: seen by the clients',
+    layer: 'contract',
+    items: 'writes sent to a side without a quorum',
+    good: 'No side without a quorum acknowledged a write',
+  },
+  (evidence, findings) => {
+    for (const write of partitionedWrites(evidence)) {
+      const { request, node, partition, side, hasQuorum, acknowledged } = write;
+      if (hasQuorum) continue;
+      findings.looked++;
+      if (acknowledged === undefined) continue;
+      findings.add({
+        kind: 'minority-acknowledged-write',
+        message:
+          `server ${node} acknowledged ${request} at ${formatTime(acknowledged)} without a quorum: since ` +
+          `${formatTime(partition.from)} its side of the partition was only ${serversOf(side)}`,
+        entries: [],
+        time: acknowledged,
+        nodes: side,
+      });
+    }
+  },
+);

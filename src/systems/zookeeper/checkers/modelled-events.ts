@@ -38,8 +38,10 @@ export function checkModelledEvents(evidence: Evidence): readonly CheckResult[] 
   const modelled = new Map([...events].map(([node, own]) => [node, own.filter(isModelled)]));
   return checkConformance({ ...evidence, events: modelled }).map((result) => {
     if (endNs === Infinity || result.verdict !== 'pass') return result;
+    const left = [...events.values()].flat().filter(({ time = 0 }) => time >= endNs).length;
     return {
       ...result,
+      excused: { 'the event follows a step that the model lacks': left },
       summary: `${result.summary}; the model lacks a step at ${formatTime(endNs)}, ${NOT_FOLLOWED}`,
     };
   });

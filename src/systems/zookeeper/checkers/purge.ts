@@ -2,32 +2,41 @@
  * A purge keeps enough snapshots, and the logs that continue each of them. Recovery reads only the newest snapshot, so nothing else
  * shows that the older ones have become useless.
  */
+
 import { formatHex } from '../../../base/zxid.ts';
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
-import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import type { TimedEvent } from '../facts/evidence.ts';
 import type { KeptFiles } from '../facts/server-disk.ts';
-import { isSimulated } from './exact-time.ts';
+import { defineChecker } from './define.ts';
 
 const RETAINED_MIN = 3;
 
-export function checkPurge(evidence: Evidence): readonly CheckResult[] {
-  const { plan, disks, events } = evidence;
-  if (!isSimulated(evidence)) return [];
-  const findings = new Findings();
-  for (const [node, { kept }] of disks) {
-    const own = events.get(node) ?? [];
-    if (kept === undefined || own.some(removesFiles)) continue;
-    findings.looked++;
-    const problem = problemOf(kept, own, plan.cluster);
-    if (problem === undefined) continue;
-    const message = `the purge of server ${node} ${problem}`;
-    findings.add({ kind: 'wrong-purge', message, entries: [], nodes: [node] });
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('purge', 'disks', 'Each kept snapshot has its logs')];
-}
+export const purge = defineChecker(
+  {
+    name: 'purge',
+    promise: 'a purge keeps as many snapshots as it should, and their logs: in simulation',
+    layer: 'disk',
+    needs: [SIMULATION],
+    items: 'disks',
+    good: 'Each kept snapshot has its logs',
+  },
+  ({ plan, disks, events }, findings) => {
+    for (const [node, { kept }] of disks) {
+      const own = events.get(node) ?? [];
+      if (kept === undefined) continue;
+      if (own.some(removesFiles)) {
+        findings.excuse('the server restarted, or its log was cut or replaced');
+        continue;
+      }
+      findings.looked++;
+      const problem = problemOf(kept, own, plan.cluster);
+      if (problem === undefined) continue;
+      const message = `the purge of server ${node} ${problem}`;
+      findings.add({ kind: 'wrong-purge', message, entries: [], nodes: [node] });
+    }
+  },
+);
 
 /** After a crash or such a synchronization, files may be missing or left over for another reason. */
 function removesFiles(event: TimedEvent): boolean {

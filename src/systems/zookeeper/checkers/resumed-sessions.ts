@@ -5,87 +5,73 @@
  *
  * Apache ZooKeeper does not promise this.
  */
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import type { JournalRecord, LoggedWrite, SuspectLog } from '../contract/journal/journal.ts';
+
+import { formatHex } from '../../../base/zxid.ts';
+import type { Findings } from '../../../checker/report.ts';
+import type { Call } from '../contract/journal/call.ts';
 import { hex } from '../contract/journal/sessions.ts';
+import { committedTxns, isEffectiveRequest } from '../facts/commits.ts';
 import type { Evidence } from '../facts/evidence.ts';
+import type { LoggedTxn } from '../facts/server-disk.ts';
+import { callsOn, sessionsOf } from '../facts/sessions.ts';
+import { ALL_EVENTS, defineChecker } from './define.ts';
 
-/** Whether all servers of the run make the promise. Those of older releases report no `lastDecided`. */
-export function promisesResumedSessions({ plan, events }: Evidence): boolean {
-  if ((plan.system ?? 'umpire') !== 'umpire') return false;
-  return [...events.values()].some((sequence) =>
-    sequence.some(({ act, args }) => act === 'SessionRevalidated' && 'lastDecided' in args),
+/** The servers of older releases do not make the promise, and report no `lastDecided`. */
+const promisesIt = ({ events }: Evidence): boolean =>
+  [...events.values()].some((own) =>
+    own.some(({ act, args }) => act === 'SessionRevalidated' && 'lastDecided' in args),
   );
-}
 
-interface Connection {
-  readonly node: number | undefined;
-  session: string;
-  /** The newest write that took effect, of those that the session sent on earlier connections. */
-  owed?: LoggedWrite | undefined;
-}
-
-export function checkResumedSessions(
-  journal: readonly JournalRecord[],
-  log: SuspectLog,
-): CheckResult {
-  const findings = new Findings();
-  const writes = new Map(
-    log.txns.filter(hasEffect).map((txn) => [`${txn.session} ${txn.xid}`, txn]),
-  );
-  const connections = new Map<string, Connection>();
-  /** By session: the last write that it has sent and that took effect, unless it was answered. */
-  const unanswered = new Map<string, LoggedWrite>();
-  for (const record of journal) {
-    const { client, type } = record;
-    if (type === 'connecting') connections.set(client, { node: record.node, session: '' });
-    const connection = connections.get(client);
-    if (connection === undefined) continue;
-    const { session } = connection;
-    if (type === 'connected') {
-      connection.session = record.session;
-      connection.owed = unanswered.get(record.session);
-    } else if (type === 'request') {
-      const write = writes.get(`${session} ${record.xid}`);
-      if (write !== undefined) unanswered.set(session, write);
-    } else if (type === 'reply') {
-      if (unanswered.get(session)?.xid === record.xid) unanswered.delete(session);
-      judgeFirstReply(findings, connection, record);
+export const resumedSessions = defineChecker(
+  {
+    name: 'resumed-sessions',
+    promise: "a resumed session sees the outcome of all its earlier writes: on Umpire's servers",
+    layer: 'contract',
+    needs: [ALL_EVENTS],
+    items: 'connections after a write without an answer',
+    good: 'Each resumed session saw its earlier writes',
+  },
+  (evidence, findings) => {
+    if (!promisesIt(evidence)) return;
+    const writes = new Map(
+      [...committedTxns(evidence)]
+        // The close of a session is accepted from any server, also from one that the client has left.
+        .filter((txn) => isEffectiveRequest(txn) && txn.op !== 'closeSession')
+        .map((txn) => [`${formatHex(txn.session)} ${txn.cxid}`, txn]),
+    );
+    for (const { id, connections } of sessionsOf(evidence).sessions.values()) {
+      /** The session's last write that took effect, unless it was answered. */
+      let unanswered: LoggedTxn | undefined;
+      for (const connection of connections) {
+        const calls = callsOn(evidence, connection);
+        // The server sends 0 or -1 if it does not report a zxid. Later replies have no smaller one: `zookeeper-order` checks that.
+        const [first] = calls.filter(({ zxid }) => zxid > 0).sort((a, b) => a.end - b.end);
+        if (unanswered !== undefined && first !== undefined)
+          judgeReply(findings, first, unanswered);
+        const last = calls.findLast(({ xid }) => writes.has(`${id} ${xid}`));
+        if (last !== undefined)
+          unanswered = last.isAnswered ? undefined : writes.get(`${id} ${last.xid}`);
+      }
     }
-  }
-  return findings.result(
-    'resumed-sessions',
-    'connections after a write without an answer',
-    'Each resumed session saw its earlier writes',
-  );
-}
+  },
+);
 
-/** Later replies of the connection have no smaller zxid: `zookeeper-order` checks that. */
-function judgeFirstReply(
+function judgeReply(
   findings: Findings,
-  connection: Connection,
-  { client, time, zxid }: Extract<JournalRecord, { readonly type: 'reply' }>,
+  { connection, zxid, endTime }: Call,
+  write: LoggedTxn,
 ): void {
-  const { owed, node, session } = connection;
-  // The server sends 0 or -1 if it does not report a zxid.
-  if (owed === undefined || zxid <= 0) return;
-  connection.owed = undefined;
   findings.looked++;
-  if (zxid >= owed.zxid) return;
+  if (zxid >= write.zxid) return;
+  const { node, session, client } = connection;
   findings.add({
     kind: 'resumed-before-own-write',
     message:
-      `server ${node ?? '?'} answered the resumed session ${session} of client ${client} at zxid ${hex(zxid)}, ` +
-      `but its ${owed.op} from an earlier connection (request ${owed.xid}) took effect at zxid ${hex(owed.zxid)}`,
+      `server ${node ?? '?'} answered the resumed session ${session.id} of client ${client} at zxid ${hex(zxid)}, ` +
+      `but its ${write.op} from an earlier connection (request ${write.cxid}) took effect at zxid ${formatHex(write.zxid)}`,
     entries: [],
-    time,
-    zxid: hex(owed.zxid),
+    time: endTime,
+    zxid: formatHex(write.zxid),
     ...(node === undefined ? {} : { nodes: [node] }),
   });
-}
-
-/** The close of a session is accepted from any server, also from one that the client has left. */
-function hasEffect({ isCertain, xid, op }: LoggedWrite): boolean {
-  return isCertain && xid > 0 && op !== 'error' && op !== 'closeSession';
 }

@@ -3,13 +3,17 @@
  * server's own ticks, because a paused server has none. `lonely-leaders` judges the leader that loses its quorum later.
  */
 
-import { Findings, field, formatTime } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import { injectionsOf } from '../../../harness/judge/quorum-spans.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
+import { overlaps } from '../../../harness/facts/spans.ts';
+import type { Timeline } from '../../../harness/facts/timeline.ts';
 import { causeOf } from '../facts/causes.ts';
-import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import type { TimedEvent } from '../facts/evidence.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
-import { isSimulated } from './exact-time.ts';
+import { defineChecker } from './define.ts';
+import { FLUSHES_OF_WRITE } from './lost-connection.ts';
 
 /** The first tick may come at once, and a message or a timer may be under way at the last. */
 const SPARE_TICKS = 3;
@@ -20,49 +24,56 @@ interface Wait {
   readonly ticks: number;
   readonly limit: 'initLimit' | 'syncLimit';
   readonly awaited: string;
+  /** Why the server may have waited longer than its limit. */
+  readonly excuse?: string | undefined;
 }
 
-export function checkSilentPartners(evidence: Evidence): readonly CheckResult[] {
-  if (!isSimulated(evidence)) return [];
-  const cluster = ensembleOf(evidence.plan.cluster);
-  const findings = new Findings();
-  const mayBacklog =
-    (cluster.peerCreditBytes ?? evidence.plan.workloadParams.largeRequests) !== undefined;
-  const silences = silencesIn(evidence);
-  for (const [node, own] of evidence.events) {
-    const add = (kind: string, time: number, text: string): void =>
-      findings.add({ kind, message: `server ${node} ${text}`, entries: [], time, nodes: [node] });
-    for (const { time, ticks, limit, awaited } of [
-      ...waitsOfLeader(own, mayBacklog),
-      ...waitsOfLearner(own, silences, cluster),
-    ]) {
-      findings.looked++;
-      if (ticks <= cluster[limit] + SPARE_TICKS) continue;
-      add(
-        'waited-too-long',
-        time,
-        `still waited for ${awaited} at ${formatTime(time)}, after ${ticks} ticks, although ${limit} is ${cluster[limit]}`,
-      );
+export const silentPartners = defineChecker(
+  {
+    name: 'silent-partners',
+    promise: 'a server waits for a silent partner as long as its limits say: in simulation',
+    layer: 'protocol',
+    needs: [SIMULATION],
+    items: 'waits of servers',
+    good: 'Each kept its limit',
+  },
+  (evidence, findings) => {
+    const cluster = ensembleOf(evidence.plan.cluster);
+    const mayBacklog =
+      (cluster.peerCreditBytes ?? evidence.plan.workloadParams.largeRequests) !== undefined;
+    const { timeline } = factsOf(evidence);
+    for (const [node, own] of evidence.events) {
+      const add = (kind: string, time: number, text: string): void =>
+        findings.add({ kind, message: `server ${node} ${text}`, entries: [], time, nodes: [node] });
+      for (const { time, ticks, limit, awaited, excuse } of [
+        ...waitsOfLeader(own, mayBacklog),
+        ...waitsOfLearner(own, timeline, cluster),
+      ]) {
+        findings.looked++;
+        if (ticks <= cluster[limit] + SPARE_TICKS) continue;
+        if (excuse !== undefined) findings.excuse(excuse);
+        else
+          add(
+            'waited-too-long',
+            time,
+            `still waited for ${awaited} at ${formatTime(time)}, after ${ticks} ticks, although ${limit} is ${cluster[limit]}`,
+          );
+      }
+      for (const { time, ticks, limit, awaited } of endedWaits(own, cluster)) {
+        findings.looked++;
+        if (ticks >= cluster[limit]) continue;
+        add(
+          'gave-up-early',
+          time,
+          `gave up ${awaited} at ${formatTime(time)}, after ${ticks.toFixed(1)} ticks, although ${limit} is ${cluster[limit]}`,
+        );
+      }
     }
-    for (const { time, ticks, limit, awaited } of endedWaits(own, cluster)) {
-      findings.looked++;
-      if (ticks >= cluster[limit]) continue;
-      add(
-        'gave-up-early',
-        time,
-        `gave up ${awaited} at ${formatTime(time)}, after ${ticks.toFixed(1)} ticks, although ${limit} is ${cluster[limit]}`,
-      );
-    }
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('silent-partners', 'waits of servers', 'Each kept its limit')];
-}
+  },
+);
 
 /** The waits that a server ended because of a timeout. */
-export function* endedWaits(
-  events: readonly TimedEvent[],
-  { tickTimeMs }: EnsembleSpec,
-): Generator<Wait> {
+function* endedWaits(events: readonly TimedEvent[], { tickTimeMs }: EnsembleSpec): Generator<Wait> {
   let electedMs = 0;
   let hasJoined = false;
   for (const event of events) {
@@ -95,6 +106,8 @@ function* waitsOfLeader(events: readonly TimedEvent[], mayBacklog: boolean): Gen
   let tick = 0;
   let leadingTicks = 0;
   let isEstablished = false;
+  // Bytes that leave a backlog for a follower count as a sign of its life, and no event shows them.
+  const excuse = mayBacklog ? 'a backlog may have drained' : undefined;
   for (const { act, args, post, time = 0 } of events) {
     if (act === 'ClockTicked') {
       tick++;
@@ -105,8 +118,7 @@ function* waitsOfLeader(events: readonly TimedEvent[], mayBacklog: boolean): Gen
       leadingTicks = 0;
     } else if (act === 'ProposalSent') proposed.set(args.zxid, tick);
     else if (act === 'NewLeaderAckReceived') heard.set(args.from, tick);
-    // Bytes that leave a backlog for a follower count as a sign of its life, and no event shows them.
-    else if (act === 'AckReceived' && !mayBacklog) {
+    else if (act === 'AckReceived') {
       const ticks = tick - Math.max(proposed.get(args.zxid) ?? tick, heard.get(args.from) ?? tick);
       heard.set(args.from, tick);
       if (ticks > 1)
@@ -115,34 +127,21 @@ function* waitsOfLeader(events: readonly TimedEvent[], mayBacklog: boolean): Gen
           ticks,
           limit: 'syncLimit',
           awaited: `server ${args.from} to acknowledge ${args.zxid}`,
+          excuse,
         };
     }
   }
 }
 
-/** No message of `sender` reached `receiver`, or any server if that is absent. */
-interface Silence {
-  readonly sender: number;
-  readonly receiver?: number;
-  readonly from: number;
-  readonly until: number;
-}
-
-function silencesIn({ plan, history, faults = [] }: Evidence): readonly Silence[] {
-  // A slow link still delivers old messages, and a server does not listen while it waits for a slow disk.
-  if (faults.some(({ kind }) => kind.startsWith('slow-'))) return [];
-  return faults.flatMap(({ id, verified: from, healRequested: until }) => {
-    const isFlapping = (plan.faults.find((fault) => fault.id === id)?.params.periodMs ?? 0) !== 0;
-    if (from === undefined || until === undefined || isFlapping) return [];
-    const entry = history.find(({ op, value }) => op === id && field(value, 'step') === 'applied');
-    return injectionsOf(entry?.value).flatMap((injection): Silence[] => {
-      if (injection.action === 'cut')
-        return [{ sender: injection.from, receiver: injection.to, from, until }];
-      return injection.action === 'pause' && injection.node !== undefined
-        ? [{ sender: injection.node, from, until }]
-        : [];
-    });
-  });
+/** A slow link still delivers old messages, and a server does not listen while it waits for a slow disk. */
+function wasDelayed({ faults }: Timeline, wait: Span): boolean {
+  return faults.some(({ open, injections }) =>
+    injections.some((one) => {
+      // What began before the heal is still slow.
+      const lateNs = 'delayMs' in one ? FLUSHES_OF_WRITE * one.delayMs * 1e6 : undefined;
+      return lateNs !== undefined && overlaps({ ...open, until: open.until + lateNs }, wait);
+    }),
+  );
 }
 
 /** After these steps of its handshake a learner waits for its leader, and not for its own disk. */
@@ -154,13 +153,18 @@ const awaitsAnswer: readonly TimedEvent['act'][] = [
 
 function* waitsOfLearner(
   events: readonly TimedEvent[],
-  silences: readonly Silence[],
+  timeline: Timeline,
   cluster: EnsembleSpec,
 ): Generator<Wait> {
-  // Learners save new members without an event, and the partner of an observer may be a follower.
-  if (silences.length === 0 || cluster.changesMembers !== undefined) return;
-  const roles =
-    cluster.observerMasterPort === undefined ? ['following', 'observing'] : ['following'];
+  const silences = timeline.silences();
+  const excuseOf = (role: string, wait: Span): string | undefined => {
+    if (cluster.changesMembers !== undefined) return 'learners save new members without an event';
+    if (role === 'observing' && cluster.observerMasterPort !== undefined)
+      return 'the partner of an observer may be a follower';
+    return wasDelayed(timeline, wait) ? 'a link or a disk was slow' : undefined;
+  };
+  /** The time of the last event before the first tick of the wait. */
+  let sinceNs = 0;
   let leader: number | undefined;
   let limit: Wait['limit'] | undefined;
   let hasJoined = false;
@@ -172,14 +176,17 @@ function* waitsOfLearner(
     if (act !== 'ClockTicked') {
       limit = hasJoined ? 'syncLimit' : awaitsAnswer.includes(act) ? 'initLimit' : undefined;
       ticks = 0;
+      sinceNs = time;
       continue;
     }
     const isSilent = silences.some(
       ({ sender, receiver = node, from, until }) =>
         sender === leader && receiver === node && from < time && time < until,
     );
-    ticks = isSilent && roles.includes(post.role) ? ticks + 1 : 0;
-    if (ticks > 0 && limit !== undefined)
-      yield { time, ticks, limit, awaited: `its silent leader ${leader}` };
+    ticks = isSilent && (post.role === 'following' || post.role === 'observing') ? ticks + 1 : 0;
+    if (ticks === 0) sinceNs = time;
+    if (ticks === 0 || limit === undefined) continue;
+    const excuse = excuseOf(post.role, { from: sinceNs, until: time });
+    yield { time, ticks, limit, awaited: `its silent leader ${leader}`, excuse };
   }
 }

@@ -78,6 +78,7 @@ class ClientsCheck {
     if (count >= quorumOf(this.#servers)) return;
     if (this.#hasGap) {
       this.findings.count('answers not judged, for bytes that could not be read');
+      this.findings.excuse('the tap could not read some bytes');
       return;
     }
     const server = Number(event.from);

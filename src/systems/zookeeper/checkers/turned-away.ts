@@ -3,132 +3,105 @@
  * handshake shows only so: both sides try again until they succeed, and no data is wrong.
  */
 
-import { Findings, formatTime } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
-import { faultKinds } from '../../../harness/nemesis/faults.ts';
-import type { JournalRecord } from '../contract/journal/journal.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Effect } from '../../../harness/facts/faults.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
+import type { Connection } from '../contract/journal/call.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import { callsOn, sessionsOf } from '../facts/sessions.ts';
+import type { Stay } from '../facts/terms.ts';
+import { staysOf, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
-import { isSimulated, reignsIn } from './exact-time.ts';
+import { defineChecker } from './define.ts';
 
-/** In nanoseconds. */
-interface Span {
-  readonly from: number;
-  readonly until: number;
-}
-
-/** Whether a fault was open that can end connections of servers, or of clients. Other faults only delay messages. */
-function isDisturbed(
-  { faults = [], plan }: Evidence,
-  who: 'servers' | 'clients',
-  span: Span,
-): boolean {
-  return faults.some(
-    ({ id, kind, requested, applied, healed = Infinity, healVerified = Infinity }) => {
-      const { family = '', needs = [] } = faultKinds.get(kind) ?? {};
-      // Each change of the members may end roles, also the change that heals.
-      if (family === 'members' || kind === 'reconfig')
-        return requested <= span.until && healVerified >= span.from;
-      const isMeant =
-        who === 'clients'
-          ? family === 'client' && !needs.includes('set-clock')
-          : ['partition', 'process', 'disk'].includes(family);
-      // A clean stop closes connections at once, and is applied only when the process has ended.
-      const isClean = plan.faults.some((fault) => fault.id === id && 'graceMs' in fault.params);
-      const from = isClean ? requested : applied;
-      return isMeant && from !== undefined && from <= span.until && healed >= span.from;
-    },
+/** Whether a fault with one of these effects was open. The steps of a change of the members may end any role. */
+function hadFault(evidence: Evidence, span: Span, effects: readonly Effect[]): boolean {
+  const changes: Effect[] = evidence.plan.cluster.changesMembers === undefined ? [] : ['unknown'];
+  return (
+    factsOf(evidence).timeline.openDuring(span, [...effects, 'members', ...changes]).length > 0
   );
 }
+
+export const joinedLearners = defineChecker(
+  {
+    name: 'joined-learners',
+    promise: 'a server that has joined its leader stays, unless a fault parts them: in simulation',
+    layer: 'progress',
+    needs: [SIMULATION],
+    items: 'servers that joined',
+    good: 'None was turned away while no fault was open',
+  },
+  (evidence, findings) => {
+    const { syncLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
+    for (const stay of staysOf(evidence)) {
+      const { node, leader, from, until, hasJoined, end } = stay;
+      const judge = (excuse: string | undefined, kind: string, text: string): void => {
+        const message = `server ${node} ${text}`;
+        if (excuse !== undefined) findings.excuse(excuse);
+        else findings.add({ kind, message, entries: [], time: until, nodes: [node, leader] });
+      };
+      if (hasJoined) findings.looked++;
+      if (hasJoined && until - from < syncLimit * tickTimeMs * 1e6)
+        judge(
+          excuseOfShortStay(evidence, stay),
+          'learner-turned-away',
+          `joined leader ${leader} at ${formatTime(from)} and lost it again at ${formatTime(until)}, without a fault`,
+        );
+      if (end === undefined || causeOf(end)?.code !== 'leader-silent') continue;
+      findings.looked++;
+      judge(
+        excuseOfSilence(evidence, stay),
+        'learner-ignored',
+        `connected to leader ${leader} at ${formatTime(from)} and gave up at ${formatTime(until)}, without a fault: ${end.args.reason}`,
+      );
+    }
+  },
+);
 
 /**
  * A server that has received NEWLEADER is a member. Only a fault, the end of its leader or silence can send it back to an
  * election, and nothing counts as silence before `syncLimit` ticks. So what ends its role earlier is a mistake of one of them.
  */
-export function checkJoinedLearners(evidence: Evidence): readonly CheckResult[] {
-  const { plan, events } = evidence;
-  if (!isSimulated(evidence) || plan.cluster.nodes === 1) return [];
-  const { syncLimit, tickTimeMs } = ensembleOf(plan.cluster);
-  const findings = new Findings();
-  for (const [node, own] of events) {
-    for (const { leader, ...stay } of staysIn(own)) {
-      findings.looked++;
-      const isShort = stay.until - stay.from < syncLimit * tickTimeMs * 1e6;
-      if (!isShort || isDisturbed(evidence, 'servers', stay)) continue;
-      if (handshakesIn(events.get(leader) ?? [], node, stay) > 1) continue;
-      if (hasLostFollower(events, node, stay)) continue;
-      const reigns = reignsIn(events.get(leader) ?? []);
-      if (!reigns.some(({ from, until }) => from < stay.from && until > stay.until)) continue;
-      findings.add({
-        kind: 'learner-turned-away',
-        message:
-          `server ${node} joined leader ${leader} at ${formatTime(stay.from)} and lost it again at ` +
-          `${formatTime(stay.until)}, without a fault`,
-        entries: [],
-        time: stay.until,
-        nodes: [node, leader],
-      });
-    }
-  }
-  for (const [node, own] of events) judgeSilences(findings, evidence, node, own);
-  if (findings.looked === 0) return [];
-  return [
-    findings.result(
-      'joined-learners',
-      'servers that joined',
-      'None was turned away while no fault was open',
-    ),
-  ];
+function excuseOfShortStay(evidence: Evidence, stay: Stay): string | undefined {
+  // A server may learn from its leader's history that an earlier change of the members gave it another role.
+  if (stay.end && causeOf(stay.end)?.code === 'role-changed') return 'the server got another role';
+  if (hadFault(evidence, stay, ['cut', 'stop', 'pause', 'disk'])) return FAULT;
+  if (handshakesIn(evidence, stay) > 1) return LATE_HANDSHAKE;
+  if (hasLostSource(evidence, stay)) return 'the server that synchronized it gave up';
+  return hasLed(evidence, stay.leader, stay) ? undefined : NO_TERM;
 }
 
 /** Without any fault, an established leader answers each server that has connected to it, also before NEWLEADER. */
-function judgeSilences(
-  findings: Findings,
-  { events, faults = [] }: Evidence,
-  node: number,
-  own: readonly TimedEvent[],
-): void {
-  let connected: { readonly from: number; readonly leader: number } | undefined;
-  for (const event of own) {
-    const { act, args, time: until = 0 } = event;
-    if (act === 'Connected') connected = { from: until, leader: args.leader };
-    if (act !== 'RoleEnded' || connected === undefined) continue;
-    const { from, leader } = connected;
-    connected = undefined;
-    if (causeOf(event)?.code !== 'leader-silent') continue;
-    findings.looked++;
-    const isOpen = ({ requested, healVerified = Infinity }: (typeof faults)[number]): boolean =>
-      requested <= until && healVerified >= from;
-    const ofLeader = events.get(leader) ?? [];
-    // The leader may still have been gathering its quorum when the server connected.
-    const hasReigned = reignsIn(ofLeader).some(
-      (reign) => reign.from < (from + until) / 2 && reign.until > until,
-    );
-    if (faults.some(isOpen) || !hasReigned || handshakesIn(ofLeader, node, { from, until }) !== 1)
-      continue;
-    findings.add({
-      kind: 'learner-ignored',
-      message:
-        `server ${node} connected to leader ${leader} at ${formatTime(from)} and gave up at ${formatTime(until)}, ` +
-        `without a fault: ${args.reason}`,
-      entries: [],
-      time: until,
-      nodes: [node, leader],
-    });
-  }
+function excuseOfSilence(evidence: Evidence, stay: Stay): string | undefined {
+  const { leader, from, until } = stay;
+  if (factsOf(evidence).timeline.openDuring(stay).length > 0) return FAULT;
+  // The leader may still have been gathering its quorum when the server connected.
+  if (!hasLed(evidence, leader, { from: (from + until) / 2, until })) return NO_TERM;
+  return handshakesIn(evidence, stay) === 1 ? undefined : LATE_HANDSHAKE;
 }
 
+const FAULT = 'a fault was open';
+const NO_TERM = 'the leader was not established all the time';
+const LATE_HANDSHAKE = 'a handshake reached the leader late, or not at all';
+
+const hasLed = (evidence: Evidence, leader: number, span: Span): boolean =>
+  termsOf(evidence).some(
+    ({ node, from, until }) => node === leader && from < span.from && until > span.until,
+  );
+
 /** Counts them. A late one, of a connection that the server has given up, makes its leader close the present connection. */
-function handshakesIn(events: readonly TimedEvent[], node: number, { from, until }: Span): number {
-  return events.filter(
+function handshakesIn({ events }: Evidence, { node, leader, from, until }: Stay): number {
+  return (events.get(leader) ?? []).filter(
     ({ act, args, time = 0 }) =>
       act === 'FollowerInfoReceived' && args.from === node && time >= from && time <= until,
   ).length;
 }
 
-/** Whether an observer got its data from a follower whose own role has ended. */
-function hasLostFollower(events: Evidence['events'], node: number, { from, until }: Span): boolean {
+/** Whether the role of the server that synchronized the learner has ended. For an observer that may be a follower. */
+function hasLostSource({ events }: Evidence, { node, from, until }: Stay): boolean {
   return [...events.values()].some((own) => {
     const during = own.filter(({ time = 0 }) => time >= from && time <= until);
     const begin = during.findIndex(
@@ -138,110 +111,62 @@ function hasLostFollower(events: Evidence['events'], node: number, { from, until
   });
 }
 
-/** A server may learn from its leader's history that an earlier change of the members gave it another role. */
-const hasNewRole = (event: TimedEvent): boolean => causeOf(event)?.code === 'role-changed';
-
-/** From the connection of a server to its leader until its role ended, if ever, where it got as far as NEWLEADER. */
-function staysIn(events: readonly TimedEvent[]): readonly (Span & { readonly leader: number })[] {
-  const stays: (Span & { readonly leader: number })[] = [];
-  let connected: { readonly from: number; readonly leader: number } | undefined;
-  let isMember = false;
-  for (const event of events) {
-    const { act, args, time = 0 } = event;
-    if (act === 'Connected') connected = { from: time, leader: args.leader };
-    else if (act === 'NewLeaderReceived') isMember = true;
-    else if (act === 'Recovered' || act === 'RoleEnded') {
-      if (act === 'RoleEnded' && isMember && connected !== undefined && !hasNewRole(event)) {
-        stays.push({ ...connected, until: time });
-      }
-      connected = undefined;
-      isMember = false;
-    }
-  }
-  if (isMember && connected !== undefined) {
-    stays.push({ ...connected, until: Number.POSITIVE_INFINITY });
-  }
-  return stays;
-}
-
 /** One server may have a reason to close a connection at once, and a client that moves fast may give it one. */
 const REFUSALS = 3;
 
 /** A client whose connections are all closed before the first answer can do nothing, however often it tries. */
-export function checkAcceptedClients(evidence: Evidence): readonly CheckResult[] {
-  const { sessions = [], events } = evidence;
-  if (!isSimulated(evidence)) return [];
-  const findings = new Findings();
-  /** By client: its last connections, as long as all of them were refused. */
-  const refusals = new Map<string, readonly Stay[]>();
-  for (const stay of connectionsIn(sessions)) {
-    findings.looked++;
-    const { client, until, node } = stay;
-    const isRefused = stay.isRefused && !hasLostRole(events.get(node) ?? [], stay);
-    const last = isRefused ? [...(refusals.get(client) ?? []), stay].slice(-REFUSALS) : [];
-    refusals.set(client, last);
-    const from = last[0]?.from ?? 0;
-    if (last.length < REFUSALS || isDisturbed(evidence, 'clients', { from, until })) continue;
-    const nodes = last.map((one) => one.node);
-    findings.add({
-      kind: 'client-turned-away',
-      message:
-        `servers ${nodes.join(', ')} accepted ${client} one after the other from ${formatTime(from)} on, and each ` +
-        'closed the connection without an answer',
-      entries: [],
-      time: until,
-      nodes: [...new Set(nodes)],
-    });
-  }
-  if (findings.looked === 0) return [];
-  return [findings.result('accepted-clients', 'connections', 'No client was turned away')];
-}
-
-/** A connection of a client to a server that had accepted its session. */
-interface Stay extends Span {
-  readonly client: string;
-  readonly node: number;
-  /** The client sent a request, and the server closed the connection without an answer. */
-  readonly isRefused: boolean;
-}
-
-/** A client leaves a server that is silent for two thirds of the session timeout. A write that waits for a quorum is silence. */
-const isPatient = ({ from, until }: Span, timeoutMs: number): boolean =>
-  until - from < 0.5 * timeoutMs * 1e6;
-
-function connectionsIn(records: readonly JournalRecord[]): readonly Stay[] {
-  const stays: Stay[] = [];
-  const open = new Map<
-    string,
-    { node: number; from?: number; timeoutMs: number; asked: boolean }
-  >();
-  for (const record of records) {
-    const { client, type, time } = record;
-    const connection = open.get(client);
-    if (type === 'connecting') {
-      open.set(client, { node: record.node ?? 0, timeoutMs: 0, asked: false });
-    } else if (type === 'connected' && connection !== undefined) {
-      connection.from = time;
-      connection.timeoutMs = record.timeoutMs;
-    } else if (type === 'request' && connection !== undefined) {
-      connection.asked = true;
-    } else if (type === 'reply' || type === 'disconnected') {
-      // The first answer settles that the client is served.
-      open.delete(client);
-      if (connection?.from === undefined) continue;
-      const { node, from, timeoutMs, asked } = connection;
-      const isRefused =
-        type === 'disconnected' && asked && isPatient({ from, until: time }, timeoutMs);
-      stays.push({ client, node, from, until: time, isRefused });
+export const acceptedClients = defineChecker(
+  {
+    name: 'accepted-clients',
+    promise: 'a client that servers accept gets answers, unless a fault parts them: in simulation',
+    layer: 'progress',
+    needs: [SIMULATION],
+    items: 'connections',
+    good: 'No client was turned away',
+  },
+  (evidence, findings) => {
+    /** By client: its last connections, as long as all of them were refused. */
+    const refusals = new Map<string, readonly Connection[]>();
+    for (const connection of sessionsOf(evidence).connections) {
+      const { client, node = 0, time, timeoutMs, end } = connection;
+      const calls = callsOn(evidence, connection);
+      const isServed = calls.some(({ isAnswered }) => isAnswered);
+      if (!isServed && end === undefined) continue;
+      findings.looked++;
+      const until = end?.time ?? Infinity;
+      // A client leaves a server that is silent for two thirds of the session timeout. A write that waits for a quorum is silence.
+      const isRefused = !isServed && calls.length > 0 && until - time < 0.5 * timeoutMs * 1e6;
+      const isExcused = isRefused && hasLostRole(evidence.events.get(node) ?? [], time, until);
+      if (isExcused) findings.excuse('the server restarted, or its role ended');
+      const last =
+        isRefused && !isExcused
+          ? [...(refusals.get(client) ?? []), connection].slice(-REFUSALS)
+          : [];
+      refusals.set(client, last);
+      if (last.length < REFUSALS) continue;
+      const from = last[0]?.time ?? 0;
+      if (hadFault(evidence, { from, until }, ['client'])) {
+        findings.excuse(FAULT);
+        continue;
+      }
+      const nodes = last.map((one) => one.node ?? 0);
+      findings.add({
+        kind: 'client-turned-away',
+        message:
+          `servers ${nodes.join(', ')} accepted ${client} one after the other from ${formatTime(from)} on, and each ` +
+          'closed the connection without an answer',
+        entries: [],
+        time: until,
+        nodes: [...new Set(nodes)],
+      });
     }
-  }
-  return stays;
-}
+  },
+);
 
-/** The server restarted, or its role ended. The client may see the loss a moment later. */
-function hasLostRole(events: readonly TimedEvent[], { from, until }: Span): boolean {
+/** The client may see the loss a moment later. */
+function hasLostRole(events: readonly TimedEvent[], fromNs: number, untilNs: number): boolean {
   return events.some(
     ({ act, time = 0 }) =>
-      (act === 'RoleEnded' || act === 'Recovered') && time >= from - 1e9 && time <= until,
+      (act === 'RoleEnded' || act === 'Recovered') && time >= fromNs - 1e9 && time <= untilNs,
   );
 }

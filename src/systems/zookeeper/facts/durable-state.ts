@@ -1,6 +1,6 @@
 /**
  * Reads from the disk of a simulated server what a loss of power at this moment would leave, when the server reports that
- * something has become durable. `server-checks/durable-reports.ts` compares the two. So a missing flush is found without a
+ * something has become durable. `checkers/durable-reports.ts` compares the two. So a missing flush is found without a
  * loss of power at the one moment at which it would matter.
  */
 

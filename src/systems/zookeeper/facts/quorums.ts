@@ -1,6 +1,9 @@
 /** The quorums of an ensemble in the course of a run: those of its plan, and then those of each committed change of the members. */
+
 import { isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
+import { quorumRuleOf } from '../../../harness/plan/voters.ts';
 import { hexOf } from '../contract/hex.ts';
+import { derived } from './derived.ts';
 import type { ServerEvidence } from './server-evidence.ts';
 
 interface Change {
@@ -10,12 +13,13 @@ interface Change {
   readonly committed: number;
 }
 
-export class Quorums {
-  readonly #first: QuorumRule;
+class Quorums {
+  /** Its voters are the only servers that ever vote. */
+  readonly first: QuorumRule;
   readonly #changes: Change[] = [];
 
   constructor(first: QuorumRule, events: ServerEvidence['events']) {
-    this.#first = first;
+    this.first = first;
     const commits = new Map<string, number>();
     for (const own of events.values()) {
       for (const { act, args, time = 0 } of own) {
@@ -36,11 +40,15 @@ export class Quorums {
 
   /** The members after the transaction. A quorum of them must have it. Equal members of one version are the same object. */
   at(zxid: bigint): QuorumRule {
-    return this.#changes.findLast((change) => change.zxid <= zxid)?.rule ?? this.#first;
+    return this.#changes.findLast((change) => change.zxid <= zxid)?.rule ?? this.first;
   }
 
   get last(): QuorumRule {
-    return this.#changes.at(-1)?.rule ?? this.#first;
+    return this.#changes.at(-1)?.rule ?? this.first;
+  }
+
+  votersAmong(nodes: readonly number[]): ReadonlySet<number> {
+    return new Set(nodes.filter((node) => this.first.voters.includes(node)));
   }
 
   /** All members that were in force at some moment of this time. */
@@ -49,7 +57,7 @@ export class Quorums {
     const later = this.#changes.filter(
       ({ committed }) => committed > fromNs && committed <= untilNs,
     );
-    return [before?.rule ?? this.#first, ...later.map(({ rule }) => rule)];
+    return [before?.rule ?? this.first, ...later.map(({ rule }) => rule)];
   }
 
   hadQuorum(nodes: readonly number[], fromNs: number, untilNs: number): boolean {
@@ -57,7 +65,14 @@ export class Quorums {
   }
 }
 
-/** Without a rule in the evidence, all servers that it names vote. */
-export function quorumsOf({ rule, events, disks }: ServerEvidence): Quorums {
-  return new Quorums(rule ?? { voters: [...new Set([...events.keys(), ...disks.keys()])] }, events);
+/** The servers that the events or the disks name. */
+export function serversIn({ events, disks }: ServerEvidence): readonly number[] {
+  return [...new Set([...events.keys(), ...disks.keys()])];
 }
+
+/** Rests on the plan, and on the servers' events only where the members change. */
+export const quorumsOf = derived((evidence: ServerEvidence): Quorums => {
+  const { rule, plan, events } = evidence;
+  const first = rule ?? (plan && quorumRuleOf(plan.cluster)) ?? { voters: serversIn(evidence) };
+  return new Quorums(first, events);
+});

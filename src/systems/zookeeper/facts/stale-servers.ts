@@ -1,5 +1,7 @@
 /** Counts the situations that `scenarios/stale-server-plans.ts` aims at. */
+
 import type { Evidence } from './evidence.ts';
+import { sessionsOf } from './sessions.ts';
 
 /** A leader did not find a session, and a later leader had created that session before. */
 export function deposedLeadersAsked({ events }: Evidence): number {
@@ -17,14 +19,12 @@ export function deposedLeadersAsked({ events }: Evidence): number {
 }
 
 /** Sessions on a server without a leader that had read its log back after a role, and later had to remove the end of that log. */
-export function readersOfUncommittedLogs({ events, sessions = [] }: Evidence): number {
-  const nodes = new Map<string, number | undefined>();
+export function readersOfUncommittedLogs(evidence: Evidence): number {
   let count = 0;
-  for (const record of sessions) {
-    if (record.type === 'connecting') nodes.set(record.client, record.node);
-    if (record.type !== 'connected' || record.isReadOnly !== true) continue;
-    const own = events.get(nodes.get(record.client) ?? 0) ?? [];
-    const before = own.filter(({ time = 0 }) => time <= record.time);
+  for (const { session, node = 0, time: connectedNs } of sessionsOf(evidence).connections) {
+    if (!session.isReadOnly) continue;
+    const own = evidence.events.get(node) ?? [];
+    const before = own.filter(({ time = 0 }) => time <= connectedNs);
     const isReadBack =
       before.some(({ act }) => act === 'RoleEnded') &&
       before.findLast(({ act }) => act === 'Recovered' || act === 'Retained')?.act === 'Recovered';

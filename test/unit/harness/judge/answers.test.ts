@@ -131,6 +131,7 @@ test('a create whose answer was lost counts where a quorum has it in its logs', 
   const at = { client: 'client/1', time: 0 } as const;
   const create = { op: 'create', path: '/a', data: null, flags: 0 } as const;
   const sessions: JournalRecord[] = [
+    { ...at, type: 'connecting', session: '', lastZxidSeen: 0 },
     { ...at, type: 'connected', session: '0x7', timeoutMs: 1000 },
     { ...at, type: 'request', xid: 1, request: create },
     { ...at, type: 'reply', xid: 1, zxid: 1, reply: {} },
@@ -139,12 +140,14 @@ test('a create whose answer was lost counts where a quorum has it in its logs', 
     { ...at, type: 'disconnected' },
   ];
   const logged = (...cxids: readonly number[]) => ({
-    log: cxids.map((cxid) => ({ session: 7n, cxid, op: 'create' })),
+    log: cxids.map((cxid) => ({ zxid: BigInt(cxid), session: 7n, cxid, op: 'create' })),
   });
   const logs = [logged(1, 2, 3), logged(1, 2), logged(1)];
   const disks = new Map(logs.map((disk, index) => [index + 1, disk]));
   const plan = { cluster: { nodes: 3 } };
-  expect(createsWithLostAnswer({ plan, sessions, disks } as unknown as Evidence)).toBe(1);
+  expect(
+    createsWithLostAnswer({ plan, sessions, disks, events: new Map() } as unknown as Evidence),
+  ).toBe(1);
 });
 
 test.each(['SessionExpired', 'timeout'])(

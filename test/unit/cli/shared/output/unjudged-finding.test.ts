@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { replayCommands } from '../../../../../src/cli/shared/output/outcome.ts';
 import { unjudgedFinding } from '../../../../../src/cli/shared/output/unjudged-finding.ts';
-import {
-  serverCheckers,
-  zookeeperCheckers,
-} from '../../../../../src/systems/zookeeper/checkers/checkers.ts';
+import { zookeeperCheckers } from '../../../../../src/systems/zookeeper/checkers/checkers.ts';
+import { serverCheckers } from '../../../../../src/systems/zookeeper/checkers/server-checks.ts';
 
 const resultOf = (verdict, ...names) => ({
   verdict,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkCrashPoints } from '../../../../../src/systems/zookeeper/checkers/crash-points.ts';
+import { crashPoints } from '../../../../../src/systems/zookeeper/checkers/crash-points.ts';
 
 /** Each step is an event about the transaction 0x5. The trial is at time 10, and recovers up to 0x4. */
 function messages(steps, point = {}, role = 'following') {
@@ -14,7 +14,8 @@ function messages(steps, point = {}, role = 'following') {
     warnings: [],
     state: { lastLogged: '0x4' },
   };
-  const [result] = checkCrashPoints({
+  const [result] = crashPoints.check({
+    isSimulated: true,
     crashPoints: [{ ...trial, ...point }],
     events: new Map([[1, events]]),
   });
@@ -50,5 +51,5 @@ test.each([
 });
 
 test('a run without trials has no such check', () => {
-  expect(checkCrashPoints({ events: new Map() })).toEqual([]);
+  expect(crashPoints.check({ events: new Map() })).toEqual([]);
 });

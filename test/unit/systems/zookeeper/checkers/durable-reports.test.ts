@@ -1,6 +1,6 @@
 /** What a server reports as durable, and what its disk would have after a loss of power. */
 import { expect, test } from 'vitest';
-import { checkDurableReports } from '../../../../../src/systems/zookeeper/checkers/durable-reports.ts';
+import { durableReports } from '../../../../../src/systems/zookeeper/checkers/durable-reports.ts';
 import type { DurableState } from '../../../../../src/systems/zookeeper/facts/durable-state.ts';
 import type { ServerEvidence } from '../../../../../src/systems/zookeeper/facts/server-evidence.ts';
 
@@ -17,7 +17,7 @@ function check(
     durable,
   }));
   const evidence = { history: [], disks: new Map(), events: new Map([[1, events]]) };
-  const [result] = checkDurableReports(evidence as unknown as ServerEvidence);
+  const [result] = durableReports.check(evidence as unknown as ServerEvidence);
   return result?.anomalies.map(({ message }) => message);
 }
 

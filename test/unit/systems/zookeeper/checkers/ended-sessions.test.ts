@@ -1,24 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { checkEndedSessions } from '../../../../../src/systems/zookeeper/checkers/ended-sessions.ts';
+import { endedSessions } from '../../../../../src/systems/zookeeper/checkers/ended-sessions.ts';
+import { callOf, connectionOf, disksWith } from './evidence.ts';
 
-const SESSION = '0x1';
 const END = 0x100000005;
 
 /** `holders` of three servers have the end of the session on their disks. */
-function kinds(reply: object, holders = 2): readonly string[] {
-  const disks = new Map(
-    [1, 2, 3].map((node) => {
-      const log = [{ op: 'closeSession', session: 1n, zxid: BigInt(END) }];
-      return [node, { log: node <= holders ? log : [] }];
-    }),
-  );
-  const sessions = [
-    { type: 'connecting', client: 'c1', time: 1, session: '', node: 3 },
-    { type: 'connected', client: 'c1', time: 2, session: SESSION },
-    { type: 'reply', client: 'c1', time: 3, xid: 1, zxid: END - 1, reply: {} },
-    { type: 'reply', client: 'c1', time: 4, xid: 2, ...reply },
-  ];
-  const { anomalies } = checkEndedSessions({ disks, sessions } as never);
+function kinds({ zxid, reply }, holders = 2): readonly string[] {
+  const disks = disksWith([{ op: 'closeSession', zxid: BigInt(END) }], holders);
+  const read = { op: 'exists', path: '/a', watch: false };
+  const sessions = connectionOf(3, 1, [
+    ...callOf(1, read, END - 1),
+    ...callOf(2, read, zxid, reply),
+  ]);
+  const anomalies = endedSessions
+    .check({ disks, sessions, events: new Map() })
+    .flatMap((one) => one.anomalies);
   return anomalies.map(({ kind }) => kind);
 }
 

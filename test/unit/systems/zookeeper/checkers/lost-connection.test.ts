@@ -7,6 +7,7 @@ import {
 
 const ended = (time: number) => ({
   act: 'RoleEnded',
+  node: 2,
   time,
   args: { role: 'following', reason: 'leader 3 was silent' },
 });
@@ -17,10 +18,10 @@ test.each([
   [{}, [ended(-1)], 'server 2 closed it and reported no reason'],
 ])('names the side that closed it: %o', (why, events, who) => {
   const sessions = [
-    { type: 'connecting', node: 2 },
+    { type: 'connecting', session: '', lastZxidSeen: 0, node: 2 },
     { type: 'connected', session: '0x1' },
     ...[1, 2, 3].map((xid) => ({ type: 'request', xid, request: { op: 'sync', path: `/${xid}` } })),
-    { type: 'reply', xid: 1 },
+    { type: 'reply', xid: 1, zxid: 1, reply: {} },
     { type: 'disconnected', ...why },
   ].map((record, time) => Object.assign(record, { client: 'a', time }));
   const evidence = { sessions, events: new Map([[2, events]]) } as never;
@@ -41,7 +42,7 @@ test.each([
   'a loss during %s (%s) on a disk of %d ms is excused: %s',
   (op, leftBecause, diskMs, isExcused) => {
     const sessions = [
-      { type: 'connecting', node: 2 },
+      { type: 'connecting', session: '', lastZxidSeen: 0, node: 2 },
       { type: 'connected', session: '0x1', timeoutMs: 1200 },
       { type: 'request', xid: 1, request: { op } },
       { type: 'disconnected', leftBecause },

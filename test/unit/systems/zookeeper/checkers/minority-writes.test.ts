@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { partitionsIn } from '../../../../../src/harness/judge/partitions.ts';
 import { measureRun } from '../../../../../src/systems/zookeeper/checkers/measures.ts';
-import { checkMinorityWrites } from '../../../../../src/systems/zookeeper/checkers/minority-writes.ts';
+import { minorityWrites } from '../../../../../src/systems/zookeeper/checkers/minority-writes.ts';
+import { connectionOf, simulated } from './evidence.ts';
 
 const S = 1e9;
 const between = (a, b) =>
@@ -22,21 +22,23 @@ function evidence({
   events = [],
 }) {
   const injections = links.map(([from, to]) => ({ action: 'cut', from, to }));
-  const times = { applied: 10 * S, verified: 11 * S, healRequested: 20 * S, healed: 21 * S };
-  return {
-    plan: { cluster: { nodes: 3, tickTimeMs: 500, ...cluster }, faults: [{ id: 'f1', params }] },
-    history: [{ process: 'nemesis', op: 'f1', value: { step: 'applied', injections } }],
-    faults: [{ id: 'f1', ...times, ...fault }],
+  const at = [10, 10, 11, 20, 21, 21].map((seconds) => seconds * S);
+  const faults = [{ at, injections, params, ...fault }];
+  return simulated({ nodes: 3, tickTimeMs: 500, ...cluster }, faults, {
     events: new Map(events),
     sessions,
-  };
+  });
 }
 
-const request = (node, sent, answered, { op = 'setData', reply = {} } = {}) => [
-  { type: 'connecting', client: 'c', node, time: 0 },
-  { type: 'request', client: 'c', xid: 1, request: { op, path: '/a' }, time: sent * S },
-  { type: 'reply', client: 'c', xid: 1, reply, time: answered * S },
-];
+const request = (node, sent, answered, { op = 'setData', reply = {} } = {}) =>
+  connectionOf(node, sent * S, [
+    { type: 'request', xid: 1, request: { op, path: '/a' } },
+    answered === undefined
+      ? { type: 'disconnected' }
+      : { type: 'reply', xid: 1, reply, time: answered * S },
+  ]);
+const resultOf = (given) =>
+  minorityWrites.check(evidence(given))[0] ?? { verdict: 'not-exercised', looked: 0 };
 
 test.each([
   ['acknowledged by the minority', request(3, 12, 13), 'violation', 1],
@@ -45,38 +47,23 @@ test.each([
   ['acknowledged while the links are joined', request(3, 12, 20.5), 'pass', 1],
   ['refused', request(3, 12, 13, { reply: { error: 'NotReadOnly' } }), 'pass', 1],
   ['only a read', request(3, 12, 13, { op: 'getData' }), 'not-exercised', 0],
-  [
-    'sent again to the majority',
-    [...request(3, 12, 0).slice(0, 2), ...request(1, 13, 14)],
-    'pass',
-    1,
-  ],
+  ['sent again to the majority', [...request(3, 12), ...request(1, 13, 14)], 'pass', 1],
 ])('a request that is %s', (_, sessions, verdict, looked) => {
-  expect(checkMinorityWrites(evidence({ sessions }))).toMatchObject({ verdict, looked });
+  expect(resultOf({ sessions })).toMatchObject({ verdict, looked });
 });
 
 test('observers make no quorum', () => {
   const cut = { links: between([1, 2], [3, 4, 5]), cluster: { nodes: 5, observers: 2 } };
-  expect(checkMinorityWrites(evidence({ ...cut, sessions: request(4, 12, 13) })).verdict).toBe(
-    'violation',
-  );
-  expect(checkMinorityWrites(evidence({ ...cut, sessions: request(1, 12, 13) })).looked).toBe(0);
+  expect(resultOf({ ...cut, sessions: request(4, 12, 13) }).verdict).toBe('violation');
+  expect(resultOf({ ...cut, sessions: request(1, 12, 13) }).looked).toBe(0);
 });
 
 test('a one-way cut makes sides; a bridge, a flapping cut and an unverified one do not', () => {
-  expect(
-    partitionsIn(
-      evidence({
-        links: [
-          [3, 1],
-          [3, 2],
-        ],
-      }),
-    )[0].sides,
-  ).toEqual([[1, 2], [3]]);
-  expect(partitionsIn(evidence({ links: between([1], [3]) }))).toEqual([]);
-  expect(partitionsIn(evidence({ params: { periodMs: 2500 } }))).toEqual([]);
-  expect(partitionsIn(evidence({ fault: { verified: undefined } }))).toEqual([]);
+  const lookedAt = (given) => resultOf({ ...given, sessions: request(3, 12, 13) }).looked;
+  expect(lookedAt({ links: [1, 2].map((to) => [3, to]) })).toBe(1);
+  expect(lookedAt({ links: between([1], [3]) })).toBe(0);
+  expect(lookedAt({ params: { periodMs: 2500 } })).toBe(0);
+  expect(lookedAt({ fault: { at: [10 * S, 10 * S, undefined, 20 * S, 21 * S, 21 * S] } })).toBe(0);
 });
 
 test('an even split counts only if all servers had time for an election', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkRefusedSessions } from '../../../../../src/systems/zookeeper/checkers/refused-sessions.ts';
+import { refusedSessions } from '../../../../../src/systems/zookeeper/checkers/refused-sessions.ts';
 
 const event = (act, time, op = 'closeSession') => ({
   act,
@@ -11,10 +11,10 @@ const created = event('SessionCreated', 1e9);
 
 function check(own, cluster = {}) {
   const sessions = [
-    { type: 'connecting', client: 'c1', time: 4e9, node: 3 },
+    { type: 'connecting', session: '', lastZxidSeen: 0, client: 'c1', time: 4e9, node: 3 },
     { type: 'refused', client: 'c1', time: 5e9, session: '0x1' },
   ];
-  return checkRefusedSessions({ plan: { cluster }, sessions, events: new Map([[1, own]]) });
+  return refusedSessions.check({ plan: { cluster }, sessions, events: new Map([[1, own]]) });
 }
 
 test.each([

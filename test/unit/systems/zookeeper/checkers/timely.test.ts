@@ -1,18 +1,20 @@
 /** Promises about time and about the reasons of servers: each is kept, and then broken. */
+
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../../../../src/checker/verdict.ts';
-import { checkComplaints } from '../../../../../src/systems/zookeeper/checkers/complaints.ts';
+import { complaints } from '../../../../../src/systems/zookeeper/checkers/complaints.ts';
 import {
-  checkExceptions,
+  exceptions,
   exceptionsIn,
 } from '../../../../../src/systems/zookeeper/checkers/exceptions.ts';
-import { checkGrantedTimeouts } from '../../../../../src/systems/zookeeper/checkers/granted-timeouts.ts';
-import { namingKnownBug } from '../../../../../src/systems/zookeeper/checkers/known-bugs.ts';
+import { grantedTimeouts } from '../../../../../src/systems/zookeeper/checkers/granted-timeouts.ts';
+import { knownOnWire } from '../../../../../src/systems/zookeeper/checkers/known-bugs.ts';
 import {
-  checkTimelyFlushes,
-  checkTimelyService,
+  timelyFlushes,
+  timelyService,
 } from '../../../../../src/systems/zookeeper/checkers/timely.ts';
 import { passingNodes, TTL_MS } from '../../../../../workloads/tree/passing-nodes-checks.ts';
+import { faultOf, simulated } from './evidence.ts';
 
 const cluster = {
   ...{ nodes: 3, tickTimeMs: 500, syncLimit: 2, initLimit: 2, snapCount: 9, commitLogCount: 9 },
@@ -30,7 +32,11 @@ test('a log that waits for nothing is reported, and not one that is written', ()
     });
     const first = { ...events[0], act: 'TxnFlushed' };
     return kindsIn(
-      checkTimelyFlushes({ plan, events: new Map([[1, [first, ...events]]]) } as never),
+      timelyFlushes.check({
+        plan,
+        history: [],
+        events: new Map([[1, [first, ...events]]]),
+      } as never),
     );
   };
   expect(kinds(() => '0x100000001')).toEqual(['log-not-flushed']);
@@ -48,7 +54,9 @@ test.each([
     .split(' ')
     .flatMap((act) => (act === 'ticks' ? Array(10).fill('ClockTicked') : act))
     .map((act) => ({ act, incarnation: 1, durable: {}, post }));
-  expect(kindsIn(checkTimelyFlushes({ plan, events: new Map([[1, own]]) }))).toEqual(kinds);
+  expect(kindsIn(timelyFlushes.check({ plan, history: [], events: new Map([[1, own]]) }))).toEqual(
+    kinds,
+  );
 });
 
 describe('a server that starts', () => {
@@ -58,13 +66,12 @@ describe('a server that starts', () => {
       { act: 'Recovered', time: 1e9, incarnation: 1, durable: {} },
       { act: 'LearnerActivated', time: servesMs * 1e6, incarnation: 1 },
     ];
-    const history = [{ time: 60e9 }];
-    const evidence = { plan, history, faults, events: new Map([[1, events]]) };
-    return kindsIn(checkTimelyService(evidence as never));
+    return kindsIn(
+      timelyService.check(simulated(cluster, faults, { events: new Map([[1, events]]) })),
+    );
   };
-  const fault = (kind: string, nodes: readonly number[]) => {
-    return { kind, nodes, requested: 2e9, applied: 2e9, healed: 20e9, healVerified: 20e9 };
-  };
+  const fault = (...injections) => faultOf(2000, 20_000, ...injections);
+  const kill = (node: number) => ({ action: 'kill', node });
 
   test('soon serves', () => {
     expect(kinds(3000)).toEqual([]);
@@ -72,20 +79,20 @@ describe('a server that starts', () => {
   });
 
   test('has time while a quorum is missing, and while it is cut off', () => {
-    expect(kinds(21_000, [fault('kill-all', [2, 3])])).toEqual([]);
-    expect(kinds(21_000, [fault('partition-one', [1])])).toEqual([]);
-    expect(kinds(21_000, [fault('kill', [1])])).toEqual([]);
-    expect(kinds(21_000, [fault('kill', [3])])).toEqual(['server-does-not-serve']);
+    expect(kinds(21_000, [fault(kill(2), kill(3))])).toEqual([]);
+    expect(kinds(21_000, [fault({ action: 'cut', from: 1, to: 2 })])).toEqual([]);
+    expect(kinds(21_000, [fault(kill(1))])).toEqual([]);
+    expect(kinds(21_000, [fault(kill(3))])).toEqual(['server-does-not-serve']);
   });
 });
 
 test('only the loss of a leader is a good reason to leave it', () => {
-  const kinds = (reason: string) => {
-    const events = new Map([[2, [{ act: 'RoleEnded', args: { reason }, time: 1e9 }]]]);
-    return kindsIn(checkComplaints({ plan, history: [], events } as never));
+  const kinds = (code: string) => {
+    const ended = { act: 'RoleEnded', args: { reason: 'any words' }, cause: { code }, time: 1e9 };
+    return kindsIn(complaints.check({ plan, history: [], events: new Map([[2, [ended]]]) }));
   };
-  expect(kinds('leader 1 was silent for 2500 ms')).toEqual([]);
-  expect(kinds('COMMIT of 0x100000002 matches no proposal')).toEqual(['protocol-broken']);
+  expect(kinds('leader-silent')).toEqual([]);
+  expect(kinds('protocol-broken')).toEqual(['protocol-broken']);
 });
 
 test("an exception in the log of one of Apache's servers is reported once, with the issue that is known for it", () => {
@@ -102,44 +109,49 @@ test("an exception in the log of one of Apache's servers is reported once, with 
   const frame = 'SendAckRequestProcessor.flush';
   const thrown = exceptionsIn([...log, ...log].join('\n'));
   expect(thrown).toEqual(Array(2).fill({ name: 'NullPointerException', frame }));
-  const exceptions = new Map([
+  const logged = new Map([
     [1, thrown],
     [2, exceptionsIn(log.slice(5).join('\n'))],
   ]);
-  const [result] = checkExceptions({ exceptions } as never);
+  const [result] = exceptions.check({ exceptions: logged } as never);
   expect(result?.anomalies.map(({ message }) => message)).toEqual([
     `server 1 threw a NullPointerException in ${frame} (ZOOKEEPER-4409, mended in 3.9.3)`,
   ]);
-  expect(checkExceptions({} as never)).toEqual([]);
+  expect(exceptions.check({} as never)).toEqual([]);
 });
 
 test("one of Apache's servers that lost what it had acknowledged has a bug that is known", () => {
-  const message =
-    'server 2 had 0x200000003 on its disk and came back with nothing after 0x100000001';
-  const result = { anomalies: [{ message, nodes: [2], time: 9e9 }] } as never;
-  const exceptions = new Map([[2, []]]);
-  const named = (
-    appliedMs: number,
-    more: object = { exceptions },
-    zxid = '0x200000003',
-  ): string => {
+  const named = (action: string, atMs: number, { zxid = '0x200000003', ...more } = {}): string => {
+    const rejected = { event: { from: 2, time: 9e9 }, refusals: [{ kind: 'lost-log' }] };
     const wires = { events: [{ message: 'ACK', from: 2, time: 5e9, zxid }] };
-    const faults = [{ kind: 'kill', nodes: [2], applied: appliedMs * 1e6 }];
-    const evidence = { faults, wires, ...more } as never;
-    return namingKnownBug(result, evidence).anomalies[0]?.message.slice(message.length) ?? '';
+    const faults = [faultOf(atMs, 8000, { action, node: 2 })];
+    return knownOnWire(
+      rejected,
+      simulated(cluster, faults, { wires, exceptions: new Map([[2, []]]), ...more }),
+    );
   };
-  expect(named(7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
-  expect(named(4000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
-  expect(named(7000, {})).toBe('');
+  expect(named('kill', 7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
+  expect(named('power-loss', 7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
+  expect(named('pause', 7000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
+  expect(named('kill', 4000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
+  expect(named('kill', 7000, { exceptions: undefined })).toBe('');
   // It was not killed, but it had acknowledged what was not on its disk yet.
-  const both = named(4000, { exceptions }, '0x200000000');
+  const both = named('kill', 4000, { zxid: '0x200000000' });
   expect(both).toMatch(/^ \(ZOOKEEPER-4712, .*\(ZOOKEEPER-4646, /);
+});
+
+test.each([
+  ['UPTODATE', ' (ZOOKEEPER-4685)'],
+  ['COMMIT', ''],
+])("a leader of Apache's that sends %s too early has the known bug '%s'", (message, known) => {
+  const rejected = { event: { from: 2, message }, refusals: [{ kind: 'unsendable' }] };
+  expect(knownOnWire(rejected, { exceptions: new Map([[2, []]]) })).toBe(known);
 });
 
 test('a client leaves no server because of a wrong message', () => {
   const kinds = (why: { readonly complaint?: string }) => {
     const sessions = [{ client: 'client/1', time: 1e9, type: 'disconnected', ...why }];
-    return kindsIn(checkComplaints({ plan, history: [], events: new Map(), sessions } as never));
+    return kindsIn(complaints.check({ plan, history: [], events: new Map(), sessions } as never));
   };
   expect(kinds({})).toEqual([]);
   expect(kinds({ complaint: 'answers out of order' })).toEqual(['protocol-broken']);
@@ -149,10 +161,10 @@ test('a session timeout is that which the client asked for, within 2 and 20 tick
   const kinds = (askedMs: number, timeoutMs: number) => {
     const about = { client: 'client/1', session: '0x1', time: 1e9 };
     const sessions = [
-      { ...about, type: 'connecting', askedMs, node: 1 },
+      { ...about, type: 'connecting', lastZxidSeen: 0, askedMs, node: 1 },
       { ...about, type: 'connected', timeoutMs },
     ];
-    return kindsIn(checkGrantedTimeouts({ plan, sessions } as never));
+    return kindsIn(grantedTimeouts.check({ plan, sessions } as never));
   };
   expect([...kinds(3000, 3000), ...kinds(1, 1000), ...kinds(99_000, 10_000)]).toEqual([]);
   expect(kinds(99_000, 99_000)).toEqual(['wrong-timeout']);

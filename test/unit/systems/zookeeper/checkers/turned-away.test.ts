@@ -1,11 +1,13 @@
 /** Servers and clients that were accepted and lost their connections, without a fault. */
+
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../../../../src/checker/verdict.ts';
 import {
-  checkAcceptedClients,
-  checkJoinedLearners,
+  acceptedClients,
+  joinedLearners,
 } from '../../../../../src/systems/zookeeper/checkers/turned-away.ts';
 import type { Evidence } from '../../../../../src/systems/zookeeper/facts/evidence.ts';
+import { faultOf, simulated } from './evidence.ts';
 
 const cluster = {
   nodes: 3,
@@ -26,28 +28,12 @@ function evidenceOf(
   more: Partial<Record<keyof Evidence, unknown>> = {},
 ): Evidence {
   const own = Object.entries(events).map(([node, list]) => [Number(node), timed(list)] as const);
-  return {
-    plan: { cluster, faults: [] },
-    history: [],
-    events: new Map(own),
-    ...more,
-  } as unknown as Evidence;
+  const { faults = [], ...rest } = more;
+  return simulated(cluster, faults, { events: new Map(own), ...rest });
 }
 
 const kindsOf = (results: readonly CheckResult[]): readonly string[] =>
   results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
-
-const fault = (
-  kind: string,
-  nodes: readonly number[],
-  fromMs: number,
-  untilMs: number,
-): object => ({
-  kind,
-  nodes,
-  applied: fromMs * 1e6,
-  healed: untilMs * 1e6,
-});
 
 describe('a server that has joined its leader', () => {
   const JOINED_MS = 5000;
@@ -65,7 +51,7 @@ describe('a server that has joined its leader', () => {
     [endMs, { act: 'RoleEnded', args: { reason } }],
   ];
   const check = (own: readonly Timed[], faults: readonly object[] = [], leads = leader) =>
-    kindsOf(checkJoinedLearners(evidenceOf({ 1: leads, 2: own }, { faults })));
+    kindsOf(joinedLearners.check(evidenceOf({ 1: leads, 2: own }, { faults })));
 
   test('does not lose it again at once', () => {
     expect(check(joining(JOINED_MS + SYNC_LIMIT_MS - 1))).toEqual(['learner-turned-away']);
@@ -73,12 +59,18 @@ describe('a server that has joined its leader', () => {
 
   test('may lose it by silence, by a fault, or because the leader gave up', () => {
     expect(check(joining(JOINED_MS + SYNC_LIMIT_MS))).toEqual([]);
-    expect(check(joining(5100), [fault('partition-one', [3], 5050, 6000)])).toEqual([]);
+    expect(check(joining(5100), [faultOf(5050, 6000, { action: 'cut', from: 3, to: 1 })])).toEqual(
+      [],
+    );
     expect(check(joining(5100), [], [leader[0] as Timed, [5050, { act: 'RoleEnded' }]])).toEqual(
       [],
     );
-    expect(check(joining(5100), [fault('kill', [2], 3000, 4000)])).toHaveLength(1);
-    expect(check(joining(5100), [fault('slow-disk', [2], 3000, 6000)])).toHaveLength(1);
+    expect(check(joining(5100), [faultOf(3000, 4000, { action: 'kill', node: 2 })])).toHaveLength(
+      1,
+    );
+    expect(
+      check(joining(5100), [faultOf(3000, 6000, { action: 'slow-disk', node: 2 })]),
+    ).toHaveLength(1);
   });
 
   test('hears from it before NEWLEADER too, unless a fault is open', () => {
@@ -88,7 +80,7 @@ describe('a server that has joined its leader', () => {
       { act: 'FollowerInfoReceived', args: { from: 2 } },
     ]);
     expect(check(ignored, [], greeted)).toEqual(['learner-ignored']);
-    const slow = { ...fault('slow-disk', [1], 3000, 6000), requested: 3e9, healVerified: 6e9 };
+    const slow = faultOf(3000, 6000, { action: 'slow-disk', node: 1 });
     expect(check(ignored, [slow], greeted)).toEqual([]);
   });
 
@@ -116,9 +108,9 @@ describe('a server that has joined its leader', () => {
 describe('a client that was accepted', () => {
   const refused = (ms: number, node: number, more: readonly object[] = []): readonly Timed[] =>
     [
-      { type: 'connecting', node },
+      { type: 'connecting', session: '', lastZxidSeen: 0, node },
       { type: 'connected', timeoutMs: 4000 },
-      { type: 'request' },
+      { type: 'request', xid: 1, request: { op: 'sync', path: '/' } },
       ...more,
       { type: 'disconnected' },
     ].map((record, index) => [ms + index, { client: 'client/1/0', ...record }]);
@@ -128,13 +120,13 @@ describe('a client that was accepted', () => {
     own: readonly Timed[] = [],
   ) => {
     const events = { 1: [[1, { act: 'Recovered' }], ...own] as readonly Timed[] };
-    return kindsOf(checkAcceptedClients(evidenceOf(events, { sessions: timed(records), faults })));
+    return kindsOf(acceptedClients.check(evidenceOf(events, { sessions: timed(records), faults })));
   };
   const three = [...refused(5000, 1), ...refused(5100, 2), ...refused(5200, 1)];
 
   test('is answered by one of three servers', () => {
     expect(check(three)).toEqual(['client-turned-away']);
-    const answered = refused(5100, 2, [{ type: 'reply' }]);
+    const answered = refused(5100, 2, [{ type: 'reply', xid: 1, zxid: 1, reply: {} }]);
     expect(check([...refused(5000, 1), ...answered, ...refused(5200, 1)])).toEqual([]);
   });
 
@@ -145,8 +137,8 @@ describe('a client that was accepted', () => {
   });
 
   test('may lose its connections by a fault, or because a server gave up', () => {
-    expect(check(three, [fault('client-cut', [], 5150, 6000)])).toEqual([]);
-    expect(check(three, [fault('client-clock-bump', [], 5150, 6000)])).toHaveLength(1);
+    expect(check(three, [faultOf(5150, 6000, { action: 'disconnect', client: 1 })])).toEqual([]);
+    expect(check(three, [faultOf(5150, 6000, { action: 'set-clock', client: 1 })])).toHaveLength(1);
     expect(check(three, [], [[5201, { act: 'RoleEnded' }]])).toEqual([]);
   });
 });
