@@ -95,33 +95,15 @@ export const zookeeperGoals: readonly ZooKeeperGoal[] = [
   },
   { name: 'snapshot taken under load', countIn: reported(countOf('SnapshotTaken')) },
   { name: 'create committed and its answer lost', countIn: createsWithLostAnswer },
-  {
-    name: 'leader found no quorum in time',
-    countIn: scripted(endsOfRoles('no-quorum')),
-  },
-  {
-    name: 'leader gave way to a later accepted epoch',
-    countIn: scripted(endsOfRoles('later-epoch')),
-  },
-  { name: 'leader refused a learner with a longer history', countIn: scripted(learnersAhead) },
-  {
-    name: 'leader gave up because of its disk',
-    countIn: scripted(endsOfRoles('disk-stalled', 'leading')),
-  },
-  {
-    name: 'deposed leader asked for a session that it never saw',
-    countIn: (evidence) =>
-      evidence.plan.workloadParams.onlyVisit === 'roaming-session'
-        ? deposedLeadersAsked(evidence)
-        : undefined,
-  },
-  {
-    name: 'reads served over an uncommitted log after a failed synchronization',
-    countIn: where(
-      ({ hasInterruptedReturn }) => hasInterruptedReturn === 1,
-      readersOfUncommittedLogs,
-    ),
-  },
+  aimed('leader found no quorum in time', endsOfRoles('no-quorum')),
+  aimed('leader gave way to a later accepted epoch', endsOfRoles('later-epoch')),
+  aimed('leader refused a learner with a longer history', learnersAhead),
+  aimed('leader gave up because of its disk', endsOfRoles('disk-stalled', 'leading')),
+  aimed('deposed leader asked for a session that it never saw', deposedLeadersAsked),
+  aimed(
+    'reads served over an uncommitted log after a failed synchronization',
+    readersOfUncommittedLogs,
+  ),
   ...featureGoals,
 ];
 
@@ -138,9 +120,15 @@ function under(kind: string, count: Count): ZooKeeperGoal['countIn'] {
     evidence.plan.faults.some((fault) => fault.kind === kind) ? count(evidence) : undefined;
 }
 
-/** A script leads there. Other ensembles get there too rarely to owe it. */
-function scripted(count: Count): ZooKeeperGoal['countIn'] {
-  return where(({ isScripted }) => isScripted === 1, count);
+/** Any run may reach such a goal, but only a run whose scenario aims at it can miss it. */
+function aimed(name: string, count: Count): ZooKeeperGoal {
+  return {
+    name,
+    countIn(evidence) {
+      const found = count(evidence);
+      return found > 0 || evidence.plan.goals?.includes(name) ? found : undefined;
+    },
+  };
 }
 
 function endsOfRoles(code: RoleEndCode, role?: RoleName): Count {

@@ -1,4 +1,4 @@
-/** Counts the situations that `scenarios/stale-server-plans.ts` aims at. */
+/** Counts the situations that `scenarios/aimed.ts` aims at. */
 
 import type { Evidence } from './evidence.ts';
 import { sessionsOf } from './sessions.ts';
