@@ -21,3 +21,11 @@ export interface Summary {
   /** Suggested next commands, one per line. */
   readonly next: readonly string[];
 }
+
+export const verdictWords: Readonly<Record<Verdict, string>> = {
+  pass: '✓ PASS',
+  violation: '✕ VIOLATION',
+  unknown: '? UNKNOWN',
+  'not-exercised': '○ NOT EXERCISED',
+  'harness-error': '! HARNESS ERROR',
+};

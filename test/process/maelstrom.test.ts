@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { namedNodes } from '../../src/cli/commands/maelstrom/maelstrom-nodes.ts';
+import { namedNodes } from '../../src/cli/shared/jobs/maelstrom-nodes.ts';
 import type { RunResult } from '../../src/harness/index.ts';
 import { carryOut } from '../../src/harness/runner/carry-out.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';

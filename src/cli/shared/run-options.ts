@@ -258,9 +258,10 @@ function checkSettings({ hasRareSettings, world, system }: AskedRun): void {
 }
 
 /** All shards together are the runs of one command without `--shard`. So each must draw the same ones. */
-function checkShard(
+export function checkShard(
   { world, workloads, maxRuns, budgetMs, shard }: AskedRun,
   { seed }: RunOptions,
+  runsFlag = '--runs',
 ): void {
   const problem =
     world !== 'simulation'
@@ -270,7 +271,7 @@ function checkShard(
         : budgetMs !== undefined
           ? 'a fixed number of runs. Use --runs in place of --budget.'
           : workloads.length === 1 && maxRuns === undefined
-            ? 'more than one run. Add --runs.'
+            ? `more than one run. Add ${runsFlag}.`
             : shard !== undefined && maxRuns !== undefined && shard.index >= maxRuns
               ? `a run for each part. There are ${maxRuns} runs for ${shard.count} parts.`
               : undefined;
@@ -306,7 +307,7 @@ function checkNodes(request: AskedRun, kinds: FaultKinds): void {
 export function resolveNemesis(
   text: string,
   table: FaultKinds = faultKinds,
-): { names: string[]; named: string[]; isOwed: boolean } {
+): { names: string[]; named: string[] } {
   const named = text
     .split(',')
     .map((name) => name.trim())
@@ -319,5 +320,5 @@ export function resolveNemesis(
   const names = [...table.values()]
     .filter((kind) => selected.includes(kind))
     .map(({ name }) => name);
-  return { names, named, isOwed: named.every((name) => table.has(name)) };
+  return { names, named };
 }

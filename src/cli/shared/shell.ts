@@ -6,6 +6,7 @@ import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { ExitCode } from '../../harness/result.ts';
 import type { RunContext } from '../../harness/runner/context.ts';
+import type { PipelineContext } from '../../pipeline/context.ts';
 import type { CommandEngine } from '../../pipeline/systems/engine.ts';
 import { testbed } from '../../pipeline/systems/testbed.ts';
 import { makeProgress, type Progress } from './output/progress.ts';
@@ -19,7 +20,7 @@ export interface GlobalOptions {
   readonly quiet: boolean;
 }
 
-export class Shell implements RunContext<CommandEngine> {
+export class Shell implements RunContext<CommandEngine>, PipelineContext {
   readonly testbed = testbed;
   readonly options: GlobalOptions;
   readonly progress: Progress;
@@ -44,6 +45,10 @@ export class Shell implements RunContext<CommandEngine> {
     this.signal = this.#controller.signal;
     process.on('SIGINT', this.#onInterrupt);
     process.on('SIGTERM', this.#onInterrupt);
+  }
+
+  get out(): string {
+    return this.options.out;
   }
 
   /** The commit of the sources, `-dirty` where they were changed; null without git and in the built package. */

@@ -8,7 +8,8 @@ import { checkVersion, parseStored, type StoredFormat } from '../stored-format.t
 import { isDiskFull } from '../world/temporary-folder.ts';
 import type { Campaign, Numbered } from './campaign.ts';
 
-const FORMAT: StoredFormat = { name: 'a campaign', version: 1 };
+/** Version 2 may name a user's system. */
+const FORMAT: StoredFormat = { name: 'a campaign', version: 2 };
 const FOLDER = 'campaign';
 const ABOUT = 'campaign.json';
 const RUNS = 'runs.ndjson';

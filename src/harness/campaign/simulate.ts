@@ -13,15 +13,17 @@ import {
 import type { RunRequest } from '../runner/plan-run.ts';
 import { seriesOf } from '../runner/series.ts';
 import type { KeptRun, PortfolioRun } from '../runner/tally.ts';
-import type { Campaign } from './campaign.ts';
+import type { Testbed } from '../runner/testbed.ts';
 import { coordinate } from './coordinator.ts';
 import { appendRuns, type CampaignFiles, readRuns } from './files.ts';
 import type { CampaignRedis } from './redis.ts';
-import { type Runner, work } from './worker.ts';
+import { type WorkerOptions, work } from './worker.ts';
 
 /** What a campaign consists of. Request and code decide all of it, so that every machine has the same. */
 export interface CampaignRuns {
   readonly plans: NumberedPlans;
+  /** Default: that of the context. */
+  readonly testbed?: Testbed;
   /** Known bugs that the simulated servers contain. */
   readonly zoo: readonly string[] | undefined;
   /** `failed`: runs without a result, with the reason. */
@@ -39,6 +41,7 @@ export async function portfolioRuns(
 ): Promise<CampaignRuns> {
   return {
     plans: await seriesOf(request, 'simulation', context),
+    testbed: context.testbed,
     zoo: request.zoo,
     judge: (runs, kept, failed) => judgePortfolio(request, runs, kept, context, failed),
   };
@@ -60,13 +63,14 @@ export interface ConductedCampaign {
 /** Has all missing runs done by workers, and judges all of them together. */
 export async function conduct(
   { campaign, directory }: CampaignFiles,
-  { plans, zoo, judge }: CampaignRuns,
+  campaignRuns: CampaignRuns,
   batchSize: number,
   redis: CampaignRedis,
   watcher: CampaignWatcher,
   context: RunContext,
 ): Promise<ConductedCampaign> {
   const { signal, progress } = context;
+  const { plans, judge } = campaignRuns;
   const runs = readRuns<PortfolioRun>(directory);
   watcher.add(runs, plans.total);
   const missing = new Set(Array.from({ length: plans.total }, (_, index) => index));
@@ -81,19 +85,19 @@ export async function conduct(
     },
     progress: ({ workers }) => watcher.show(workers),
   });
-  const repeated = signal.aborted ? undefined : await repeat(runs, { plans, zoo }, context);
+  const repeated = signal.aborted ? undefined : await repeat(runs, campaignRuns, context);
   return { many: await judge(repeated?.runs ?? runs, repeated?.kept ?? [], failed), failed };
 }
 
 /** Undefined if the signal aborts meanwhile. */
 async function repeat(
   runs: readonly PortfolioRun[],
-  { plans, zoo }: Pick<CampaignRuns, 'plans' | 'zoo'>,
+  campaignRuns: CampaignRuns,
   context: RunContext,
 ): Promise<RepeatedRuns | undefined> {
-  const runner = await NumberedRunner.open(plans, zoo, context);
+  const runner = await openRuns(campaignRuns, context);
   try {
-    return await repeatForReport(runs, plans, runner);
+    return await repeatForReport(runs, campaignRuns.plans, runner);
   } catch (error) {
     if (context.signal.aborted) return undefined;
     throw error;
@@ -102,30 +106,28 @@ async function repeat(
   }
 }
 
-export interface AssistOptions {
-  /** Runs at the same time. */
-  readonly concurrency: number;
-  /** See `WorkerOptions`. */
-  readonly leaseMs: number;
-  open(campaign: Campaign): Promise<Runner>;
-}
+export type AssistOptions = Pick<WorkerOptions, 'concurrency' | 'leaseMs' | 'open' | 'codeFor'>;
 
 /** Does the runs of one campaign, one at a time. */
-export function openRuns({ plans, zoo }: CampaignRuns, context: RunContext): Promise<Runner> {
-  return NumberedRunner.open(plans, zoo, context);
+export function openRuns(
+  { plans, zoo, testbed }: CampaignRuns,
+  context: RunContext,
+): Promise<NumberedRunner> {
+  const { commit, signal, progress } = context;
+  const own = { commit, signal, progress, testbed: testbed ?? context.testbed };
+  return NumberedRunner.open(plans, zoo, own);
 }
 
 /** Does runs of every campaign in this Redis that has the same code, until the signal aborts. */
 export async function assist(
   redis: CampaignRedis,
-  { concurrency, leaseMs, open }: AssistOptions,
+  options: AssistOptions,
   context: RunContext,
 ): Promise<void> {
   const { signal, progress, commit } = context;
   await work(redis, {
-    ...{ code: await codeVersion(context), commit, concurrency, leaseMs, signal },
+    ...{ code: await codeVersion(context), commit, signal, ...options },
     say: (line) => progress.line(line),
-    open,
     progress: ({ id }, runs) => progress.update(`campaign ${id} · ${runs} runs done here`),
   });
 }

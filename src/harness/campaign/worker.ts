@@ -1,6 +1,7 @@
 /** Does the runs of all campaigns in Redis that run the same code as this worker. */
 
 import type { Job, Worker } from 'bullmq';
+import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from '../harness-error.ts';
 import { PROGRAM_GONE } from '../runner/worker-pool.ts';
 import {
@@ -34,6 +35,8 @@ export interface WorkerOptions {
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
   open(campaign: Campaign): Promise<Runner>;
+  /** Returns the code that this worker has for a campaign of a user's system. Rejects with the reason if it has none. */
+  codeFor?(campaign: Campaign): Promise<string | undefined>;
   /** Called after each run. */
   progress(campaign: Campaign, runs: number): void;
 }
@@ -47,7 +50,7 @@ const SILENCE_CHECK_MS = 2_000;
  * its workers, or where Redis refuses the list of campaigns.
  */
 export async function work(redis: CampaignRedis, options: WorkerOptions): Promise<void> {
-  const { code, signal, say } = options;
+  const { signal, say } = options;
   const serving = new Map<string, Serving>();
   const refused = new Set<string>();
   const lookAround = async (): Promise<void> => {
@@ -66,12 +69,13 @@ export async function work(redis: CampaignRedis, options: WorkerOptions): Promis
     for (const [key, text] of Object.entries(known)) {
       if (serving.has(key) || refused.has(key)) continue;
       const campaign = JSON.parse(text) as Campaign;
-      if (campaign.code === code) {
+      const refusal = await refusalToServe(campaign, options);
+      if (refusal === undefined) {
         say(`campaign ${campaign.id}: taking part`);
         serving.set(key, new Serving(redis, campaign, options));
       } else {
         refused.add(key);
-        say(otherCode(campaign, options));
+        say(`✕ campaign ${campaign.id}: not taking part, because ${refusal}`);
       }
     }
   };
@@ -91,13 +95,23 @@ export async function work(redis: CampaignRedis, options: WorkerOptions): Promis
   if (broken !== undefined) throw broken;
 }
 
-function otherCode(campaign: Campaign, { code, commit }: WorkerOptions): string {
+async function refusalToServe(
+  campaign: Campaign,
+  options: WorkerOptions,
+): Promise<string | undefined> {
+  let code: string;
+  try {
+    code = (await options.codeFor?.(campaign)) ?? options.code;
+  } catch (error) {
+    return messageOf(error);
+  }
+  if (code === campaign.code) return undefined;
   const nameOf = (hash: string, at: string | null): string =>
     `${hash}${at === null ? '' : `, commit ${at}`}`;
   return (
-    `✕ campaign ${campaign.id}: not taking part, because its code differs from the code of this worker\n` +
+    'its code differs from the code of this worker\n' +
     `  campaign: ${nameOf(campaign.code, campaign.commit)}\n` +
-    `  worker:   ${nameOf(code, commit)}\n` +
+    `  worker:   ${nameOf(code, options.commit)}\n` +
     '  Start this worker from the same version as the campaign.'
   );
 }

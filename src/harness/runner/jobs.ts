@@ -27,7 +27,7 @@ export async function runMany(
 ): Promise<ManyRuns> {
   await checkFaults(request, world, context);
   const series = await seriesOf(request, world, context);
-  return await judgeTally(
+  return await judgeSeries(
     request,
     series,
     await runSeries(series, request, { world }, context),
@@ -85,7 +85,7 @@ export async function judgePortfolio(
   const tally = new Tally(request.workloads);
   for (const run of runs) tally.add(run);
   for (const run of kept) tally.keep(run);
-  const many = await judgeTally(
+  const many = await judgeSeries(
     request,
     series,
     tally.close({ coverage, planned: total }),
@@ -112,7 +112,7 @@ export function withoutResult(
   return reasons;
 }
 
-async function judgeTally(
+export async function judgeSeries(
   request: RunRequest,
   { isPortfolio }: Series,
   tally: PortfolioTally,

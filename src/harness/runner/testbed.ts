@@ -5,6 +5,7 @@
 import { pathToFileURL } from 'node:url';
 import { HarnessError } from '../harness-error.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { Recording } from '../recording.ts';
 import type { World, WorldName } from '../world/world.ts';
 import type { Engine } from './engine.ts';
 
@@ -26,6 +27,8 @@ export interface Testbed<E extends Engine = Engine> {
   /** The path of a module for `WorkerPool` that serves the engine, with these known bugs in it. */
   engineFile(zoo: readonly string[]): Promise<string>;
   importEngine(zoo: readonly string[]): Promise<E>;
+  /** Lines about a run that is shown alone, such as what it cost. */
+  describeRun?(run: { readonly recording: Recording }): readonly string[];
   /** All known bugs as text, where there are any. */
   knownBugs?(): string;
   /**

@@ -6,9 +6,14 @@ import type { Plan } from '../plan/plan.ts';
 /** Marks the directory in which Umpire stored such a plan. */
 export const ORIGIN_FILE = 'origin.txt';
 
+/** The members of a plan that name code, commands or hosts outside Umpire. */
+export function outsideOf({ file, running, systemFolder, workloadParams }: Plan): object {
+  return { file, running, systemFolder, bin: workloadParams.bin };
+}
+
 /** False if running the plan involves only Umpire's own code and servers. */
-export function reachesOutside({ file, running, systemFolder, workloadParams }: Plan): boolean {
-  return [file, running, systemFolder, workloadParams.bin].some((part) => part !== undefined);
+export function reachesOutside(plan: Plan): boolean {
+  return Object.values(outsideOf(plan)).some((part) => part !== undefined);
 }
 
 /** A copy of a directory has another identity, which its sender cannot know. */

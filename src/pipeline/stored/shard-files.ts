@@ -3,27 +3,31 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import type { RunOptions } from '../../cli/shared/run-options.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { KeptRun, PortfolioRun } from '../../harness/runner/tally.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
-import { reachesOutside } from '../../harness/store/plan-origin.ts';
+import { identityOf, ORIGIN_FILE, outsideOf } from '../../harness/store/plan-origin.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
 import type { StoredFormat } from '../../harness/stored-format.ts';
 import { parseStored, parseStoredLines } from '../../harness/stored-format.ts';
 import { loadRun } from './stored-run.ts';
 
-const FORMAT: StoredFormat = { name: 'a shard', version: 1 };
+/** Version 2 may name a user's system. */
+const FORMAT: StoredFormat = { name: 'a shard', version: 2 };
 const ABOUT = 'shard.json';
 const RUNS = 'runs.ndjson';
 
+/** The options of the command, as text. `file` names a test file, and `bin` a node of Maelstrom. */
+export type JobOptions = Readonly<Record<string, string | undefined>>;
+
 export interface ShardAbout {
-  /** See `codeVersion`. */
+  /** See `codeOf`. */
   readonly code: string;
   readonly commit: string | null;
-  /** As given to `run`, with the seed. */
-  readonly options: RunOptions;
+  /** With the seed and the shard. */
+  readonly options: JobOptions;
 }
 
 export interface StoredShard extends ShardAbout {
@@ -38,6 +42,7 @@ export function writeShard(
   runs: readonly PortfolioRun[],
 ): void {
   directory.write(RUNS, runs.map((run) => `${toJson(run)}\n`).join(''));
+  directory.write(ORIGIN_FILE, identityOf(directory.path));
   // The last file: a directory that has it is complete.
   directory.write(
     ABOUT,
@@ -55,7 +60,7 @@ export function readShards(paths: readonly string[]): StoredShard[] {
     throw new HarnessError(
       'no-shard',
       `${path} contains no results of a shard`,
-      'name directories into which run --shard wrote its results',
+      'name directories into which --shard wrote its results',
     );
   });
   return [...new Set(found)].sort().map(readShard);
@@ -76,22 +81,31 @@ function readShard(path: string): StoredShard {
   return { ...about, path, runs };
 }
 
-/** The runs that the shard stored in full. */
-export function keptRunsOf({ path, runs }: StoredShard): KeptRun[] {
+/** The file that describes a shard. */
+export const shardFile = ({ path }: StoredShard): string => join(path, ABOUT);
+
+/** The runs that the shard stored in full. `job` is a plan of the shard's job. */
+export function keptRunsOf({ path, runs }: StoredShard, job: Plan): KeptRun[] {
   const folder = join(path, 'runs');
   if (!existsSync(folder)) return [];
   const indexOf = new Map(runs.map(({ index, result }) => [result.planHash, index] as const));
   return readdirSync(folder).flatMap((name) => {
     const { plan, result, recording } = loadRun(join(folder, name));
+    const index = indexOf.get(result.planHash);
     // The merged run would lie in the user's own store, where a plan runs without consent.
-    if (reachesOutside(plan)) {
+    const own = job.workloadParams.bin === undefined ? plan : withProgramOf(job, plan);
+    if (toJson(outsideOf(own)) !== toJson(outsideOf(job))) {
       throw new HarnessError(
         'plan-foreign',
-        `the plan of ${join(folder, name)} names commands or files, which no shard does`,
-        'name directories into which run --shard wrote its results',
+        `the plan of ${join(folder, name)} names commands or files that its shard does not name`,
+        'name directories into which --shard wrote its results',
       );
     }
-    const index = indexOf.get(result.planHash);
-    return index === undefined ? [] : [{ index, plan, result, recording }];
+    return index === undefined ? [] : [{ index, plan: own, result, recording }];
   });
+}
+
+/** A node of Maelstrom has another absolute path on each machine. */
+function withProgramOf({ workloadParams: { bin = '', args = '' } }: Plan, plan: Plan): Plan {
+  return { ...plan, workloadParams: { ...plan.workloadParams, bin, args } };
 }

@@ -1,18 +1,24 @@
-/** The worker thread that simulates a test file. */
+/** The worker thread that simulates a user's code: a test file, or a node of `umpire/node`. */
 import { fileURLToPath } from 'node:url';
+import type { Engine } from '../../harness/runner/engine.ts';
 import { programEngine } from '../../harness/runner/program-engine.ts';
 import { serveCalls } from '../../harness/runner/worker-pool.ts';
-import { loadSystemFile, typeScriptHooks } from './system-file.ts';
+import { loadSystemFile } from './system-file.ts';
+import { typeScriptHooks, type WorkerSource } from './user-modules.ts';
 
 /** They describe the test, and the harness must recognize their classes. The other entry points run as simulated code. */
 const SHARED = /\/(harness|checker|services)$/;
 
-/** `file` is an absolute path. */
-export async function serveFile(file: string): Promise<void> {
+export async function serve(source: WorkerSource): Promise<void> {
+  if ('file' in source) serveCalls(await fileEngine(source.file));
+  else serveCalls(await (await import('./maelstrom-node.ts')).nodeEngine(source));
+}
+
+async function fileEngine(file: string): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
   const aliases = new Map<string, string | object>();
   for (const [name, url] of Object.entries(typeScriptHooks().data.exports)) {
     aliases.set(name, SHARED.test(name) ? await import(url) : fileURLToPath(url));
   }
-  serveCalls(programEngine(file, workloads.values(), aliases));
+  return programEngine(file, workloads.values(), aliases);
 }

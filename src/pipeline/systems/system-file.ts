@@ -1,23 +1,18 @@
 /** Loads a file that describes a system and its workloads, and tests it with them. */
 
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { register } from 'node:module';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { commandLine, isBuilt, projectRoot } from '../../build/installation.ts';
-import { runningTestbed } from '../../cli/shared/connect.ts';
-import type { Shell } from '../../cli/shared/shell.ts';
+import { commandLine } from '../../build/installation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
-import { NamespaceWorld, type Plan, ProcessWorld, type Workload } from '../../harness/index.ts';
-import { temporaryFolder } from '../../harness/runner/bundles.ts';
-import type { RunContext } from '../../harness/runner/context.ts';
+import { NamespaceWorld, ProcessWorld, type Workload } from '../../harness/index.ts';
 import { type Engine, makeEngine } from '../../harness/runner/engine.ts';
 import { worldOfProcesses } from '../../harness/runner/other-world.ts';
 import type { Testbed } from '../../harness/runner/testbed.ts';
 import { shellWord } from '../../harness/shell-word.ts';
 import { RunningWorld } from '../../harness/world/running/running-world.ts';
 import { UsageError } from '../errors.ts';
-import type { HookData } from './typescript-hooks.ts';
+import { isOwnModule, useTypeScript, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
   /** Relative to the working directory, with `/`, as plans name it. */
@@ -79,11 +74,9 @@ function isWorkload(value: unknown): value is Workload {
   return typeof plan === 'function' && typeof name === 'string' && system !== undefined;
 }
 
-const sources = ['dist/', 'src/'].map((folder) => pathToFileURL(join(projectRoot, folder)).href);
-
 /** In a file of this package, or of another one. */
 function isOfPackage(place: string): boolean {
-  return place.includes('/node_modules/') || sources.some((folder) => place.startsWith(folder));
+  return place.includes('/node_modules/') || isOwnModule(place);
 }
 
 /** The message, and the place in the user's file where the stack names one. */
@@ -95,78 +88,13 @@ function whyBroken(thrown: unknown): string {
   return isInside ? thrown.message : `${thrown.message} (${place})`;
 }
 
-interface Manifest {
-  readonly name: string;
-  readonly exports: Readonly<
-    Record<string, string | { readonly types: string; readonly default: string }>
-  >;
-}
-
-let isRegistered = false;
-
-/** From now on this process can import TypeScript, and `umpire/…` is this very copy of the package. */
-export function useTypeScript(): void {
-  if (isRegistered) return;
-  isRegistered = true;
-  const { url, data } = typeScriptHooks();
-  register(url, { data });
-}
-
-/** Node.js with the same abilities, for a program of the user. */
-export function typeScriptLauncher(): readonly string[] {
-  const { url, data } = typeScriptHooks();
-  const text =
-    "import { register } from 'node:module';" +
-    `register(${JSON.stringify(url)}, { data: ${JSON.stringify(data)} });`;
-  const imports = [
-    // In a clone the hooks themselves are TypeScript.
-    ...(isBuilt ? [] : [import.meta.resolve('tsx')]),
-    `data:text/javascript,${encodeURIComponent(text)}`,
-  ];
-  return [process.execPath, ...imports.flatMap((module) => ['--import', module])];
-}
-
-export function typeScriptHooks(): { readonly url: string; readonly data: HookData } {
-  const url = (path: string): string => pathToFileURL(join(projectRoot, path)).href;
-  const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as Manifest;
-  const exports = Object.entries(manifest.exports).flatMap(([name, target]) => {
-    if (typeof target === 'string') return [];
-    const source = target.types.replace('./dist/types/', '').replace('.d.ts', '.ts');
-    return [[name.replace('.', manifest.name), url(isBuilt ? target.default : source)] as const];
-  });
-  const data: HookData = {
-    exports: Object.fromEntries(exports),
-    own: isBuilt ? [] : ['src/', 'spec/', 'workloads/'].map(url),
-  };
-  return {
-    url: url(isBuilt ? 'dist/typescript-hooks.js' : 'src/pipeline/systems/typescript-hooks.ts'),
-    data,
-  };
-}
-
-/** Writes the module with which a worker simulates the file. */
-function workerFile(path: string): string {
-  const worker = join(
-    projectRoot,
-    isBuilt ? 'dist/file-worker.js' : 'src/pipeline/systems/file-worker.ts',
-  );
-  const loaded = (url: string): string => `(await import(${JSON.stringify(url)}))`;
-  const lines = [
-    ...(isBuilt ? [] : [`${loaded(import.meta.resolve('tsx/esm/api'))}.register();`]),
-    `await ${loaded(pathToFileURL(worker).href)}.serveFile(${JSON.stringify(resolve(path))});`,
-  ];
-  const file = join(temporaryFolder(), 'file-worker.mjs');
-  writeFileSync(file, lines.join('\n'));
-  return file;
-}
-
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
   const engine: Engine = makeEngine(workloads);
   return {
     async engineFile() {
       // Simulated programs run in UTC, and a worker cannot change its time zone.
       Object.assign(process.env, { TZ: 'UTC' });
-      return workerFile(path);
+      return workerModule({ file: resolve(path) });
     },
     async programWorld(plan) {
       const { system } = workloads.get(plan.workload) as Workload;
@@ -223,17 +151,6 @@ export const hasImage = (
   names: readonly string[],
 ): boolean => names.some((name) => workloads.get(name)?.system.image !== undefined);
 
-/** For a plan without a result: `container` if its system has an image. */
-export async function worldOfImage(
-  { file, workload, running }: Plan,
-  path: string,
-): Promise<'container' | undefined> {
-  if (file === undefined || running !== undefined) return undefined;
-  return hasImage(await loadSystemFile(locateSystemFile(file, path)), [workload])
-    ? 'container'
-    : undefined;
-}
-
 /** The command of an image is not meant for this host. */
 export function onlyInContainers(path: string): UsageError {
   return new UsageError({
@@ -241,17 +158,6 @@ export function onlyInContainers(path: string): UsageError {
     what: `The system in ${path} has an \`image\`, so it runs only in containers.`,
     next: 'Use --world container.',
   });
-}
-
-/** What runs of this plan are carried out with. `path`: the plan, or the directory of a run. */
-export async function contextFor(plan: Plan, path: string, shell: Shell): Promise<RunContext> {
-  const { file, running } = plan;
-  const { commit, signal, progress } = shell;
-  if (file === undefined) {
-    return running === undefined ? shell : { commit, signal, progress, testbed: runningTestbed() };
-  }
-  const testbed = testbedOf(await loadSystemFile(locateSystemFile(file, path)));
-  return { commit, signal, progress, testbed };
 }
 
 /** Plans name the file from where the run was started: here, or in a folder above the run. */

@@ -7,6 +7,7 @@ import type { NodeDefinition } from '../../maelstrom-node/node.ts';
 import { withNodeNames } from './names.ts';
 import type { TestParams } from './params.ts';
 import type { MessageWatcher } from './protocol/router.ts';
+import { statisticsOf } from './statistics.ts';
 import { makeWorkloads, worldOptions } from './workloads/index.ts';
 import { NodeProcessWorld } from './world/process-world.ts';
 
@@ -49,9 +50,14 @@ export function maelstromTestbed({
       throw new HarnessError('not-simulated', 'These nodes cannot be simulated.', whyNoContainers);
     },
     importEngine: async () => engine,
+    describeRun: ({ recording }) => statisticsOf(recording),
     async makeWorld(name, { cluster, seed }) {
       if (name !== 'process') {
-        throw new HarnessError('no-such-world', `There is no world ${name} here.`, whyNoContainers);
+        throw new HarnessError(
+          'no-such-world',
+          `The nodes of Maelstrom cannot run in the world ${name}.`,
+          'Use --world process or simulation.',
+        );
       }
       return new NodeProcessWorld({
         ...worldOptions(workload, params, { cluster, seed }),

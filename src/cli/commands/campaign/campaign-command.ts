@@ -17,22 +17,29 @@ import type { PortfolioRun } from '../../../harness/runner/tally.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { shownPath } from '../../../pipeline/host.ts';
+import { summarizeJob } from '../../../pipeline/job.ts';
+import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
 import { parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
-import { conformanceSummary } from '../../shared/output/conformance-text.ts';
-import { printSummary, summarizeMany } from '../../shared/output/outcome.ts';
+import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';
+import {
+  type MaelstromOptions,
+  parseMaelstromOptions,
+} from '../../shared/jobs/maelstrom-options.ts';
+import { moduleOf, storedJob } from '../../shared/jobs/stored-job.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
 import { commandWithOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
 import {
   type CampaignRunOptions,
+  type CampaignWork,
   campaignCommandLine,
   campaignRuns,
   onlyCampaignRunOptions,
 } from './campaign-runs.ts';
-import { oneRunCommand, writePortfolioSummary } from './portfolio-summary.ts';
 import { conductWalks, walkPlan } from './walk-campaign.ts';
 
-export interface CampaignOptions extends CampaignRunOptions {
+export interface QueueOptions {
   readonly redis?: string;
   readonly id?: string;
   readonly batch?: string;
@@ -45,12 +52,29 @@ export function redisUrl({ redis }: { readonly redis?: string }): string {
   return redis ?? process.env.REDIS_URL ?? DEFAULT_REDIS;
 }
 
-export async function campaignCommand(options: CampaignOptions, shell: Shell): Promise<number> {
+export function campaignCommand(
+  file: string | undefined,
+  options: CampaignRunOptions & QueueOptions,
+  shell: Shell,
+): Promise<number> {
+  return coordinate({ ...onlyCampaignRunOptions(options), ...(file && { file }) }, options, shell);
+}
+
+export function maelstromCampaign(
+  options: MaelstromOptions & QueueOptions,
+  shell: Shell,
+): Promise<number> {
+  // Plans name the node by its absolute path, and workers must draw the same plans.
+  const { bin } = parseMaelstromOptions({ ...options, world: 'simulation' }, []).params;
+  return coordinate({ ...storedOptions(options), bin }, options, shell);
+}
+
+async function coordinate(given: JobOptions, options: QueueOptions, shell: Shell): Promise<number> {
   const say = (line: string): void => shell.progress.line(line);
   const batchSize = parseCount(options.batch ?? '10', '--batch', 1, 1_000);
   const redis = await openRedis(redisUrl(options), say, shell.signal);
   try {
-    const files = await openCampaign(options, shell);
+    const [files, runs] = await openCampaign(given, options, shell);
     const { directory, campaign } = files;
     const { id, options: stored, startedMs, commit } = campaign;
     const { out } = shell.options;
@@ -59,28 +83,28 @@ export async function campaignCommand(options: CampaignOptions, shell: Shell): P
     const again = commandWithOptions({}, `campaign --id ${id}${server}${place}`);
     say(`Campaign ${id} at ${redis.shown}, results in ${shownPath(directory.path)}`);
     say(`  to go on after a stop: ${again}`);
-    if (stored.model !== undefined) {
-      return await conductWalks(files, batchSize, redis, again, shell);
-    }
-    const runs = await campaignRuns(stored, shell);
-    const watcher = new LiveProgress(shell);
+    if (runs === undefined) return await conductWalks(files, batchSize, redis, again, shell);
+    const module = moduleOf(stored);
+    const watcher = new LiveProgress(
+      shell,
+      module === undefined ? 'worker' : `worker ${shellWord(shownPath(module))}`,
+    );
     const { many, failed } = await conduct(files, runs, batchSize, redis, watcher, shell);
-    for (const line of conformanceSummary(many.results)) say(line);
-    const alone = [...failed.keys()].map((index) => oneRunCommand(stored, index));
-    const asked = {
-      ...{ name: `campaign ${id}`, seed: stored.seed ?? '', commit, startedMs },
-      again: [...new Set([...(many.isInterrupted ? [again] : alone), campaignCommandLine(stored)])],
-    };
-    const summary = summarizeMany(directory, asked, many);
-    writePortfolioSummary(directory, many, summary, { options: stored, commit, startedMs });
-    return printSummary(shell, summary);
+    const alone = [...failed.keys()].map((index) => runs.job.commandFor(index));
+    const next = new Set([...(many.isInterrupted ? [again] : alone), campaignCommandLine(stored)]);
+    const about = { name: `campaign ${id}`, commit, startedMs, again: [...next] };
+    return printSummary(shell, summarizeJob(runs.job, many, directory, about, shell));
   } finally {
     closeRedis(redis);
   }
 }
 
-async function openCampaign(options: CampaignOptions, shell: Shell): Promise<CampaignFiles> {
-  const { id = randomBytes(4).toString('hex') } = options;
+/** Walks through a model have no `CampaignWork`. */
+async function openCampaign(
+  given: JobOptions,
+  { id = randomBytes(4).toString('hex') }: QueueOptions,
+  shell: Shell,
+): Promise<[CampaignFiles, CampaignWork | undefined]> {
   if (!/^[\w.-]{1,64}$/.test(id)) {
     throw new UsageError({
       code: 'bad-id',
@@ -88,26 +112,28 @@ async function openCampaign(options: CampaignOptions, shell: Shell): Promise<Cam
       next: 'Use up to 64 letters, digits, dots, dashes and underscores.',
     });
   }
-  const given = onlyCampaignRunOptions(options);
-  const code = await codeVersion(shell);
-  const found = findCampaign(shell.options.out, id);
-  if (found !== undefined) {
-    refuseOthers(found.campaign, given, code);
-    return found;
-  }
-  const asked = { seed: randomSeed(), ...given };
+  const found = findCampaign(shell.out, id);
+  if (found !== undefined) refuseOtherOptions(found.campaign, given);
+  const options = found?.campaign.options ?? (await withSeed(given, shell));
   // Wrong options fail before the campaign is stored.
-  if (given.model === undefined) await campaignRuns(asked, shell);
-  else walkPlan(asked);
-  const startedMs = Date.now();
-  return createCampaign(shell.options.out, {
-    ...{ id, code, commit: shell.commit, startedMs },
-    options: { ...asked },
-  });
+  if (options.model !== undefined) walkPlan(options);
+  const runs = options.model === undefined ? await campaignRuns(options, shell) : undefined;
+  await runs?.check?.();
+  const code = await (runs?.code() ?? codeVersion(shell));
+  if (found !== undefined) refuseOtherCode(found.campaign, code);
+  const campaign = { id, code, commit: shell.commit, startedMs: Date.now(), options };
+  return [found ?? createCampaign(shell.out, campaign), runs];
+}
+
+/** A test file may have a seed of its own. */
+async function withSeed(given: JobOptions, shell: Shell): Promise<Campaign['options']> {
+  const seed =
+    given.file === undefined ? randomSeed() : (await storedJob(given, shell)).request.seed;
+  return { seed, ...given };
 }
 
 /** All runs of a campaign must come from the same options and the same code. */
-function refuseOthers(campaign: Campaign, given: CampaignRunOptions, code: string): void {
+function refuseOtherOptions(campaign: Campaign, given: JobOptions): void {
   const differs = Object.entries(given).filter(([name, text]) => campaign.options[name] !== text);
   if (differs.length > 0) {
     throw new UsageError({
@@ -117,10 +143,13 @@ function refuseOthers(campaign: Campaign, given: CampaignRunOptions, code: strin
       next: 'Leave the options out to go on with it, or choose another --id.',
     });
   }
+}
+
+function refuseOtherCode(campaign: Campaign, code: string): void {
   if (campaign.code === code) return;
   throw new UsageError({
     code: 'other-code',
-    what: `Campaign ${campaign.id} was started by another version of Umpire.`,
+    what: `Campaign ${campaign.id} was started by another version of Umpire or of the tested code.`,
     why: `Its code is ${campaign.code}, commit ${campaign.commit ?? 'unknown'}. This code is ${code}.`,
     next: 'Go back to that version, or start a new campaign with another --id.',
   });
@@ -129,6 +158,7 @@ function refuseOthers(campaign: Campaign, given: CampaignRunOptions, code: strin
 /** One line with the state of the campaign, and one that stays for each violation. */
 class LiveProgress implements CampaignWatcher {
   readonly #shell: Shell;
+  readonly #worker: string;
   readonly #startedMs = performance.now();
   #before: number | undefined;
   #total = 0;
@@ -136,7 +166,9 @@ class LiveProgress implements CampaignWatcher {
   #operations = 0;
   #violations = 0;
 
-  constructor(shell: Shell) {
+  /** `worker`: the command that starts a worker for this campaign. */
+  constructor(shell: Shell, worker: string) {
+    this.#worker = commandWithOptions({}, worker);
     this.#shell = shell;
   }
 
@@ -163,9 +195,7 @@ class LiveProgress implements CampaignWatcher {
     const leftMs = ((performance.now() - this.#startedMs) / done) * (this.#total - this.#runs);
     const left = done === 0 ? '' : `${Math.ceil(leftMs / 60_000)} min left · `;
     const helpers =
-      workers === 0
-        ? `no worker yet: ${commandWithOptions({}, 'worker')}`
-        : `${workers ?? 'uncounted'} workers`;
+      workers === 0 ? `no worker yet: ${this.#worker}` : `${workers ?? 'uncounted'} workers`;
     this.#shell.progress.update(
       `${left}${this.#runs} of ${this.#total} runs · ${this.#violations} violations · ` +
         `${this.#operations} operations · ${helpers}`,

@@ -1,16 +1,20 @@
 /** What a campaign runs, as its coordinator and its workers read it from the same options. */
 import { register } from '../../../../workloads/register/workload.ts';
 import { type CampaignRuns, portfolioRuns } from '../../../harness/campaign/simulate.ts';
+import { codeVersion } from '../../../harness/runner/code-version.ts';
+import { checkFaults } from '../../../harness/runner/plan-run.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { withTestbed } from '../../../pipeline/context.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
+import { codeOf, type summarizeJob } from '../../../pipeline/job.ts';
+import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
 import { patternRuns } from '../../../systems/zookeeper/scenarios/quorum/run-pattern-plans.ts';
 import { parseSeed } from '../../shared/arguments.ts';
-import {
-  commandWithOptions,
-  parseRunOptions,
-  type RunOptions,
-  runOptions,
-} from '../../shared/run-options.ts';
+import { timingOptions } from '../../shared/fault-timing.ts';
+import { maelstromLine } from '../../shared/jobs/maelstrom-job.ts';
+import { storedJob } from '../../shared/jobs/stored-job.ts';
+import { conformanceSummary } from '../../shared/output/conformance-text.ts';
+import { commandWithOptions, type RunOptions, runOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { parsePlannedSizes } from '../tolerance/tolerance-command.ts';
 import { walkOptions } from './walk-campaign.ts';
@@ -28,7 +32,7 @@ export interface CampaignRunOptions extends RunOptions {
 
 const portfolioNames = [
   ...['workload', 'nemesis', 'nodes', 'settings', 'seed', 'runs', 'twice'],
-  ...['timeLimit', 'concurrency', 'zoo'],
+  ...['timeLimit', 'concurrency', 'zoo', ...Object.keys(timingOptions)],
 ] as readonly (keyof typeof runOptions)[];
 
 /** Flags and explanations. */
@@ -42,15 +46,26 @@ export const campaignRunOptions: readonly (readonly [string, string])[] = [
 ];
 
 /** Only the options that decide about the runs. */
-export function onlyCampaignRunOptions(options: CampaignRunOptions): CampaignRunOptions {
+export function onlyCampaignRunOptions(options: CampaignRunOptions): JobOptions {
   const names: readonly string[] = [...portfolioNames, 'tolerance', ...Object.keys(walkOptions)];
   return Object.fromEntries(Object.entries(options).filter(([name]) => names.includes(name)));
 }
 
+export interface CampaignWork extends CampaignRuns {
+  /** Tolerance has no job of its own, but is stored and printed like one. */
+  readonly job: Parameters<typeof summarizeJob>[0];
+  /** Rejects if a fault that the user has named cannot run. */
+  check?(): Promise<void>;
+  /** See `codeOf`. */
+  code(): Promise<string>;
+}
+
+/** `ownCopy`: see `storedJob`. */
 export async function campaignRuns(
-  options: CampaignRunOptions,
+  options: JobOptions,
   shell: Shell,
-): Promise<CampaignRuns> {
+  ownCopy?: string,
+): Promise<CampaignWork> {
   const { tolerance, seed = '', zoo = '', ...others } = options;
   const ofModel = Object.keys(others).find((name) => name in walkOptions);
   if (tolerance === undefined && ofModel !== undefined) {
@@ -60,7 +75,7 @@ export async function campaignRuns(
       next: 'Name the model too: --model zab.',
     });
   }
-  if (tolerance === undefined) return await portfolioRuns(parseRunOptions(options), shell);
+  if (tolerance === undefined) return await jobRuns(options, shell, ownCopy);
   const [other] = Object.keys(others);
   if (other !== undefined) {
     throw new UsageError({
@@ -76,14 +91,53 @@ export async function campaignRuns(
     zoo: zoo.split(',').filter((id) => id !== ''),
     workload: register,
   };
-  return patternRuns(request, shell);
+  const command = campaignCommandLine(options);
+  // Patterns can only be repeated together.
+  const commands = { command, commandFor: () => command, again: [command] };
+  return {
+    ...patternRuns(request, shell),
+    job: {
+      ...{ name: 'tolerance', world: 'simulation', options, ...commands },
+      remarksOn: ({ results }) => conformanceSummary(results),
+    },
+    code: () => codeVersion(shell),
+  };
+}
+
+async function jobRuns(options: JobOptions, shell: Shell, ownCopy?: string): Promise<CampaignWork> {
+  const builtIn = ['zoo', 'settings'].find((name) => name in options);
+  if (options.file !== undefined && builtIn !== undefined) {
+    throw new UsageError({
+      code: 'options-apart',
+      what: `--${builtIn} does not go with a test file.`,
+      next: 'Leave it out.',
+    });
+  }
+  const job = await storedJob(options, shell, ownCopy);
+  const { request, testbed, world } = job;
+  if (world !== 'simulation' || (request.budgetMs !== undefined && request.maxRuns === undefined)) {
+    throw new UsageError({
+      code: 'bad-options',
+      what: 'A campaign needs a fixed number of simulated runs.',
+      next: `Remove \`connect\` and \`budget\` from the options of ${options.file}, or add --runs.`,
+    });
+  }
+  const context = withTestbed(shell, testbed);
+  return {
+    ...(await portfolioRuns(request, context)),
+    job,
+    check: () => checkFaults(request, world, context),
+    code: () => codeOf(job, shell),
+  };
 }
 
 /** The command that starts the same campaign. */
-export function campaignCommandLine(options: CampaignRunOptions): string {
-  const own = ['tolerance', ...Object.keys(walkOptions)] as (keyof CampaignRunOptions)[];
-  const words = own.flatMap((name) => {
-    return options[name] === undefined ? [] : [`--${name} ${shellWord(String(options[name]))}`];
+export function campaignCommandLine(options: JobOptions): string {
+  if (options.bin !== undefined) return maelstromLine(options, 'campaign');
+  const words = ['tolerance', ...Object.keys(walkOptions)].flatMap((name) => {
+    const value = options[name];
+    return value === undefined ? [] : [`--${name} ${shellWord(value)}`];
   });
-  return commandWithOptions(options, ['campaign', ...words].join(' '));
+  const file = options.file === undefined ? [] : [shellWord(options.file)];
+  return commandWithOptions(options, ['campaign', ...file, ...words].join(' '));
 }

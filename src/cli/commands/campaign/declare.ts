@@ -2,7 +2,8 @@
 import type { Command } from 'commander';
 import { type Act, type OutputOptions, output, redisOption } from '../../shared/declaration.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
-import type { CampaignOptions } from './campaign-command.ts';
+import type { QueueOptions } from './campaign-command.ts';
+import type { CampaignRunOptions } from './campaign-runs.ts';
 
 export function declareCampaign(program: Command, act: Act): void {
   const campaign = output(program.command('campaign'));
@@ -10,15 +11,22 @@ export function declareCampaign(program: Command, act: Act): void {
     const { campaignRunOptions } = await import('./campaign-runs.ts');
     for (const [flags, about] of campaignRunOptions) campaign.option(flags, about);
   });
-  campaign
+  queueOptions(campaign)
     .description('share simulated runs among umpire worker processes on many machines')
+    .argument('[file]', "a test file; default: Umpire's ZooKeeper server")
+    .action(
+      (file: string | undefined, options: CampaignRunOptions & QueueOptions & OutputOptions) =>
+        act(
+          async (shell) =>
+            (await import('./campaign-command.ts')).campaignCommand(file, options, shell),
+          options,
+        ),
+    );
+}
+
+export function queueOptions(command: Command): Command {
+  return command
     .option(...redisOption)
     .option('--id <name>', 'name of the campaign; goes on if it exists; default: random')
-    .option('--batch <count>', 'how many runs a worker takes at once', '10')
-    .action((options: CampaignOptions & OutputOptions) =>
-      act(
-        async (shell) => (await import('./campaign-command.ts')).campaignCommand(options, shell),
-        options,
-      ),
-    );
+    .option('--batch <count>', 'how many runs a worker takes at once', '10');
 }

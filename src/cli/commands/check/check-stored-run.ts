@@ -7,17 +7,17 @@ import { createDatedDirectory } from '../../../harness/store/store.ts';
 import { judgeAgain } from '../../../pipeline/check/judge-again.ts';
 import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { shownPath } from '../../../pipeline/host.ts';
+import { countsOf, replayCommands } from '../../../pipeline/stored/save-run.ts';
 import { loadRun, reportInput } from '../../../pipeline/stored/stored-run.ts';
-import { contextFor } from '../../../pipeline/systems/system-file.ts';
+import { systemOf } from '../../../pipeline/systems/plan-system.ts';
 import { writeRunReports } from '../../../report/index.ts';
 import { withNodeNames } from '../../../systems/maelstrom/names.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
-import { countsOf, printSummary, replayCommands } from '../../shared/output/outcome.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';
-import { noteOtherVersion, workloadOf } from '../../shared/stored/other-version.ts';
+import { noteOtherVersion } from '../../shared/stored/other-version.ts';
 import { type ConsentOptions, requireConsent } from '../../shared/stored/plan-consent.ts';
-import { maelstromContext } from '../maelstrom/maelstrom-command.ts';
 
 /** Judges a recorded run again, with the checkers as they are now. The new result goes to `checks/<time>` in its directory. */
 export async function checkStoredRun(
@@ -34,10 +34,8 @@ export async function checkStoredRun(
   await requireConsent(plan, path, 'judge', options, shell);
   const isMaelstrom = plan.system === maelstrom.name;
   // Bugs of the zoo belong to the run; its checkers are the sound ones.
-  const { testbed } = isMaelstrom
-    ? await maelstromContext(plan, 'process', shell)
-    : await contextFor(plan, path, shell);
-  const { evidence: _, ...judged } = judgeAgain(run, await workloadOf(plan, testbed), budgetMs);
+  const { workload } = await systemOf(plan, path, 'process', shell);
+  const { evidence: _, ...judged } = judgeAgain(run, workload, budgetMs);
   const { notJudged: __, ...stored } = result;
   const renewed = {
     ...stored,

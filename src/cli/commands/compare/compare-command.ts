@@ -27,6 +27,7 @@ import type { WorldName } from '../../../harness/world/world.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { describeEnvironment, shownPath } from '../../../pipeline/host.ts';
+import { countsOf, saveFinished } from '../../../pipeline/stored/save-run.ts';
 import { loadSystemFile, testbedOf } from '../../../pipeline/systems/system-file.ts';
 import {
   type ComparedSystem,
@@ -42,7 +43,7 @@ import {
   randomSeed,
   unknownName,
 } from '../../shared/arguments.ts';
-import { countsOf, printSummary, saveFinished } from '../../shared/output/outcome.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface CompareOptions {

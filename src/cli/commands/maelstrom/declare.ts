@@ -1,9 +1,11 @@
 /** The arguments and options of `umpire maelstrom`. */
 import type { Command } from 'commander';
 import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
+import type { MaelstromOptions } from '../../shared/jobs/maelstrom-options.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
+import type { QueueOptions } from '../campaign/campaign-command.ts';
+import { queueOptions } from '../campaign/declare.ts';
 import { declareServe } from '../serve/declare.ts';
-import type { MaelstromOptions } from './maelstrom-request.ts';
 
 export function declareMaelstrom(program: Command, act: Act): void {
   const maelstrom = program
@@ -11,7 +13,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
     .description("test nodes that speak Maelstrom's protocol, in any language");
   const test = output(maelstrom.command('test'));
   addOnUse(test, async () => {
-    const { maelstromOptions } = await import('./maelstrom-request.ts');
+    const { maelstromOptions } = await import('../../shared/jobs/maelstrom-options.ts');
     for (const { flags, about } of Object.values(maelstromOptions)) test.option(flags, about);
   });
   test
@@ -29,6 +31,21 @@ export function declareMaelstrom(program: Command, act: Act): void {
       act(
         async (shell) =>
           (await import('./maelstrom-command.ts')).maelstromCommand(args, options, shell),
+        options,
+      ),
+    );
+  const campaign = output(maelstrom.command('campaign'));
+  addOnUse(campaign, async () => {
+    const { maelstromOptions } = await import('../../shared/jobs/maelstrom-options.ts');
+    const { world: _, shard: __, ...taken } = maelstromOptions;
+    for (const { flags, about } of Object.values(taken)) campaign.option(flags, about);
+  });
+  queueOptions(campaign)
+    .description('share the simulated tests of a node of umpire/node among umpire worker processes')
+    .action((options: MaelstromOptions & QueueOptions & OutputOptions) =>
+      act(
+        async (shell) =>
+          (await import('../campaign/campaign-command.ts')).maelstromCampaign(options, shell),
         options,
       ),
     );

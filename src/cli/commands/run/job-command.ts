@@ -5,13 +5,15 @@ import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
+import { summarizeMany } from '../../../pipeline/stored/save-many.ts';
+import { saveFinished } from '../../../pipeline/stored/save-run.ts';
 import { selfCheckRuns } from '../../../pipeline/systems/testbed.ts';
 import { runJob } from '../../../systems/zookeeper/job/run-job.ts';
-import type { JobRequest } from '../../../systems/zookeeper/scenarios/listed-run.ts';
+import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
-import { printSummary, saveFinished, summarizeMany } from '../../shared/output/outcome.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
 import {
   type AskedRun,
   againCommands,

@@ -1,10 +1,21 @@
 /** Gives `umpire run` and `umpire test` the same options, and chooses the system that they test. */
 import type { Command } from 'commander';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
-import { connectOptions, parseRunning } from '../../shared/connect.ts';
-import { type RunFlags, type RunOptions, runFlags, runOptions } from '../../shared/run-options.ts';
+import { runJob } from '../../../pipeline/job.ts';
+import { zookeeper } from '../../../systems/zookeeper/system.ts';
+import { builtInJob } from '../../shared/jobs/built-in-job.ts';
+import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
+import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
+import {
+  parseRunOptions,
+  type RunFlags,
+  type RunOptions,
+  runFlags,
+  runOptions,
+} from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { type TestOptions, testCommand, testOptions } from './test-command.ts';
 
 export type SharedOptions = RunOptions & RunFlags & TestOptions;
 
@@ -48,9 +59,13 @@ export async function runOrTest(
   if (isBuiltIn) {
     // This refuses the options that need --connect.
     parseRunning(options, true);
-    return await (await import('./run-command.ts')).runCommand(options, shell);
+    const request = parseRunOptions(options, faultKindsOf(zookeeper));
+    if (request.world === undefined || options.job === true || options.fromModel === true)
+      return await (await import('./job-command.ts')).jobCommand(options, request, shell);
+    return printSummary(shell, await runJob(builtInJob(options, request), shell));
   }
-  if (builtInFlag === undefined) return await testCommand(file, options, shell);
+  if (builtInFlag === undefined)
+    return printSummary(shell, await runJob(await testJob(file, options, shell), shell));
   throw new UsageError({
     code: 'options-apart',
     what: `${builtInFlag} does not go with a test file or with --connect.`,

@@ -6,15 +6,16 @@ import type { WorkerCommandOptions } from './worker-command.ts';
 export function declareWorker(program: Command, act: Act): void {
   output(program.command('worker'))
     .description('do runs of campaigns, until Ctrl-C')
+    .argument('[file]', 'the test file or Maelstrom node whose campaigns it may run too')
     .option(...redisOption)
     .option(
       '--lease <duration>',
       'others take the runs of this worker if it is silent so long',
       '30s',
     )
-    .action((options: WorkerCommandOptions & OutputOptions) =>
+    .action((file: string | undefined, options: WorkerCommandOptions & OutputOptions) =>
       act(
-        async (shell) => (await import('./worker-command.ts')).workerCommand(options, shell),
+        async (shell) => (await import('./worker-command.ts')).workerCommand(file, options, shell),
         options,
       ),
     );

@@ -19,6 +19,7 @@ import { createRunDirectory, keepEarlier, RunDirectory } from '../../../harness/
 import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import { shownPath } from '../../../pipeline/host.ts';
+import { saveFinished } from '../../../pipeline/stored/save-run.ts';
 import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
 import {
@@ -34,7 +35,6 @@ import {
   parseSeed,
   unknownName,
 } from '../../shared/arguments.ts';
-import { saveFinished } from '../../shared/output/outcome.ts';
 import { resolveNemesis } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
 import { needSources } from '../../shared/sources.ts';

@@ -11,6 +11,7 @@ import type { WorldName } from '../../../harness/world/world.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { shownPath } from '../../../pipeline/host.ts';
+import { countsOf, saveFinished } from '../../../pipeline/stored/save-run.ts';
 import type { Summary } from '../../../pipeline/summary.ts';
 import {
   type AimedEntry,
@@ -19,7 +20,7 @@ import {
   readZoo,
 } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
-import { countsOf, printSummary, saveFinished } from '../../shared/output/outcome.ts';
+import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ZooOptions {

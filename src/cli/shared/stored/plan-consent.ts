@@ -22,7 +22,7 @@ export async function requireConsent(
   plan: Plan,
   path: string,
   use: 'run' | 'judge',
-  { trust }: ConsentOptions,
+  options: ConsentOptions,
   shell: Shell,
 ): Promise<void> {
   const effects = [
@@ -34,17 +34,36 @@ export async function requireConsent(
   if (effects.length === 0 || isOwnPlan(locateRun(path).plan, shell.options.out)) return;
   const hash = planHash(plan);
   if (process.env[CONSENTED] === hash) return;
-  const list = [`${quoted(path)} is not a run of your store. Its plan makes Umpire`, ...effects];
+  const heading = `${quoted(path)} is not a run of your store. Its plan makes Umpire`;
+  await ask([heading, ...effects], 'The plan', options, shell);
+  process.env[CONSENTED] = hash;
+}
+
+/** `files` name the module. No consent is needed if one of them is the user's own. */
+export async function requireConsentToLoad(
+  module: string,
+  files: readonly string[],
+  options: ConsentOptions,
+  shell: Shell,
+): Promise<void> {
+  if (files.some((file) => isOwnPlan(file, shell.out))) return;
+  const heading = 'These shards were not run here. To merge them, Umpire has to';
+  await ask([heading, `load the code in ${quoted(resolve(module))}`], 'The merge', options, shell);
+}
+
+async function ask(
+  list: readonly string[],
+  subject: string,
+  { trust }: ConsentOptions,
+  shell: Shell,
+): Promise<void> {
   // The list is never shortened, because a cut could hide a command.
   if (trust !== true || !shell.options.quiet)
     process.stderr.write(`${printable(list.join('\n  '))}\n`);
-  if (trust === true || (await agrees(shell.signal))) {
-    process.env[CONSENTED] = hash;
-    return;
-  }
+  if (trust === true || (await agrees(shell.signal))) return;
   throw new UsageError({
     code: 'plan-untrusted',
-    what: 'The plan needs your consent. Nothing was run.',
+    what: `${subject} needs your consent. Nothing was run.`,
     why: 'The commands and files above would run with your permissions.',
     next: 'Read them. If you agree, repeat the command with --trust.',
   });

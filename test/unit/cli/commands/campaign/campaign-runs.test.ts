@@ -25,7 +25,8 @@ it('makes the same numbered plans from the same options', async () => {
 });
 
 it('runs every pattern of the quorum model', async () => {
-  const { plans } = await campaignRuns({ seed: '5eed', tolerance: '3' }, shell);
+  const { plans, job } = await campaignRuns({ seed: '5eed', tolerance: '3' }, shell);
+  expect(job.commandFor(17)).toBe('npm run umpire -- campaign --tolerance 3 --seed 5eed');
   expect(plans.total).toBe([...faultPatternsWithLeader(3)].length);
   expect(plans.planAt(plans.total - 1).cluster.nodes).toBe(3);
   const refused = [{ tolerance: '8' }, { tolerance: '3', runs: '5' }];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { replayCommands } from '../../../../../src/cli/shared/output/outcome.ts';
-import { unjudgedFinding } from '../../../../../src/cli/shared/output/unjudged-finding.ts';
+import { replayCommands } from '../../../../../src/pipeline/stored/save-run.ts';
+import { unjudgedFinding } from '../../../../../src/pipeline/stored/unjudged-finding.ts';
 import { zookeeperCheckers } from '../../../../../src/systems/zookeeper/checkers/checkers.ts';
 import { serverCheckers } from '../../../../../src/systems/zookeeper/checkers/server-checks.ts';
 

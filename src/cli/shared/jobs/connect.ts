@@ -1,18 +1,11 @@
 /** `umpire test --connect`: the options for a cluster that already runs. */
 
 import { randomBytes } from 'node:crypto';
-import { workloads } from '../../../workloads/index.ts';
-import { type ConnectString, parseConnectString } from '../../client/connect-string.ts';
-import type { RunningCluster } from '../../harness/plan/plan.ts';
-import { makeEngine } from '../../harness/runner/engine.ts';
-import type { Testbed } from '../../harness/runner/testbed.ts';
-import { shellWord } from '../../harness/shell-word.ts';
-import { UsageError } from '../../pipeline/errors.ts';
-import {
-  forRunningCluster,
-  makeRunningWorld,
-  TEST_PREFIX,
-} from '../../systems/zookeeper/hosts/running.ts';
+import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
+import type { RunningCluster } from '../../../harness/plan/plan.ts';
+import { shellWord } from '../../../harness/shell-word.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/running.ts';
 
 export const connectOptions = {
   connect: {
@@ -102,21 +95,4 @@ function parse(text: string, option: string): ConnectString {
       why: (error as TypeError).message,
     });
   }
-}
-
-/** ZooKeeper's workloads, with the checks that see only what clients see. */
-export function runningTestbed(): Testbed {
-  const engine = makeEngine(forRunningCluster(workloads));
-  return {
-    async engineFile() {
-      throw new UsageError({
-        code: 'not-simulated',
-        what: 'A cluster that runs already cannot be simulated.',
-        next: 'Use `umpire run --world simulation` for the servers of this project.',
-      });
-    },
-    importEngine: async () => engine,
-    makeWorld: async (_, plan) => makeRunningWorld(plan),
-    whyNoContainers: async () => 'the cluster runs already',
-  };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { featuresSummary } from '../../../../../src/cli/commands/run/features-text.ts';
+import { featuresSummary } from '../../../../../src/cli/shared/output/features-text.ts';
 import type { RunResult } from '../../../../../src/harness/index.ts';
 
 test('the summary shows how often a feature was used, and that another one never was', () => {

@@ -3,18 +3,13 @@ import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
+import { isTypeScript } from '../../../pipeline/systems/maelstrom-node.ts';
 import { defaultParams, NODES_MAX, type TestParams } from '../../../systems/maelstrom/params.ts';
 import { topologyNames } from '../../../systems/maelstrom/protocol/topology.ts';
 import { definitions } from '../../../systems/maelstrom/workloads/index.ts';
 import { consistencyModels } from '../../../systems/maelstrom/workloads/transactions.ts';
-import {
-  parseCount,
-  parseDuration,
-  parseNames,
-  parseSeed,
-  randomSeed,
-} from '../../shared/arguments.ts';
-import { resolveNemesis } from '../../shared/run-options.ts';
+import { parseCount, parseDuration, parseNames, parseSeed, randomSeed } from '../arguments.ts';
+import { resolveNemesis } from '../run-options.ts';
 import { namedNodes } from './maelstrom-nodes.ts';
 
 export interface MaelstromRequest {
@@ -23,7 +18,7 @@ export interface MaelstromRequest {
   readonly concurrency: number;
   readonly timeLimitMs: number;
   readonly nemesis: readonly string[];
-  readonly isNemesisOwed: boolean;
+  readonly namedFaults: readonly string[];
   readonly nemesisIntervalMs?: number;
   readonly seed: string;
   readonly params: TestParams;
@@ -86,6 +81,10 @@ export const maelstromOptions = {
     about: 'most writes to one key; default: 16',
   },
   seed: { flags: '--seed <hex>', about: 'random seed; default: random' },
+  shard: {
+    flags: '--shard <i/n>',
+    about: 'only part i of n of the simulated tests; see merge',
+  },
   world: {
     flags: '--world <name>',
     about: 'process, or simulation for a module that exports a node of umpire/node',
@@ -116,7 +115,7 @@ export function parseMaelstromOptions(
     concurrency: concurrencyOf(options.concurrency, nodes),
     timeLimitMs: secondsOf(options.timeLimit ?? '60', '--time-limit'),
     nemesis: faults.names,
-    isNemesisOwed: faults.isOwed,
+    namedFaults: faults.named,
     ...(nemesisInterval === undefined
       ? {}
       : { nemesisIntervalMs: secondsOf(nemesisInterval, '--nemesis-interval') }),
@@ -205,9 +204,6 @@ function numberOf(
     next: `Write a number from ${least} to ${most}.`,
   });
 }
-
-/** Node.js runs these files and ignores their first line. */
-export const isTypeScript = (file: string): boolean => /\.m?ts$/.test(file);
 
 function programOf(bin: string | undefined, isModule: boolean): string {
   if (bin === undefined) {

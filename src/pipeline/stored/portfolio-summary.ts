@@ -1,22 +1,20 @@
 /** `summary.json`: many simulated runs in a few numbers, small enough to be kept beside the sources. */
 
-import type { RunResult } from '../../../harness/index.ts';
-import { RESULT_VERSION } from '../../../harness/result.ts';
-import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
-import type { RunDirectory } from '../../../harness/store/store.ts';
-import type { Summary } from '../../../pipeline/summary.ts';
-import { countsOf } from '../../shared/output/outcome.ts';
-import { commandWithOptions } from '../../shared/run-options.ts';
-import { readVersion } from '../../shared/shell.ts';
-import { type CampaignRunOptions, campaignCommandLine } from './campaign-runs.ts';
+import { readVersion } from '../../build/installation.ts';
+import type { RunResult } from '../../harness/index.ts';
+import { RESULT_VERSION } from '../../harness/result.ts';
+import type { ManyRuns } from '../../harness/runner/many-runs.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import type { Summary } from '../summary.ts';
+import { countsOf } from './save-run.ts';
 
 const LISTED_MAX = 100;
 
-export interface SummarizedPortfolio {
-  /** With the seed. */
-  readonly options: CampaignRunOptions;
-  readonly commit: string | null;
-  readonly startedMs: number;
+export interface JobCommands {
+  /** The command that runs the job again. */
+  readonly command: string;
+  /** Returns the command that repeats one of its runs. */
+  commandFor(index: number): string;
 }
 
 export function writePortfolioSummary(
@@ -26,10 +24,11 @@ export function writePortfolioSummary(
   directory.write('summary.json', `${JSON.stringify(portfolioSummary(...about), null, 1)}\n`);
 }
 
-export function portfolioSummary(
+function portfolioSummary(
   { portfolio = [], nondeterministic }: ManyRuns,
   { verdict, sentence }: Pick<Summary, 'verdict' | 'sentence'>,
-  { options, commit, startedMs }: SummarizedPortfolio,
+  job: JobCommands,
+  { commit, startedMs }: { readonly commit: string | null; readonly startedMs: number },
 ): Record<string, unknown> {
   const results = portfolio.map(({ result }) => result);
   const simulatedMs = portfolio.map((run) => run.simulatedMs);
@@ -42,7 +41,7 @@ export function portfolioSummary(
     sentence,
     umpire: readVersion(),
     commit,
-    command: isPortfolio(options) ? commandWithOptions(options) : campaignCommandLine(options),
+    command: job.command,
     runs: results.length,
     verdicts: countBy(results, ({ verdict: one }) => [one]),
     operations: { all: operations, ok, fail, info },
@@ -58,21 +57,10 @@ export function portfolioSummary(
       verdict: result.verdict,
       sentence: result.sentence,
       seed: result.seed,
-      again: oneRunCommand(options, index),
+      again: job.commandFor(index),
     })),
     failuresNotListed: Math.max(0, bad.length - LISTED_MAX),
   };
-}
-
-const isPortfolio = ({ tolerance }: CampaignRunOptions): boolean => tolerance === undefined;
-
-/** Repeats one run of a portfolio: it is the only one in its shard. Patterns can only be repeated together. */
-export function oneRunCommand(options: CampaignRunOptions, index: number): string {
-  if (!isPortfolio(options)) return campaignCommandLine(options);
-  const count = Math.max(Number(options.runs ?? 0), index + 1);
-  // A part of a job has a number of runs, and no budget.
-  const { shard: _, budget: __, ...whole } = options;
-  return commandWithOptions({ ...whole, runs: String(count), shard: `${index + 1}/${count}` });
 }
 
 const isGood = ({ verdict }: RunResult): boolean =>

@@ -1,18 +1,13 @@
-/** `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
+/** The job of `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
 
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
-import { carryOut } from '../../../harness/runner/carry-out.ts';
-import { runMany } from '../../../harness/runner/jobs.ts';
-import { planRun, type RunRequest } from '../../../harness/runner/plan-run.ts';
-import { createRunDirectory } from '../../../harness/store/store.ts';
-import {
-  enterWorld,
-  isInNamespaces,
-  whyNoNamespaces,
-} from '../../../harness/world/namespace/enter.ts';
+import type { RunRequest } from '../../../harness/runner/plan-run.ts';
+import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
+import type { Job } from '../../../pipeline/job.ts';
+import { runningTestbed } from '../../../pipeline/systems/running-cluster.ts';
 import {
   hasImage,
   loadSystemFile,
@@ -20,23 +15,19 @@ import {
   type SystemFile,
   testbedOf,
 } from '../../../pipeline/systems/system-file.ts';
-import { parseNames, unknownName } from '../../shared/arguments.ts';
-import {
-  type ConnectOptions,
-  connectCommand,
-  connectOptions,
-  parseRunning,
-  runningTestbed,
-} from '../../shared/connect.ts';
-import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
-import { printSummary, summarizeMany, summarizeRun } from '../../shared/output/outcome.ts';
+import { parseNames, parseShard, unknownName } from '../arguments.ts';
+import { DEFAULT_SYSTEM_FILE } from '../defaults.ts';
 import {
   againCommands,
+  checkShard,
+  commandWithOptions,
   parseRunOptions,
   type RunOptions,
   runOptions,
-} from '../../shared/run-options.ts';
-import type { Shell } from '../../shared/shell.ts';
+} from '../run-options.ts';
+import type { Shell } from '../shell.ts';
+import { type ConnectOptions, connectCommand, connectOptions, parseRunning } from './connect.ts';
+import { commandsOf } from './job-commands.ts';
 
 /** The options of `run` that make sense for any system. */
 const forAnySystem = [
@@ -49,6 +40,8 @@ const forAnySystem = [
   'seed',
   'runs',
   'budget',
+  'shard',
+  'twice',
   'failoverTime',
   'faultLength',
   'nemesisInterval',
@@ -64,14 +57,15 @@ const worlds = ['namespace', 'process', 'container', 'simulation'] as const sati
 export type TestOptions = Pick<RunOptions, (typeof forAnySystem)[number]> & ConnectOptions;
 
 /** `path`: the file. Without it, a running cluster is one of ZooKeeper. */
-export async function testCommand(
+export async function testJob(
   path: string | undefined,
   given: TestOptions,
   shell: Shell,
-): Promise<number> {
+): Promise<Job> {
   const isZooKeeper = path === undefined && given.connect !== undefined;
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
-  const options = { ...(file === undefined ? {} : optionsOf(file)), ...given };
+  const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
+  const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
   const testbed = file === undefined ? runningTestbed() : testbedOf(file);
   const { workloads } = await testbed.importEngine([]);
   const request = requestOf(file, [...workloads.keys()], options);
@@ -79,37 +73,19 @@ export async function testCommand(
     file === undefined || request.running !== undefined
       ? 'running'
       : chooseWorld(askedWorld(options.world, file, request), shell);
-  await enterWorld(world, request.running);
+  if (request.shard !== undefined) checkShard({ ...request, world }, options);
   if (request.running !== undefined && request.nemesis.length === 0) {
     shell.progress.line('without faults: they need a command of yours, such as --kill');
   }
-  const { commit, signal, progress } = shell;
-  const context = { commit, signal, progress, testbed };
-  const startedMs = Date.now();
-  const [workload = ''] = request.workloads;
-  const system = workloads.get(workload)?.system.name ?? '';
-  const directoryFor = (name: string) => createRunDirectory(shell.options.out, name, startedMs);
-  if (
-    request.workloads.length === 1 &&
-    request.budgetMs === undefined &&
-    request.maxRuns === undefined
-  ) {
-    const plan = await planRun(request, workload, world, context);
-    const directory = directoryFor(`${system}-${workload}`);
-    directory.writePlan(plan);
-    const run = await carryOut(plan, world, context);
-    return printSummary(shell, summarizeRun(directory, run, signal.aborted));
-  }
-  const directory = directoryFor(`${system}-portfolio`);
-  const many = await runMany(request, world, context);
-  const asked = {
-    name: `${system} portfolio`,
-    seed: request.seed,
-    commit,
-    startedMs,
-    again: againCommands(options, request.seed, connectCommand(file?.path, options)),
+  const command = connectCommand(file?.path, options);
+  return {
+    name: workloads.get(request.workloads[0] as string)?.system.name ?? '',
+    ...{ request, world, testbed },
+    ...commandsOf({ ...options, file: file?.path }, request, (all) =>
+      commandWithOptions(all, command),
+    ),
+    again: againCommands(options, request.seed, command),
   };
-  return printSummary(shell, summarizeMany(directory, asked, many));
 }
 
 function askedWorld(
@@ -143,12 +119,14 @@ function requestOf(
   names: readonly string[],
   options: TestOptions,
 ): RunRequest {
-  const { world: _, workload, ...others } = options;
+  const { world: _, workload, shard, ...others } = options;
   const systems = [...(file?.workloads.values() ?? [])].map(({ system }) => system);
   const request = {
     ...parseRunOptions(others, faultKindsOf(...systems)),
     workloads: workload === undefined ? names : parseNames(workload, '--workload', names),
+    areWorkloadsRequired: file !== undefined || workload !== undefined,
     ...(file === undefined ? {} : { file: file.path }),
+    ...(shard === undefined ? {} : { shard: parseShard(shard, process.env) }),
   };
   const running = parseRunning(options, file === undefined);
   if (running === undefined) return request;

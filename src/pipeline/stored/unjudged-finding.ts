@@ -1,6 +1,6 @@
 /** Some checkers need evidence that only a simulation has. A run elsewhere cannot repeat their findings, and must not refute them. */
-import { violationsIn } from '../../../checker/findings.ts';
-import type { RunResult } from '../../../harness/result.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import type { RunResult } from '../../harness/result.ts';
 
 type Checked = Pick<RunResult, 'checks'>;
 

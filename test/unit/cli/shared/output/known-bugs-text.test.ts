@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { knownBugsSummary } from '../../../../../src/cli/commands/run/known-bugs-text.ts';
+import { knownBugsSummary } from '../../../../../src/cli/shared/output/known-bugs-text.ts';
 import type { RunResult } from '../../../../../src/harness/index.ts';
 
 const run = (...messages: readonly string[]): RunResult =>

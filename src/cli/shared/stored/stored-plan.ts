@@ -1,0 +1,30 @@
+/** The argument of `replay` and `shrink`. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readPlanFile } from '../../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../../harness/store/store.ts';
+import type { StoredPlan } from '../../../pipeline/replay.ts';
+import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import type { Shell } from '../shell.ts';
+import { noteOneOfMany, refuseHiddenViolation } from './one-of-many.ts';
+import { noteOtherVersion } from './other-version.ts';
+import { type ConsentOptions, requireConsent } from './plan-consent.ts';
+
+/** Reads a plan that will run again, says at once if other code stored it, and gets consent if it needs that. */
+export async function readStoredPlan(
+  path: string,
+  options: ConsentOptions,
+  shell: Shell,
+): Promise<StoredPlan> {
+  const located = locateRun(path);
+  const file = readPlanFile(located.plan);
+  const { directory } = located;
+  const isFinished = directory !== undefined && existsSync(join(directory, 'result.json'));
+  const earlier = isFinished ? new RunDirectory(directory).readResult() : undefined;
+  const { umpireVersion } = earlier ?? file;
+  const otherVersion = noteOtherVersion(shell, umpireVersion, 'The plan may run differently.');
+  refuseHiddenViolation(path);
+  noteOneOfMany(path, shell);
+  await requireConsent(file.plan, path, 'run', options, shell);
+  return { path, plan: file.plan, earlier, otherVersion };
+}

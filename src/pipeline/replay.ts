@@ -1,0 +1,146 @@
+/**
+ * Runs a stored plan again. A simulation gives the same trace, bit by bit, or says that it did not. Real servers get the same
+ * operations and faults, and the summary says how often the verdict came back.
+ */
+import { basename, resolve } from 'node:path';
+import { mergeVerdicts } from '../checker/verdict.ts';
+import type { Plan, RunResult } from '../harness/index.ts';
+import { ExitCode } from '../harness/result.ts';
+import { carryOut } from '../harness/runner/carry-out.ts';
+import { describeWorld, type FinishedRun } from '../harness/runner/context.ts';
+import { worldOfProcesses } from '../harness/runner/other-world.ts';
+import { runAll } from '../harness/runner/run-all.ts';
+import type { RealWorldName } from '../harness/runner/testbed.ts';
+import { signatureOf } from '../harness/shrink/shrink.ts';
+import { createRunDirectory, type RunDirectory } from '../harness/store/store.ts';
+import { changedVersions } from '../harness/world/programs/versions.ts';
+import type { WorldName } from '../harness/world/world.ts';
+import { isProduction } from '../systems/zookeeper/nodes/cluster.ts';
+import type { PipelineContext } from './context.ts';
+import { UsageError } from './errors.ts';
+import { exitCodeOf } from './exit-code.ts';
+import { isOfUser, summarizeRun } from './stored/save-run.ts';
+import { unjudgedFinding } from './stored/unjudged-finding.ts';
+import type { Summary } from './summary.ts';
+import { prepareToRun } from './systems/plan-system.ts';
+
+/** Real servers repeat a violation in some runs only. */
+const TIMES_AFTER_VIOLATION = 10;
+
+export interface StoredPlan {
+  /** The plan's file, or the directory of its run. */
+  readonly path: string;
+  readonly plan: Plan;
+  /** The result of its first run, if it is known. */
+  readonly earlier: RunResult | undefined;
+  /** Says that other code stored the plan. Undefined if this code did. */
+  readonly otherVersion: string | undefined;
+}
+
+export interface ReplayRequest {
+  /** Default: where the plan ran, or a world that fits it. */
+  readonly world: WorldName | undefined;
+  /** The number of runs on real servers. */
+  readonly times: number | undefined;
+}
+
+export async function replay(
+  stored: StoredPlan,
+  request: ReplayRequest,
+  given: PipelineContext,
+): Promise<Summary> {
+  const { path, plan, earlier } = stored;
+  const asked = request.world ?? (earlier?.world as WorldName | undefined);
+  if (asked === 'simulation' && plan.system !== undefined && !isOfUser(plan)) {
+    throw new UsageError({
+      code: 'system-not-here',
+      what: `The plan is for the system ${plan.system}, which cannot be simulated.`,
+      next: `Use --world ${worldOfProcesses()}.`,
+    });
+  }
+  const { context, world } = await prepareToRun(plan, path, asked, given);
+  const directory = createRunDirectory(
+    context.out,
+    `replay-${basename(resolve(path))}`,
+    Date.now(),
+  );
+  directory.writePlan(plan);
+  if (world === 'simulation') return await replayInSimulation(stored, directory, context);
+  const { times = earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1 } = request;
+  return await replayOnRealServers(stored, world, times, directory, context);
+}
+
+async function replayInSimulation(
+  { plan, earlier, otherVersion }: StoredPlan,
+  directory: RunDirectory,
+  context: PipelineContext,
+): Promise<Summary> {
+  const { progress, signal } = context;
+  if (isProduction(plan.cluster))
+    progress.line(
+      'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.',
+    );
+  const run = await carryOut(plan, 'simulation', context);
+  const saved = summarizeRun(directory, run, context);
+  const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
+  const { traceHash } = run.result;
+  if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
+    return summary;
+  const versions = changedVersions(earlier.environment, run.result.environment);
+  for (const version of versions) progress.line(`not as in the stored run: ${version}`);
+  if (traceHash === earlier.traceHash) {
+    progress.line(`REPLAYED bit by bit, trace ${traceHash}`);
+    return summary;
+  }
+  // Other sources or an edited plan may give another trace. The same plan with the same sources must not.
+  const changes = [
+    ...versions,
+    ...(otherVersion === undefined ? [] : ['the sources']),
+    ...(earlier.planHash === run.result.planHash ? [] : ['the plan']),
+  ];
+  const isNondeterministic = changes.length === 0;
+  const reason = isNondeterministic
+    ? 'one plan gave two traces with the same sources'
+    : `${changes.join(' and ')} changed`;
+  progress.line(`NOT the same trace: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
+  const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);
+  return { ...summary, exitCode, reasons: [...summary.reasons, reason] };
+}
+
+async function replayOnRealServers(
+  { plan, earlier }: StoredPlan,
+  world: RealWorldName,
+  times: number,
+  directory: RunDirectory,
+  context: PipelineContext,
+): Promise<Summary> {
+  const { progress, signal } = context;
+  const runs: FinishedRun[] = [];
+  const tasks = Array.from({ length: times }, () => ({ plan }));
+  for await (const run of runAll(tasks, { world }, context)) {
+    runs.push(run);
+    progress.line(`run ${runs.length} of ${times}: ${run.result.verdict}. ${run.result.sentence}`);
+  }
+  if (runs.length === 0) signal.throwIfAborted();
+  const results = runs.map(({ result }) => result);
+  const worst = mergeVerdicts(results.map((result) => result.verdict));
+  const violations = results.filter((result) => result.verdict === 'violation').length;
+  // A run that passed has no finding that could come back.
+  const wanted = earlier?.verdict === 'violation' ? signatureOf(earlier) : undefined;
+  const repeated = results.filter((result) => signatureOf(result) === wanted).length;
+  const words =
+    `RE-RUN in ${describeWorld(world)} (not the same interleaving): ${violations} of ${runs.length} ` +
+    `violated${wanted === undefined ? '' : `, ${repeated} with the same finding`}.`;
+  progress.line(words);
+  const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
+  const summary = summarizeRun(directory, shown, context);
+  const isGreen = summary.exitCode === ExitCode.pass;
+  const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
+  const verdict = 'not-exercised';
+  return {
+    ...summary,
+    ...(sentence === undefined ? {} : { verdict, sentence, exitCode: ExitCode[verdict] }),
+    reasons: [words, ...summary.reasons],
+    counts: { ...summary.counts, replays: runs.length, violations },
+  };
+}

@@ -1,0 +1,167 @@
+/** Saves many runs with one report and one verdict, and summarizes them. */
+import { counted } from '../../base/counted.ts';
+import { umpireVersion } from '../../build/umpire-version.ts';
+import type { RunResult } from '../../harness/index.ts';
+import { coverageOf } from '../../harness/judge/coverage.ts';
+import type { Claim } from '../../harness/judge/job-result.ts';
+import { operationsText } from '../../harness/judge/judge.ts';
+import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
+import { ExitCode, type Goal, RESULT_VERSION } from '../../harness/result.ts';
+import type { FinishedRun } from '../../harness/runner/context.ts';
+import { judgeMany, type ManyRuns } from '../../harness/runner/many-runs.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import { type PortfolioReportInput, writePortfolioReports } from '../../report/index.ts';
+import { judgeClaims } from '../../systems/zookeeper/job/claims.ts';
+import { exitCodeOf } from '../exit-code.ts';
+import { describeEnvironment } from '../host.ts';
+import type { Summary } from '../summary.ts';
+import { countsOf, nodePathsOf, pathsOf, saveFinished, saveOrSay } from './save-run.ts';
+import { reportInput } from './stored-run.ts';
+
+export interface ManyRunsAsked {
+  readonly name: string;
+  readonly seed: string;
+  readonly commit: string | null;
+  readonly startedMs: number;
+  /** Suggested next commands. */
+  readonly again: readonly string[];
+}
+
+export function summarizeMany(
+  directory: RunDirectory,
+  asked: ManyRunsAsked,
+  many: ManyRuns,
+): Summary {
+  const judgement = judgeMany(many);
+  const { verdict, reasons } = judgement;
+  const sentence = reasons[0] ?? `nothing wrong in ${counted(many.results.length, 'run')}`;
+  const save = (): Summary => saveMany(directory, asked, many, judgement);
+  return saveOrSay(directory, { verdict, sentence }, save);
+}
+
+function saveMany(
+  directory: RunDirectory,
+  asked: ManyRunsAsked,
+  many: ManyRuns,
+  { verdict, reasons, others, isNondeterministic }: ReturnType<typeof judgeMany>,
+): Summary {
+  const { results, selfCheck, goals, job, claims = claimsOf(results) } = many;
+  const claimed = claims.length === 0 ? {} : { claims };
+  const realResults = results.filter(({ world }) => world !== 'simulation');
+  const counts = countsOf(results);
+  const plantedBugs = [...new Set(results.flatMap((result) => result.plantedBugs ?? []))];
+  const good =
+    `Nothing wrong in ${counted(counts.runs ?? 0, 'run')} and ${operationsText(counts.operations ?? 0, counts.ok ?? 0)}; ` +
+    `${counted(counts.faultsVerified ?? 0, 'fault')} verified${goalsPart(goals)}.`;
+  const sentence =
+    verdict === 'pass'
+      ? namingPlantedBugs({ verdict, sentence: good }, plantedBugs)
+      : (reasons[0] ?? '');
+  const saved = saveKept(directory, many);
+  const decisive =
+    verdict === 'pass' ? undefined : saved.find(({ run }) => run.result.verdict === verdict);
+  // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
+  const focus =
+    decisive ?? saved.find(({ result }) => result.world !== 'simulation') ?? saved.at(-1);
+  const links = new Map(saved.map(({ run, path }) => [run.result.planHash, path] as const));
+  const next = [...(decisive?.result.replay ?? []), ...asked.again];
+  const input: PortfolioReportInput = {
+    name: asked.name,
+    verdict,
+    sentence,
+    reasons: [...reasons.slice(1), ...others].filter(
+      (reason) => !claims.some((claim) => reason.endsWith(claim.sentence)),
+    ),
+    ...(plantedBugs.length > 0 ? { plantedBugs } : {}),
+    date: new Date(asked.startedMs).toISOString(),
+    durationMs: Date.now() - asked.startedMs,
+    commit: asked.commit,
+    seed: asked.seed,
+    ...claimed,
+    ...(job === undefined ? {} : { job }),
+    selfCheck,
+    rows: results.map((result) => {
+      const path = links.get(result.planHash);
+      return path === undefined ? { result } : { result, link: `${path}/report.html` };
+    }),
+    goals,
+    notInjected: Object.assign({}, ...realResults.map(({ notInjected }) => notInjected)),
+    replay: next,
+    environment: describeEnvironment(),
+    ...(focus === undefined
+      ? {}
+      : { focus: reportInput(focus.run.plan, focus.result, focus.run.recording) }),
+  };
+  writePortfolioReports(directory.path, input);
+  const { focus: _, rows, ...rest } = input;
+  const listed = rows.map(({ result, link }) => ({ ...shortResult(result), link: link ?? null }));
+  const stored = {
+    v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
+    ...rest,
+    counts,
+    coverage: coverageOf(results),
+    selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
+    focus: focus?.path ?? null,
+    runs: listed,
+  };
+  directory.write('result.json', `${JSON.stringify(stored, null, 1)}\n`);
+  const exitCode = many.isInterrupted
+    ? ExitCode.interrupted
+    : exitCodeOf(verdict, isNondeterministic);
+  return {
+    verdict,
+    sentence,
+    reasons: input.reasons,
+    seed: asked.seed,
+    planHash: null,
+    traceHash: null,
+    counts,
+    ...claimed,
+    exitCode,
+    paths: {
+      ...pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),
+      ...nodePathsOf(decisive?.result),
+    },
+    next,
+  };
+}
+
+/** Outside the main job the claims only say how far a pass reaches. They do not change the verdict. */
+function claimsOf(results: readonly RunResult[]): Claim[] {
+  if (results.every(({ measures }) => measures === undefined)) return [];
+  return judgeClaims({ results, worlds: [...new Set(results.map(({ world }) => world))] });
+}
+
+function goalsPart(goals: readonly Goal[]): string {
+  if (goals.length === 0) return '';
+  return `, ${goals.filter(({ count }) => count > 0).length} of ${goals.length} goals reached`;
+}
+
+function shortResult(result: RunResult): Record<string, unknown> {
+  const { name, verdict, sentence, world, system, workload, nemesis, nodes, seed } = result;
+  const { planHash, traceHash, durationMs, plantedBugs } = result;
+  return {
+    ...{ name, verdict, sentence, world, system, workload, nemesis, nodes, seed },
+    ...{ planHash, traceHash, durationMs, plantedBugs },
+  };
+}
+
+interface SavedRun {
+  readonly run: FinishedRun;
+  readonly result: RunResult;
+  /** Below the directory. */
+  readonly path: string;
+}
+
+function saveKept(directory: RunDirectory, many: ManyRuns): SavedRun[] {
+  for (const { name, run } of many.selfCheck) {
+    if (run === undefined) continue;
+    saveFinished(new RunDirectory(directory.file(`canaries/${name}`)), run);
+  }
+  return many.kept.map((run) => {
+    const path = `runs/${run.result.world}-${run.result.name.replace(/[^\w.-]/g, '_')}`;
+    const result = saveFinished(new RunDirectory(directory.file(path)), run);
+    return { run, result, path };
+  });
+}

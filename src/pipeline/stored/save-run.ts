@@ -1,0 +1,156 @@
+/** Saves a finished run with its report, and summarizes it. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../base/thrown.ts';
+import { commandLine } from '../../build/installation.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import type { Plan, RunResult } from '../../harness/index.ts';
+import { faultKinds } from '../../harness/nemesis/faults.ts';
+import { ExitCode } from '../../harness/result.ts';
+import type { FinishedRun, RunContext } from '../../harness/runner/context.ts';
+import { mayRunAsProcesses } from '../../harness/runner/other-world.ts';
+import { shellWord } from '../../harness/shell-word.ts';
+import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import { storeNodeFiles } from '../../harness/store/node-files.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import { isDiskFull } from '../../harness/world/temporary-folder.ts';
+import { maelstrom } from '../../systems/maelstrom/system.ts';
+import { zookeeper } from '../../systems/zookeeper/system.ts';
+import { exitCodeOf } from '../exit-code.ts';
+import { describeEnvironment, shownPath } from '../host.ts';
+import { type Summary, verdictWords } from '../summary.ts';
+import { saveRun } from './stored-run.ts';
+import { needsSimulation } from './unjudged-finding.ts';
+
+/** True if the plan tests code of the user. */
+export function isOfUser({ file, system }: Plan): boolean {
+  return file !== undefined || system === maelstrom.name;
+}
+
+export function countsOf(results: readonly RunResult[]): Record<string, number> {
+  const counts = { runs: results.length, ok: 0, fail: 0, info: 0, faults: 0, faultsVerified: 0 };
+  for (const { counts: kinds, faults } of results) {
+    for (const { ok, fail, info } of Object.values(kinds)) {
+      counts.ok += ok;
+      counts.fail += fail;
+      counts.info += info;
+    }
+    counts.faults += faults.length;
+    counts.faultsVerified += faults.filter(({ verified }) => verified !== undefined).length;
+  }
+  return { ...counts, operations: counts.ok + counts.fail + counts.info };
+}
+
+/** Commands that repeat the run, with the path where it was saved. */
+export function replayCommands(path: string, plan: Plan, result: RunResult): string[] {
+  const shown = shellWord(shownPath(path));
+  const commands = [commandLine('replay', shown)];
+  const isShrinkable = result.world === 'simulation' || isOfUser(plan);
+  if (isShrinkable && result.verdict === 'violation') commands.push(commandLine('shrink', shown));
+  // The nodes of a test file may lack any other fault as processes, such as partitions.
+  const isInProcesses =
+    plan.file === undefined
+      ? mayRunAsProcesses(plan, zookeeper)
+      : plan.faults.every(({ kind }) => faultKinds.get(kind)?.family === 'process');
+  if (result.world === 'simulation' && isInProcesses && !needsSimulation(result)) {
+    commands.push(commandLine('replay', `${shown} --world process --times 10`));
+  }
+  if (plan.zoo === undefined) commands.push(commandLine('check', shown));
+  return commands;
+}
+
+/** Saves one run with its commands and environment in it; returns the result as saved. */
+export function saveFinished(directory: RunDirectory, run: FinishedRun): RunResult {
+  const result: RunResult = {
+    ...run.result,
+    ...saveNodeFiles(directory, run),
+    replay: replayCommands(directory.path, run.plan, run.result),
+    environment: { ...describeEnvironment(), ...run.result.environment },
+  };
+  saveRun(directory, run.plan, result, run.recording);
+  return result;
+}
+
+/** The verdict matters more than these files, so a failure only adds a remark. */
+function saveNodeFiles(
+  directory: RunDirectory,
+  { nodeFiles, result }: FinishedRun,
+): Partial<RunResult> {
+  const target = directory.file('nodes');
+  try {
+    return nodeFiles !== undefined && storeNodeFiles(nodeFiles, target)
+      ? { nodeFiles: shownPath(target) }
+      : {};
+  } catch (error) {
+    return {
+      reasons: [...result.reasons, `the files of the nodes could not be kept: ${messageOf(error)}`],
+    };
+  }
+}
+
+export function nodePathsOf(result: RunResult | undefined): Record<string, string> {
+  if (result?.nodeFiles === undefined) return {};
+  const logs = join(result.nodeFiles, '../servers');
+  return { data: result.nodeFiles, ...(existsSync(logs) ? { logs } : {}) };
+}
+
+export function summarizeRun(
+  directory: RunDirectory,
+  run: FinishedRun,
+  { testbed, progress, signal }: RunContext,
+): Summary {
+  for (const line of testbed.describeRun?.(run) ?? []) progress.line(line);
+  const result = saveOrSay(directory, run.result, () => saveFinished(directory, run));
+  return {
+    verdict: result.verdict,
+    sentence: result.sentence,
+    reasons: result.reasons,
+    seed: result.seed,
+    planHash: result.planHash,
+    traceHash: result.traceHash,
+    counts: countsOf([result]),
+    reached: Object.fromEntries(
+      result.goals
+        .filter(({ isOwed, count }) => !isOwed && count > 0)
+        .map(({ name, count }) => [name, count]),
+    ),
+    needs: describeLikelihood(result),
+    exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
+    paths: {
+      ...pathsOf(directory, { plan: 'plan.json', history: 'history.ndjson' }),
+      ...nodePathsOf(result),
+    },
+    next: result.replay,
+  };
+}
+
+export function pathsOf(
+  directory: RunDirectory,
+  more: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const names = { report: 'report.html', result: 'result.json', junit: 'junit.xml', ...more };
+  const files = Object.entries(names).map(([name, file]) => [
+    name,
+    shownPath(directory.file(file)),
+  ]);
+  return { directory: shownPath(directory.path), ...Object.fromEntries(files) };
+}
+
+/** Saves results. If the disk is full, the error says at least what they are. */
+export function saveOrSay<T>(
+  { path }: RunDirectory,
+  { verdict, sentence }: Pick<RunResult, 'verdict' | 'sentence'>,
+  save: () => T,
+): T {
+  try {
+    return save();
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    throw new HarnessError(
+      'disk-full',
+      `The disk of ${shownPath(path)} is full, so not all results are saved.`,
+      'Free some space there, or choose another directory with --out.',
+      `The verdict was: ${verdictWords[verdict]}  ${sentence}`,
+    );
+  }
+}

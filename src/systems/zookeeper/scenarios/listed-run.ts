@@ -1,2 +1,0 @@
-/** The request for the main job. */
-export type { JobRequest } from './job-scenario.ts';

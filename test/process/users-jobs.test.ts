@@ -1,0 +1,106 @@
+/** A user's test file and a node of Maelstrom get what ZooKeeper gets: workers, shards, campaigns and a checked replay. */
+import { spawn, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { projectRoot } from '../../src/build/installation.ts';
+import { startRedis } from '../support/cli/campaign.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { commandLineArguments } from '../support/cli/programs.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'umpire-users-jobs-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
+if (!hasRedis) console.warn('campaigns are not tested: redis-server is missing');
+
+const node = (reply) => `import { defineNode } from 'umpire/node';
+import { more } from './more.mjs';
+export const node = defineNode((self) => self.on('echo', ({ echo }) => (${reply})));`;
+
+/** Each folder stands for a machine with a copy of the user's project. */
+function project(name) {
+  const folder = join(root, name);
+  mkdirSync(folder);
+  cpSync(join(projectRoot, 'examples/key-value-store'), folder, { recursive: true });
+  writeFileSync(join(folder, 'node.mjs'), node('{ echo, more }'));
+  writeFileSync(join(folder, 'more.mjs'), 'export const more = 1;');
+  return folder;
+}
+const [here, there] = [project('here'), project('there')];
+
+async function umpire(folder, line, exitCode = 0) {
+  const ended = await runUmpire(folder, line.split(' '));
+  expect(ended.exitCode, ended.output).toBe(exitCode);
+  return ended.output;
+}
+
+const tracesIn = (out) =>
+  JSON.parse(readFileSync(join(here, out, 'latest/result.json'), 'utf8')).runs.map(
+    ({ seed, planHash, traceHash }) => ({ seed, planHash, traceHash }),
+  );
+
+function startWorker(url, ...file) {
+  const argv = [...commandLineArguments, 'worker', ...file, '--redis', url];
+  const child = spawn(process.execPath, argv, { cwd: there });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const worker = { output: '' };
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (text) => (worker.output += text));
+  return worker;
+}
+
+const FILE = 'umpire.ts --nemesis kill --time-limit 3s --seed 5eed --runs 4';
+const NODE = '-w echo --bin node.mjs --time-limit 2 --seed 5eed --test-count 4';
+
+test('a test file gives the same traces on all cores and as two shards', async () => {
+  const line = `test ${FILE} --world simulation`;
+  await umpire(here, `${line} --out whole`);
+  await umpire(here, `${line} --shard 1/2 --out shards/1`);
+  await umpire(there, `${line} --shard 2/2 --out ../here/shards/2`);
+  // Shards that were copied from elsewhere may name any file.
+  cpSync(join(here, 'shards'), join(here, 'copied'), { recursive: true });
+  expect(await umpire(here, 'merge copied', 64)).toContain('--trust');
+  await umpire(here, 'merge copied --trust --out merged');
+  expect(tracesIn('whole')).toHaveLength(4);
+  expect(tracesIn('merged')).toEqual(tracesIn('whole'));
+});
+
+test.skipIf(!hasRedis)(
+  'campaigns give those traces too, on workers that name the file',
+  async () => {
+    const { url, child } = await startRedis(root);
+    onTestFinished(() => void child.kill('SIGKILL'));
+    const [unprepared, other] = [startWorker(url), startWorker(url, 'node.mjs')];
+    startWorker(url, 'umpire.ts');
+    await umpire(here, `campaign ${FILE} --redis ${url} --batch 1 --out campaign`);
+    expect(tracesIn('campaign')).toEqual(tracesIn('whole'));
+    expect(unprepared.output).toContain('not taking part, because it tests umpire.ts');
+    expect(other.output).toContain('not taking part, because node.mjs exports no workload');
+
+    await umpire(here, `maelstrom campaign ${NODE} --redis ${url} --out node-campaign`);
+    await umpire(here, `maelstrom test ${NODE} --world simulation --shard 1/1 --out node-shard`);
+    await umpire(here, 'merge node-shard --out node-merged');
+    expect(tracesIn('node-campaign')).toHaveLength(4);
+    expect(tracesIn('node-merged')).toEqual(tracesIn('node-campaign'));
+  },
+);
+
+test('a test file is refused if one of its workloads would not run', async () => {
+  const text = `import { workload } from './umpire.ts';
+export const workloads = [workload, { ...workload, name: 'second' }];`;
+  writeFileSync(join(here, 'two.mjs'), text);
+  const output = await umpire(here, 'test two.mjs --world simulation --runs 1', 5);
+  expect(output).toContain('the workload second would not run');
+});
+
+test('the replay of a node tells a changed file from a second trace of the same code', async () => {
+  const folder = project('replayed');
+  const line = 'maelstrom test -w echo --bin node.mjs --world simulation --time-limit 1';
+  expect(await umpire(folder, `${line} --log-net-send --out first`)).toMatch(/^send .*"echo_ok"/m);
+  writeFileSync(join(folder, 'more.mjs'), 'export const more = process.pid;');
+  expect(await umpire(folder, 'replay first/latest --out second')).toMatch(
+    /program files .* changed/,
+  );
+  expect(await umpire(folder, 'replay second/latest', 4)).toContain('one plan gave two traces');
+});
