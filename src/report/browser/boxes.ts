@@ -1,10 +1,11 @@
 /** Where the timeline shows an operation, a server and a side of a partition; pixels of the canvas. */
+import type { Payload, ServerSpan } from '../payload.ts';
 import { type Box, type Scene, SERVER_HEIGHT, TITLE_HEIGHT } from './scene.ts';
 
 /** Undefined if it lies outside the window. */
 export function operationBox(scene: Scene, row: number): Box | undefined {
   const { operations, lanes, layout } = scene;
-  const across = extent(scene, operations.start[row] as number, operations.end[row] as number);
+  const across = extent(scene, operations.start[row] as number, operations.end[row] as number, 2);
   if (across === undefined) return undefined;
   const lane = lanes.findIndex(({ client }) => client === operations.client[row]);
   return {
@@ -14,13 +15,15 @@ export function operationBox(scene: Scene, row: number): Box | undefined {
   };
 }
 
+export function roleAt({ spans }: Payload, node: number, time: number): ServerSpan | undefined {
+  return spans.findLast((span) => span.node === node && span.from <= time && time <= span.to);
+}
+
 /** The role that a server had at a moment. */
 export function serverBox(scene: Scene, node: number, time: number): Box | undefined {
   const place = serverNodes(scene).indexOf(node);
-  const span = scene.payload.spans.findLast(
-    (candidate) => candidate.node === node && candidate.from <= time && time <= candidate.to,
-  );
-  const across = span === undefined ? undefined : extent(scene, span.from, span.to);
+  const span = roleAt(scene.payload, node, time);
+  const across = span === undefined ? undefined : extent(scene, span.from, span.to, 2);
   return across === undefined ? undefined : { ...across, ...serverRows(scene, place, 1) };
 }
 
@@ -35,10 +38,16 @@ function serverRows({ layout }: Scene, first: number, count: number): Pick<Box, 
   return { y: top + 1, height: count * SERVER_HEIGHT - 4 };
 }
 
-function extent({ view }: Scene, from: number, to: number): Pick<Box, 'x' | 'width'> | undefined {
+/** Returns the part of a time that the window shows, at least `least` pixels wide. */
+export function extent(
+  { view }: Scene,
+  from: number,
+  to: number,
+  least = 0,
+): Pick<Box, 'x' | 'width'> | undefined {
   if (to < view.from || from > view.to) return undefined;
   const x = Math.max(view.left, view.x(from));
-  return { x, width: Math.max(2, Math.min(view.left + view.width, view.x(to)) - x) };
+  return { x, width: Math.max(least, Math.min(view.left + view.width, view.x(to)) - x) };
 }
 
 /** The servers in the order of their rows. Both sides of a partition stand together. */

@@ -1,6 +1,7 @@
 /** Describes the item under the pointer or the selected one. Uses text nodes only. */
 import { formatCount, formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
+import { roleAt } from './boxes.ts';
 import type { Hit } from './chart.ts';
 import { clientText, type Operations, outcomeOf, type TextColumn, textOf } from './columns.ts';
 import type { Scene } from './scene.ts';
@@ -78,9 +79,7 @@ const MARKS_SHOWN_MAX = 6;
 
 function serverFacts(scene: Scene, node: number, time: number): { title: string; facts: Fact[] } {
   const { payload, view } = scene;
-  const span = payload.spans.find(
-    (candidate) => candidate.node === node && candidate.from <= time && candidate.to >= time,
-  );
+  const span = roleAt(payload, node, time);
   const reach = (view.span / view.width) * 5;
   const near = payload.marks.filter(
     (mark) => mark.node === node && Math.abs(mark.time - time) <= reach,

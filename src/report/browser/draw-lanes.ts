@@ -2,7 +2,7 @@
 import { firstIndex } from '../../base/search.ts';
 import { formatTime } from '../format.ts';
 import type { PayloadFault, ServerSpan } from '../payload.ts';
-import { serverNodes } from './boxes.ts';
+import { extent, serverNodes } from './boxes.ts';
 import { clientText, type Lane, lowerBound, operationText } from './columns.ts';
 import {
   FAULT_HEIGHT,
@@ -18,21 +18,16 @@ import {
 
 /** A tint over every panel while a fault was verified to hold. */
 export function drawFaultTints(scene: Scene): void {
-  const { pen, view, theme, layout } = scene;
+  const { pen, theme, layout } = scene;
   pen.fillStyle = theme.fault;
   for (const fault of scene.payload.faults) {
     if (fault.verified === null) continue;
-    const from = clampX(scene, view.x(fault.verified));
-    const to = clampX(scene, view.x(fault.healed ?? scene.payload.end));
-    if (to <= from) continue;
+    const held = extent(scene, fault.verified, fault.healed ?? scene.payload.end);
+    if (held === undefined) continue;
     pen.globalAlpha = 0.07;
-    pen.fillRect(from, layout.faults.top, to - from, layout.height - layout.faults.top - 20);
+    pen.fillRect(held.x, layout.faults.top, held.width, layout.height - layout.faults.top - 20);
   }
   pen.globalAlpha = 1;
-}
-
-function clampX({ view }: Scene, x: number): number {
-  return Math.max(view.left, Math.min(view.left + view.width, x));
 }
 
 export function drawFaults(scene: Scene): void {
@@ -76,7 +71,7 @@ function drawFault(
   const { pen, view, theme } = scene;
   const height = FAULT_HEIGHT - 5;
   const end = faultEnd(fault, scene.payload.end);
-  const whole = segment(scene, fault.requested, end);
+  const whole = extent(scene, fault.requested, end);
   if (whole === undefined) return left;
   const color = fault.verified === null ? theme.violation : theme.fault;
   pen.strokeStyle = color;
@@ -85,7 +80,7 @@ function drawFault(
   pen.strokeRect(whole.x + 0.5, y + 0.5, Math.max(2, whole.width - 1), height - 1);
   pen.setLineDash([]);
   if (fault.verified !== null) {
-    const held = segment(scene, fault.verified, fault.healed ?? scene.payload.end);
+    const held = extent(scene, fault.verified, fault.healed ?? scene.payload.end);
     if (held !== undefined) {
       pen.fillStyle = theme.hatch.fault;
       pen.fillRect(held.x, y, Math.max(2, held.width), height);
@@ -93,7 +88,7 @@ function drawFault(
     }
   }
   if (fault.healed !== null) {
-    const healing = segment(scene, fault.healed, fault.healVerified ?? scene.payload.end);
+    const healing = extent(scene, fault.healed, fault.healVerified ?? scene.payload.end);
     if (healing !== undefined) {
       pen.strokeRect(healing.x + 0.5, y + 0.5, Math.max(2, healing.width - 1), height - 1);
     }
@@ -123,13 +118,6 @@ function drawFault(
   pen.textBaseline = 'middle';
   pen.fillText(text, x, y + height / 2 + 0.5);
   return Math.max(bandEnd, x + width);
-}
-
-function segment(scene: Scene, from: number, to: number): { x: number; width: number } | undefined {
-  const { view } = scene;
-  if (to < view.from || from > view.to) return undefined;
-  const x = clampX(scene, view.x(from));
-  return { x, width: clampX(scene, view.x(to)) - x };
 }
 
 const serverLegend =
@@ -173,7 +161,7 @@ function drawCut(scene: Scene): void {
   const { payload, layout, pen, theme } = scene;
   if (payload.cut === null) return;
   const { sides, from, to } = payload.cut;
-  const held = segment(scene, from, to ?? payload.end);
+  const held = extent(scene, from, to ?? payload.end);
   if (held === undefined) return;
   const y = layout.servers.top + TITLE_HEIGHT + sides[0].length * SERVER_HEIGHT - 1;
   pen.fillStyle = theme.fault;
@@ -182,7 +170,7 @@ function drawCut(scene: Scene): void {
 
 function drawServerSpan(scene: Scene, span: ServerSpan, y: number): void {
   const { pen, theme } = scene;
-  const box = segment(scene, span.from, span.to);
+  const box = extent(scene, span.from, span.to);
   if (box === undefined) return;
   const width = Math.max(1, box.width);
   const middle = y + SERVER_HEIGHT / 2;

@@ -4,6 +4,7 @@
  * dashed bar has no end: no answer was seen, and the operation may take effect at any later time.
  */
 import { compareProcesses, type ProcessName } from '../../checker/history/processes.ts';
+import { placeEvents } from '../../checker/linearizability/draw.ts';
 import { type Html, html } from '../html.ts';
 import type { PageOperation } from './input.ts';
 
@@ -36,14 +37,17 @@ const MAX_NAMED = 3;
 
 export function drawLanes({ bars, points = [], label, isWhole = false }: Lanes): Html {
   const operations = bars.map(({ operation }) => operation);
-  const columns = new Columns(operations);
+  const columns = placeEvents(
+    operations.map((one) => ({ ...one, width: widthOf(one) })),
+    GAP,
+  );
+  const columnOf: ColumnOf = (rank) => columns.get(rank) ?? 0;
   const momentOf = moments(points, columns);
   const rightOf = (operation: PageOperation): number =>
     operation.end === null
-      ? Math.max(columns.at(operation.start) + widthOf(operation), momentOf.get(operation) ?? 0) +
-        GAP
-      : columns.at(operation.end);
-  const lanes = lanesOf(operations, columns, rightOf);
+      ? Math.max(columnOf(operation.start) + widthOf(operation), momentOf.get(operation) ?? 0) + GAP
+      : columnOf(operation.end);
+  const lanes = lanesOf(operations, columnOf, rightOf);
   const names = lanes.map(nameOf);
   const margin = Math.ceil(16 + Math.max(...names.map(({ length }) => length), 0) * CHARACTER);
   const topOf = ({ process }: PageOperation): number =>
@@ -57,7 +61,7 @@ ${names.map((name, lane) => html`<text class="name" x="4" y="${middle(lane) + 4}
 <g transform="translate(${margin} 0)">
 ${names.map((_, lane) => html`<path class="lane" d="M-6 ${middle(lane)}H${width}"/>`)}
 ${bars.map(({ operation, kind }) => {
-  const from = columns.at(operation.start);
+  const from = columnOf(operation.start);
   return drawBar(operation, kind, { from, to: rightOf(operation), y: topOf(operation) });
 })}
 ${trail(points, momentOf, topOf)}
@@ -67,12 +71,12 @@ ${trail(points, momentOf, topOf)}
 /** Processes by lane. */
 function lanesOf(
   operations: readonly PageOperation[],
-  columns: Columns,
+  columnOf: ColumnOf,
   rightOf: (operation: PageOperation) => number,
 ): readonly (readonly ProcessName[])[] {
   const extents = new Map<ProcessName, { from: number; to: number }>();
   for (const operation of operations) {
-    const from = columns.at(operation.start);
+    const from = columnOf(operation.start);
     const known = extents.get(operation.process) ?? { from, to: 0 };
     known.from = Math.min(known.from, from);
     known.to = Math.max(known.to, rightOf(operation));
@@ -105,39 +109,8 @@ const labelOf = ({ text }: PageOperation): string => shortened(text, MAX_LABEL);
 const widthOf = (operation: PageOperation): number =>
   labelOf(operation).length * CHARACTER + 2 * PADDING;
 
-/** The position of each event. */
-class Columns {
-  readonly #x = new Map<number, number>();
-  /** Behind the last event. */
-  readonly #edge: number;
-
-  constructor(operations: readonly PageOperation[]) {
-    const events = operations.flatMap((operation) => {
-      const begun = { rank: operation.start, ends: undefined };
-      return operation.end === null ? [begun] : [begun, { rank: operation.end, ends: operation }];
-    });
-    events.sort((a, b) => a.rank - b.rank);
-    let x = 0;
-    for (const { rank, ends } of events) {
-      if (ends !== undefined) x = Math.max(x, this.at(ends.start) + widthOf(ends));
-      this.#x.set(rank, x);
-      x += GAP;
-    }
-    this.#edge = x;
-  }
-
-  at(rank: number): number {
-    return this.#x.get(rank) ?? 0;
-  }
-
-  /** The next event behind one. */
-  after(rank: number): number {
-    const here = this.at(rank);
-    let next = this.#edge;
-    for (const x of this.#x.values()) if (x > here && x < next) next = x;
-    return next;
-  }
-}
+/** Returns the position of an event by its rank. */
+type ColumnOf = (rank: number) => number;
 
 interface Place {
   readonly from: number;
@@ -159,7 +132,7 @@ function drawBar(operation: PageOperation, kind: Bar['kind'], { from, to, y }: P
  */
 function moments(
   points: readonly PageOperation[],
-  columns: Columns,
+  columns: ReadonlyMap<number, number>,
 ): ReadonlyMap<PageOperation, number> {
   const gaps: { readonly start: number; readonly inside: PageOperation[] }[] = [];
   let latest = -1;
@@ -171,8 +144,9 @@ function moments(
     gaps.at(-1)?.inside.push(operation);
   }
   const placed = gaps.flatMap(({ start, inside }) => {
-    const from = columns.at(start);
-    const step = (columns.after(start) - from) / (inside.length + 1);
+    const from = columns.get(start) ?? 0;
+    const next = [...columns.values()].find((x) => x > from) ?? from + GAP;
+    const step = (next - from) / (inside.length + 1);
     return inside.map((operation, at) => [operation, round(from + step * (at + 1))] as const);
   });
   return new Map(placed);
