@@ -93,14 +93,14 @@ export function messagesUnderWay(
 ): { readonly message: TracedMessage; readonly isHeld: boolean }[] {
   const found = [];
   for (const message of messages) {
-    const { sentUs, dueUs, arrivedUs } = message;
+    const { from, to, sentUs, dueUs, arrivedUs } = message;
     if (sentUs > atUs) break;
     if (arrivedUs !== null && arrivedUs <= atUs) continue;
     const cut = cuts.find(
       (one) =>
         one.fromUs <= Math.min(dueUs, atUs) &&
         dueUs < (one.toUs ?? Infinity) &&
-        linkKey(one) === linkKey(message),
+        (one.from === from ? one.to === to : one.from === to && one.to === from),
     );
     const endUs = arrivedUs ?? (cut === undefined ? dueUs : (cut.toUs ?? Infinity));
     if (atUs < endUs) found.push({ message, isHeld: cut !== undefined && endUs > dueUs });

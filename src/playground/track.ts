@@ -2,12 +2,12 @@
 import { firstIndex } from '../base/search.ts';
 
 export class Track<T> {
-  readonly times: number[] = [];
+  readonly #times: number[] = [];
   readonly #values: T[] = [];
 
   /** `atUs` must not be before the newest time. */
   add(atUs: number, value: T): void {
-    this.times.push(atUs);
+    this.#times.push(atUs);
     this.#values.push(value);
   }
 
@@ -17,16 +17,15 @@ export class Track<T> {
 
   /** The value that held at `atUs`; undefined before the first one. */
   at(atUs: number): T | undefined {
-    return this.#values[countUntil(this.times, atUs) - 1];
+    return this.#values[this.#countUntil(atUs) - 1];
   }
 
   /** Values that began after `fromUs` and at `toUs` at the latest. */
   between(fromUs: number, toUs: number): readonly T[] {
-    return this.#values.slice(countUntil(this.times, fromUs), countUntil(this.times, toUs));
+    return this.#values.slice(this.#countUntil(fromUs), this.#countUntil(toUs));
   }
-}
 
-/** How many of the sorted times are at `atUs` or earlier. */
-function countUntil(times: readonly number[], atUs: number): number {
-  return firstIndex(times.length, (at) => (times[at] as number) > atUs);
+  #countUntil(atUs: number): number {
+    return firstIndex(this.#times.length, (at) => (this.#times[at] as number) > atUs);
+  }
 }

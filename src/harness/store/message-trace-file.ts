@@ -14,8 +14,9 @@ type Members = 'messageTrace' | 'film' | 'programFilm';
 /** Writes the recording's message trace, if it has one. Returns the rest of the recording. */
 export function saveMessageTrace(
   directory: RunDirectory,
-  { messageTrace, film: _, programFilm: __, ...rest }: Recording,
+  recording: Recording,
 ): Omit<Recording, Members> {
+  const { messageTrace, film: _, programFilm: __, ...rest } = recording;
   if (messageTrace !== undefined) {
     directory.write(FILE, `${JSON.stringify({ v: FORMAT.version, ...messageTrace })}\n`);
   }

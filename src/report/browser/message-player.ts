@@ -9,7 +9,8 @@ import {
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
 import { logBox, make, rowsOf, scrollToMarks } from './logs.ts';
-import { isOfTest, MessageStage } from './message-stage.ts';
+import { arrangeColumns, isOfTest } from './message-layout.ts';
+import { drawMoment, type Moment } from './message-stage.ts';
 import { Playback, prefersReducedMotion } from './playback.ts';
 import type { Scene } from './scene.ts';
 
@@ -49,7 +50,7 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   slider.min = `${fromUs}`;
   slider.max = `${toUs}`;
   let nowUs = startUs;
-  let stage: MessageStage;
+  let chosen: Pick<Moment, 'trace' | 'columns'>;
   let rows: readonly Row[] = [];
   /** The lists are made anew only when the time has passed one of their rows. */
   let passed = '';
@@ -59,18 +60,17 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
     const messages = trace.messages
       .filter((message) => withTest.checked || !isCall(message))
       .filter(({ from, to }) => node === 0 || from === node || to === node);
-    stage = new MessageStage(scene, trace, { ...trace, messages }, violationUs);
-    rows = listRows(payload, { ...trace, messages });
+    const columns = arrangeColumns(payload, messages, violationUs);
+    chosen = { trace: { ...trace, messages }, columns };
+    rows = listRows(payload, chosen.trace);
   }
 
   function show(atUs: number): void {
     nowUs = atUs;
     if (!root.open) return;
     const time = Math.round(atUs * 1000);
-    const sides = stage.draw(find('canvas'), atUs)?.map((side) => side.join(', '));
     const isOut = atUs >= violationUs;
-    const apart =
-      sides === undefined ? '' : `servers ${sides.join(' and ')} cannot reach each other`;
+    const apart = drawMoment(find('canvas'), { ...chosen, scene, atUs, isOut });
     find('.caption').textContent = isOut ? (anomaly?.message ?? '') : apart;
     find('.caption').classList.toggle('out', isOut);
     find('output').textContent = formatTime(time);
