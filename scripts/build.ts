@@ -73,7 +73,7 @@ const forNode = {
   platform: 'node',
   target: 'node20',
   format: 'esm',
-  external: [...Object.keys(manifest.peerDependencies), 'esbuild', 'typescript'],
+  external: [...Object.keys(manifest.peerDependencies), 'esbuild', './tools/*'],
   write: false,
   logLevel: 'warning',
 } satisfies BuildOptions;

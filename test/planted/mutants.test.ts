@@ -2,15 +2,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { describeMutation } from '../../src/build/mutation/mutation.ts';
-import { coverageByFile, measureCoverage } from '../../src/harness/code-coverage/measure.ts';
+import { describeMutation } from '../../src/build/mutation.ts';
 import { generatePlan } from '../../src/harness/index.ts';
 import { temporaryFolder } from '../../src/harness/runner/bundles.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';
 import { ENGINE, testbed } from '../../src/pipeline/systems/testbed.ts';
-import { huntSimulated } from '../../src/systems/zookeeper/mutants/hunt.ts';
-import { drawSites } from '../../src/systems/zookeeper/mutants/measure.ts';
-import { measureReach } from '../../src/systems/zookeeper/mutants/reach.ts';
+import { coverageByFile, measureCoverage } from '../../tools/coverage/measure.ts';
+import { huntSimulated } from '../../tools/mutants/hunt.ts';
+import { drawSites } from '../../tools/mutants/measure.ts';
+import { measureReach } from '../../tools/mutants/reach.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const context = contextFor(testbed);
@@ -61,7 +61,7 @@ test('a mutant that allocates without end is stopped, and counts as found', asyn
   const engineFile = join(temporaryFolder(), 'greedy.mjs');
   writeFileSync(engineFile, 'for (const kept = []; ; ) kept.push(Buffer.alloc(1 << 26, 1));');
   const greedy = contextFor({ ...testbed, engineFile: async () => engineFile });
-  expect(await huntSimulated(site, [{ ...alone, durationMs: 1 }], [], greedy)).toMatchObject({
+  expect(await huntSimulated(site, [alone], [], greedy)).toMatchObject({
     fate: 'found',
     sentence: 'The run needed more than 2 GB of memory.',
   });

@@ -1,6 +1,6 @@
 /** No simulation executes the runtime. So the main job's plans for real servers must find the zoo's entries in it. */
 import { expect, test } from 'vitest';
-import { defaultRequest } from '../../src/cli/commands/zoo/kill-matrix-command.ts';
+import { defaultRequest } from '../../src/cli/shared/stored/kill-matrix.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';

@@ -15,7 +15,7 @@ import {
   mutationOf,
   patchOf,
   readSources,
-} from '../../build/mutation/mutation.ts';
+} from '../../build/mutation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import { CORES, RUNTIME } from './source-folders.ts';
 

@@ -1,6 +1,6 @@
 /** Finds and shrinks a new plan for a planted bug. Every choice comes from a seed, so the speed of the host changes no result. */
 import { prngStream } from '../../../src/base/prng.ts';
-import { defaultRequest } from '../../../src/cli/commands/zoo/kill-matrix-command.ts';
+import { defaultRequest } from '../../../src/cli/shared/stored/kill-matrix.ts';
 import { generatePlan, type PlanOptions } from '../../../src/harness/generate/generator.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { type ShrinkResult, shrinkPlan } from '../../../src/harness/shrink/shrink.ts';

@@ -10,7 +10,7 @@ import {
   stripText,
 } from './imports.ts';
 
-const sources = readSources(['src', 'workloads', 'experiments', 'spec']);
+const sources = readSources(['src', 'workloads', 'experiments', 'spec', 'tools']);
 const tests = readSources(['test']);
 
 /** Everything a system under test may be built from. Systems do not import each other. */
@@ -73,7 +73,9 @@ const allowed = {
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
   'src/pipeline/': [...systemParts, ...systems, 'src/maelstrom-node/', 'src/report/', 'workloads/'],
+  'tools/': [...systemParts, ...systems, 'src/pipeline/', 'src/cli/', 'workloads/'],
   'src/cli/': [
+    'tools/',
     'src/pipeline/',
     ...systemParts,
     ...systems,

@@ -1,10 +1,11 @@
 /** The arguments and options of `umpire coverage`. */
 import type { Command } from 'commander';
+import type { CoverageOptions } from '../../../../tools/coverage/command.ts';
 import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
-import type { CoverageOptions } from './coverage-command.ts';
+import { asTool, runTool } from '../../shared/tools.ts';
 
 export function declareCoverage(program: Command, act: Act): void {
-  output(program.command('coverage'))
+  output(program.command('coverage', asTool))
     .description(
       "print the lines of server and client that the main job's simulated plans never execute",
     )
@@ -15,7 +16,10 @@ export function declareCoverage(program: Command, act: Act): void {
     .option('--max-missed <lines>', 'end as not exercised if more lines are never executed')
     .action((options: CoverageOptions & OutputOptions) =>
       act(
-        async (shell) => (await import('./coverage-command.ts')).coverageCommand(options, shell),
+        (shell) =>
+          runTool('Coverage needs the sources, because it counts their lines.', async () =>
+            (await import('../../../../tools/coverage/command.ts')).coverageCommand(options, shell),
+          ),
         options,
       ),
     );

@@ -1,9 +1,10 @@
 /** The arguments and options of `umpire zoo`. */
 import type { Command } from 'commander';
+import type { KillMatrixOptions } from '../../../../tools/kill-matrix/command.ts';
+import type { MutantsOptions } from '../../../../tools/mutants/command.ts';
 import { worldNames } from '../../../harness/runner/testbed.ts';
 import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
-import type { KillMatrixOptions } from './kill-matrix-command.ts';
-import type { MutantsOptions } from './mutants-command.ts';
+import { asTool, runTool } from '../../shared/tools.ts';
 import type { ZooOptions } from './zoo-command.ts';
 import type { ZooShrinkOptions } from './zoo-shrink-command.ts';
 
@@ -11,7 +12,7 @@ export function declareZoo(program: Command, act: Act): void {
   const zoo = program
     .command('zoo')
     .description('plant known bugs and check that the harness finds them');
-  output(zoo.command('matrix', { isDefault: true }))
+  output(zoo.command('matrix', { isDefault: true, ...asTool }))
     .description(
       'plant each bug and look for it with the plans of the default job: an hour for all',
     )
@@ -25,12 +26,18 @@ export function declareZoo(program: Command, act: Act): void {
     .option('--resume', 'continue: keep what was found, and go on where the last search ended')
     .action((ids: string[], options: KillMatrixOptions & OutputOptions) =>
       act(
-        async (shell) =>
-          (await import('./kill-matrix-command.ts')).killMatrixCommand(ids, options, shell),
+        (shell) =>
+          runTool('The kill matrix needs the sources, because it changes them.', async () =>
+            (await import('../../../../tools/kill-matrix/command.ts')).killMatrixCommand(
+              ids,
+              options,
+              shell,
+            ),
+          ),
         options,
       ),
     );
-  output(zoo.command('mutants'))
+  output(zoo.command('mutants', asTool))
     .description(
       'draw mechanical mutants of server and client, and count those that the default plans find: half an hour',
     )
@@ -43,7 +50,10 @@ export function declareZoo(program: Command, act: Act): void {
     )
     .action((options: MutantsOptions & OutputOptions) =>
       act(
-        async (shell) => (await import('./mutants-command.ts')).mutantsCommand(options, shell),
+        (shell) =>
+          runTool('Mutants need the sources, because they change them.', async () =>
+            (await import('../../../../tools/mutants/command.ts')).mutantsCommand(options, shell),
+          ),
         options,
       ),
     );

@@ -10,8 +10,13 @@ import { endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { defaultRequest, isReal, matrixFile, readStored } from './kill-matrix-command.ts';
-import { CONTROL } from './search-text.ts';
+import {
+  CONTROL,
+  defaultRequest,
+  isReal,
+  matrixFile,
+  readStored,
+} from '../../shared/stored/kill-matrix.ts';
 
 export interface ZooShrinkOptions {
   readonly budget: string;

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { readEvidence, writeEvidence } from '../../../../src/cli/commands/claims/claims-files.ts';
-import { readStored } from '../../../../src/cli/commands/zoo/kill-matrix-command.ts';
+import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
 import { ZooKeeper } from '../../../../src/client/index.ts';
 import { findCampaign, readRuns } from '../../../../src/harness/campaign/files.ts';
 import type { RunResult } from '../../../../src/harness/index.ts';

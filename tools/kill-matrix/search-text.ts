@@ -1,9 +1,7 @@
 /** The line that reports the search for one planted bug. */
-import { counted } from '../../../base/counted.ts';
-import type { BugSearch } from '../../../harness/runner/bug-search.ts';
-
-/** The run without a bug. It must find nothing. */
-export const CONTROL = 'no-bug';
+import { counted } from '../../src/base/counted.ts';
+import { CONTROL } from '../../src/cli/shared/stored/kill-matrix.ts';
+import type { BugSearch } from '../../src/harness/runner/bug-search.ts';
 
 /** `jobRuns`: the number of the job's plans, if the search took those. */
 export function describeSearch(id: string, search: BugSearch, jobRuns?: number): string {

@@ -1,18 +1,19 @@
 /** Draws mutants of the cores and the runtime by seed, and measures which of them the main job's plans find. */
-import { prngStream } from '../../../base/prng.ts';
-import { readSources } from '../../../build/mutation/mutation.ts';
-import { type Site, sitesOf } from '../../../build/mutation/sites.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { findingOf } from '../../../harness/runner/bug-search.ts';
-import { cores, type RunContext } from '../../../harness/runner/context.ts';
-import { defaultPlans } from '../job/default-plans.ts';
-import { realPlans, searchForReal } from '../job/real-search.ts';
-import { mixedScenario } from '../scenarios/aimed.ts';
-import { type JobRequest, planOf } from '../scenarios/job-scenario.ts';
-import { CORES, RUNTIME } from '../source-folders.ts';
+import { prngStream } from '../../src/base/prng.ts';
+import { readSources } from '../../src/build/mutation.ts';
+import { HarnessError } from '../../src/harness/harness-error.ts';
+import { findingOf } from '../../src/harness/runner/bug-search.ts';
+import { cores, type RunContext } from '../../src/harness/runner/context.ts';
+import { inOrder } from '../../src/harness/runner/in-order.ts';
+import { defaultPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
+import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import { mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';
+import { type JobRequest, planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { CORES, RUNTIME } from '../../src/systems/zookeeper/source-folders.ts';
 import { huntForReal, huntSimulated, type MutantRow, withoutFaults } from './hunt.ts';
-import type { ProbedRun } from './probe-worker.ts';
+import type { ProbedRun } from './reach.ts';
 import { measureReach } from './reach.ts';
+import { type Site, sitesOf } from './sites.ts';
 
 /** Returns all sites in the files whose paths begin with `prefix`, in an order that the seed decides. */
 export function drawSites(seed: string, prefix = ''): Site[] {
@@ -62,15 +63,12 @@ async function inSimulation(
   const all = await measureReach(sites, plans, engine, context);
   const failed = all.find(({ plan, result }) => findingOf(plan, result) !== undefined);
   if (failed !== undefined) throw unchangedFails(failed.result);
-  const waiting = sites.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, site] of waiting) {
-      const reaches = ({ reached }: ProbedRun): boolean => reached[index] === 1;
-      const calm = all.slice(0, 1).filter(reaches);
-      report(await huntSimulated(site, all.slice(1).filter(reaches), calm, context));
-    }
+  const hunt = ([index, site]: readonly [number, Site]): Promise<MutantRow> => {
+    const reaches = ({ reached }: ProbedRun): boolean => reached?.[index] === 1;
+    const calm = all.slice(0, 1).filter(reaches);
+    return huntSimulated(site, all.slice(1).filter(reaches), calm, context);
   };
-  await Promise.all(Array.from({ length: cores }, work));
+  for await (const row of inOrder(sites.entries(), cores, hunt)) report(row);
 }
 
 async function onProcesses(

@@ -6,40 +6,43 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
-import { workloads } from '../../../../workloads/index.ts';
-import { commandLine, projectRoot } from '../../../build/installation.ts';
-import { usualFaults } from '../../../harness/nemesis/faults.ts';
-import type { Plan } from '../../../harness/plan/plan.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { type FoundBug, searchBug } from '../../../harness/runner/bug-search.ts';
-import { carryOut } from '../../../harness/runner/carry-out.ts';
-import { cores } from '../../../harness/runner/context.ts';
-import { createRunDirectory, keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
-import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { saveFinished } from '../../../pipeline/stored/save-run.ts';
-import { defaultPlanCount, endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
-import { realPlans, searchForReal } from '../../../systems/zookeeper/job/real-search.ts';
-import {
-  needsRealServers,
-  patchesOf,
-  readZoo,
-  zooEntries,
-} from '../../../systems/zookeeper/zoo.ts';
+import { basename, dirname, join } from 'node:path';
+import { commandLine, projectRoot } from '../../src/build/installation.ts';
 import {
   parseCount,
   parseDuration,
   parseNames,
   parseSeed,
   unknownName,
-} from '../../shared/arguments.ts';
-import { resolveNemesis } from '../../shared/run-options.ts';
-import { readVersion, type Shell } from '../../shared/shell.ts';
-import { needSources } from '../../shared/sources.ts';
-import { introductionOf, type MatrixRow, matrixPage } from './kill-matrix-page.ts';
-import { CONTROL, describeSearch } from './search-text.ts';
+} from '../../src/cli/shared/arguments.ts';
+import { resolveNemesis } from '../../src/cli/shared/run-options.ts';
+import { readVersion, type Shell } from '../../src/cli/shared/shell.ts';
+import {
+  CONTROL,
+  defaultRequest,
+  FORMAT,
+  isReal,
+  type MatrixRow,
+  matrixFile,
+  readStored,
+  type Stored,
+} from '../../src/cli/shared/stored/kill-matrix.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { ExitCode } from '../../src/harness/result.ts';
+import { type FoundBug, searchBug } from '../../src/harness/runner/bug-search.ts';
+import { carryOut } from '../../src/harness/runner/carry-out.ts';
+import { cores } from '../../src/harness/runner/context.ts';
+import { inOrder } from '../../src/harness/runner/in-order.ts';
+import { createRunDirectory, keepEarlier, RunDirectory } from '../../src/harness/store/store.ts';
+import { requireWorld } from '../../src/harness/world/platform.ts';
+import { shownPath } from '../../src/pipeline/host.ts';
+import { saveFinished } from '../../src/pipeline/stored/save-run.ts';
+import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
+import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import { patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
+import { workloads } from '../../workloads/index.ts';
+import { introductionOf, matrixPage } from './page.ts';
+import { describeSearch } from './search-text.ts';
 
 export interface KillMatrixOptions {
   readonly budget?: string;
@@ -52,22 +55,12 @@ export interface KillMatrixOptions {
 }
 
 const PAGE = 'docs/results/kill-matrix.md';
-const FORMAT: StoredFormat = { name: 'a kill matrix', version: 1 };
-const CONCURRENCY = 5;
-
-interface Stored {
-  /** Processor time of all searches, and their runs. */
-  readonly cost?: { readonly cpuSeconds: number; readonly runs: number };
-  readonly rows: Readonly<Record<string, MatrixRow>>;
-}
-
 /** `ids`: measures only these; the page also has the stored rows of the others. */
 export async function killMatrixCommand(
   ids: readonly string[],
   options: KillMatrixOptions,
   shell: Shell,
 ): Promise<number> {
-  needSources('The kill matrix needs the sources, because it changes them.');
   const seed = parseSeed(options.seed);
   const budgetMs =
     options.budget === undefined
@@ -115,42 +108,39 @@ export async function killMatrixCommand(
   let done = 0;
   let { cost = { cpuSeconds: 0, runs: 0 } } = stored;
   let used = process.cpuUsage();
-  const measureNext = async (): Promise<void> => {
-    for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) {
-      shell.progress.update(`zoo  ${done} of ${count} bugs done · ${id}`);
-      // A campaign has other plans, which do not continue the earlier ones.
-      const earlier = isResumed && !isCampaign ? rows[id] : undefined;
-      const bug = id === CONTROL ? undefined : id;
-      const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
-      const { plan, ...search }: FoundBug = isReal(id)
-        ? await searchForReal([id], await realPlans(request, shell), shell)
-        : await searchBug(bug, request, shell, earlier, plans);
-      const isNews = !isCampaign || search.outcome === 'violation';
-      if (isNews || !(id in rows)) {
-        const date = new Date().toISOString();
-        const facts = isCampaign ? { date, campaign } : { date };
-        rows[id] = { ...search, ...facts, commit: shell.commit, patchHash: patchHashOf(id) };
-      }
-      done++;
-      const { user, system } = process.cpuUsage(used);
-      used = process.cpuUsage();
-      cost = {
-        cpuSeconds: cost.cpuSeconds + (user + system) / 1e6,
-        runs: cost.runs + search.runs - (earlier?.runs ?? 0),
-      };
-      if (done === 1) keepEarlier(file);
-      const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
-      new RunDirectory(dirname(file)).write(basename(file), text);
-      const ofJob = isCampaign || isReal(id) ? undefined : jobRuns;
-      shell.progress.line(`${done}/${count} ${describeSearch(id, search, ofJob)}`);
-      if (ids.length > 0 && search.outcome !== 'missed')
-        shell.progress.line(`  ${search.sentence}`);
-      if (ids.length > 0 && bug !== undefined && plan !== undefined)
-        next.push(...(await storeFinding(bug, plan, shell)));
+  const measure = async (id: string): Promise<readonly string[]> => {
+    shell.progress.update(`zoo  ${done} of ${count} bugs done · ${id}`);
+    // A campaign has other plans, which do not continue the earlier ones.
+    const earlier = isResumed && !isCampaign ? rows[id] : undefined;
+    const bug = id === CONTROL ? undefined : id;
+    const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
+    const { plan, ...search }: FoundBug = isReal(id)
+      ? await searchForReal([id], await realPlans(request, shell), shell)
+      : await searchBug(bug, request, shell, earlier, plans);
+    const isNews = !isCampaign || search.outcome === 'violation';
+    if (isNews || !(id in rows)) {
+      const date = new Date().toISOString();
+      const facts = isCampaign ? { date, campaign } : { date };
+      rows[id] = { ...search, ...facts, commit: shell.commit, patchHash: patchHashOf(id) };
     }
+    done++;
+    const { user, system } = process.cpuUsage(used);
+    used = process.cpuUsage();
+    cost = {
+      cpuSeconds: cost.cpuSeconds + (user + system) / 1e6,
+      runs: cost.runs + search.runs - (earlier?.runs ?? 0),
+    };
+    if (done === 1) keepEarlier(file);
+    const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
+    new RunDirectory(dirname(file)).write(basename(file), text);
+    const ofJob = isCampaign || isReal(id) ? undefined : jobRuns;
+    shell.progress.line(`${done}/${count} ${describeSearch(id, search, ofJob)}`);
+    if (ids.length > 0 && search.outcome !== 'missed') shell.progress.line(`  ${search.sentence}`);
+    const isShown = ids.length > 0 && bug !== undefined && plan !== undefined;
+    return isShown ? await storeFinding(bug, plan, shell) : [];
   };
   try {
-    await Promise.all(Array.from({ length: Math.min(cores, count) }, measureNext));
+    for await (const lines of inOrder(waiting, cores, measure)) next.push(...lines);
   } catch (error) {
     if (!shell.signal.aborted) throw error;
     shell.print(`Interrupted. Go on with ${commandLine('zoo', '--resume')}.`);
@@ -161,11 +151,6 @@ export async function killMatrixCommand(
   // Of all bugs some are known to survive, and the page says why.
   const missed = ids.filter((id) => id !== CONTROL && rows[id]?.outcome !== 'violation');
   return missed.length > 0 && exitCode === ExitCode.pass ? ExitCode['harness-error'] : exitCode;
-}
-
-/** True for a bug that only real servers show. */
-export function isReal(id: string): boolean {
-  return id !== CONTROL && zooEntries([id]).some(needsRealServers);
 }
 
 /** Changes when the entry plants something else. */
@@ -181,21 +166,6 @@ async function storeFinding(id: string, plan: Plan, shell: Shell): Promise<strin
   const { replay } = saveFinished(directory, run);
   const report = shownPath(directory.file('report.html'));
   return [`report  ${report}`, ...replay.map((command) => `next    ${command}`)];
-}
-
-/** The request of the default job. */
-export const defaultRequest = (seed: string) => ({
-  seed,
-  workloads: [...workloads.keys()] as readonly string[],
-  nemesis: usualFaults,
-  isNemesisOwed: false,
-  concurrency: CONCURRENCY,
-});
-
-export const matrixFile = (shell: Shell): string => resolve(shell.options.out, 'kill-matrix.json');
-
-export function readStored(file: string): Stored {
-  return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
 }
 
 interface Asked {

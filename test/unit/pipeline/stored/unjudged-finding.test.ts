@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { replayCommands } from '../../../../../src/pipeline/stored/save-run.ts';
-import { unjudgedFinding } from '../../../../../src/pipeline/stored/unjudged-finding.ts';
-import { zookeeperCheckers } from '../../../../../src/systems/zookeeper/checkers/checkers.ts';
-import { serverCheckers } from '../../../../../src/systems/zookeeper/checkers/server-checks.ts';
+import { replayCommands } from '../../../../src/pipeline/stored/save-run.ts';
+import { unjudgedFinding } from '../../../../src/pipeline/stored/unjudged-finding.ts';
+import { zookeeperCheckers } from '../../../../src/systems/zookeeper/checkers/checkers.ts';
+import { serverCheckers } from '../../../../src/systems/zookeeper/checkers/server-checks.ts';
 
 const resultOf = (verdict, ...names) => ({
   verdict,

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import type { SourcePatch } from '../bundle.ts';
-import { projectRoot } from '../installation.ts';
+import type { SourcePatch } from './bundle.ts';
+import { projectRoot } from './installation.ts';
 
 export const shiftedBounds: Readonly<Record<string, string>> = {
   '<': '<=',

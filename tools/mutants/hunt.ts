@@ -1,14 +1,14 @@
 /** Plants one mutant, and runs those plans of the main job that reach its site. */
 import { fork } from 'node:child_process';
-import { describeMutation, type MutationText, mutantId } from '../../../build/mutation/mutation.ts';
-import type { Site } from '../../../build/mutation/sites.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import type { Plan } from '../../../harness/index.ts';
-import type { RunResult } from '../../../harness/result.ts';
-import { bundleOnce } from '../../../harness/runner/bundles.ts';
-import type { RunContext } from '../../../harness/runner/context.ts';
-import { searchForReal } from '../job/real-search.ts';
-import type { ProbedRun } from './probe-worker.ts';
+import { describeMutation, type MutationText, mutantId } from '../../src/build/mutation.ts';
+import { HarnessError } from '../../src/harness/harness-error.ts';
+import type { Plan } from '../../src/harness/index.ts';
+import type { RunResult } from '../../src/harness/result.ts';
+import { bundleOnce } from '../../src/harness/runner/bundles.ts';
+import type { RunContext } from '../../src/harness/runner/context.ts';
+import { searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import type { ProbedRun } from './reach.ts';
+import type { Site } from './sites.ts';
 
 /**
  * - `found`: a run ended as a violation or a harness error, threw, did not end, or needed gigabytes.
@@ -44,10 +44,10 @@ export interface HuntTask {
   /** The engine with the mutant. */
   readonly engineFile: string;
   /** With the trace and the duration that they have on the unchanged code. */
-  readonly runs: readonly (Pick<ProbedRun, 'plan' | 'durationMs'> & Pick<RunResult, 'traceHash'>)[];
+  readonly runs: readonly (Pick<ProbedRun, 'plan'> & Pick<RunResult, 'traceHash' | 'durationMs'>)[];
 }
 
-const HUNT = 'src/systems/zookeeper/mutants/hunt-main.ts';
+const HUNT = 'tools/mutants/hunt-main.ts';
 
 export function withoutFaults(plan: Plan): Plan {
   const { missing: _, crashes: __, ...final } = plan.final;
@@ -76,7 +76,7 @@ async function repeatWith(
   if (base.length === 0) return { fate: 'not-reached', runs: 0 };
   const task: HuntTask = {
     engineFile: await testbed.engineFile([id]),
-    runs: base.map(({ plan, result: { traceHash }, durationMs }) => ({
+    runs: base.map(({ plan, result: { traceHash, durationMs } }) => ({
       plan,
       traceHash,
       durationMs,

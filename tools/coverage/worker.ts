@@ -2,35 +2,23 @@
 import { Session } from 'node:inspector';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
-import { assert } from '../../base/assert.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { RunResult } from '../result.ts';
-import type { Engine } from '../runner/engine.ts';
-import { serveCalls } from '../runner/worker-pool.ts';
+import { workerData } from 'node:worker_threads';
+import { assert } from '../../src/base/assert.ts';
+import type { Engine, SimulationRun, SimulationTask } from '../../src/harness/runner/engine.ts';
+import { serveCalls } from '../../src/harness/runner/worker-pool.ts';
 import { executedAt } from './lines.ts';
 
-interface CoverTask {
-  /** The same for all tasks of a worker, as are the offsets. */
-  readonly engineFile: string;
-  readonly offsets: Uint32Array;
-  readonly plan: Plan;
-}
-
-export interface CoveredRun {
-  readonly result: RunResult;
+export interface Covered {
   /** 1 for each offset that this run, or the loading of the engine, executed. */
   readonly executed: Uint8Array;
 }
 
-export interface CoverageWorker {
-  cover(task: CoverTask): CoveredRun;
-}
-
+const { engineFile, offsets } = workerData as { engineFile: string; offsets: Uint32Array };
 const session = new Session();
 let loaded: { readonly engine: Engine; readonly executed: Uint8Array } | undefined;
 
 /** Returns what was executed since the last call. */
-function take({ engineFile, offsets }: CoverTask): Uint8Array {
+function take(): Uint8Array {
   let executed: Uint8Array | undefined;
   session.post('Profiler.takePreciseCoverage', (error, taken) => {
     if (error !== null) return;
@@ -41,18 +29,18 @@ function take({ engineFile, offsets }: CoverTask): Uint8Array {
   return executed;
 }
 
-function cover(task: CoverTask): CoveredRun {
+function simulate(task: SimulationTask): SimulationRun & Covered {
   if (loaded === undefined) {
     session.connect();
     session.post('Profiler.enable');
     session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-    const { engine } = createRequire(import.meta.url)(task.engineFile) as { engine: Engine };
-    loaded = { engine, executed: take(task) };
+    const { engine } = createRequire(import.meta.url)(engineFile) as { engine: Engine };
+    loaded = { engine, executed: take() };
   }
   const { engine, executed: atLoad } = loaded;
-  const { result } = engine.simulate({ plan: task.plan, keep: 'never' });
-  const executed = take(task).map((bit, index) => bit | (atLoad[index] as number));
-  return { result, executed };
+  const run = engine.simulate(task);
+  const executed = take().map((bit, index) => bit | (atLoad[index] as number));
+  return { ...run, executed };
 }
 
-serveCalls({ cover } satisfies CoverageWorker);
+serveCalls({ simulate });

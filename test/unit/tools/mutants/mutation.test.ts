@@ -1,9 +1,9 @@
 import { compileFunction } from 'node:vm';
 import { expect, test } from 'vitest';
-import { mutantId, mutationOf, patchOf } from '../../../src/build/mutation/mutation.ts';
-import { PROBES, Probes, probePatches } from '../../../src/build/mutation/probes.ts';
-import { sitesOf } from '../../../src/build/mutation/sites.ts';
-import { zooEntries } from '../../../src/systems/zookeeper/zoo.ts';
+import { mutantId, mutationOf, patchOf } from '../../../../src/build/mutation.ts';
+import { zooEntries } from '../../../../src/systems/zookeeper/zoo.ts';
+import { PROBES, Probes, probePatches } from '../../../../tools/mutants/probes.ts';
+import { sitesOf } from '../../../../tools/mutants/sites.ts';
 
 const mutantsOf = (text) =>
   sitesOf({ file: 'a.ts', text }).map((site) => patchOf(site).replacement);

@@ -1,21 +1,24 @@
 /** `umpire coverage`: the lines of the cores that no simulated plan of the main job executes. */
-import { counted } from '../../../base/counted.ts';
-import { commandLine } from '../../../build/installation.ts';
+import { counted } from '../../src/base/counted.ts';
+import { commandLine } from '../../src/build/installation.ts';
+import { parseCount } from '../../src/cli/shared/arguments.ts';
+import {
+  onlyRunOptions,
+  parseRunOptions,
+  type RunOptions,
+} from '../../src/cli/shared/run-options.ts';
+import type { Shell } from '../../src/cli/shared/shell.ts';
+import { ExitCode } from '../../src/harness/result.ts';
+import { createRunDirectory } from '../../src/harness/store/store.ts';
+import { shownPath } from '../../src/pipeline/host.ts';
+import { defaultPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
+import { CORES } from '../../src/systems/zookeeper/source-folders.ts';
 import {
   type CodeCoverage,
   coverageByFile,
   type FileCoverage,
   measureCoverage,
-} from '../../../harness/code-coverage/measure.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { createRunDirectory } from '../../../harness/store/store.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { defaultPlans } from '../../../systems/zookeeper/job/default-plans.ts';
-import { CORES } from '../../../systems/zookeeper/source-folders.ts';
-import { parseCount } from '../../shared/arguments.ts';
-import { onlyRunOptions, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
-import type { Shell } from '../../shared/shell.ts';
-import { needSources } from '../../shared/sources.ts';
+} from './measure.ts';
 
 export interface CoverageOptions
   extends Pick<RunOptions, 'seed' | 'runs' | 'workload' | 'nemesis'> {
@@ -35,7 +38,6 @@ function isCounted(file: string): boolean {
 }
 
 export async function coverageCommand(options: CoverageOptions, shell: Shell): Promise<number> {
-  needSources('Coverage needs the sources, because it counts their lines.');
   const maxMissed =
     options.maxMissed === undefined
       ? Number.POSITIVE_INFINITY

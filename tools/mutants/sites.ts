@@ -1,6 +1,6 @@
 /** Finds every place of a source file at which a mutation applies. */
 import ts from 'typescript';
-import { type Mutation, type Source, shiftedBounds } from './mutation.ts';
+import { type Mutation, type Source, shiftedBounds } from '../../src/build/mutation.ts';
 
 export interface Site extends Mutation {
   /** Offsets of the condition, the statement, or the whole comparison. */

@@ -1,17 +1,21 @@
 /** `umpire zoo mutants`: the share of mechanical mutants that the plans of the main job find. */
-import { commandLine } from '../../../build/installation.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { createRunDirectory } from '../../../harness/store/store.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { ENGINE } from '../../../pipeline/systems/testbed.ts';
-import type { Fate, MutantRow } from '../../../systems/zookeeper/mutants/hunt.ts';
-import { sharesOf } from '../../../systems/zookeeper/mutants/shares.ts';
-import { CORES, RUNTIME } from '../../../systems/zookeeper/source-folders.ts';
-import { parseCount } from '../../shared/arguments.ts';
-import { onlyRunOptions, parseRunOptions, type RunOptions } from '../../shared/run-options.ts';
-import type { Shell } from '../../shared/shell.ts';
-import { needSources } from '../../shared/sources.ts';
+import { commandLine } from '../../src/build/installation.ts';
+import { parseCount } from '../../src/cli/shared/arguments.ts';
+import {
+  onlyRunOptions,
+  parseRunOptions,
+  type RunOptions,
+} from '../../src/cli/shared/run-options.ts';
+import type { Shell } from '../../src/cli/shared/shell.ts';
+import { ExitCode } from '../../src/harness/result.ts';
+import { createRunDirectory } from '../../src/harness/store/store.ts';
+import { UsageError } from '../../src/pipeline/errors.ts';
+import { shownPath } from '../../src/pipeline/host.ts';
+import { ENGINE } from '../../src/pipeline/systems/testbed.ts';
+import { CORES, RUNTIME } from '../../src/systems/zookeeper/source-folders.ts';
+import type { Fate, MutantRow } from './hunt.ts';
+import { drawSites, measureMutants } from './measure.ts';
+import { sharesOf } from './shares.ts';
 
 export interface MutantsOptions extends Pick<RunOptions, 'seed' | 'runs'> {
   readonly count: string;
@@ -33,15 +37,10 @@ const fates: Readonly<Record<Fate, string>> = {
 
 /** It is a measurement, so survivors do not make it fail. */
 export async function mutantsCommand(options: MutantsOptions, shell: Shell): Promise<number> {
-  needSources('Mutants need the sources, because they change them.');
   const count = parseCount(options.count, '--count', 1, COUNT_MAX);
   if (options.runs !== undefined) parseCount(options.runs, '--runs', 1, RUNS_MAX);
   const request = parseRunOptions(onlyRunOptions(options));
   const { seed } = request;
-  // This module loads TypeScript's parser, which the installed package lacks.
-  const { drawSites, measureMutants } = await import(
-    '../../../systems/zookeeper/mutants/measure.ts'
-  );
   const all = drawSites(seed, options.path?.replace(/^\.\//, ''));
   if (all.length === 0) {
     throw new UsageError({

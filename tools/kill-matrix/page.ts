@@ -1,16 +1,7 @@
 /** The kill matrix as a page: which checkers found which bug, after how many runs. */
 
-import type { BugSearch } from '../../../harness/runner/bug-search.ts';
-import type { ZooEntry } from '../../../systems/zookeeper/zoo.ts';
-
-export interface MatrixRow extends BugSearch {
-  /** The options of the campaign that found the bug, if the plans of the default job did not. */
-  readonly campaign?: string;
-  /** Of the entry's patches. Absent from rows of earlier versions. */
-  readonly patchHash?: string;
-  readonly date: string;
-  readonly commit: string | null;
-}
+import type { MatrixRow } from '../../src/cli/shared/stored/kill-matrix.ts';
+import type { ZooEntry } from '../../src/systems/zookeeper/zoo.ts';
 
 interface Measured {
   readonly machine: string;

@@ -1,10 +1,7 @@
 import { expect, test } from 'vitest';
-import {
-  introductionOf,
-  type MatrixRow,
-  matrixPage,
-} from '../../../../../src/cli/commands/zoo/kill-matrix-page.ts';
-import { readZoo } from '../../../../../src/systems/zookeeper/zoo.ts';
+import type { MatrixRow } from '../../../../src/cli/shared/stored/kill-matrix.ts';
+import { readZoo } from '../../../../src/systems/zookeeper/zoo.ts';
+import { introductionOf, matrixPage } from '../../../../tools/kill-matrix/page.ts';
 
 const row = (facts: Partial<MatrixRow>): MatrixRow => ({
   outcome: 'missed',

@@ -2,7 +2,7 @@
  * Patches that leave the behaviour of the sources as it is, and report each site at which a mutant would take another step. The
  * patched code calls the global `Probes`.
  */
-import type { SourcePatch } from '../bundle.ts';
+import type { SourcePatch } from '../../src/build/bundle.ts';
 import type { Site } from './sites.ts';
 
 export const PROBES = 'umpireProbes';

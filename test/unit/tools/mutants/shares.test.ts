@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sharesOf } from '../../../../../src/systems/zookeeper/mutants/shares.ts';
+import { sharesOf } from '../../../../tools/mutants/shares.ts';
 
 const rows = (count, fate, isObvious = false) => Array(count).fill({ fate, isObvious });
 

@@ -1,42 +1,30 @@
 /** Simulates plans on all cores, and finds the source lines that each of them executes. */
-import { projectRoot } from '../../build/installation.ts';
-import type { Plan } from '../plan/plan.ts';
-import { bundleOnce } from '../runner/bundles.ts';
-import { cores, type RunContext } from '../runner/context.ts';
-import { WorkerPool } from '../runner/worker-pool.ts';
+import { projectRoot } from '../../src/build/installation.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import type { RunContext } from '../../src/harness/runner/context.ts';
+import { type ObservedRun, observeRuns } from '../observed-runs.ts';
 import { linesOf, type SourceLine } from './lines.ts';
-import type { CoverageWorker, CoveredRun } from './worker.ts';
+import type { Covered } from './worker.ts';
 
 export interface CodeCoverage {
   /** Code that nothing in the engine imports is not among these. */
   readonly lines: readonly SourceLine[];
   /** In the order of the plans. `executed` has an element for each of the lines. */
-  readonly runs: readonly (CoveredRun & { readonly plan: Plan })[];
+  readonly runs: readonly ObservedRun<Covered>[];
 }
 
 /** Needs the sources. Rejects when the context's signal aborts. */
 export async function measureCoverage(
   plans: readonly Plan[],
   isWanted: (file: string) => boolean,
-  { testbed, signal, progress }: RunContext,
+  context: RunContext,
 ): Promise<CodeCoverage> {
-  const engineFile = await testbed.engineFile([]);
+  const engineFile = await context.testbed.engineFile([]);
   const lines = linesOf(engineFile, projectRoot, isWanted);
   const offsets = Uint32Array.from(lines, ({ offset }) => offset);
-  const entryPoint = 'src/harness/code-coverage/worker.ts';
-  const file = await bundleOnce({ name: 'coverage', entryPoint });
-  const pool = new WorkerPool<CoverageWorker>({ file, size: cores, signal });
-  let done = 0;
-  try {
-    const runs = plans.map(async (plan) => {
-      const run = await pool.call('cover', { engineFile, offsets, plan });
-      progress.update(`coverage  ${++done} of ${plans.length} runs`);
-      return { ...run, plan };
-    });
-    return { lines, runs: await Promise.all(runs) };
-  } finally {
-    await pool.close();
-  }
+  const entryPoint = 'tools/coverage/worker.ts';
+  const observer = { name: 'coverage', entryPoint, data: { engineFile, offsets } };
+  return { lines, runs: await observeRuns<Covered>(plans, observer, context) };
 }
 
 export interface FileCoverage {
@@ -50,7 +38,7 @@ export interface FileCoverage {
 /** The file with the most missed lines comes first. */
 export function coverageByFile({ lines, runs }: CodeCoverage): FileCoverage[] {
   const marked = lines
-    .map((line, index) => ({ ...line, isMissed: runs.every((run) => run.executed[index] === 0) }))
+    .map((line, index) => ({ ...line, isMissed: runs.every((run) => run.executed?.[index] !== 1) }))
     .sort((a, b) => a.line - b.line);
   return [...new Set(lines.map(({ file }) => file))]
     .map((file) => {

@@ -1,0 +1,50 @@
+/** `kill-matrix.json`: which run found each planted bug. `zoo matrix` writes it, and `zoo shrink` starts from it. */
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { workloads } from '../../../../workloads/index.ts';
+import { usualFaults } from '../../../harness/nemesis/faults.ts';
+import type { BugSearch } from '../../../harness/runner/bug-search.ts';
+import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
+import { needsRealServers, zooEntries } from '../../../systems/zookeeper/zoo.ts';
+import type { Shell } from '../shell.ts';
+
+/** The run without a bug. It must find nothing. */
+export const CONTROL = 'no-bug';
+
+export const FORMAT: StoredFormat = { name: 'a kill matrix', version: 1 };
+const CONCURRENCY = 5;
+
+export interface MatrixRow extends BugSearch {
+  /** The options of the campaign that found the bug, if the plans of the default job did not. */
+  readonly campaign?: string;
+  /** Of the entry's patches. Absent from rows of earlier versions. */
+  readonly patchHash?: string;
+  readonly date: string;
+  readonly commit: string | null;
+}
+
+export interface Stored {
+  /** Processor time of all searches, and their runs. */
+  readonly cost?: { readonly cpuSeconds: number; readonly runs: number };
+  readonly rows: Readonly<Record<string, MatrixRow>>;
+}
+
+/** True for a bug that only real servers show. */
+export function isReal(id: string): boolean {
+  return id !== CONTROL && zooEntries([id]).some(needsRealServers);
+}
+
+/** The request of the default job. */
+export const defaultRequest = (seed: string) => ({
+  seed,
+  workloads: [...workloads.keys()] as readonly string[],
+  nemesis: usualFaults,
+  isNemesisOwed: false,
+  concurrency: CONCURRENCY,
+});
+
+export const matrixFile = (shell: Shell): string => resolve(shell.options.out, 'kill-matrix.json');
+
+export function readStored(file: string): Stored {
+  return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
+}

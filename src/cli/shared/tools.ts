@@ -1,0 +1,25 @@
+/** The commands of `tools/` measure this repository. A clone has them, and the package does not. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { commandLine, isBuilt, projectRoot } from '../../build/installation.ts';
+import { HarnessError } from '../../harness/harness-error.ts';
+import { ExitCode } from '../../harness/result.ts';
+
+/** The options with which such a command is declared. */
+export const asTool = { hidden: !existsSync(join(projectRoot, 'tools')) };
+
+/** `need`: a sentence that says why the command needs the sources. Only the sources can call `work`. */
+export async function runTool(need: string, work: () => Promise<number>): Promise<number> {
+  if (!isBuilt) return await work();
+  if (asTool.hidden) {
+    throw new HarnessError(
+      'sources-needed',
+      need,
+      `Clone the repository, or find one bug with ${commandLine('zoo', 'run half-is-enough')}.`,
+    );
+  }
+  const program = ['--import', import.meta.resolve('tsx'), join(projectRoot, 'src/cli/main.ts')];
+  const argv = [...program, ...process.argv.slice(2)];
+  return spawnSync(process.execPath, argv, { stdio: 'inherit' }).status ?? ExitCode.interrupted;
+}

@@ -1,0 +1,41 @@
+/** Simulates plans in workers that load the engine themselves, and so can add to each run what they have observed. */
+import type { Plan } from '../src/harness/plan/plan.ts';
+import type { RunResult } from '../src/harness/result.ts';
+import { bundleOnce } from '../src/harness/runner/bundles.ts';
+import { cores, type RunContext } from '../src/harness/runner/context.ts';
+import type { Engine } from '../src/harness/runner/engine.ts';
+import { runAll } from '../src/harness/runner/run-all.ts';
+import { WorkerPool } from '../src/harness/runner/worker-pool.ts';
+
+export interface Observer {
+  readonly name: string;
+  /** A module that serves `simulate`. It finds `data` in its `workerData`. */
+  readonly entryPoint: string;
+  readonly data: object;
+}
+
+/** A run whose worker has died lacks the observation. */
+export type ObservedRun<Seen> = { readonly plan: Plan; readonly result: RunResult } & Partial<Seen>;
+
+/** The runs are in the order of the plans. Rejects when the context's signal aborts. */
+export async function observeRuns<Seen>(
+  plans: readonly Plan[],
+  { name, entryPoint, data }: Observer,
+  context: RunContext,
+): Promise<ObservedRun<Seen>[]> {
+  const { signal, progress } = context;
+  const file = await bundleOnce({ name, entryPoint });
+  const pool = new WorkerPool<Engine>({ file, size: cores, signal, data });
+  const tasks = plans.map((plan) => ({ plan, keep: 'never' as const }));
+  const runs: ObservedRun<object>[] = [];
+  try {
+    for await (const run of runAll(tasks, { world: 'simulation', pool }, context)) {
+      runs.push(run);
+      progress.update(`${name}  ${runs.length} of ${plans.length} runs`);
+    }
+  } finally {
+    await pool.close();
+  }
+  signal.throwIfAborted();
+  return runs as ObservedRun<Seen>[];
+}
