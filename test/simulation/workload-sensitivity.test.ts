@@ -432,13 +432,11 @@ const election: readonly Omit<Anomaly, 'workload'>[] = [
 
 const tree: readonly Omit<Anomaly, 'workload'>[] = [
   {
-    name: 'a watch does not report a change of its own client',
-    found: 'wrong-events',
+    name: 'a client throws an error that no server has answered',
+    found: 'error-from-nowhere',
     inject: (history) =>
-      edit(ok(history, 'own-watches')[0], (entry) => {
-        const change = { type: 'nodeDeleted', path: '/own/1/a' };
-        const due = ['nodeDeleted /own/1/a'];
-        entry.value = { wrong: { watch: 'data /own/1/a', change, due, events: [] } };
+      edit(ok(history, 'alone')[0], (entry) => {
+        entry.value = { refusals: ['NoNode for /t at zxid 0x100000001'] };
       }),
   },
 ];

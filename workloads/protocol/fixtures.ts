@@ -1,10 +1,10 @@
 /** The nodes that the setup makes. Visits only read them, or send writes that must be refused. */
 import { Permission, type Program } from '../../src/client/index.ts';
-import { APART } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { aclOf } from './requests.ts';
 
+export const APART = '/apart';
 export const ROOT = `${APART}/v`;
 export const MISSING = `${ROOT}/missing`;
 /** Its quota allows no further node and no further byte. */

@@ -1,9 +1,8 @@
 /** A client goes beyond each limit of its server. The server must admit all up to the limit, and no more. */
 import { type Program, zk } from '../../src/client/index.ts';
-import { APART } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { CreateMode, StatResponse } from '../../src/wire/client.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
-import { MISSING } from './fixtures.ts';
+import { APART, MISSING } from './fixtures.ts';
 import { expectErrors, handshake, RawSession } from './raw-session.ts';
 import { bytesOf, request } from './requests.ts';
 import { expectBetween, expectEqual, type Link, type Visit } from './visit.ts';

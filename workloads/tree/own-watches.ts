@@ -1,13 +1,6 @@
 /**
- * A client that is alone in a part of the tree, and watches it in every way. Only the client itself makes changes there, so
- * it knows which events each of its watches owes. It keeps its watches while connections are lost, and compares after each
- * change.
- *
- *   data, child           one event, also if the answer to the change was lost: servers make up for it
- *   persistent            an event for each change of the node and of its list of children
- *   persistentRecursive   an event for each change of the node and of all nodes below
- *
- * The last two may miss a change whose answer was lost, and then report `eventsMissed`. Or they report a deletion twice.
+ * A client that is alone in a part of the tree, and watches it in every way. It keeps its watches while connections are lost.
+ * After each change it takes the events of all its watches, so that the contract sees them.
  */
 
 import type { WatchHandle, WatchMode } from '../../src/client/core/program.ts';
@@ -38,35 +31,10 @@ interface Change {
 
 const isPersistent = ({ kind }: Held): boolean => kind !== 'data' && kind !== 'child';
 
-/** The events that a watch owes for a change, as text. */
-function eventsDue({ kind, path }: Held, { type, path: changed }: Change): readonly string[] {
-  if (changed === path) {
-    return kind === 'child' && type !== 'nodeDeleted' ? [] : [`${type} ${path}`];
-  }
-  if (kind === 'persistentRecursive') {
-    return changed.startsWith(`${path}/`) ? [`${type} ${changed}`] : [];
-  }
-  const isListed = type !== 'nodeDataChanged' && parentOf(changed) === path;
-  return isListed && kind !== 'data' ? [`nodeChildrenChanged ${path}`] : [];
-}
-
-interface Reported {
-  /** Of a one-shot watch one at most. */
-  readonly events: readonly string[];
-  /** The watch says that it may have missed events. */
-  readonly hasGap: boolean;
-}
-
-function* reportOf(held: Held): Program<Reported> {
-  const events: string[] = [];
-  let hasGap = false;
-  while (events.length === 0 || isPersistent(held)) {
-    const fired = yield* zk.awaitWatch(held.watch, 0);
-    if (fired === undefined) break;
-    if (fired.type === 'eventsMissed') hasGap = true;
-    else events.push(`${fired.type} ${fired.path}`);
-  }
-  return { events, hasGap };
+/** Takes the events of a watch. Returns false if the watch has ended. */
+function* drain(held: Held): Program<boolean> {
+  while ((yield* zk.awaitWatch(held.watch, 0)) !== undefined) if (!isPersistent(held)) return false;
+  return true;
 }
 
 /** Sets the watch again if the answer is lost. */
@@ -88,22 +56,18 @@ function* dataOf(path: string): Program<string | null | undefined> {
   }
 }
 
-/** `mark` is the new data. If the answer is lost, the client finds out whether the change was made. */
-function* make(
-  { type, path }: Change,
-  mark: string,
-): Program<{ readonly isMade: boolean; readonly isAnswered: boolean }> {
+/** `mark` is the new data. Returns whether the change was made: if the answer is lost, the client finds that out. */
+function* make({ type, path }: Change, mark: string): Program<boolean> {
   try {
     if (type === 'nodeCreated') yield* zk.create(path, mark);
     else if (type === 'nodeDataChanged') yield* zk.setData(path, mark);
     else yield* zk.delete(path);
-    return { isMade: true, isAnswered: true };
+    return true;
   } catch (error) {
     if (!(error instanceof ZkError) || error.code !== 'ConnectionLoss') throw error;
     // The lost request may still be under way. The ensemble handles this one behind it.
     yield* retried(zk, () => zk.setData(OWN, null));
-    const data = yield* dataOf(path);
-    return { isMade: data === (type === 'nodeDeleted' ? undefined : mark), isAnswered: false };
+    return (yield* dataOf(path)) === (type === 'nodeDeleted' ? undefined : mark);
   }
 }
 
@@ -143,35 +107,7 @@ class Part {
   }
 }
 
-/** The value of the operation. */
-export interface OwnWatchesValue {
-  /** Texts such as `nodeDeleted /own/1/a`. */
-  readonly wrong?: {
-    readonly watch: string;
-    readonly change: { readonly type: string; readonly path: string };
-    readonly due: readonly string[];
-    readonly events: readonly string[];
-    /** The client has set watches of several kinds on the node. */
-    readonly hadOtherKinds?: boolean;
-  };
-}
-
-/** Removes all watches of a node. Returns one that does not report this. */
-function* remove(path: string, watches: readonly Held[]): Program<OwnWatchesValue> {
-  const own = watches.filter((held) => held.path === path);
-  if (own.length > 0) yield* retried(zk, () => zk.removeWatches(path));
-  for (const { kind, watch } of own) {
-    let fired = yield* zk.awaitWatch(watch, 0);
-    while (fired?.type === 'eventsMissed') fired = yield* zk.awaitWatch(watch, 0);
-    if (fired?.type === 'watchRemoved') continue;
-    const events = fired === undefined ? [] : [`${fired.type} ${fired.path}`];
-    const change = { type: 'watchRemoved', path };
-    return { wrong: { watch: `${kind} ${path}`, change, due: [`watchRemoved ${path}`], events } };
-  }
-  return {};
-}
-
-/** Goes on for `durationMs`, and returns the first watch that did not report what it owed. */
+/** Goes on for `durationMs`. In the end it removes the watches of its root. */
 export function* ownWatches(
   { id }: PlanOperation,
   { prng }: OperationContext,
@@ -182,45 +118,26 @@ export function* ownWatches(
   yield* zk.create(root);
   const own = new Part(root);
   let watches: readonly Held[] = [];
-  const everSet: Held[] = [];
   for (let change = 0; change === 0 || (yield* zk.now()) < untilMs; change++) {
     for (let more = prng.int(0, 2); more > 0; more--) {
       const path = own.drawPath(prng);
       const kind = prng.pick(kinds);
       if (kind === 'child' && !own.has(path)) continue;
-      const held = yield* watchOn(kind, path);
-      watches = [...watches, held];
-      everSet.push(held);
+      watches = [...watches, yield* watchOn(kind, path)];
     }
     // Connections may get lost meanwhile.
     yield* zk.sleep(prng.int(0, Math.floor(durationMs / 4)));
     const next = own.drawChange(prng);
-    const { isMade, isAnswered } = yield* make(next, `${id}-${change}`);
-    if (isMade) own.made(next);
+    if (yield* make(next, `${id}-${change}`)) own.made(next);
     const open: Held[] = [];
-    for (const held of watches) {
-      const due = isMade ? eventsDue(held, next) : [];
-      const { events: reported, hasGap } = yield* reportOf(held);
-      // If a node is gone when its client connects again, the server sends an event for each kind of one-shot watch on it.
-      const mayRepeat = !isAnswered && isPersistent(held) && next.type === 'nodeDeleted';
-      const events = mayRepeat ? [...new Set(reported)] : reported;
-      const mayMiss = !isAnswered && hasGap && events.length === 0;
-      if (!mayMiss && `${events}` !== `${due}`) {
-        const hadOtherKinds = everSet.some(
-          ({ kind, path }) => path === held.path && kind !== held.kind,
-        );
-        const wrong = {
-          watch: `${held.kind} ${held.path}`,
-          change: next,
-          due,
-          events,
-          hadOtherKinds,
-        };
-        return { type: 'ok', value: { wrong } };
-      }
-      if (events.length === 0 || isPersistent(held)) open.push(held);
-    }
+    for (const held of watches) if (yield* drain(held)) open.push(held);
     watches = open;
   }
-  return { type: 'ok', value: yield* remove(root, watches) };
+  const ended = watches.filter(({ path }) => path === root);
+  if (ended.length > 0) yield* retried(zk, () => zk.removeWatches(root));
+  for (const { watch } of ended) {
+    let fired = yield* zk.awaitWatch(watch, 0);
+    while (fired?.type === 'eventsMissed') fired = yield* zk.awaitWatch(watch, 0);
+  }
+  return { type: 'ok' };
 }

@@ -16,7 +16,6 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import type { WatchHandle } from '../../src/client/core/program.ts';
 import { part } from '../../src/client/core/zk.ts';
 import { Permission, type Program, ZkError, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
@@ -26,13 +25,11 @@ import type {
   OperationResult,
   WorkloadParams,
 } from '../../src/harness/workload.ts';
-import { APART } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, operationsOf } from '../shared/operations.ts';
-import { alone, aloneWithQuota, hasQuotas } from './alone.ts';
+import { APART, alone, aloneWithQuota, hasQuotas } from './alone.ts';
 import { treeCheckers } from './checks.ts';
 import { OWN, ownWatches } from './own-watches.ts';
-import { TTL_MS } from './passing-nodes-checks.ts';
 
 type Prng = OperationContext['prng'];
 type ZkRequest = Parameters<typeof zk.pipeline>[0][number];
@@ -61,6 +58,7 @@ const BLOB = '/t/blob';
 const CLOSED = '/t/closed';
 const KEPT = '/t/kept';
 const PASSING = `${APART}/p`;
+const TTL_MS = 1500;
 /** So many of 1000 runs have large values, which take more than half of the time of such a run. */
 const LARGE_PER_MILLE = 333;
 /** In the other runs, the operations that draw large values have this value in the plan. */
@@ -231,66 +229,40 @@ function drawBlobBytes({ prng, hasLargeValues }: Draw): number {
   return prng.pick(hasLargeValues ? [0, 5_000, 300_000, LARGEST_BLOB_BYTES] : [0, 5_000]);
 }
 
-/** Returns the requests that were answered although no client is permitted to make them. */
+/** Sends the requests that no client is permitted to make. */
 function* forbidden(): Program<OperationResult> {
-  const requests: Readonly<Record<string, () => Program<unknown>>> = {
-    exists: () => zk.exists(CLOSED),
-    getData: () => zk.getData(CLOSED),
-    getChildren: () => zk.getChildren(CLOSED),
-    setData: () => zk.setData(CLOSED, null),
-    create: () => zk.create(`${CLOSED}/child`),
-    delete: () => zk.delete(`${CLOSED}/child`),
-  };
-  const answered: string[] = [];
-  for (const [name, request] of Object.entries(requests)) {
+  const requests = [
+    zk.exists(CLOSED),
+    zk.getData(CLOSED),
+    zk.getChildren(CLOSED),
+    zk.setData(CLOSED, null),
+    zk.create(`${CLOSED}/child`),
+    zk.delete(`${CLOSED}/child`),
+  ];
+  for (const request of requests) {
     try {
-      yield* request();
-      answered.push(name);
+      yield* request;
     } catch (error) {
       if (!(error instanceof ZkError) || !error.definite) throw error;
-      // A server without a leader refuses every write, and does not look at permissions first.
-      if (error.code !== 'NoAuth' && error.code !== 'NotReadOnly')
-        answered.push(`${name} (${error.code})`);
     }
   }
-  return { type: 'ok', value: { answered } };
-}
-
-/** A watch, and the state with which it was left. */
-interface Held {
-  readonly path: string;
-  readonly watch: WatchHandle;
-  readonly state: string;
-  readonly read: (path: string) => Program<string>;
-}
-
-function* stateOf(path: string): Program<string> {
-  const { stat } = yield* zk.exists(path);
-  return stat === null ? 'missing' : `${stat.czxid} ${stat.mzxid}`;
-}
-
-function* childrenOf(path: string): Program<string> {
-  return `${(yield* zk.getChildren(path)).stat.pzxid}`;
+  return { type: 'ok' };
 }
 
 /**
- * Watches everything that others change, and waits for a node that never changes. Then it reads again, and returns the paths
- * whose new state it could read before their watches had fired. A client that only reads stays with a server that has lost its
- * leader, until that server gives up. So its syncs show whether such a server asks its leader.
+ * Watches everything that others change, and waits for a node that never changes. Then it reads again, and asks for the event of
+ * each change. A client that only reads stays with a server that has lost its leader, until that server gives up. So its syncs show
+ * whether such a server asks its leader.
  */
 function* watchAll({ path, prng, awaitMs, hasLargeValues }: Draw): Program<OperationResult> {
   if (hasLargeValues && prng.chance(150)) {
     for (const long of LONG_PATHS) yield* zk.exists(long, true);
   }
-  const held: Held[] = [];
+  const held = [];
   for (const at of ['/t/m/1', '/t/m/2', path, `${path}/eph`]) {
-    const { watch, stat } = yield* zk.exists(at, true);
-    const state = stat === null ? 'missing' : `${stat.czxid} ${stat.mzxid}`;
-    held.push({ path: at, watch, state, read: stateOf });
+    held.push({ at, ...(yield* zk.exists(at, true)) });
   }
   const queue = yield* zk.getChildren('/t/q', true);
-  const state = `${queue.stat.pzxid}`;
-  held.push({ path: '/t/q', watch: queue.watch, state, read: childrenOf });
   const unchanged = yield* zk.getChildren('/t/m/1', true);
   const syncs = prng.pick([0, SYNCS]);
   yield* zk.awaitWatch(unchanged.watch, awaitMs / (syncs + 1));
@@ -298,12 +270,12 @@ function* watchAll({ path, prng, awaitMs, hasLargeValues }: Draw): Program<Opera
     yield* zk.sync('/t');
     yield* zk.awaitWatch(unchanged.watch, awaitMs / (syncs + 1));
   }
-  const missed: string[] = [];
-  for (const { path: at, watch, state: before, read } of held) {
-    if ((yield* read(at)) === before) continue;
-    if ((yield* zk.awaitWatch(watch, 0)) === undefined) missed.push(at);
+  for (const { at, watch, stat } of held) {
+    if ((yield* zk.exists(at)).stat?.mzxid !== stat?.mzxid) yield* zk.awaitWatch(watch, 0);
   }
-  return { type: 'ok', value: { missed } };
+  const { stat } = yield* zk.getChildren('/t/q');
+  if (stat.pzxid !== queue.stat.pzxid) yield* zk.awaitWatch(queue.watch, 0);
+  return { type: 'ok' };
 }
 
 function* setKept({ key = KEPT, id }: PlanOperation): Program<OperationResult> {

@@ -12,12 +12,13 @@ import type { SessionObserver } from './session-observation.ts';
 import type { StepContext } from './step-context.ts';
 
 export class ClientCore implements Core<ClientEvent, ClientEffect> {
-  readonly #programs = new ProgramHost();
+  readonly #programs: ProgramHost;
   readonly #session: SessionMachine;
   #changes: SessionView[] = [];
 
   /** `observed` receives all messages of the session's connections. */
   constructor(options: ClientOptions, observed?: SessionObserver) {
+    this.#programs = new ProgramHost(observed);
     this.#session = new SessionMachine(options, {
       answered: (token, request, answer) => this.#programs.answered(token, request, answer),
       watchEventReceived: (event) => this.#programs.watchEventReceived(event),

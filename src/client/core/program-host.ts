@@ -15,6 +15,7 @@ import {
   type ProgramId,
   type ProgramOutcome,
   type SessionView,
+  type WatchFired,
   type WatchHandle,
   ZkError,
   type ZkReply,
@@ -22,6 +23,7 @@ import {
 } from './program.ts';
 import { endedError, localError } from './request-codec.ts';
 import type { SessionMachine } from './session-machine.ts';
+import type { SessionObserver } from './session-observation.ts';
 import type { StepContext } from './step-context.ts';
 import { type AwaitedWatch, WatchTable } from './watch-table.ts';
 
@@ -62,6 +64,11 @@ export class ProgramHost {
   readonly #awaitingConnection = new Set<number>();
   #ready: Array<{ readonly hosted: Hosted; readonly resume: Resume }> = [];
   #nextToken = 1;
+  readonly #observed: SessionObserver | undefined;
+
+  constructor(observed?: SessionObserver) {
+    this.#observed = observed;
+  }
 
   // ----------------------------------------------------------------- events
 
@@ -111,6 +118,7 @@ export class ProgramHost {
     const watch = this.#leaveWatch(request, answer);
     if (watch === undefined) return answer;
     hosted.watches.add(watch);
+    this.#observed?.({ type: 'watching', watch });
     return { ...answer, watch };
   }
 
@@ -195,6 +203,7 @@ export class ProgramHost {
       if (call.call === 'await-watch') {
         if (call.timeoutMs !== undefined) cancelCallTimer(context, token);
         this.#watchEnded(hosted, call.watch);
+        this.#observeWait(call.watch, first);
       }
       hosted.pending = undefined;
     }
@@ -278,8 +287,11 @@ export class ProgramHost {
       case 'sleep':
         setCallTimer(context, token, call.durationMs);
         return this.#wait(hosted, token, call);
-      case 'await-watch':
-        return this.#awaitWatch(context, hosted, token, call);
+      case 'await-watch': {
+        const answer = this.#awaitWatch(context, hosted, token, call);
+        if (answer !== WAITING) this.#observeWait(call.watch, answer);
+        return answer;
+      }
       case 'external': {
         const { target, value } = call;
         context.effects.push({ type: 'external-requested', external: token, target, value });
@@ -338,6 +350,11 @@ export class ProgramHost {
     }
     if (call.timeoutMs !== undefined) setCallTimer(context, token, call.timeoutMs);
     return this.#wait(hosted, token, call);
+  }
+
+  #observeWait(watch: WatchHandle, resume: Resume): void {
+    if (resume.how !== 'next') return;
+    this.#observed?.({ type: 'awaited', watch, fired: resume.value as WatchFired | undefined });
   }
 
   /** Ends a wait for a watch. After a timeout the watch still exists. A one-shot watch that has fired does not. */

@@ -71,7 +71,7 @@ export type AccessRequest =
     }
   | { readonly op: 'addAuth'; readonly scheme: string; readonly auth: Uint8Array };
 
-/** Requests that no recipe needs. The journals of sessions leave them out, except `removeWatches`. */
+/** Requests that no recipe needs. */
 export type AdministrationRequest =
   | { readonly op: 'removeWatches'; readonly path: string; readonly type: WatchType }
   | { readonly op: 'getEphemerals'; readonly path: string }

@@ -53,7 +53,7 @@ import { ReplyReader } from './reply-reader.ts';
 import { encodeZkRequest, endedError, localError, pathOf } from './request-codec.ts';
 import { RequestFifo } from './request-fifo.ts';
 import { SaslLogin } from './sasl-login.ts';
-import { isObserved, type SessionObserver } from './session-observation.ts';
+import type { SessionObserver } from './session-observation.ts';
 import type { StepContext } from './step-context.ts';
 import type { WatchBatch } from './watch-table.ts';
 
@@ -404,7 +404,11 @@ export class SessionMachine {
     const { header, body } = readReply(frame);
     const step = this.#login?.answered(header, body);
     if (step?.type === 'send') this.#queueBytes(context, step.bytes);
-    if (step?.type === 'done') this.#open(context);
+    if (step?.type === 'done') {
+      const auth = this.#options.sasl?.user ?? '';
+      this.#listener.observed?.({ type: 'identity', scheme: 'sasl', auth });
+      this.#open(context);
+    }
     if (step?.type === 'refused') {
       // Another try would fail too.
       this.#refusal = step.problem;
@@ -582,7 +586,7 @@ export class SessionMachine {
       queued === undefined
         ? undefined
         : this.#chroot.reply(queued.request, this.#replies.decode(queued.request, header, body));
-    if (queued === undefined || isObserved(queued.request)) this.#observeAnswer(header, answer);
+    this.#observeAnswer(header, answer);
     this.#requests.answered();
     if (header.zxid > this.#lastZxidSeen) this.#lastZxidSeen = header.zxid;
     this.#lastAnsweredSendMs = Math.max(this.#lastAnsweredSendMs, head.sentMs);
@@ -613,13 +617,15 @@ export class SessionMachine {
         this.#sendAuth(context, token, request);
         continue;
       }
-      if (isObserved(request)) this.#listener.observed?.({ type: 'requested', xid, request });
+      this.#listener.observed?.({ type: 'requested', xid, request });
       this.#queueBytes(context, bytes);
     }
   }
 
   #sendAuth(context: StepContext, token: number | undefined, request: AuthRequest): void {
     this.#identities.presented({ token, request });
+    const { scheme, auth } = request;
+    this.#listener.observed?.({ type: 'identity', scheme, auth: new TextDecoder().decode(auth) });
     this.#queueBytes(context, encodeZkRequest(Xid.auth, request));
   }
 

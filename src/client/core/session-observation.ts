@@ -1,26 +1,16 @@
 /**
  * The messages between one session and its servers, in the order in which the client saw them: handshakes
  * and requests when they are sent, replies and watch events when they arrive. They are enough to check a
- * server against its contract. Paths are those that programs see, without the client's chroot.
+ * server against its contract. The waits of programs for their watches are among them, to check the client. Paths are those that programs see, without the client's chroot.
  */
 import type { Disconnection } from '../../base/disconnection.ts';
 import type { SessionId, Zxid } from '../../base/zxid.ts';
 import type { WatcherEvent } from '../../wire/client.ts';
-import type {
-  AccessRequest,
-  AdministrationRequest,
-  ZkError,
-  ZkReply,
-  ZkRequest,
-} from './program.ts';
+import type { WatchFired, WatchHandle, ZkError, ZkReply, ZkRequest } from './program.ts';
 import type { WatchBatch } from './watch-table.ts';
 
-/** Requests for access control are left out, because the contract does not include identities. */
-type PlainRequest =
-  | Exclude<ZkRequest, AccessRequest | AdministrationRequest>
-  | Extract<AdministrationRequest, { readonly op: 'removeWatches' }>;
 export type ObservedRequest =
-  | PlainRequest
+  | Exclude<ZkRequest, { readonly op: 'addAuth' }>
   | { readonly op: 'ping' }
   | ({ readonly op: 'setWatches'; readonly relativeZxid: bigint } & WatchBatch);
 
@@ -43,6 +33,15 @@ export type SessionObservation =
   /** The server does not know the session any more. */
   | { readonly type: 'refused'; readonly sessionId: SessionId }
   | ({ readonly type: 'disconnected' } & Disconnection)
+  /** The client sent credentials, or has logged in by SASL. */
+  | { readonly type: 'identity'; readonly scheme: string; readonly auth: string }
+  /** The newest answer has left a watch. */
+  | { readonly type: 'watching'; readonly watch: WatchHandle }
+  | {
+      readonly type: 'awaited';
+      readonly watch: WatchHandle;
+      readonly fired: WatchFired | undefined;
+    }
   | { readonly type: 'requested'; readonly xid: number; readonly request: ObservedRequest }
   | {
       readonly type: 'answered';
@@ -54,21 +53,3 @@ export type SessionObservation =
   | { readonly type: 'notified'; readonly zxid: Zxid; readonly event: WatcherEvent };
 
 export type SessionObserver = (observation: SessionObservation) => void;
-
-const observed: Readonly<Record<PlainRequest['op'], true>> = {
-  create: true,
-  delete: true,
-  exists: true,
-  getData: true,
-  setData: true,
-  getChildren: true,
-  sync: true,
-  multi: true,
-  addWatch: true,
-  removeWatches: true,
-  close: true,
-};
-
-export function isObserved(request: ZkRequest): request is PlainRequest {
-  return request.op in observed;
-}

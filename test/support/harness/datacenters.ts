@@ -118,12 +118,9 @@ export interface Call extends Stretch {
   readonly node: number | undefined;
 }
 
-const writeOps: readonly string[] = ['create', 'delete', 'setData', 'multi', 'close'];
+const writeOps: readonly string[] = ['create', 'delete', 'setData', 'setAcl', 'multi', 'close'];
 
-/**
- * Reads the journal of the sessions, because an operation of a workload may send any requests, or none. The journal lacks the
- * requests below `/apart`, which only the workload `tree` sends.
- */
+/** Reads the journal of the sessions, because an operation of a workload may send any requests, or none. */
 function callsOf({ recording }: RunOutcome): readonly Call[] {
   const calls: Call[] = [];
   const nodes = new Map<string, number | undefined>();

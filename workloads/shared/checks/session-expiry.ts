@@ -13,29 +13,20 @@ import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
 import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
-import { factsOf } from '../../../src/harness/facts/facts.ts';
 import { CRASHED } from '../../../src/harness/run/client-runner.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
+import { quietTerms } from '../../../src/systems/zookeeper/facts/quiet-terms.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
-
-/** Nanoseconds on the harness's clock. */
-interface Stretch {
-  readonly leader: number;
-  readonly from: number;
-  readonly until: number;
-}
 
 const droppedBy: ReadonlySet<string> = new Set(['timeout', CRASHED]);
 const NO_QUIET = 'dropped sessions that no leader had the quiet to expire';
 const GRACE_NS = 500e6;
-/** If the events of a leader are further apart than this, it was not running all the time. */
-const MAX_GAP_NS = 2e9;
 
 export function checkSessionExpiry(evidence: ServerEvidence): CheckResult {
   const findings = new Findings();
   const { history, events } = evidence;
   findings.looked = new Set(history.flatMap(({ session }) => session ?? [])).size;
-  const stretches = quietReigns(evidence);
+  const stretches = quietTerms(evidence);
   const { timeouts, closed, proposed } = sessionFacts(events);
   for (const entry of droppedClients(history)) {
     const { session = '', time } = entry;
@@ -113,38 +104,4 @@ function sessionFacts(events: ServerEvidence['events']): {
 function lastLoggedBy(sequence: readonly ProtocolEvent[], timeNs: number): bigint {
   const last = sequence.findLast((event) => (timeOf(event) ?? Infinity) <= timeNs);
   return hexOf(last?.post.lastLogged) ?? -1n;
-}
-
-/** Stretches in which one server led and ticked, without a fault. */
-export function quietReigns(evidence: ServerEvidence): readonly Stretch[] {
-  const { timeline } = factsOf(evidence);
-  return [...evidence.events]
-    .flatMap(([node, sequence]) => reigns(node, sequence))
-    .flatMap((term) => timeline.withoutFaults(term).map((span) => ({ ...term, ...span })))
-    .sort((a, b) => a.from - b.from);
-}
-
-/** Stretches of a node's events in which it led and ticked without a pause. */
-function reigns(leader: number, sequence: readonly ProtocolEvent[]): readonly Stretch[] {
-  const found: Stretch[] = [];
-  let from: number | undefined;
-  let last = 0;
-  const end = (): void => {
-    if (from !== undefined && last > from) found.push({ leader, from, until: last });
-    from = undefined;
-  };
-  let incarnation = -1;
-  for (const event of sequence) {
-    const time = timeOf(event);
-    if (time === undefined) continue;
-    const isInterrupted = event.incarnation !== incarnation || time - last > MAX_GAP_NS;
-    const goesOn = from !== undefined && event.incarnation === incarnation;
-    if (isInterrupted) end();
-    incarnation = event.incarnation;
-    last = time;
-    if (event.act === 'LeaderEstablished' || (isInterrupted && goesOn)) from = time;
-    if (event.act === 'RoleEnded') end();
-  }
-  end();
-  return found;
 }

@@ -15,6 +15,7 @@ import { keptConnections, lonelyLeaders } from './exact-time.ts';
 import { exceptions } from './exceptions.ts';
 import { grantedTimeouts } from './granted-timeouts.ts';
 import { idleServers } from './idle-servers.ts';
+import { namingKnownAnswers } from './known-bugs.ts';
 import { minorityWrites } from './minority-writes.ts';
 import { checkModelledEvents } from './modelled-events.ts';
 import { purge } from './purge.ts';
@@ -35,14 +36,19 @@ export const contractCheckers = checkersOf<Evidence>(
     'zookeeper-sequences': 'sequence numbers under a parent grow and never repeat',
     'zookeeper-order': 'answers to a session never go back, across reconnects too',
     'zookeeper-own-writes': 'a session reads what it has written',
-    'zookeeper-reads': 'a read is a prefix of the transactions, as new as its header says',
+    'zookeeper-reads':
+      'a read is a prefix of the transactions, as new as its header says, and obeys the ACL',
     'zookeeper-sync': "a sync brings its server up to its leader's last commit",
     'zookeeper-ephemerals': 'an ephemeral exists exactly while its session does',
     'zookeeper-expiry':
       'no session is expired early by a server that stayed with one leader, or by a new leader',
     'zookeeper-watches': 'a watch fires once at most, before its change can be seen',
-    'zookeeper-sessions': 'session ids are unique',
+    'zookeeper-sessions': 'session ids are unique, and a client keeps its identities',
     'zookeeper-value-order': 'one order of all operations fits values and versions, without zxids',
+    'passing-nodes':
+      'a server deletes containers and nodes with a TTL when they are due, and never earlier',
+    'watch-delivery':
+      'a client passes each event to its watches, and sets them again on a new connection',
     'zookeeper-journal': 'the journal of the sessions can be read',
   },
   (evidence) => {
@@ -52,7 +58,9 @@ export const contractCheckers = checkersOf<Evidence>(
     const results = hasJournal(evidence)
       ? judgeZooKeeper(sessionsOf(evidence), contractOptions(evidence))
       : checkZooKeeper(sessions);
-    return results.filter(({ looked, verdict }) => looked > 0 || verdict === 'unknown');
+    return results
+      .filter(({ looked, verdict }) => looked > 0 || verdict === 'unknown')
+      .map((result) => namingKnownAnswers(result, evidence));
   },
   'contract',
 );

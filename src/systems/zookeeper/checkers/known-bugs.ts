@@ -5,6 +5,7 @@
 
 import type { Observation } from '../../../../spec/conform/observation.ts';
 import type { Refused } from '../../../../spec/conform/rejection.ts';
+import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
@@ -20,16 +21,40 @@ const LOST_BY_ROLE = ' (ZOOKEEPER-4712, mended in 3.9.3)';
 /** It took the acknowledgement of a proposal for that of NEWLEADER. */
 const EARLY_ACK = ' (ZOOKEEPER-4685)';
 
-/** What clients see of Apache's servers. Source of the versions: `test/conformance` and the release notes. */
-const byBehaviour = {
-  'exists without permission': ' (ZOOKEEPER-2590, mended in 3.8.4)',
-  'several kinds of watches on a node': ' (ZOOKEEPER-4466, mended in 3.9.0)',
-} as const;
+/** Clients see these two. Source of the versions: `test/conformance` and the release notes. */
+const EXISTS_WITHOUT_PERMISSION = ' (ZOOKEEPER-2590, mended in 3.8.4)';
+const DISPLACED_WATCH = ' (ZOOKEEPER-4466, mended in 3.9.0)';
 
-/** The end of a sentence about it. Empty if the run tested only our own servers. */
-export function knownInApache(behaviour: keyof typeof byBehaviour, { plan }: Evidence): string {
-  const { system = 'umpire' } = plan;
-  return system === 'umpire' ? '' : byBehaviour[behaviour];
+/** `result`: of the contract. It stays as it is if the run tested only our own servers. */
+export function namingKnownAnswers(result: CheckResult, evidence: Evidence): CheckResult {
+  const [first] = result.anomalies;
+  if (first === undefined || (evidence.plan.system ?? 'umpire') === 'umpire') return result;
+  const mixed = watchedInSeveralWays(evidence);
+  const named = ({ kind, path, message }: Anomaly): string => {
+    if (kind === 'exists-without-permission') return message + EXISTS_WITHOUT_PERMISSION;
+    const isMixed = mixed.some((root) => `${path}/`.startsWith(`${root}/`));
+    return kind === 'watch-missed' && isMixed ? message + DISPLACED_WATCH : message;
+  };
+  return {
+    ...result,
+    summary: named(first) + result.summary.slice(first.message.length),
+    anomalies: result.anomalies.map((anomaly) => ({ ...anomaly, message: named(anomaly) })),
+  };
+}
+
+/** The paths on which one client has set watches of several modes. */
+function watchedInSeveralWays({ sessions = [] }: Evidence): readonly string[] {
+  const modes = new Map<string, string>();
+  const paths = new Set<string>();
+  for (const record of sessions) {
+    if (record.type !== 'request') continue;
+    const { client, request } = record;
+    if (request.op !== 'addWatch' && !('watch' in request && request.watch)) continue;
+    const [name, mode] = [`${client} ${request.path}`, 'mode' in request ? request.mode : 'once'];
+    if ((modes.get(name) ?? mode) !== mode) paths.add(request.path);
+    modes.set(name, mode);
+  }
+  return [...paths];
 }
 
 /** The end of a sentence about an exception. */

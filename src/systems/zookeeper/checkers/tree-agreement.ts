@@ -1,12 +1,13 @@
 /**
  * Equal transactions give equal trees. Servers whose disks end at the same zxid must have the same tree, node
- * by node, and the same sessions. If one server was stopped a moment later, it may have more transactions. Then its tree may differ
- * only in the nodes that these transactions touch.
+ * by node with data, Stat and ACL, and the same sessions. If one server was stopped a moment later, it may have more
+ * transactions. Then its tree may differ only in the nodes that these transactions touch.
  */
 
 import { formatHex } from '../../../base/zxid.ts';
 import { Findings } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import type { DiskNode, LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
@@ -130,12 +131,21 @@ function startsAfter(txns: readonly LoggedTxn[], zxid: bigint): boolean {
   return first === zxid + 1n || (first >> 32n > zxid >> 32n && (first & 0xffffffffn) === 1n);
 }
 
-function parentOf(path: string): string {
-  const slash = path.lastIndexOf('/');
-  return slash <= 0 ? '/' : path.slice(0, slash);
-}
-
-const compared = ['czxid', 'mzxid', 'pzxid', 'version', 'cversion', 'ephemeralOwner'] as const;
+/** The rest of a Stat follows from the data and from the other nodes. */
+const compared = [
+  'czxid',
+  'mzxid',
+  'pzxid',
+  'version',
+  'cversion',
+  'ephemeralOwner',
+  'ctime',
+  'mtime',
+  'aversion',
+  'isContainer',
+  'ttlMs',
+  'acl',
+] as const satisfies readonly (keyof DiskNode)[];
 
 function differenceOf(one: DiskNode | undefined, other: DiskNode | undefined): string | undefined {
   if (one === undefined) return other === undefined ? undefined : 'only the second has it';
@@ -146,8 +156,8 @@ function differenceOf(one: DiskNode | undefined, other: DiskNode | undefined): s
   return areEqual(one.data, other.data) ? undefined : 'its data';
 }
 
-const show = (value: bigint | number): string =>
-  typeof value === 'bigint' ? formatHex(value) : String(value);
+const show = (value: unknown): string =>
+  typeof value === 'bigint' ? formatHex(value) : String(value) || 'none';
 
 function areEqual(one: Uint8Array | null, other: Uint8Array | null): boolean {
   if (one === null || other === null) return one === other;

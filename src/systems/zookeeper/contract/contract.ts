@@ -10,19 +10,21 @@
 
 import { Findings } from '../../../checker/report.ts';
 import { type CheckResult, mergeVerdicts } from '../../../checker/verdict.ts';
+import { Callers, type ServerSettings } from './callers.ts';
 import { JournalError, type JournalRecord, type SuspectLog } from './journal/journal.ts';
 import { SessionCollector, type Sessions } from './journal/sessions.ts';
 import { PlainTree } from './plain-tree.ts';
 import { replayTransactions } from './replay.ts';
 import { type ExpiryEvidence, judgeExpiry } from './rules/expiry.ts';
+import { type LifetimeEvidence, LifetimeJudge } from './rules/lifetimes.ts';
 import { ReadJudge } from './rules/reads.ts';
 import { OrderJudge, SessionJudge, SyncJudge } from './rules/session-order.ts';
 import { Stamps } from './rules/stamps.ts';
 import { ValueOrderJudge } from './rules/value-order.ts';
 import { WatchJudge } from './rules/watches.ts';
-import { DELETED_BY_SERVER, orderTransactions } from './transactions.ts';
+import { orderTransactions } from './transactions.ts';
 
-export interface ContractOptions {
+export interface ContractOptions extends ServerSettings {
   /** Creates the initial tree, for each call again; by default the tree of a new ensemble. */
   readonly initial?: () => PlainTree;
   readonly log?: SuspectLog;
@@ -30,6 +32,10 @@ export interface ContractOptions {
   readonly expiry?: ExpiryEvidence;
   /** Only its server knows a session until it creates an ephemeral node. */
   readonly hasLocalSessions?: boolean;
+  /** Clients outside the journal create and delete nodes of their own, so the model knows no list of children exactly. */
+  readonly hasOtherClients?: boolean;
+  /** The times at which leaders wrote and deleted containers and nodes with a TTL. */
+  readonly lifetimes?: LifetimeEvidence | undefined;
 }
 
 /** Names of the checks, in the order of the results. */
@@ -47,6 +53,8 @@ export const contractChecks = [
   'zookeeper-watches',
   'zookeeper-sessions',
   'zookeeper-value-order',
+  'passing-nodes',
+  'watch-delivery',
 ] as const;
 type ContractCheck = (typeof contractChecks)[number];
 
@@ -114,16 +122,20 @@ function judgeOnce(
   ];
   const [reads, ownWrites, ephemerals] = [newFindings(), newFindings(), newFindings()];
   const stamps = new Stamps(sessions.calls.stats);
-  const deletions = (log ?? options.log)?.txns.filter(({ op }) => op === DELETED_BY_SERVER) ?? [];
   const order = orderTransactions(sessions, writes, {
-    deletions,
+    deletions: options.log,
     hasLocalSessions: options.hasLocalSessions === true,
+    hasOtherClients: options.hasOtherClients === true,
     ...(log === undefined ? {} : { log }),
   });
   const tree = options.initial?.() ?? new PlainTree();
-  const timeline = replayTransactions(order, tree, stamps, { replay, multi, sequences });
+  const callers = new Callers(options);
+  const lifetimes =
+    sessions.version > 1 ? new LifetimeJudge(tree, order.uncertain, options.lifetimes) : undefined;
+  const model = { tree, callers, lifetimes, enforcesQuotas: options.enforcesQuotas === true };
+  const timeline = replayTransactions(order, model, stamps, { replay, multi, sequences });
   const readFindings = { reads, ownWrites, multi, ephemerals };
-  const readJudge = new ReadJudge(sessions, order, timeline, stamps, readFindings);
+  const readJudge = new ReadJudge(sessions, order, timeline, { stamps, callers }, readFindings);
   const orderJudge = new OrderJudge(sessions);
   const sessionJudge = new SessionJudge(sessions);
   const syncJudge = new SyncJudge();
@@ -177,6 +189,8 @@ function judgeOnce(
       'versions',
       'One order fits values and versions alone',
     ],
+    'passing-nodes': [lifetimes?.findings ?? newFindings(), 'deletions by servers', 'All were due'],
+    'watch-delivery': [sessions.deliveries, 'waits for watches', 'Programs got every event'],
   };
   const details = {
     writesWithoutAnswer: {

@@ -1,7 +1,8 @@
 /** Texts for the findings of the contract: requests, replies, clients, servers and times. */
-import { formatTime } from '../../../checker/report.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Connection } from './journal/call.ts';
+import { clientText } from './journal/journal.ts';
 import { type Call, hex, type SeenEvent } from './journal/sessions.ts';
 
 export function pathOf(call: Call): string | undefined {
@@ -20,9 +21,7 @@ export function requestText(call: Call): string {
   return path === undefined ? request.op : `${request.op} ${path}`;
 }
 
-/** The second session of client 4 has the label `client/4/1`. */
-export const clientText = (label: string): string =>
-  label.replace(/^client\/(\d+)\/\d+$/, 'client $1');
+export { clientText };
 
 export const serverText = (node: number | undefined): string =>
   node === undefined ? 'a server' : `server ${node}`;
@@ -87,4 +86,12 @@ export function factsOfEvent({ connection, path, zxid, time }: SeenEvent): Facts
     ...(zxid < 0 ? {} : { zxid: hex(zxid) }),
     ...(node === undefined ? {} : { nodes: [node] }),
   };
+}
+
+export const LOOSELY = 'replies judged loosely, for what was never answered';
+
+/** Results list an excuse under `findings` too, where programs may look for it. */
+export function excuse(findings: Findings, reason: string): void {
+  findings.count(reason);
+  findings.excuse(reason);
 }

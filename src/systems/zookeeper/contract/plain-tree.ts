@@ -4,10 +4,30 @@
  * histories on it, the harness loads the servers' disks into it, and the server's property tests compare with it.
  *
  * Each request is decided and applied at once, one after another. A multi takes effect as a whole or not at all.
+ * `apply` takes a write that a server has decided, and has the same effect.
  * Changes of children are counted directly, while a server derives them from two other numbers. Zxids and times are
  * plain numbers, sessions are opaque names, and data is text with one character per byte. Sources: the programmer's
  * guide, DataTree.processTxn and PrepRequestProcessor (order of the checks).
  */
+import { bytesOfText } from '../../../base/latin1.ts';
+import { limitsPath, parseQuota, STATS_NAME, statsPath } from '../../../wire/quota.ts';
+import {
+  ADMIN,
+  ALL,
+  ANONYMOUS,
+  aclFields,
+  aclOf,
+  type Caller,
+  CREATE,
+  DELETE,
+  OPEN,
+  type PlainAcl,
+  permits,
+  READ,
+  storedAcl,
+  type WithAcl,
+  WRITE,
+} from './acl.ts';
 
 /** Name of the error in the protocol's error table. */
 export type PlainError =
@@ -15,26 +35,25 @@ export type PlainError =
   | 'BadArguments'
   | 'NoNode'
   | 'NoAuth'
+  | 'InvalidAcl'
+  | 'QuotaExceeded'
   | 'BadVersion'
   | 'NoChildrenForEphemerals'
   | 'NodeExists'
   | 'NotEmpty'
   | 'RuntimeInconsistency';
 
-/** Permission bits. */
-const WRITE = 2;
-const CREATE = 4;
-const DELETE = 8;
-const ADMIN = 16;
-const ALL = 31;
-const READ = 1;
-
 export interface PlainNode {
   data: string | null;
   /** Permissions of `world`. */
   perms: number;
+  /** The whole ACL; undefined if `world` has its only entry. */
+  acl: PlainAcl | undefined;
   /** The session that owns an ephemeral node; empty for any other node. */
   owner: string;
+  isContainer: boolean;
+  /** 0 for a node without a TTL. */
+  ttlMs: number;
   czxid: number;
   mzxid: number;
   pzxid: number;
@@ -67,17 +86,18 @@ export interface NodeStat {
 }
 
 export type PlainWrite =
-  | {
+  | (WithAcl & {
       readonly op: 'create';
       readonly path: string;
       readonly data: string | null;
       /**
-       * The protocol's number: 0 and 4 are persistent, 1 is ephemeral, 2 and 3 are the same with a sequence
-       * number.
+       * The protocol's number: 0 is persistent, 1 is ephemeral, 2 and 3 are the same with a sequence number. 4 is a
+       * container. 5 has a TTL, and 6 has a TTL and a sequence number.
        */
       readonly flags: number;
-      readonly perms?: number;
-    }
+      /** Without it, flags 5 and 6 are refused as by a server that allows no TTL. */
+      readonly ttlMs?: number;
+    })
   | { readonly op: 'delete'; readonly path: string; readonly version: number }
   | { readonly op: 'check'; readonly path: string; readonly version: number }
   | {
@@ -86,19 +106,30 @@ export type PlainWrite =
       readonly data: string | null;
       readonly version: number;
     }
-  | {
-      readonly op: 'setAcl';
-      readonly path: string;
-      readonly perms: number;
-      readonly version: number;
-    };
+  | (WithAcl & { readonly op: 'setAcl'; readonly path: string; readonly version: number });
+
+/** A write that has passed its checks, with the values that it stores. A transaction in a log has the same content. */
+export type Effect = { readonly path: string } & (
+  | ({ readonly op: 'create'; readonly acl: PlainAcl; readonly parentCreated: number } & Pick<
+      PlainNode,
+      'data' | 'owner' | 'isContainer' | 'ttlMs'
+    >)
+  | { readonly op: 'delete' }
+  | { readonly op: 'setData'; readonly data: string | null; readonly version: number }
+  | { readonly op: 'setAcl'; readonly acl: PlainAcl; readonly aversion: number }
+);
 
 /** The session that writes, and the zxid and time of the transaction. */
 export interface WriteContext {
   readonly session: string;
   readonly zxid: number;
   readonly timeMs: number;
+  /** Default: a client without identities. */
+  readonly caller?: Caller;
+  /** Without it, a write may exceed the hard limits of a quota. */
+  readonly enforcesQuotas?: boolean;
 }
+type Stamp = Pick<WriteContext, 'zxid' | 'timeMs'>;
 
 export type ChangeKind = 'created' | 'deleted' | 'changed' | 'aclChanged';
 
@@ -125,13 +156,15 @@ export interface PlainOutcome {
   readonly node?: Readonly<PlainNode>;
 }
 
-const RESERVED: ReadonlySet<string> = new Set([
-  '',
-  '/',
+const QUOTAS = '/zookeeper/quota';
+/** The ensemble itself writes these nodes, and clients get no message about that. */
+export const SYSTEM_NODES: ReadonlySet<string> = new Set([
   '/zookeeper',
   '/zookeeper/config',
-  '/zookeeper/quota',
+  QUOTAS,
 ]);
+const RESERVED: ReadonlySet<string> = new Set(['', '/', ...SYSTEM_NODES]);
+const MAX_TTL_MS = 2 ** 40 - 1;
 
 export class PlainTree {
   readonly #nodes = new Map<string, PlainNode>();
@@ -145,7 +178,7 @@ export class PlainTree {
     this.load('/', { childChanges: -1 });
     this.load('/zookeeper', { childChanges: -2 });
     this.load('/zookeeper/config', { perms: READ, aversion: -1 });
-    this.load('/zookeeper/quota', {});
+    this.load(QUOTAS, {});
   }
 
   /** An empty tree, to be filled with `load`. */
@@ -168,6 +201,27 @@ export class PlainTree {
     return node === undefined ? undefined : statOf(node);
   }
 
+  /** A node and all nodes below it. */
+  subtree(path: string): Readonly<PlainNode>[] {
+    const node = this.#nodes.get(path);
+    if (node === undefined) return [];
+    return [node, ...[...(node.children ?? [])].flatMap((name) => this.subtree(below(path, name)))];
+  }
+
+  /** False if no client has ever created a node below the root of the quotas. */
+  get hasQuotas(): boolean {
+    return this.#nodes.get(QUOTAS)?.children !== undefined;
+  }
+
+  /** The deepest path with a quota, of `path` and its ancestors. */
+  quotaOf(path: string): string | undefined {
+    if (!this.hasQuotas || !path.startsWith('/')) return undefined;
+    for (let subject = path; subject !== '/'; subject = parentOf(subject)) {
+      if (this.#nodes.has(limitsPath(subject))) return subject;
+    }
+    return undefined;
+  }
+
   // ------------------------------------------------------- plain changes
 
   /** Adds a node in a known state. The parent only gets the name; its counters stay the same. */
@@ -186,7 +240,8 @@ export class PlainTree {
   unload(path: string): void {
     const node = this.#nodes.get(path);
     if (node === undefined) return;
-    for (const name of [...(node.children ?? [])]) this.unload(below(path, name));
+    if (node.children !== undefined)
+      for (const name of node.children) this.unload(below(path, name));
     this.#nodes.delete(path);
     if (node.owner !== '') this.#disown(node.owner, path);
     this.#nodes.get(parentOf(path))?.children?.delete(nameOf(path));
@@ -259,8 +314,27 @@ export class PlainTree {
 
   /** A server deletes a node by itself. */
   deleteUnasked(path: string, zxid: number): void {
+    this.apply({ op: 'delete', path }, { zxid, timeMs: 0 });
+  }
+
+  /**
+   * Applies a decided write without checks. A log may be replayed over a snapshot that has some of its writes already. So a
+   * node may exist or be missing, and the counters of a parent never go back.
+   */
+  apply(effect: Effect, stamp: Stamp): void {
     this.#changes = [];
-    if (this.#nodes.has(path)) this.#remove(path, zxid);
+    const node = this.#nodes.get(effect.path);
+    const parent = this.#nodes.get(parentOf(effect.path));
+    if (parent === undefined) return;
+    if (effect.op === 'delete') this.#remove(effect.path, stamp.zxid);
+    else if (effect.op !== 'create') {
+      if (node !== undefined) this.#update(node, effect, stamp);
+    } else if (node === undefined) this.#add(parent, effect, stamp);
+    else {
+      countCreation(parent, effect.parentCreated, stamp.zxid);
+      // Apache's servers write their table of ACLs before the nodes, so a snapshot may lack the ACL of a new node.
+      Object.assign(node, aclFields(effect.acl));
+    }
   }
 
   #write(request: PlainWrite, context: WriteContext): PlainOutcome {
@@ -268,46 +342,43 @@ export class PlainTree {
       case 'create':
         return this.#create(request, context);
       case 'delete':
-        return this.#delete(request.path, request.version, context.zxid);
+        return this.#delete(request.path, request.version, context);
       default:
         return this.#change(request, context);
     }
   }
 
-  #create(
-    request: Extract<PlainWrite, { op: 'create' }>,
-    { session, zxid, timeMs }: WriteContext,
-  ): PlainOutcome {
-    const { flags, perms = ALL } = request;
-    if (flags > 6 || flags < 0) return { error: 'BadArguments' };
-    if (flags > 4) return { error: 'Unimplemented' };
+  #create(request: Extract<PlainWrite, { op: 'create' }>, context: WriteContext): PlainOutcome {
+    const { caller = ANONYMOUS } = context;
+    const { flags, data } = request;
+    if (flags > 6 || flags < 0) return refuse('BadArguments');
+    if (flags > 4 && request.ttlMs === undefined) return refuse('Unimplemented');
+    const { ttlMs = 0 } = request;
+    const isTtlValid = flags > 4 ? ttlMs > 0 && ttlMs <= MAX_TTL_MS : request.ttlMs === undefined;
+    if (!isTtlValid) return refuse('BadArguments');
     if (!request.path.includes('/') || request.path.includes('\0')) return refuse('BadArguments');
+    const acl = storedAcl(aclOf(request), caller);
+    if (acl === undefined) return refuse('InvalidAcl');
     const parent = this.#nodes.get(parentOf(request.path));
     if (parent === undefined) return refuse('NoNode');
-    if ((parent.perms & CREATE) === 0) return refuse('NoAuth');
-    const isSequential = flags === 2 || flags === 3;
-    const path = request.path + (isSequential ? sequenceText(parent.childrenCreated) : '');
+    if (!permits(aclOf(parent), CREATE, caller)) return refuse('NoAuth');
+    const path = request.path + (isSequential(request) ? sequenceText(parent.childrenCreated) : '');
     if (this.#nodes.has(path)) return refuse('NodeExists');
     if (!isValidPath(path)) return refuse('BadArguments');
     if (parent.owner !== '') return refuse('NoChildrenForEphemerals');
-    const node = newNode();
-    node.data = request.data;
-    node.perms = perms;
-    node.owner = flags === 1 || flags === 3 ? session : '';
-    node.czxid = zxid;
-    node.mzxid = zxid;
-    node.pzxid = zxid;
-    node.ctime = timeMs;
-    node.mtime = timeMs;
-    this.#add(path, node, parent, zxid);
-    return { path, node };
+    if (this.#exceedsQuota(path, 1, data?.length ?? 0, context)) return refuse('QuotaExceeded');
+    const owner = isEphemeral(request) ? context.session : '';
+    const [isContainer, parentCreated] = [flags === 4, (parent.childrenCreated + 1) | 0];
+    const effect = { op: request.op, path, data, acl, owner, isContainer, ttlMs, parentCreated };
+    return { path, node: this.#add(parent, effect, context) };
   }
 
-  #delete(path: string, version: number, zxid: number): PlainOutcome {
-    if (!path.includes('/') || RESERVED.has(path)) return refuse('BadArguments');
+  #delete(path: string, version: number, { zxid, caller = ANONYMOUS }: WriteContext): PlainOutcome {
+    if (!path.includes('/') || path.includes('\0') || RESERVED.has(path))
+      return refuse('BadArguments');
     const parent = this.#nodes.get(parentOf(path));
     if (parent === undefined) return refuse('NoNode');
-    if ((parent.perms & DELETE) === 0) return refuse('NoAuth');
+    if (!permits(aclOf(parent), DELETE, caller)) return refuse('NoAuth');
     const node = this.#nodes.get(path);
     if (node === undefined) return refuse('NoNode');
     if (version !== -1 && version !== node.version) return refuse('BadVersion');
@@ -318,58 +389,102 @@ export class PlainTree {
 
   #change(
     request: Extract<PlainWrite, { op: 'setData' | 'setAcl' | 'check' }>,
-    { zxid, timeMs }: WriteContext,
+    context: WriteContext,
   ): PlainOutcome {
+    const { caller = ANONYMOUS } = context;
     const { op, path, version } = request;
     const node = this.#nodes.get(path);
     // Every path in the tree is valid.
-    if (node === undefined) return refuse(isValidPath(path) ? 'NoNode' : 'BadArguments');
+    if (node === undefined && !isValidPath(path)) return refuse('BadArguments');
+    const acl = op === 'setAcl' ? storedAcl(aclOf(request), caller) : OPEN;
+    if (acl === undefined) return refuse('InvalidAcl');
+    if (node === undefined) return refuse('NoNode');
     const wanted = op === 'setData' ? WRITE : op === 'setAcl' ? ADMIN : READ;
-    if ((node.perms & wanted) === 0) return refuse('NoAuth');
-    if (version !== -1 && version !== (op === 'setAcl' ? node.aversion : node.version)) {
-      return refuse('BadVersion');
-    }
+    if (!permits(aclOf(node), wanted, caller)) return refuse('NoAuth');
+    const added = op === 'setData' ? (request.data?.length ?? 0) - (node.data?.length ?? 0) : 0;
+    if (this.#exceedsQuota(path, 0, added, context)) return refuse('QuotaExceeded');
+    const present = op === 'setAcl' ? node.aversion : node.version;
+    if (version !== -1 && version !== present) return refuse('BadVersion');
     if (op === 'check') return { path };
-    this.#remember(node);
-    if (op === 'setData') {
-      node.data = request.data;
-      node.mzxid = zxid;
-      node.mtime = timeMs;
-      node.version = (node.version + 1) | 0;
-    } else {
-      node.perms = request.perms;
-      node.aversion = (node.aversion + 1) | 0;
-    }
-    this.#changes.push({ kind: op === 'setData' ? 'changed' : 'aclChanged', path, node });
+    const next = (present + 1) | 0;
+    if (op === 'setAcl') this.#update(node, { op, path, acl, aversion: next }, context);
+    else this.#update(node, { op, path, data: request.data, version: next }, context);
     return { path, node };
   }
 
-  #add(path: string, node: PlainNode, parent: PlainNode, zxid: number): void {
+  /** Counts the subtree anew, while a server keeps sums. Only hard limits refuse, and only if the write changes their sum. */
+  #exceedsQuota(path: string, count: number, bytes: number, context: WriteContext): boolean {
+    const subject = context.enforcesQuotas === true ? this.quotaOf(path) : undefined;
+    if (subject === undefined || !this.#nodes.has(statsPath(subject))) return false;
+    const limits = bytesOfText(this.#nodes.get(limitsPath(subject))?.data ?? '');
+    const { countHardLimit = -1, byteHardLimit = -1 } = parseQuota(limits);
+    const nodes = this.subtree(subject);
+    const usedBytes = nodes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
+    return (
+      (count !== 0 && countHardLimit > -1 && nodes.length + count > countHardLimit) ||
+      (bytes !== 0 && byteHardLimit > -1 && usedBytes + bytes > byteHardLimit)
+    );
+  }
+
+  // ------------------------------------------------------------- effects
+
+  #update(
+    node: PlainNode,
+    effect: Extract<Effect, { op: 'setData' | 'setAcl' }>,
+    { zxid, timeMs }: Stamp,
+  ): void {
+    this.#remember(node);
+    const { op, path } = effect;
+    if (op === 'setData') {
+      node.data = effect.data;
+      node.mzxid = zxid;
+      node.mtime = timeMs;
+      node.version = effect.version;
+    } else Object.assign(node, aclFields(effect.acl), { aversion: effect.aversion });
+    this.#changes.push({ kind: op === 'setData' ? 'changed' : 'aclChanged', path, node });
+  }
+
+  #add(
+    parent: PlainNode,
+    effect: Extract<Effect, { op: 'create' }>,
+    { zxid, timeMs }: Stamp,
+  ): PlainNode {
+    const { path } = effect;
+    const node = newNode();
+    if (effect.acl !== OPEN) Object.assign(node, aclFields(effect.acl));
+    node.data = effect.data;
+    node.owner = effect.owner;
+    node.isContainer = effect.isContainer;
+    node.ttlMs = effect.ttlMs;
+    node.czxid = zxid;
+    node.mzxid = zxid;
+    node.pzxid = zxid;
+    node.ctime = timeMs;
+    node.mtime = timeMs;
     this.#remember(parent);
     this.#nodes.set(path, node);
     if (node.owner !== '') this.#own(node.owner, path);
     const children = childrenOf(parent);
     children.add(nameOf(path));
-    parent.childrenCreated = (parent.childrenCreated + 1) | 0;
+    countCreation(parent, effect.parentCreated, zxid);
     parent.childChanges++;
-    parent.pzxid = zxid;
     this.#changes.push({ kind: 'created', path, node, parent });
     this.#undo?.push(() => {
       this.#nodes.delete(path);
       if (node.owner !== '') this.#disown(node.owner, path);
       children.delete(nameOf(path));
     });
+    return node;
   }
 
   #remove(path: string, zxid: number): void {
-    const node = this.#nodes.get(path) as PlainNode;
+    const node = this.#nodes.get(path);
     const parent = this.#nodes.get(parentOf(path)) as PlainNode;
     this.#remember(parent);
-    this.#nodes.delete(path);
-    if (node.owner !== '') this.#disown(node.owner, path);
-    parent.children?.delete(nameOf(path));
+    parent.pzxid = Math.max(parent.pzxid, zxid);
+    if (node === undefined) return;
+    this.unload(path);
     parent.childChanges++;
-    parent.pzxid = zxid;
     this.#changes.push({ kind: 'deleted', path, node: undefined, parent });
     this.#undo?.push(() => {
       this.#nodes.set(path, node);
@@ -401,7 +516,10 @@ function newNode(): PlainNode {
   return {
     data: '',
     perms: ALL,
+    acl: undefined,
     owner: '',
+    isContainer: false,
+    ttlMs: 0,
     czxid: 0,
     mzxid: 0,
     pzxid: 0,
@@ -413,6 +531,24 @@ function newNode(): PlainNode {
     childChanges: 0,
     children: undefined,
   };
+}
+
+/** The counter has 32 bits, and wraps. */
+function countCreation(parent: PlainNode, created: number, zxid: number): void {
+  if (((created - parent.childrenCreated) | 0) > 0) parent.childrenCreated = created;
+  parent.pzxid = Math.max(parent.pzxid, zxid);
+}
+
+export const isSequential = (part: PlainWrite): boolean =>
+  part.op === 'create' && (part.flags === 2 || part.flags === 3 || part.flags === 6);
+
+export const isEphemeral = (part: PlainWrite): boolean =>
+  part.op === 'create' && (part.flags === 1 || part.flags === 3);
+
+/** The path whose usage servers keep in this node, without transactions; undefined for all other nodes. */
+export function countedIn(path: string): string | undefined {
+  const isStats = path.startsWith(`${QUOTAS}/`) && nameOf(path) === STATS_NAME;
+  return isStats ? parentOf(path).slice(QUOTAS.length) : undefined;
 }
 
 export function statOf(node: Readonly<PlainNode>): NodeStat {
@@ -461,7 +597,7 @@ export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-function below(path: string, name: string): string {
+export function below(path: string, name: string): string {
   return path === '/' ? `/${name}` : `${path}/${name}`;
 }
 

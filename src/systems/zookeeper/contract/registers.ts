@@ -5,7 +5,7 @@
  */
 
 import type { Call, Calls, WriteReply } from './journal/call.ts';
-import type { PlainWrite } from './plain-tree.ts';
+import { countedIn, type PlainWrite } from './plain-tree.ts';
 import { NO_STAT } from './tables/stat-table.ts';
 import { isDone, isWrite, zxidOf } from './transactions.ts';
 
@@ -133,7 +133,7 @@ export class Registers {
         doubles: [],
         others: [],
         isCreated: false,
-        isUsable: true,
+        isUsable: countedIn(path) === undefined,
         looked: 0,
       };
       this.#registers[number] = register;

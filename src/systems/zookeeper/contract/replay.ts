@@ -4,10 +4,14 @@
  */
 
 import type { Findings } from '../../../checker/report.ts';
-import { callText, factsOf, wrongAnswer } from './finding-text.ts';
+import { limitsPath } from '../../../wire/quota.ts';
+import { ANONYMOUS } from './acl.ts';
+import type { Callers } from './callers.ts';
+import { callText, excuse, factsOf, LOOSELY, wrongAnswer } from './finding-text.ts';
 import type { WriteReply } from './journal/call.ts';
 import { type Call, hex } from './journal/sessions.ts';
 import {
+  isSequential,
   type PlainChange,
   type PlainNode,
   type PlainOutcome,
@@ -19,6 +23,7 @@ import {
   statOf,
   type WriteContext,
 } from './plain-tree.ts';
+import type { LifetimeJudge } from './rules/lifetimes.ts';
 import type { Stamps } from './rules/stamps.ts';
 import { nodeDifference, statDifference } from './stat-difference.ts';
 import { NO_STAT, type StatTable } from './tables/stat-table.ts';
@@ -31,19 +36,28 @@ export interface ReplayFindings {
   readonly sequences: Findings;
 }
 
+/** The model before the first transaction, and the rules that it follows. */
+export interface Model {
+  readonly tree: PlainTree;
+  readonly callers: Callers;
+  readonly enforcesQuotas: boolean;
+  readonly lifetimes: LifetimeJudge | undefined;
+}
+
 export function replayTransactions(
   order: TransactionOrder,
-  initial: PlainTree,
+  model: Model,
   stamps: Stamps,
   findings: ReplayFindings,
 ): Timeline {
-  return new Replay(order, initial, stamps, findings).run();
+  return new Replay(order, model, stamps, findings).run();
 }
 
 const nothingChanged: readonly PlainChange[] = [];
 
 class Replay {
   readonly #order: TransactionOrder;
+  readonly #model: Model;
   readonly #tree: PlainTree;
   readonly #stats: StatTable;
   readonly #stamps: Stamps;
@@ -53,12 +67,16 @@ class Replay {
   /** The node whose Stat a correct reply already contains, so the replay need not create it again. */
   #answeredPath: string | undefined;
   #answeredStat = NO_STAT;
+  /** The leader may have judged the present request by another usage of its quota than the model's. */
+  #isUsageUncertain = false;
   /** Nodes whose new state has to be recorded. A node can be in the list twice. */
   #touched: NodeHistory[] = [];
   /** Newest sequence number by parent and its incarnation. */
   readonly #numbers = new Map<string, { readonly zxid: number; readonly number: number }>();
 
-  constructor(order: TransactionOrder, tree: PlainTree, stamps: Stamps, findings: ReplayFindings) {
+  constructor(order: TransactionOrder, model: Model, stamps: Stamps, findings: ReplayFindings) {
+    const { tree } = model;
+    this.#model = model;
     this.#order = order;
     this.#tree = tree;
     this.#stats = stamps.stats;
@@ -85,11 +103,13 @@ class Replay {
       else this.#request(call, zxid, place);
       this.#keepChanges(call, zxid, place);
     }
+    this.#model.lifetimes?.finish();
     return this.#timeline;
   }
 
   /** A server deletes a container or a node with a TTL. It needs no permission. */
   #delete(path: string, zxid: number): void {
+    this.#model.lifetimes?.deleted(path, zxid);
     this.#tree.deleteUnasked(path, zxid);
     this.#changes = this.#tree.changes;
   }
@@ -101,8 +121,12 @@ class Replay {
 
   #request(call: Call, zxid: number, place: number): void {
     const session = call.connection.session.id;
+    const { callers, enforcesQuotas } = this.#model;
+    const caller = callers.of(call);
     // Times are checked separately: all replies must show the same time for a zxid.
-    const context: WriteContext = { session, zxid, timeMs: 0 };
+    const context: WriteContext = { session, zxid, timeMs: 0, caller, enforcesQuotas };
+    this.#isUsageUncertain =
+      enforcesQuotas && this.#tree.hasQuotas && this.#racesForQuota(call, zxid);
     if (call.op === 'close') this.#close(session, zxid);
     else if (!call.isAnswered) this.#unanswered(call, this.#order.txns.pathsAt(place), context);
     else if (call.op === 'multi') this.#several(call, context);
@@ -111,6 +135,18 @@ class Replay {
       if (this.#isDone(call, part)) this.#single(call, part, context);
       else this.#several(call, context);
     }
+  }
+
+  /** A leader counts only the writes that it has applied. It may miss those under way, and the earlier parts of a multi. */
+  #racesForQuota({ parts, floor }: Call, zxid: number): boolean {
+    return parts.some(({ path }) => {
+      const subject = this.#tree.quotaOf(path);
+      if (subject === undefined) return false;
+      const isChanging = (root: string): boolean =>
+        this.#order.uncertain.subtree(root, zxid) ||
+        this.#tree.subtree(root).some(({ mzxid, pzxid }) => Math.max(mzxid, pzxid) > floor);
+      return parts.length > 1 || isChanging(subject) || isChanging(parentOf(limitsPath(subject)));
+    });
   }
 
   #unanswered(call: Call, paths: readonly string[] | undefined, context: WriteContext): void {
@@ -155,7 +191,8 @@ class Replay {
       if (node === undefined || !this.#stats.isNode(row, node)) return false;
       this.#answeredPath = path;
       this.#answeredStat = row;
-      if (this.#stats.mzxid(row) !== zxid || this.#stamps.conflict(row) !== undefined) return false;
+      // The Stat has the zxid of the write if it equals the model's.
+      if (this.#stamps.conflict(row) !== undefined) return false;
     }
     return !this.#isUncertain(part, zxid);
   }
@@ -197,6 +234,7 @@ class Replay {
 
   #isUncertain(part: PlainWrite, zxid: number): boolean {
     const { uncertain } = this.#order;
+    if (this.#isUsageUncertain) return true;
     if (uncertain.isEmpty) return false;
     const { path, op } = part;
     if (op === 'setData' || op === 'check' || op === 'setAcl') return uncertain.node(path, zxid);
@@ -223,7 +261,7 @@ class Replay {
     }
     const isRefused = isFailed(expected);
     const isUncertain = parts.some((part) => this.#isUncertain(part, zxid));
-    if (isUncertain) findings.count('replies judged loosely, for what was never answered');
+    if (isUncertain) excuse(findings, LOOSELY);
     // The part that failed, or should have, says more than those that were undone because of it.
     const cause = failedPart(isRefused ? expected : replies);
     for (let step = 0; step < replies.length; step++) {
@@ -273,7 +311,7 @@ class Replay {
     const time = this.#stamps.conflict(row);
     if (time !== undefined) return time;
     const mzxid = this.#stats.mzxid(row);
-    if (mzxid !== zxid) return `its Stat has mzxid ${hex(mzxid)}`;
+    if (mzxid !== zxid && part.op !== 'setAcl') return `its Stat has mzxid ${hex(mzxid)}`;
     if (isUncertain || model.stat === undefined) return undefined;
     if (this.#stats.isStat(row, model.stat)) return undefined;
     const stat = this.#stats.at(row);
@@ -314,10 +352,11 @@ class Replay {
   #force(call: Call, replies: readonly WriteReply[], context: WriteContext): void {
     this.#answeredPath = undefined;
     const changes: PlainChange[] = [];
+    const caller = { ...(context.caller ?? ANONYMOUS), isSuper: true };
+    const unchecked = { ...context, caller, enforcesQuotas: false };
     for (const [index, part] of call.parts.entries()) {
       this.#prepare(part, replies[index]?.path, context.zxid);
-      const isVersioned = part.op === 'delete' || part.op === 'setData';
-      this.#tree.write(isVersioned ? { ...part, version: -1 } : part, context);
+      this.#tree.write(part.op === 'create' ? part : { ...part, version: -1 }, unchecked);
       changes.push(...this.#tree.changes);
       const stat = replies[index]?.stat ?? NO_STAT;
       if (part.op !== 'setData' || stat === NO_STAT) continue;
@@ -405,12 +444,17 @@ class Replay {
     this.#touched = [];
   }
 
-  #noteChange({ kind, path }: PlainChange, call: Call | undefined, zxid: number): NodeHistory {
+  #noteChange(
+    { kind, path, node }: PlainChange,
+    call: Call | undefined,
+    zxid: number,
+  ): NodeHistory {
     const history = this.#timeline.historyOf(path);
     if (kind === 'aclChanged') return history;
     const isCertain = this.#isCertain(call, path, zxid);
     if (isCertain) history.change(zxid, kind);
     if (kind === 'changed') return history;
+    if (node !== undefined && node.owner !== '') this.#timeline.addEphemeral(node.owner, path);
     const parent = this.#timeline.parentOf(history);
     if (isCertain) parent.change(zxid, 'children');
     parent.changeChild(history.name, zxid, kind === 'created');
@@ -436,12 +480,12 @@ class Replay {
     since: number,
   ): void {
     if (node === undefined) {
-      history.keep(since, by, NO_STAT, null);
+      history.keep(since, by, NO_STAT, node);
       return;
     }
     const isAnswered = this.#answeredPath === history.path;
     const stat = isAnswered ? this.#answeredStat : this.#stats.addNode(node);
-    history.keep(since, by, stat, node.data);
+    history.keep(since, by, stat, node);
   }
 }
 
@@ -457,9 +501,6 @@ function matchesReplies(replies: readonly WriteReply[], expected: readonly Plain
 
 /** The number of a sequential node: the part of its path after the requested path. */
 const numberOf = (asked: string, path: string): number => Number(path.slice(asked.length));
-
-const isSequential = (part: PlainWrite): boolean =>
-  part.op === 'create' && (part.flags === 2 || part.flags === 3);
 
 /** The index of the first part with an error of its own; 0 if there is none. */
 function failedPart(replies: ReadonlyArray<{ readonly error?: string | undefined }>): number {

@@ -1,7 +1,8 @@
 /** The history of every node, from the replay of all transactions: its states and its changes. */
 
 import { firstIndex } from '../../../base/search.ts';
-import { nameOf, parentOf } from './plain-tree.ts';
+import { aclOf, OPEN, type PlainAcl } from './acl.ts';
+import { below, nameOf, type PlainNode, parentOf } from './plain-tree.ts';
 import { NameSum } from './tables/name-hash.ts';
 import { NumberTable } from './tables/number-table.ts';
 import { NO_STAT } from './tables/stat-table.ts';
@@ -17,10 +18,15 @@ const STAT = 1;
 const CHILDREN_A = 2;
 const CHILDREN_B = 3;
 
+/** Undefined while the node does not exist. */
+type Content = Readonly<PlainNode> | undefined;
+
 /** States of all nodes, in columns. */
 class StateColumns {
   readonly rows = new NumberTable({ numbers: 1, integers: 4 });
   readonly data: (string | null)[] = [];
+  /** By row; an open ACL has no entry. */
+  readonly acls = new Map<number, PlainAcl>();
   readonly txns: Txns;
 
   constructor(txns: Txns) {
@@ -49,6 +55,10 @@ export class NodeState {
   }
   get data(): string | null {
     return this.#columns.data[this.#index] as string | null;
+  }
+  get acl(): PlainAcl {
+    const { acls } = this.#columns;
+    return acls.size === 0 ? OPEN : (acls.get(this.#index) ?? OPEN);
   }
 
   /** Whether the node had these children. */
@@ -111,7 +121,7 @@ export class StateList {
   }
 
   /** `by`: place of the transaction. */
-  add(since: number, by: number, stat: number, data: string | null, children: NameSum): void {
+  add(since: number, by: number, stat: number, node: Content, children: NameSum): void {
     const { rows } = this.#columns;
     const row = rows.add();
     rows.numbersOf(row)[rows.numbersAt(row) + SINCE] = since;
@@ -120,7 +130,9 @@ export class StateList {
     integers[place + STAT] = stat;
     integers[place + CHILDREN_A] = children.a;
     integers[place + CHILDREN_B] = children.b;
-    this.#indices.push(this.#columns.data.push(data) - 1);
+    this.#indices.push(this.#columns.data.push(node === undefined ? null : node.data) - 1);
+    const acl = node === undefined ? OPEN : aclOf(node);
+    if (acl !== OPEN) this.#columns.acls.set(row, acl);
   }
 }
 
@@ -187,8 +199,8 @@ export class NodeHistory {
   }
 
   /** A new state; `by` is the place of its transaction. */
-  keep(since: number, by: number, stat: number, data: string | null): void {
-    this.states.add(since, by, stat, data, this.#children?.sum ?? noNames);
+  keep(since: number, by: number, stat: number, node: Content): void {
+    this.states.add(since, by, stat, node, this.#children?.sum ?? noNames);
   }
 
   /** Names of the children at that zxid. */
@@ -200,6 +212,8 @@ export class NodeHistory {
 export class Timeline {
   readonly #columns: StateColumns;
   readonly #histories = new Map<string, NodeHistory>();
+  /** Paths by session. */
+  readonly #owned = new Map<string, Set<string>>();
 
   constructor(txns: Txns) {
     this.#columns = new StateColumns(txns);
@@ -217,8 +231,29 @@ export class Timeline {
 
   /** Row of the Stat at that zxid; NO_STAT if the node did not exist. */
   statAt(path: string, zxid: number): number {
+    return this.#stateAt(path, zxid)?.stat ?? NO_STAT;
+  }
+
+  #stateAt(path: string, zxid: number): NodeState | undefined {
     const states = this.find(path)?.states;
-    return states?.at(states.placeAt(zxid))?.stat ?? NO_STAT;
+    return states?.at(states.placeAt(zxid));
+  }
+
+  /** The states of a node and of all nodes below it at that zxid. */
+  subtreeAt(path: string, zxid: number): readonly NodeState[] {
+    const state = this.#stateAt(path, zxid);
+    if (state === undefined || state.stat === NO_STAT) return [];
+    const names = [...(this.find(path)?.childrenAt(zxid) ?? [])];
+    return [state, ...names.flatMap((name) => this.subtreeAt(below(path, name), zxid))];
+  }
+
+  addEphemeral(session: string, path: string): void {
+    this.#owned.set(session, (this.#owned.get(session) ?? new Set<string>()).add(path));
+  }
+
+  /** The paths of all ephemeral nodes that the session has created. */
+  everOwnedBy(session: string): Iterable<string> {
+    return this.#owned.get(session) ?? [];
   }
 
   changes(path: string): ChangeList {

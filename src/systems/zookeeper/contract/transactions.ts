@@ -7,11 +7,12 @@
  */
 
 import type { Findings } from '../../../checker/report.ts';
+import { aclOf, isDecidable } from './acl.ts';
 import { callText, factsOf, requestText } from './finding-text.ts';
 import type { Session } from './journal/call.ts';
 import type { LoggedWrite, SuspectLog } from './journal/journal.ts';
 import { type Call, type Calls, hex, type Sessions } from './journal/sessions.ts';
-import { type PlainWrite, parentOf } from './plain-tree.ts';
+import { isEphemeral, isSequential, type PlainWrite, parentOf } from './plain-tree.ts';
 import { NO_STAT, type StatTable } from './tables/stat-table.ts';
 
 export interface Txn {
@@ -174,9 +175,10 @@ export function isDone(call: Call): boolean {
   return results === undefined || !isFailed(results);
 }
 
-/** The zxid of an answered write. Its Stat has the exact zxid; the zxid in the header may be larger. */
+/** The zxid of an answered write. Its Stat has the exact zxid, except for setAcl; the zxid in the header may be larger. */
 export function zxidOf(call: Call, stats: StatTable): number {
   const { stat, op, results } = call;
+  if (op === 'setAcl') return call.zxid;
   if (stat !== NO_STAT) return op === 'create' ? stats.czxid(stat) : stats.mzxid(stat);
   if (results === undefined) return call.zxid;
   const part = results.find((reply) => reply.stat !== NO_STAT);
@@ -192,9 +194,21 @@ export class UncertainNodes {
   /** Names of sequential nodes up to their number. */
   readonly #prefixes = new Map<string, number>();
 
+  /** Nodes at or below which some node is in doubt. */
+  readonly #subtrees = new Map<string, number>();
+  readonly #areAllChildrenUncertain: boolean;
+
+  constructor(areAllChildrenUncertain: boolean) {
+    this.#areAllChildrenUncertain = areAllChildrenUncertain;
+  }
+
   /** True if there is no doubt about any node. */
   get isEmpty(): boolean {
-    return this.#nodes.size + this.#children.size + this.#prefixes.size === 0;
+    return this.#subtrees.size === 0 && !this.#areAllChildrenUncertain;
+  }
+
+  subtree(path: string, zxid: number): boolean {
+    return this.#areAllChildrenUncertain || zxid > (this.#subtrees.get(path) ?? Infinity);
   }
 
   node(path: string, zxid: number): boolean {
@@ -204,24 +218,25 @@ export class UncertainNodes {
   }
 
   children(path: string, zxid: number): boolean {
+    if (this.#areAllChildrenUncertain) return true;
     return this.#children.size > 0 && zxid > (this.#children.get(path) ?? Infinity);
-  }
-
-  addNode(path: string, after: number): void {
-    lower(this.#nodes, path, after);
-  }
-
-  addChildren(path: string, after: number): void {
-    lower(this.#children, path, after);
   }
 
   addWrite(write: PlainWrite, after: number): void {
     if (write.op === 'check') return;
     const { path } = write;
-    const isSequential = write.op === 'create' && (write.flags === 2 || write.flags === 3);
-    if (isSequential) lower(this.#prefixes, path, after);
-    else this.addNode(path, after);
-    if (write.op === 'create' || write.op === 'delete') this.addChildren(parentOf(path), after);
+    lower(isSequential(write) ? this.#prefixes : this.#nodes, path, after);
+    if (write.op === 'create' || write.op === 'delete')
+      lower(this.#children, parentOf(path), after);
+    for (let at = path; at !== '/'; at = at.includes('/') ? parentOf(at) : '/') {
+      lower(this.#subtrees, at, after);
+    }
+    lower(this.#subtrees, '/', after);
+  }
+
+  /** The node may vanish after this zxid. */
+  addDeletion(path: string, after: number): void {
+    this.addWrite({ op: 'delete', path, version: -1 }, after);
   }
 }
 
@@ -233,24 +248,37 @@ function lower(map: Map<string, number>, path: string, after: number): void {
 export interface OrderOptions {
   /** The log of the tested servers, if it is used to resolve writes without an answer. */
   readonly log?: SuspectLog;
-  /** Nodes that servers deleted without a request: empty containers, and nodes whose TTL was over. */
-  readonly deletions?: readonly LoggedWrite[];
+  /** The same log in any case. It is the only source for nodes that servers deleted without a request. */
+  readonly deletions?: SuspectLog | undefined;
   /** See `ContractOptions`. */
   readonly hasLocalSessions?: boolean;
+  readonly hasOtherClients?: boolean;
 }
 
 /** The name of such a deletion in the servers' log. */
 export const DELETED_BY_SERVER = 'deleteContainer';
 
-function addDeletions(
-  txns: Txns,
-  uncertain: UncertainNodes,
-  deletions: readonly LoggedWrite[],
-): void {
-  for (const { zxid, paths, isCertain } of deletions) {
+function addDeletions(txns: Txns, uncertain: UncertainNodes, log: SuspectLog | undefined): void {
+  for (const { zxid, op, paths, isCertain } of log?.txns ?? []) {
+    if (op !== DELETED_BY_SERVER) continue;
     const path = paths?.[0] ?? '';
     if (isCertain) txns.addDeletion(zxid, path);
-    else uncertain.addWrite({ op: 'delete', path, version: -1 }, zxid - 1);
+    else uncertain.addDeletion(path, zxid - 1);
+  }
+}
+
+/**
+ * The model cannot evaluate the ACLs of some schemes. And without a whole log, a container or a node with a TTL may vanish at any
+ * time.
+ */
+function markUnknowable(uncertain: UncertainNodes, call: Call, hasWholeLog: boolean): void {
+  for (const [index, part] of call.parts.entries()) {
+    if (part.op !== 'create' && part.op !== 'setAcl') continue;
+    if (!isDecidable(aclOf(part))) uncertain.addWrite(part, call.floor);
+    if (part.op === 'setAcl' || part.flags < 4 || hasWholeLog) continue;
+    if (!call.isAnswered) uncertain.addWrite(part, call.floor);
+    else if (isDone(call))
+      uncertain.addDeletion(call.writeReplies[index]?.path ?? part.path, call.zxid);
   }
 }
 
@@ -258,9 +286,9 @@ function addDeletions(
 export function orderTransactions(
   { sessions, calls }: Sessions,
   findings: Findings,
-  { log, deletions = [], hasLocalSessions = false }: OrderOptions,
+  { log, deletions, hasLocalSessions = false, hasOtherClients = false }: OrderOptions,
 ): TransactionOrder {
-  const uncertain = new UncertainNodes();
+  const uncertain = new UncertainNodes(hasOtherClients);
   const txns = new Txns(calls);
   const unanswered: Call[] = [];
   const owners = new Set<Session>();
@@ -271,6 +299,8 @@ export function orderTransactions(
       judgeReadOnly(findings, call);
       continue;
     }
+    if (!calls.requests.isCompact(index))
+      markUnknowable(uncertain, call, deletions?.isWhole === true);
     if (hasLocalSessions) {
       const { session } = call.connection;
       if (call.parts.some(isEphemeral)) owners.add(session);
@@ -394,9 +424,6 @@ function resolveByValue(txns: Txns, calls: Calls, open: readonly Call[]): readon
   return open.filter((call) => !found.has(call));
 }
 
-const isEphemeral = (part: PlainWrite): boolean =>
-  part.op === 'create' && (part.flags === 1 || part.flags === 3);
-
 /** A session whose client did not see its end may end at any time after its last reply. */
 function markUncertainEnds(
   uncertain: UncertainNodes,
@@ -416,9 +443,7 @@ function markUncertainEnds(
     if (!open.has(session) || (call.isAnswered && !isDone(call))) continue;
     call.parts.forEach((part, index) => {
       if (!isEphemeral(part)) return;
-      const path = call.writeReplies[index]?.path ?? part.path;
-      uncertain.addNode(path, session.lastZxid);
-      uncertain.addChildren(parentOf(path), session.lastZxid);
+      uncertain.addDeletion(call.writeReplies[index]?.path ?? part.path, session.lastZxid);
     });
   }
 }

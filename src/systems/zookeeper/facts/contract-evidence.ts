@@ -8,11 +8,13 @@ import type { Expiry } from '../contract/rules/expiry.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { committedTxns, storedTxns } from './commits.ts';
 import type { Evidence, TimedEvent } from './evidence.ts';
+import { modelOptions } from './model-options.ts';
 import { roleEndsDuring, termsOf } from './terms.ts';
 
 export function contractOptions(evidence: Evidence): ContractOptions {
   const expiries = expiriesOf(evidence);
   return {
+    ...modelOptions(evidence),
     log: suspectLog(evidence),
     hasLocalSessions: ensembleOf(evidence.plan.cluster).localSessions === 1,
     ...(expiries.length === 0

@@ -1,25 +1,28 @@
 /**
  * Reads a server's disk after the run, to confirm the server's own events from outside. It uses the same
  * codecs as the server, because the format on disk is fixed. It does not use the server's logic: the order of
- * reading and the replay are implemented here a second time, and the tree is the one of plain-tree.ts.
+ * reading is implemented here a second time, and plain-tree.ts applies the transactions.
  */
 
-import { bytesOfText, textOfBytes } from '../../../base/latin1.ts';
+import { bytesOfText } from '../../../base/latin1.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatHex, parseHex } from '../../../base/zxid.ts';
 import type { ServerFiles } from '../../../harness/world/world.ts';
 import { adler32, crc32 } from '../../../wire/checksum.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
-import { STATS_NAME } from '../../../wire/quota.ts';
 import type { NodeEntry } from '../../../wire/snapshot.ts';
 import { decodeEpoch, LogReader, SnapshotDecoder } from '../../../wire/storage.ts';
 import { decodeTxn, encodeTxn, type Txn, type TxnBody } from '../../../wire/txn.ts';
-import { PlainTree, parentOf } from '../contract/plain-tree.ts';
+import { aclFields, aclOf, aclText, OPEN, type PlainAcl } from '../contract/acl.ts';
+import { countedIn, type Effect, PlainTree } from '../contract/plain-tree.ts';
 import { namesByZxid, unpack, zxidIn } from '../nodes/stored-files.ts';
 import { withPurgedLogs } from './purged-logs.ts';
 import type { DiskNode, LoggedTxn, ServerDisk } from './server-disk.ts';
+import { plainAcl, textOf } from './session-journal.ts';
 
 const DIRECTORY = 'version-2/';
+/** Snapshots do not list the ACL of this key. */
+const OPEN_ACL_KEY = -1n;
 const wholeEnds: ReadonlySet<string> = new Set(['end-of-file', 'zeros']);
 /** Endings of a log file that are not errors: a crash cut its last write short. */
 const ordinaryEnds: ReadonlySet<string> = new Set([
@@ -72,7 +75,7 @@ export function readServerDisk(files: ServerFiles): ServerDisk {
       if (before !== undefined && isReplaced(before.zxid, txn.header.zxid)) log = [];
       log.push(loggedTxn(txn, entry.payload, name));
       if (txn.header.zxid > lastZxid) {
-        applyTxn(tree, txn.txn, Number(txn.header.zxid), formatHex(txn.header.clientId));
+        applyTxn(tree, txn);
         applyToSessions(sessions, txn);
         lastZxid = txn.header.zxid;
       }
@@ -130,11 +133,12 @@ function loadNewestSnapshot(files: ServerFiles, problems: string[]): Snapshot {
   for (const name of names) {
     const tree = PlainTree.empty();
     const sessions = new Map<bigint, number>();
+    const acls = new Map<bigint, PlainAcl>([[OPEN_ACL_KEY, OPEN]]);
     try {
       const decoder = new SnapshotDecoder('file', {
         session: (id, timeoutMs) => sessions.set(id, timeoutMs),
-        acl: () => undefined,
-        node: (node) => loadNode(tree, node),
+        acl: (key, acl) => acls.set(key, plainAcl(acl)),
+        node: (node) => loadNode(tree, node, acls.get(node.aclKey) ?? []),
         finish: () => undefined,
       });
       unpack(name, files.get(name) as Uint8Array, decoder);
@@ -192,114 +196,98 @@ function pathsOf(txn: TxnBody): readonly string[] {
   }
 }
 
-function loadNode(tree: PlainTree, { path, data, stat }: NodeEntry): void {
+function loadNode(tree: PlainTree, { path, data, stat }: NodeEntry, acl: PlainAcl): void {
+  // The owner of a container has its highest bit alone, and that of a node with a TTL begins with ff0000.
+  const bits = BigInt.asUintN(64, stat.ephemeralOwner);
+  const [isContainer, hasTtl] = [bits === 1n << 63n, bits >> 40n === 0xff0000n];
   tree.load(path === '' ? '/' : path, {
     data: textOf(data),
-    owner: isSession(stat.ephemeralOwner) ? formatHex(stat.ephemeralOwner) : '',
+    ...aclFields(acl),
+    owner: bits === 0n || isContainer || hasTtl ? '' : formatHex(stat.ephemeralOwner),
+    isContainer,
+    ttlMs: hasTtl ? Number(BigInt.asUintN(40, bits)) : 0,
     czxid: Number(stat.czxid),
     mzxid: Number(stat.mzxid),
     pzxid: Number(stat.pzxid),
+    ctime: Number(stat.ctime),
+    mtime: Number(stat.mtime),
     version: stat.version,
+    aversion: stat.aversion,
     childrenCreated: stat.cversion,
   });
 }
-
-/** The owner of a container has its highest bit alone, and that of a node with a TTL begins with ff0000. */
-function isSession(owner: bigint): boolean {
-  const bits = BigInt.asUintN(64, owner);
-  return bits !== 0n && bits !== 1n << 63n && bits >> 40n !== 0xff0000n;
-}
-
-const textOf = (data: Uint8Array | null): string | null =>
-  data === null ? null : textOfBytes(data);
 
 function applyToSessions(sessions: Map<bigint, number>, { header, txn }: Txn): void {
   if (txn.type === OpCode.createSession) sessions.set(header.clientId, txn.body.timeoutMs);
   else if (txn.type === OpCode.closeSession) sessions.delete(header.clientId);
 }
 
-/** Applies a decided transaction. If it was applied before, or its node no longer exists, nothing changes. */
-function applyTxn(tree: PlainTree, txn: TxnBody, zxid: number, session: string): void {
+function applyTxn(tree: PlainTree, { header, txn }: Txn): void {
+  const stamp = { zxid: Number(header.zxid), timeMs: Number(header.time) };
+  const session = formatHex(header.clientId);
+  for (const effect of effectsOf(txn, session)) tree.apply(effect, stamp);
+  // The list of nodes in the transaction may be cut short.
+  if (txn.type === OpCode.closeSession) tree.closeSession(session, stamp.zxid);
+}
+
+/** Translates a transaction into the terms of the model. */
+function effectsOf(txn: TxnBody, session: string): readonly Effect[] {
   switch (txn.type) {
     case OpCode.create:
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL: {
-      const isEphemeral = 'isEphemeral' in txn.body && txn.body.isEphemeral;
-      applyCreate(tree, txn.body, zxid, isEphemeral ? session : '');
-      return;
+      const { body } = txn;
+      const node = {
+        data: textOf(body.data),
+        acl: plainAcl(body.acl),
+        owner: 'isEphemeral' in body && body.isEphemeral ? session : '',
+        isContainer: txn.type === OpCode.createContainer,
+        ttlMs: 'ttlMs' in body ? Number(body.ttlMs) : 0,
+      };
+      return [{ op: 'create', path: body.path, parentCreated: body.parentCversion, ...node }];
     }
     case OpCode.delete:
     case OpCode.deleteContainer:
-      applyDelete(tree, txn.body.path, zxid);
-      return;
+    case OpCode.closeSession:
+      return pathsOf(txn).map((path) => ({ op: 'delete', path }));
     case OpCode.setData:
-    case OpCode.reconfig: {
-      const { path, data, version } = txn.body;
-      tree.adjust(path, { data: textOf(data), version, mzxid: zxid });
-      return;
+    case OpCode.reconfig:
+      return [{ ...txn.body, op: 'setData', data: textOf(txn.body.data) }];
+    case OpCode.setACL: {
+      const { path, acl, version } = txn.body;
+      return [{ op: 'setAcl', path, acl: plainAcl(acl), aversion: version }];
     }
     case OpCode.multi:
       // The log keeps the parts before the failing one of a multi, but none of them took effect.
-      if (isRefused(txn)) return;
-      for (const sub of txn.body) applyTxn(tree, sub, zxid, session);
-      return;
-    case OpCode.closeSession: {
-      // The list in the transaction may be cut short.
-      const paths = new Set([...(txn.body?.paths ?? []), ...tree.ephemeralsOf(session)]);
-      for (const path of paths) applyDelete(tree, path, zxid);
-      return;
-    }
-    case OpCode.setACL:
+      return isRefused(txn) ? [] : txn.body.flatMap((part) => effectsOf(part, session));
     case OpCode.check:
     case OpCode.createSession:
     case OpCode.error:
-      return;
-    default:
-      txn satisfies never;
+      return [];
   }
-}
-
-function applyCreate(
-  tree: PlainTree,
-  body: {
-    readonly path: string;
-    readonly data: Uint8Array | null;
-    readonly parentCversion: number;
-  },
-  zxid: number,
-  owner: string,
-): void {
-  const { path, data, parentCversion } = body;
-  const above = parentOf(path);
-  const parent = tree.get(above);
-  if (parent === undefined) return;
-  const childrenCreated = Math.max(parent.childrenCreated, parentCversion);
-  tree.adjust(above, { childrenCreated, pzxid: Math.max(parent.pzxid, zxid) });
-  if (tree.get(path) !== undefined) return;
-  tree.load(path, { data: textOf(data), owner, czxid: zxid, mzxid: zxid, pzxid: zxid });
-}
-
-function applyDelete(tree: PlainTree, path: string, zxid: number): void {
-  const above = parentOf(path);
-  tree.adjust(above, { pzxid: Math.max(tree.get(above)?.pzxid ?? 0, zxid) });
-  tree.unload(path);
 }
 
 function diskNodes(tree: PlainTree): Map<string, DiskNode> {
   const nodes = new Map<string, DiskNode>();
   for (const [path, node] of tree.nodes) {
-    // Every server writes these nodes by itself, without a transaction.
-    if (path === '/zookeeper/config' || path.endsWith(`/${STATS_NAME}`)) continue;
+    // Every server writes this node and the usage of quotas by itself, without a transaction.
+    if (path === '/zookeeper/config') continue;
     nodes.set(path, {
       path,
-      data: node.data === null ? null : bytesOfText(node.data),
+      data: node.data === null || countedIn(path) !== undefined ? null : bytesOfText(node.data),
       czxid: BigInt(node.czxid),
       mzxid: BigInt(node.mzxid),
       pzxid: BigInt(node.pzxid),
+      ctime: node.ctime,
+      mtime: node.mtime,
       version: node.version,
       cversion: node.childrenCreated,
+      aversion: node.aversion,
       ephemeralOwner: node.owner === '' ? 0n : (parseHex(node.owner) as bigint),
+      isContainer: node.isContainer,
+      ttlMs: node.ttlMs,
+      acl: aclText(aclOf(node)),
     });
   }
   return nodes;

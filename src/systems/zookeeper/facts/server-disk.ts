@@ -22,7 +22,15 @@ export interface DiskNode {
   readonly pzxid: bigint;
   readonly version: number;
   readonly cversion: number;
+  /** The session of an ephemeral node; 0 for all other nodes. */
   readonly ephemeralOwner: bigint;
+  readonly ctime?: number;
+  readonly mtime?: number;
+  readonly aversion?: number;
+  readonly isContainer?: boolean;
+  readonly ttlMs?: number;
+  /** As `aclText` writes it. */
+  readonly acl?: string;
 }
 
 /** The snapshots and logs that are present. */

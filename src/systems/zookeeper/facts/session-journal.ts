@@ -5,6 +5,7 @@
 import { textOfBytes } from '../../../base/latin1.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { ZkError, type ZkReply } from '../../../client/core/program.ts';
+import { createOperation } from '../../../client/core/request-codec.ts';
 import type {
   ObservedRequest,
   SessionObservation,
@@ -13,7 +14,6 @@ import type { SessionJournal } from '../../../harness/system.ts';
 import type { ClientObserver } from '../../../harness/world/world.ts';
 import {
   type Acl,
-  CreateMode,
   type MultiOperation,
   type MultiResult,
   OpCode,
@@ -21,24 +21,17 @@ import {
   WatchEventType,
 } from '../../../wire/client.ts';
 import { errorName } from '../../../wire/error-code.ts';
-import type {
-  JournalRecord,
-  JournalReply,
-  JournalRequest,
-  MultiPart,
-  NodeStat,
-  PlainWrite,
-  WatchEventName,
+import { ALL, aclFields, type PlainAcl, type WithAcl } from '../contract/acl.ts';
+import {
+  JOURNAL_VERSION,
+  type JournalRecord,
+  type JournalReply,
+  type JournalRequest,
+  type MultiPart,
+  type NodeStat,
+  type PlainWrite,
+  type WatchEventName,
 } from '../contract/journal/journal.ts';
-
-/**
- * The journal leaves out all requests for this node and those below it. Other checkers judge them, because their answers depend
- * on more than the journal shows: on identities, quotas, and on nodes that servers delete by themselves.
- */
-export const APART = '/apart';
-
-const isLeftOut = (path: string): boolean =>
-  path.startsWith(APART) || path.startsWith(`/zookeeper/quota${APART}`);
 
 export class ZooKeeperJournal implements SessionJournal {
   readonly #nowNs: () => number;
@@ -50,22 +43,11 @@ export class ZooKeeperJournal implements SessionJournal {
 
   /** Returns an observer that writes one client's observations into the journal under this name. */
   observer(client: string): ClientObserver {
-    const leftOut = new Set<number>();
     return (observation) => {
-      const time = this.#nowNs();
       const record = recordOf(observation as SessionObservation);
-      if (record === undefined) return;
-      if (record.type === 'request' && isLeftOut(pathOf(record.request))) leftOut.add(record.xid);
-      else if (record.type !== 'reply' || !leftOut.delete(record.xid)) {
-        this.records.push({ client, time, ...record });
-      }
+      if (record !== undefined) this.records.push({ client, time: this.#nowNs(), ...record });
     };
   }
-}
-
-function pathOf(request: JournalRequest): string {
-  if (request.op === 'multi') return request.operations[0]?.path ?? '';
-  return 'path' in request ? request.path : '';
 }
 
 type Facts<T> = T extends JournalRecord ? Omit<T, 'client' | 'time'> : never;
@@ -76,7 +58,14 @@ function recordOf(observation: SessionObservation): Facts<JournalRecord> | undef
       const { type, sessionId, lastZxidSeen, timeoutMs: askedMs, server } = observation;
       const session = sessionId === 0n ? '' : formatHex(sessionId);
       const node = server === undefined ? {} : { node: server };
-      return { type, session, lastZxidSeen: Number(lastZxidSeen), askedMs, ...node };
+      return {
+        type,
+        v: JOURNAL_VERSION,
+        session,
+        lastZxidSeen: Number(lastZxidSeen),
+        askedMs,
+        ...node,
+      };
     }
     case 'connected': {
       const { type, sessionId, timeoutMs, isReadOnly } = observation;
@@ -86,7 +75,13 @@ function recordOf(observation: SessionObservation): Facts<JournalRecord> | undef
     case 'refused':
       return { type: observation.type, session: formatHex(observation.sessionId) };
     case 'disconnected':
+    case 'identity':
+    case 'watching':
       return observation;
+    case 'awaited': {
+      const { type, watch, fired } = observation;
+      return { type, watch, ...(fired && { event: fired.type, path: fired.path }) };
+    }
     case 'requested': {
       const { xid, request } = observation;
       return { type: 'request', xid, request: requestOf(request) };
@@ -111,15 +106,19 @@ const eventNames = new Map<number, WatchEventName>([
   [WatchEventType.nodeChildrenChanged, 'nodeChildrenChanged'],
 ]);
 
-const textOf = (data: Uint8Array | null): string | null =>
+export const textOf = (data: Uint8Array | null): string | null =>
   data === null ? null : textOfBytes(data);
 
 export function requestOf(request: ObservedRequest): JournalRequest {
   switch (request.op) {
-    case 'create': {
-      const { op, path, data, mode, acl } = request;
-      return { op, path, data: textOf(data), flags: CreateMode[mode], ...permsOf(acl) };
+    case 'create':
+      return partOf(createOperation(request.path, request.data, request));
+    case 'setAcl': {
+      const { op, path, version, acl } = request;
+      return { op, path, version, ...askedAcl(acl) };
     }
+    case 'reconfig':
+      return { op: request.op };
     case 'setData': {
       const { op, path, data, version } = request;
       return { op, path, data: textOf(data), version };
@@ -151,11 +150,15 @@ export function requestOf(request: ObservedRequest): JournalRequest {
   }
 }
 
-/** The checkers model only the permissions of `world`. With any other ACL they cannot judge permissions. */
-function permsOf(acl: readonly Acl[] | null | undefined): { perms?: number } {
-  const [only] = acl ?? [];
-  if (only === undefined || only.id.scheme !== 'world' || only.perms === 31) return {};
-  return { perms: only.perms };
+export function plainAcl(acl: readonly Acl[] | null): PlainAcl {
+  return (acl ?? []).map(({ perms, id }) => ({ perms, id: `${id.scheme ?? ''}:${id.id ?? ''}` }));
+}
+
+/** The shortest form. */
+function askedAcl(asked: readonly Acl[] | null): WithAcl {
+  const { perms, acl } = aclFields(plainAcl(asked));
+  if (acl !== undefined) return { acl };
+  return perms === ALL ? {} : { perms };
 }
 
 function partOf(operation: MultiOperation): PlainWrite {
@@ -170,16 +173,18 @@ function partOf(operation: MultiOperation): PlainWrite {
     case OpCode.check:
       return { op: 'check', path, version: operation.request.version };
     default: {
-      const { data, flags, acl } = operation.request;
-      return { op: 'create', path, data: textOf(data), flags, ...permsOf(acl) };
+      const { request } = operation;
+      const ttl = 'ttlMs' in request ? { ttlMs: Number(request.ttlMs) } : {};
+      const { data, flags, acl } = request;
+      return { op: 'create', path, data: textOf(data), flags, ...askedAcl(acl), ...ttl };
     }
   }
 }
 
-export function replyOf(answer: ZkReply | ZkError | undefined): JournalReply {
+function replyOf(answer: ZkReply | ZkError | undefined): JournalReply {
   if (answer === undefined) return {};
   if (answer instanceof ZkError) return { error: answer.code };
-  const { path, data, stat, children, results } = answer;
+  const { path, data, stat, children, results, acl, totalNumber, clientInfo } = answer;
   return {
     ...(stat === null ? { error: 'NoNode' } : {}),
     ...(path === undefined ? {} : { path }),
@@ -187,6 +192,9 @@ export function replyOf(answer: ZkReply | ZkError | undefined): JournalReply {
     ...(stat === undefined || stat === null ? {} : { stat: statOf(stat) }),
     ...(children === undefined ? {} : { children }),
     ...(results === undefined ? {} : { results: results.map(resultOf) }),
+    ...(acl && { acl: plainAcl(acl) }),
+    ...(totalNumber === undefined ? {} : { count: totalNumber }),
+    ...(clientInfo && { users: clientInfo.map(({ authScheme, user }) => `${authScheme}:${user}`) }),
   };
 }
 

@@ -56,7 +56,9 @@ describe('engine', () => {
     // Only a write that loses its answer is judged after a session has moved.
     seen.add('resumed-sessions');
     // A short run may end no role, and draw no operation of a part that only one client uses.
-    for (const name of ['complaints', 'alone']) seen.add(name);
+    for (const name of ['complaints', 'returned-errors']) seen.add(name);
+    // Only stored runs of earlier releases have findings of their clients.
+    seen.add('alone');
     // Wires are tapped in the worlds of real servers, where Apache's servers may run too.
     for (const name of ['wire-conformance', 'tap-clients', 'exceptions']) seen.add(name);
     const listed = checkersIn(workloads.values());

@@ -26,7 +26,7 @@ export interface WriteReply {
 }
 
 /** Fields that few replies have. */
-interface RareFields {
+interface RareFields extends Pick<JournalReply, 'acl' | 'count' | 'users'> {
   readonly error: string | undefined;
   readonly path: string | undefined;
   readonly children: NameList | undefined;
@@ -53,6 +53,12 @@ const ops: readonly Op[] = [
   'removeWatches',
   'setWatches',
   'ping',
+  'getAcl',
+  'getAllChildrenNumber',
+  'getEphemerals',
+  'whoAmI',
+  'getConfig',
+  'reconfig',
 ];
 const opNumbers: ReadonlyMap<Op, number> = new Map(ops.map((op, number) => [op, number]));
 
@@ -134,6 +140,10 @@ export class Call implements WriteReply {
   get leavesWatch(): boolean {
     return this.#calls.requests.leavesWatch(this.index);
   }
+  /** The identities that its connection had presented before it. */
+  get identities(): readonly Identity[] {
+    return this.connection.identities.filter(({ place }) => place < this.start);
+  }
   get xid(): number {
     return this.#calls.xid(this.index);
   }
@@ -179,6 +189,15 @@ export class Call implements WriteReply {
   }
   get results(): readonly WriteReply[] | undefined {
     return this.#rareFields().results;
+  }
+  get acl(): JournalReply['acl'] {
+    return this.#rareFields().acl;
+  }
+  get count(): number | undefined {
+    return this.#rareFields().count;
+  }
+  get users(): readonly string[] | undefined {
+    return this.#rareFields().users;
   }
   /** The reply to each part; empty without an answer. */
   get writeReplies(): readonly WriteReply[] {
@@ -332,23 +351,24 @@ export class Calls {
   #isPlain(reply: JournalReply, index: number, asked: number): boolean {
     const { error, path, children, results } = reply;
     if (error !== undefined || children !== undefined || results !== undefined) return false;
+    if ((reply.acl ?? reply.count ?? reply.users) !== undefined) return false;
     if (path === undefined) return true;
     const isCreate = this.opAt(index) === 'create';
     return !isCreate && asked !== NO_PATH && this.requests.paths.at(asked) === path;
   }
 
-  #rareFieldsOf(
-    { error, path, children, results }: JournalReply,
-    parent: number,
-    place: number,
-  ): RareFields {
+  #rareFieldsOf(reply: JournalReply, parent: number, place: number): RareFields {
+    const { error, path, children, results } = reply;
     const list = children === undefined ? undefined : this.#lists.add(parent, children);
     const writeReplies = results?.map((part) => ({
       error: part.error,
       path: part.path,
       stat: part.stat === undefined ? NO_STAT : this.#addStat(part.stat, place),
     }));
-    return { error, path, children: list, results: writeReplies };
+    const fields = { error, path, children: list, results: writeReplies };
+    return (reply.acl ?? reply.count ?? reply.users) === undefined
+      ? fields
+      : { ...reply, ...fields };
   }
 }
 
@@ -366,6 +386,13 @@ function partsOf(op: Op, request: JournalRequest): readonly PlainWrite[] {
   }
 }
 
+export interface Identity {
+  readonly scheme: string;
+  readonly auth: string;
+  /** Index in the journal. */
+  readonly place: number;
+}
+
 export interface Connection {
   /** Index among all connections. */
   readonly index: number;
@@ -377,6 +404,7 @@ export interface Connection {
   readonly begunTime: number;
   /** Largest zxid that this connection's handshake named, or an earlier handshake of the same session. */
   readonly lastZxidSeen: number;
+  readonly identities: Identity[];
   /** Requests of setWatches that have no answer. */
   openRestores: number;
   /** The session timeout that the client asked for, if the journal has it. */

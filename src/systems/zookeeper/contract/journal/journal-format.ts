@@ -5,7 +5,7 @@
  */
 import { ownMember } from '../../../../base/own-member.ts';
 import { parseHex } from '../../../../base/zxid.ts';
-import type { JournalRecord } from './journal.ts';
+import { JOURNAL_VERSION, type JournalRecord } from './journal.ts';
 import { hex } from './sessions.ts';
 
 /** Fields that hold a zxid, in any record. */
@@ -40,6 +40,9 @@ const shapes: Readonly<Record<JournalRecord['type'], Readonly<Record<string, str
   connected: { session: 'string', timeoutMs: 'number' },
   refused: { session: 'string' },
   disconnected: {},
+  identity: { scheme: 'string', auth: 'string' },
+  watching: { watch: 'number' },
+  awaited: { watch: 'number' },
   request: { xid: 'number', request: 'object' },
   reply: { xid: 'number', zxid: 'number', reply: 'object' },
   event: { event: 'string', path: 'string', zxid: 'number' },
@@ -68,6 +71,11 @@ function parseRecord(line: string, number: number): JournalRecord {
   const shape = ownMember(shapes, String(record?.type));
   if (record === null || shape === undefined) {
     throw new JournalFormatError(number, `unknown type ${JSON.stringify(record?.type)}`);
+  }
+  const { v = 1 } = record;
+  if (record.type === 'connecting' && v !== 1 && v !== JOURNAL_VERSION) {
+    const why = `the journal has version ${JSON.stringify(v)}, and this Umpire reads up to version ${JOURNAL_VERSION}`;
+    throw new JournalFormatError(number, `${why}; upgrade Umpire`);
   }
   for (const [field, kind] of Object.entries({ client: 'string', time: 'number', ...shape })) {
     const found = record[field];

@@ -2,15 +2,22 @@
  * The journal of ZooKeeper sessions: all messages between clients and servers, in one order, as the clients saw
  * them. Any harness that controls the clients can write it, with one line per record in `sessions.ndjson`. The
  * order of the records is the order of real time: a request is recorded before it is sent, and a reply after it has
- * arrived.
+ * arrived. The journal may also say which events the watches of a client reported to its programs.
  *
  * Zxids are plain numbers, exact up to epoch 2 097 151, and hex text in JSON. Sessions are named by their hex id.
  * Data is text with one character per byte.
  */
 import type { Disconnection } from '../../../../base/disconnection.ts';
+import type { PlainAcl } from '../acl.ts';
 import type { NodeStat, PlainWrite } from '../plain-tree.ts';
 
 export type { NodeStat, PlainWrite };
+
+/**
+ * Version 2 has every request, with whole ACLs, TTLs and the clients' identities. A journal of version 1 may lack these. So it
+ * does not show whether a client may read a node, or whether a server may delete it.
+ */
+export const JOURNAL_VERSION = 2;
 
 /** One run of one client. It uses one session at a time, and one connection at a time. */
 interface Seen {
@@ -18,6 +25,10 @@ interface Seen {
   /** Nanoseconds on the harness's monotonic clock. */
   readonly time: number;
 }
+
+/** The second session of client 4 has the label `client/4/1`. */
+export const clientText = (label: string): string =>
+  label.replace(/^client\/(\d+)\/\d+$/, 'client $1');
 
 export type WatchedRead = {
   readonly op: 'exists' | 'getData' | 'getChildren';
@@ -53,7 +64,11 @@ export type JournalRequest =
   | PlainWrite
   | { readonly op: 'multi'; readonly operations: readonly PlainWrite[] }
   | WatchedRead
-  | { readonly op: 'sync'; readonly path: string }
+  | {
+      readonly op: 'sync' | 'getAcl' | 'getAllChildrenNumber' | 'getEphemerals';
+      readonly path: string;
+    }
+  | { readonly op: 'whoAmI' | 'getConfig' | 'reconfig' }
   | AddWatch
   | RemoveWatches
   | SetWatches
@@ -76,6 +91,11 @@ export interface JournalReply {
   readonly stat?: NodeStat;
   readonly children?: readonly string[];
   readonly results?: readonly MultiPart[];
+  readonly acl?: PlainAcl;
+  /** Of getAllChildrenNumber. */
+  readonly count?: number;
+  /** Of whoAmI, each as `scheme:user`. */
+  readonly users?: readonly string[];
 }
 
 export type WatchEventName =
@@ -84,11 +104,19 @@ export type WatchEventName =
   | 'nodeDataChanged'
   | 'nodeChildrenChanged';
 
+/** A server keeps watches in two tables. Returns true if this event fires a watch in that table. */
+export function isHeardBy(table: 'data' | 'child', event: WatchEventName): boolean {
+  if (event === 'nodeDeleted') return true;
+  return (event === 'nodeChildrenChanged') === (table === 'child');
+}
+
 export type JournalRecord = Seen &
   (
     | {
         /** The client sent a handshake; `session` is empty for a new session. */
         readonly type: 'connecting';
+        /** The version of the journal. Default: 1 */
+        readonly v?: number;
         readonly session: string;
         readonly lastZxidSeen: number;
         readonly node?: number;
@@ -105,6 +133,22 @@ export type JournalRecord = Seen &
     /** The server does not know the session any more. */
     | { readonly type: 'refused'; readonly session: string }
     | ({ readonly type: 'disconnected' } & Disconnection)
+    | {
+        /** The client presented an identity, which counts for the later requests of this connection. */
+        readonly type: 'identity';
+        readonly scheme: string;
+        /** For `digest` it is `user:password`, and for `sasl` the user. */
+        readonly auth: string;
+      }
+    /** The client's newest reply has left a watch. No other watch of this client has its number. */
+    | { readonly type: 'watching'; readonly watch: number }
+    | {
+        /** A program has waited for a watch. Without `event`, the watch had nothing to report. */
+        readonly type: 'awaited';
+        readonly watch: number;
+        readonly event?: WatchEventName | 'watchRemoved' | 'eventsMissed' | 'session';
+        readonly path?: string;
+      }
     | { readonly type: 'request'; readonly xid: number; readonly request: JournalRequest }
     | {
         readonly type: 'reply';

@@ -48,6 +48,11 @@ export class Requests {
     return this.#data[index];
   }
 
+  /** False for a multi, and for a write with an ACL, a TTL or a container. */
+  isCompact(index: number): boolean {
+    return this.#rows.integer(index, WHOLE) === NOT_WHOLE;
+  }
+
   /** Of a read. */
   leavesWatch(index: number): boolean {
     return this.#rows.integer(index, ARGUMENT) === 1;
@@ -83,7 +88,7 @@ export class Requests {
 function argumentOf(request: JournalRequest): number | undefined {
   switch (request.op) {
     case 'create':
-      return request.perms === undefined ? integerOf(request.flags) : undefined;
+      return isOrdinary(request) ? request.flags : undefined;
     case 'delete':
     case 'setData':
       return integerOf(request.version);
@@ -94,6 +99,15 @@ function argumentOf(request: JournalRequest): number | undefined {
     default:
       return undefined;
   }
+}
+
+function isOrdinary({
+  flags,
+  perms,
+  acl,
+  ttlMs,
+}: Extract<JournalRequest, { op: 'create' }>): boolean {
+  return (flags & 3) === flags && (perms ?? acl ?? ttlMs) === undefined;
 }
 
 const integerOf = (value: number): number | undefined =>

@@ -2,14 +2,16 @@
  * Builds sessions from the records of a journal. Each session has its connections. Each connection has its
  * requests with their replies, and its watch events, in the order in which the client saw them.
  */
-import { Calls, type Connection, type Session } from './call.ts';
+import { Findings } from '../../../../checker/report.ts';
+import { type Call, Calls, type Connection, type Session } from './call.ts';
+import { Deliveries } from './deliveries.ts';
 import { JournalError, type JournalRecord } from './journal.ts';
 import { Stream } from './stream.ts';
 
 export { Call, type Calls } from './call.ts';
 export type { SeenEvent } from './stream.ts';
 
-/** A reply in the wrong order, a session that the server should not have granted, or a client that forgot what it had seen. */
+/** A reply in the wrong order, a session that the server should not have granted, or a client that forgot its state. */
 export interface Irregularity {
   readonly kind:
     | 'reply-out-of-order'
@@ -17,7 +19,8 @@ export interface Irregularity {
     | 'session-id-twice'
     | 'session-id-changed'
     | 'closed-session-resumed'
-    | 'forgotten-zxid';
+    | 'forgotten-zxid'
+    | 'forgotten-identity';
   readonly client: string;
   readonly session: string;
   readonly node: number | undefined;
@@ -36,6 +39,10 @@ export interface Sessions {
   readonly calls: Calls;
   readonly stream: Stream;
   readonly irregularities: readonly Irregularity[];
+  /** The check of the events that clients passed to their programs. */
+  readonly deliveries: Findings;
+  /** See `JOURNAL_VERSION`. */
+  readonly version: number;
 }
 
 const PING_XID = -2;
@@ -47,6 +54,11 @@ interface Client {
   pending: number[];
   head: number;
   pings: number[];
+  /** The call of its newest reply. */
+  answered: Call | undefined;
+  /** The credentials with which a server has answered it. */
+  credentials: readonly string[];
+  deliveries: Deliveries | undefined;
 }
 
 /** Takes the records one by one; call `finish` after the last one. */
@@ -58,6 +70,8 @@ export class SessionCollector {
   readonly #clients = new Map<string, Client>();
   readonly #connections: Connection[] = [];
   readonly #refusals: Refusal[] = [];
+  readonly #deliveries = new Findings();
+  #version = 1;
   #count = 0;
   #time = 0;
   #floor = 0;
@@ -72,6 +86,7 @@ export class SessionCollector {
     switch (record.type) {
       case 'connecting':
         client.handshake = record;
+        this.#version = record.v ?? 1;
         this.#checkHandshake(record);
         return;
       case 'connected':
@@ -89,6 +104,17 @@ export class SessionCollector {
         client.head = 0;
         client.pings = [];
         return;
+      case 'identity':
+        openOf(client, place).identities.push({ scheme: record.scheme, auth: record.auth, place });
+        return;
+      case 'watching':
+        if (client.answered === undefined) throw new JournalError(place, 'no reply left the watch');
+        client.deliveries ??= new Deliveries(client.answered.connection, this.#deliveries);
+        client.deliveries.watching(record.watch, client.answered);
+        return;
+      case 'awaited':
+        client.deliveries?.awaited(record);
+        return;
       case 'request':
         this.#requested(client, record, place);
         return;
@@ -97,6 +123,7 @@ export class SessionCollector {
         return;
       case 'event': {
         this.#stream.addEvent(openOf(client, place), record, place);
+        client.deliveries?.notified(record.event, record.path);
         this.#seen(record.zxid, place);
         return;
       }
@@ -113,13 +140,24 @@ export class SessionCollector {
       calls: this.#calls,
       stream: this.#stream,
       irregularities: this.#irregularities,
+      deliveries: this.#deliveries,
+      version: this.#version,
     };
   }
 
   #client(name: string): Client {
     let client = this.#clients.get(name);
     if (client === undefined) {
-      client = { handshake: undefined, connection: undefined, pending: [], head: 0, pings: [] };
+      client = {
+        handshake: undefined,
+        connection: undefined,
+        pending: [],
+        head: 0,
+        pings: [],
+        answered: undefined,
+        credentials: [],
+        deliveries: undefined,
+      };
       this.#clients.set(name, client);
     }
     return client;
@@ -187,7 +225,15 @@ export class SessionCollector {
     const lastZxidSeen = Math.max(before, handshake.lastZxidSeen);
     const begunTime = handshake.time;
     const facts = { index, client: record.client, session, node, time, lastZxidSeen };
-    const connection = { begunTime, openRestores: 0, askedMs, timeoutMs, end: undefined, ...facts };
+    const connection = {
+      begunTime,
+      openRestores: 0,
+      identities: [],
+      askedMs,
+      timeoutMs,
+      end: undefined,
+      ...facts,
+    };
     this.#connections.push(connection);
     session.connections.push(connection);
     client.connection = connection;
@@ -203,6 +249,7 @@ export class SessionCollector {
     const at = { place, time };
     const call = this.#calls.ask({ connection, xid, request }, at, this.#floor, this.#floorAt);
     if (request.op === 'setWatches') connection.openRestores++;
+    client.deliveries?.requested(this.#calls.at(call));
     if (xid === PING_XID) client.pings.push(call);
     else client.pending.push(call);
   }
@@ -215,6 +262,11 @@ export class SessionCollector {
     this.#stream.addReply(index);
     const call = this.#calls.at(index);
     if (call.op === 'setWatches') connection.openRestores--;
+    client.answered = call;
+    client.deliveries?.answered(call);
+    if (connection.identities.length + client.credentials.length > 0 && call.op !== 'ping') {
+      this.#checkIdentities(client, call);
+    }
     const { session } = connection;
     const { startTime } = call;
     if (startTime > session.lastHeardTime) session.lastHeardTime = startTime;
@@ -224,6 +276,21 @@ export class SessionCollector {
     }
     this.#seen(record.zxid, place);
     if (call.op === 'close' && record.reply.error === undefined) session.closed = call;
+  }
+
+  /** A server forgets identities with their connection. So the client must present them again on the next one. */
+  #checkIdentities(client: Client, { identities, connection, startTime: time }: Call): void {
+    const presented = identities
+      .filter(({ scheme }) => scheme === 'digest')
+      .map(({ auth }) => auth);
+    const missing = client.credentials.find((auth) => !presented.includes(auth));
+    client.credentials = presented;
+    if (missing === undefined) return;
+    this.#irregularities.push({
+      ...{ kind: 'forgotten-identity', client: connection.client, session: connection.session.id },
+      ...{ node: connection.node, time },
+      what: `it did not present the identity of ${missing.split(':')[0]} again`,
+    });
   }
 
   #takePending(

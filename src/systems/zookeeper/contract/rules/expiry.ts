@@ -8,6 +8,7 @@
  *   excuses an earlier expiry.
  */
 import { Findings, formatTime } from '../../../../checker/report.ts';
+import { excuse } from '../finding-text.ts';
 import type { Session } from '../journal/call.ts';
 import type { Calls, Sessions } from '../journal/sessions.ts';
 
@@ -51,12 +52,12 @@ export function judgeExpiry({ sessions, calls }: Sessions, evidence: ExpiryEvide
     const heardNs = lastHeardBefore(session, calls, time);
     if (time + SLACK_NS >= heardNs + session.timeoutMs * 1e6) continue;
     if (time - heardNs <= evidence.reportedWithinNs) {
-      findings.count('expiries before the leader could hear of the client');
+      excuse(findings, 'expiries before the leader could hear of the client');
       continue;
     }
     const server = serverAt(session, time);
     if (server === undefined || !evidence.isUndisturbed(server, heardNs, time)) {
-      findings.count('early expiries that a disturbance may excuse');
+      excuse(findings, 'early expiries that a disturbance may excuse');
       continue;
     }
     findings.add({

@@ -8,7 +8,7 @@
 import type { Findings } from '../../../../checker/report.ts';
 import { callText, factsOf, wrongAnswer } from '../finding-text.ts';
 import { type Call, type Calls, hex, type Sessions } from '../journal/sessions.ts';
-import { parentOf } from '../plain-tree.ts';
+import { below, parentOf } from '../plain-tree.ts';
 import { NO_STAT, type StatTable } from '../tables/stat-table.ts';
 import type { Timeline } from '../timeline.ts';
 import type { TransactionOrder, Txn } from '../transactions.ts';
@@ -85,9 +85,7 @@ export class LooseReads {
       this.#add(call, 'state-that-never-was', what);
     }
     // The other names were judged with the list before.
-    const unknown = children.middle.find(
-      (name) => !this.#mayExist(path === '/' ? `/${name}` : `${path}/${name}`),
-    );
+    const unknown = children.middle.find((name) => !this.#mayExist(below(path, name)));
     if (unknown !== undefined) {
       this.#add(call, 'state-that-never-was', `it lists ${unknown}, which no client created`);
     }

@@ -3,19 +3,24 @@
  * everything that the session has seen, and nothing beyond the zxid in the reply's header. An old answer
  * within these limits is allowed and counted. Violations are sorted by cause: the session's own write is
  * missing, a multi is seen in part, an ephemeral node exists without its session or is missing although its
- * session is alive, or any other wrong state.
+ * session is alive, an ACL is not obeyed, or any other wrong state.
  */
 import { type Findings, formatTime } from '../../../../checker/report.ts';
+import { ADMIN, aclText, OPEN, permits, READ, shownAcl } from '../acl.ts';
+import type { Callers } from '../callers.ts';
 import {
   callText,
   clientText,
+  excuse,
   factsOf,
+  LOOSELY,
   requestText,
   serverText,
   wrongAnswer,
 } from '../finding-text.ts';
 import type { Session } from '../journal/call.ts';
 import { type Call, hex, type Sessions } from '../journal/sessions.ts';
+import { below, countedIn, SYSTEM_NODES } from '../plain-tree.ts';
 import { nodeDifference, statDifference } from '../stat-difference.ts';
 import { namesOf } from '../tables/name-lists.ts';
 import type { Paths } from '../tables/paths.ts';
@@ -24,6 +29,7 @@ import type { NodeState, StateList, Timeline } from '../timeline.ts';
 import type { TransactionOrder, Txn, UncertainNodes } from '../transactions.ts';
 import { LooseReads } from './loose-reads.ts';
 import type { Stamps } from './stamps.ts';
+import { Summaries } from './summaries.ts';
 
 export interface ReadFindings {
   readonly reads: Findings;
@@ -34,8 +40,9 @@ export interface ReadFindings {
 
 /** The facts known about a path. */
 interface Known {
-  /** The ensemble itself writes below /zookeeper, and clients get no message about that. */
-  readonly isItsOwn: boolean;
+  readonly isSystemNode: boolean;
+  /** The path whose usage the node holds. */
+  readonly counted: string | undefined;
   readonly states: StateList | undefined;
 }
 
@@ -52,14 +59,21 @@ export class ReadJudge {
   readonly #stamps: Stamps;
   readonly #findings: ReadFindings;
   readonly #loose: LooseReads;
+  readonly #summaries: Summaries;
+  readonly #callers: Callers;
+  /** False for a journal that may lack ACLs, identities and quotas. */
+  readonly #isComplete: boolean;
 
   constructor(
     journal: Sessions,
     order: TransactionOrder,
     timeline: Timeline,
-    stamps: Stamps,
+    { stamps, callers }: { readonly stamps: Stamps; readonly callers: Callers },
     findings: ReadFindings,
   ) {
+    this.#callers = callers;
+    this.#isComplete = journal.version > 1;
+    this.#summaries = new Summaries(journal.calls.stats, order, timeline, findings.reads);
     this.#sessions = journal.sessions;
     this.#paths = journal.calls.requests.paths;
     this.#stats = journal.calls.stats;
@@ -76,7 +90,16 @@ export class ReadJudge {
       case 'exists':
       case 'getData':
       case 'getChildren':
+      case 'getAcl':
+      case 'getAllChildrenNumber':
         this.#read(call, seen);
+        return;
+      case 'getEphemerals':
+      case 'whoAmI':
+        if (call.error !== undefined) return;
+        this.#findings.reads.looked++;
+        if (call.op === 'whoAmI') this.#summaries.users(call, this.#callers.of(call));
+        else this.#summaries.ephemerals(call, this.#paths.at(call.pathNumber), seen);
         return;
       case 'create':
       case 'delete':
@@ -93,17 +116,21 @@ export class ReadJudge {
     if (known === undefined) {
       const text = this.#paths.at(path);
       const states = this.#timeline.find(text)?.states;
-      known = { isItsOwn: `${text}/`.startsWith('/zookeeper/'), states };
+      const isSystemNode = this.#isComplete
+        ? SYSTEM_NODES.has(text)
+        : `${text}/`.startsWith('/zookeeper/');
+      known = { isSystemNode, counted: countedIn(text), states };
       this.#known[path] = known;
     }
     return known;
   }
 
   #read(call: Call, seen: number): void {
-    const { isItsOwn, states } = this.#knownOf(call.pathNumber);
-    if (isItsOwn) return;
+    const { isSystemNode, counted, states } = this.#knownOf(call.pathNumber);
+    if (isSystemNode) return;
     const { error } = call;
-    if (error !== undefined && error !== 'NoNode') return;
+    if (error !== undefined && error !== 'NoNode' && !(error === 'NoAuth' && this.#isComplete))
+      return;
     const { reads, ownWrites, ephemerals } = this.#findings;
     reads.looked++;
     if (this.#haveWritten[call.connection.session.index] === true) ownWrites.looked++;
@@ -113,6 +140,13 @@ export class ReadJudge {
       const conflict = this.#stamps.conflict(stat);
       if (conflict !== undefined) this.#add(reads, call, 'time-of-zxid', conflict);
       if (this.#stats.owner(stat) !== '') ephemerals.looked++;
+    }
+    if (counted !== undefined && error === undefined) {
+      this.#summaries.usage(call, counted, seen);
+      return;
+    }
+    if (call.op === 'getAllChildrenNumber' && error === undefined) {
+      this.#summaries.descendants(call, this.#paths.at(call.pathNumber), seen);
     }
     const index = states?.placeAt(call.zxid) ?? -1;
     const state = states?.at(index);
@@ -127,11 +161,15 @@ export class ReadJudge {
     }
     const path = this.#paths.at(call.pathNumber);
     if (this.#isInDoubt(call, path, state)) {
-      reads.count('replies judged loosely, for what was never answered');
+      excuse(reads, LOOSELY);
       this.#loose.judge(call, path);
       return;
     }
-    if (states === undefined) this.#noState(call, path, undefined);
+    const denial = state === undefined ? undefined : this.#permissionDifference(call, state);
+    if (denial !== undefined) {
+      const kind = call.op === 'exists' ? 'exists-without-permission' : 'permission-ignored';
+      this.#add(reads, call, error === 'NoAuth' ? 'permitted-read-refused' : kind, denial);
+    } else if (states === undefined) this.#noState(call, path, undefined);
     else this.#breach(call, path, states, index, seen);
   }
 
@@ -142,6 +180,7 @@ export class ReadJudge {
     const shown = call.stat;
     const should = state?.stat ?? NO_STAT;
     if (shown === NO_STAT || should === NO_STAT) return false;
+    if (state !== undefined && this.#accessDifference(call, state) !== undefined) return false;
     return nodeDifference(this.#stats.at(shown), this.#stats.at(should)) === undefined;
   }
 
@@ -152,7 +191,7 @@ export class ReadJudge {
     const should = this.#timeline.find(path)?.childrenAt(call.zxid) ?? new Set();
     for (const name of namesOf(children)) {
       if (should.has(name)) continue;
-      const child = path === '/' ? `/${name}` : `${path}/${name}`;
+      const child = below(path, name);
       const states = this.#timeline.find(child)?.states;
       const place = states?.placeAt(call.zxid) ?? 0;
       const [last, end] = [states?.at(place - 1), states?.at(place)?.by];
@@ -245,9 +284,11 @@ export class ReadJudge {
       if (error === 'NoNode') return undefined;
       return `the node does not exist at zxid ${hex(call.zxid)}`;
     }
-    if (error !== undefined) {
+    if (error === 'NoNode') {
       return `there is no node, it says, but there is one at zxid ${hex(call.zxid)}`;
     }
+    const access = this.#accessDifference(call, state);
+    if (access !== undefined || error !== undefined) return access;
     const { stat, children } = call;
     if (stat !== NO_STAT && !stats.isSame(stat, state.stat)) {
       return statDifference(stats.at(stat), stats.at(state.stat));
@@ -259,6 +300,27 @@ export class ReadJudge {
     const should = stats.numChildren(state.stat);
     if (children.length !== should) return `it lists ${children.length} children of ${should}`;
     return state.hasChildren(children.sum) ? undefined : 'it lists other children than there are';
+  }
+
+  /** Describes a wrong refusal, a missing one, or a wrong answer to getAcl. */
+  #accessDifference(call: Call, state: NodeState): string | undefined {
+    const denial = this.#permissionDifference(call, state);
+    if (denial !== undefined || call.op !== 'getAcl' || call.error !== undefined) return denial;
+    const [shown, due] = [call.acl ?? [], shownAcl(state.acl, this.#callers.of(call))].map(aclText);
+    return shown === due ? undefined : `its ACL is ${shown}, should be ${due}`;
+  }
+
+  #permissionDifference(call: Call, { acl, stat }: NodeState): string | undefined {
+    const { error } = call;
+    if (acl === OPEN && error === undefined) return undefined;
+    if (stat === NO_STAT || error === 'NoNode' || !this.#isComplete) return undefined;
+    const wanted = call.op === 'getAcl' ? READ | ADMIN : READ;
+    const isPermitted = permits(acl, wanted, this.#callers.of(call));
+    if (isPermitted === (error === undefined)) return undefined;
+    const [is, should] = isPermitted
+      ? ['refused as NoAuth', 'permits']
+      : ['not refused', 'forbids'];
+    return `it was ${is}, although the ACL ${aclText(acl)} ${should} it`;
   }
 
   #ownerOf(stat = NO_STAT): string {

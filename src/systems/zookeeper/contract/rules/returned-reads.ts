@@ -4,10 +4,11 @@
  * older answer.
  */
 import { parseHex } from '../../../../base/zxid.ts';
-import type { Operation } from '../../../../checker/history.ts';
-import { clientOf, Findings, whenAndWhere } from '../../../../checker/report.ts';
+import type { HistoryEntry, Operation } from '../../../../checker/history.ts';
+import { clientOf, Findings, field, textField, whenAndWhere } from '../../../../checker/report.ts';
 import type { CheckResult } from '../../../../checker/verdict.ts';
-import type { JournalRecord } from '../journal/journal.ts';
+import type { JournalRecord, JournalRequest } from '../journal/journal.ts';
+import { hex } from '../journal/sessions.ts';
 import { readOf } from '../register-entries.ts';
 
 export function checkReturnedReads(
@@ -40,6 +41,44 @@ export function checkReturnedReads(
     });
   }
   return findings.result('returned-reads', 'reads', 'Every read returned what a server answered');
+}
+
+/** A refusal as a program has caught it. An operation lists such texts in the field `refusals` of its value. */
+export const refusalText = (error: string, path: string | undefined, zxid: number): string =>
+  `${error} for ${path} at zxid ${hex(zxid)}`;
+
+/** The error of a multi is that of its first part that failed. */
+export function checkReturnedErrors(
+  history: readonly HistoryEntry[],
+  journal: readonly JournalRecord[],
+): CheckResult {
+  const findings = new Findings();
+  const requests = new Map<string, JournalRequest>();
+  const answered = new Set<string>();
+  for (const record of journal) {
+    if (record.type === 'request') requests.set(nameOf(record.client, record.xid), record.request);
+    if (record.type !== 'reply') continue;
+    const request = requests.get(nameOf(record.client, record.xid));
+    const replies = record.reply.results ?? [record.reply];
+    const at = replies.findIndex(({ error = 'Ok' }) => error !== 'Ok');
+    const part = request?.op === 'multi' ? request.operations[at] : request;
+    const error = replies[at]?.error;
+    if (error !== undefined) answered.add(refusalText(error, textField(part, 'path'), record.zxid));
+  }
+  for (const entry of history) {
+    for (const refusal of (field(entry.value, 'refusals') ?? []) as readonly string[]) {
+      findings.looked++;
+      if (answered.has(refusal)) continue;
+      const message = `${clientOf(entry)} threw ${refusal}, but no server had answered that`;
+      findings.add({
+        kind: 'error-from-nowhere',
+        message,
+        entries: [entry.index],
+        time: entry.time,
+      });
+    }
+  }
+  return findings.result('returned-errors', 'errors', 'Every error was the answer of a server');
 }
 
 const nameOf = (...parts: readonly unknown[]): string => parts.map((part) => part ?? '').join(' ');

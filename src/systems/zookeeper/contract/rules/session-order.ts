@@ -9,6 +9,7 @@ import {
   callText,
   clientText,
   eventText,
+  excuse,
   type Facts,
   factsOf,
   factsOfEvent,
@@ -93,7 +94,7 @@ function report(
   { kind, client, session, node, time, what }: Irregularity,
 ): void {
   const wrong =
-    kind === 'forgotten-zxid'
+    kind === 'forgotten-zxid' || kind === 'forgotten-identity'
       ? `${clientText(client)} connected to ${serverText(node)} wrongly`
       : `${serverText(node)} answered ${clientText(client)} wrongly`;
   findings.add({
@@ -129,7 +130,7 @@ export class SyncJudge {
   finish(): void {
     for (const call of this.#stale) {
       if (!this.#isOfOneLeader(call)) {
-        this.findings.count('stale syncs that another leader may excuse');
+        excuse(this.findings, 'stale syncs that another leader may excuse');
         continue;
       }
       this.findings.add({

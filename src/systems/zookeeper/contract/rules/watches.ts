@@ -21,12 +21,13 @@ import {
   wrongEvent,
 } from '../finding-text.ts';
 import type { Connection } from '../journal/call.ts';
-import type {
-  AddWatch,
-  RemoveWatches,
-  SetWatches,
-  WatchEventName,
-  WatchedRead,
+import {
+  type AddWatch,
+  isHeardBy,
+  type RemoveWatches,
+  type SetWatches,
+  type WatchEventName,
+  type WatchedRead,
 } from '../journal/journal.ts';
 import { Call, hex, type SeenEvent, type Sessions } from '../journal/sessions.ts';
 import { NO_STAT, type StatTable } from '../tables/stat-table.ts';
@@ -62,11 +63,6 @@ function eventOf(change: NodeChange, table: Table): WatchEventName | undefined {
     default:
       return 'nodeDeleted';
   }
-}
-
-function isHeardBy(table: Table, event: WatchEventName): boolean {
-  if (event === 'nodeDeleted') return true;
-  return (event === 'nodeChildrenChanged') === (table === 'child');
 }
 
 const tables: readonly Table[] = ['data', 'child'];

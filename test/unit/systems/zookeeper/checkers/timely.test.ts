@@ -13,12 +13,10 @@ import {
   timelyFlushes,
   timelyService,
 } from '../../../../../src/systems/zookeeper/checkers/timely.ts';
-import { passingNodes, TTL_MS } from '../../../../../workloads/tree/passing-nodes-checks.ts';
 import { faultOf, simulated } from './evidence.ts';
 
 const cluster = {
   ...{ nodes: 3, tickTimeMs: 500, syncLimit: 2, initLimit: 2, snapCount: 9, commitLogCount: 9 },
-  containerCheckMs: 1000,
 };
 const plan = { cluster, faults: [] };
 const kindsIn = (results: readonly CheckResult[]): readonly string[] =>
@@ -168,33 +166,4 @@ test('a session timeout is that which the client asked for, within 2 and 20 tick
   };
   expect([...kinds(3000, 3000), ...kinds(1, 1000), ...kinds(99_000, 10_000)]).toEqual([]);
   expect(kinds(99_000, 99_000)).toEqual(['wrong-timeout']);
-});
-
-describe('a node with a TTL', () => {
-  /** The leader decides the create at 1 s, and the deletion at that time, if ever. */
-  const kinds = (deletedMs?: number) => {
-    const led = { node: 1, incarnation: 1 };
-    const decided = (zxid: string, ms: number) => {
-      return { ...led, act: 'ProposalSent', args: { zxid }, time: ms * 1e6, wallMs: ms };
-    };
-    const tick = (ms: number) => ({ ...led, act: 'ClockTicked', args: {}, time: ms * 1e6 });
-    const events = [
-      { ...led, act: 'LeaderEstablished', args: {}, time: 5e8 },
-      decided('0x100000001', 1000),
-      ...(deletedMs === undefined ? [] : [decided('0x100000002', deletedMs)]),
-      ...Array.from({ length: 20 }, (_, index) => tick(5000 + 500 * index)),
-    ];
-    const log = [{ zxid: 0x100000001n, op: 'createTTL', paths: ['/a'] }];
-    if (deletedMs !== undefined)
-      log.push({ zxid: 0x100000002n, op: 'deleteContainer', paths: ['/a'] });
-    const disks = new Map([[1, { log }]]);
-    const evidence = { plan, disks, history: [], events: new Map([[1, events]]) };
-    return kindsIn(passingNodes.check(evidence as never));
-  };
-
-  test('is deleted when it is due', () => {
-    expect(kinds(1000 + TTL_MS + 1)).toEqual([]);
-    expect(kinds(1000 + TTL_MS / 2)).toEqual(['node-deleted-early']);
-    expect(kinds()).toEqual(['node-stays']);
-  });
 });

@@ -1,9 +1,7 @@
 /** The contract on a few records: what unanswered writes, a log and the order of values show. */
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../../../../src/base/prng.ts';
-import type { CheckResult } from '../../../../../src/checker/verdict.ts';
 import {
-  type ContractOptions,
   checkZooKeeper,
   contractChecks,
 } from '../../../../../src/systems/zookeeper/contract/contract.ts';
@@ -18,46 +16,9 @@ import {
   parseJournal,
 } from '../../../../../src/systems/zookeeper/contract/journal/journal-format.ts';
 import { modelJournal } from '../../../../support/contract/model-ensemble.ts';
+import { bad, E, judge, Script } from '../../../../support/contract/script.ts';
 
-const E = 2 ** 32;
 const ROOT = { czxid: 0, ctime: 0, aversion: 0, ephemeralOwner: '' };
-
-/** Writes a journal line by line; zxids are counters of epoch 1. */
-class Script {
-  readonly records: JournalRecord[] = [];
-  #xid = 0;
-
-  connect(client: string, session: string, resumed = '', lastZxidSeen = 0): this {
-    this.#add(client, { type: 'connecting', session: resumed, lastZxidSeen, node: 1 });
-    return this.#add(client, { type: 'connected', session, timeoutMs: 1000 });
-  }
-
-  ask(client: string, request: JournalRequest): number {
-    this.#add(client, { type: 'request', xid: ++this.#xid, request });
-    return this.#xid;
-  }
-
-  reply(client: string, xid: number, counter: number, reply: JournalReply): this {
-    return this.#add(client, { type: 'reply', xid, zxid: E + counter, reply });
-  }
-
-  do(client: string, request: JournalRequest, counter: number, reply: JournalReply): this {
-    return this.reply(client, this.ask(client, request), counter, reply);
-  }
-
-  hear(client: string, event: string, counter = 1): this {
-    return this.#add(client, { type: 'event', event, path: '/a', zxid: E + counter });
-  }
-
-  drop(client: string): this {
-    return this.#add(client, { type: 'disconnected' });
-  }
-
-  #add(client: string, facts: object): this {
-    this.records.push({ client, time: this.records.length, ...facts } as JournalRecord);
-    return this;
-  }
-}
 
 const create = (data: string): JournalRequest => ({ op: 'create', path: '/a', data, flags: 0 });
 const set = (data: string): JournalRequest => ({ op: 'setData', path: '/a', data, version: -1 });
@@ -68,15 +29,6 @@ const stat = (counter: number, version: number, dataLength = 1) => ({
   ...{ czxid: E + 1, mzxid: E + counter, pzxid: E + 1, mtime: counter, ctime: 1 },
   ...{ version, cversion: 0, dataLength, numChildren: 0 },
 });
-
-function judge(script: Script, options?: ContractOptions): ReadonlyMap<string, CheckResult> {
-  const results = checkZooKeeper(script.records, options);
-  return new Map(results.map((result) => [result.checker, result]));
-}
-
-function bad(results: ReadonlyMap<string, CheckResult>): string[] {
-  return [...results.values()].flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
-}
 
 /** A node, a write of `b` that is never answered, then what another client reads. */
 function withUnanswered(read: JournalReply, counter: number): Script {

@@ -14,7 +14,7 @@ test('a state is found by its zxid, in any order of questions', () => {
       const since: number[] = [];
       for (const gap of gaps) {
         since.push((since.at(-1) ?? -1) + gap);
-        history.keep(since.at(-1) as number, FROM_START, NO_STAT, String(since.length));
+        history.keep(since.at(-1) as number, FROM_START, NO_STAT, { data: String(since.length) });
       }
       for (const zxid of zxids) {
         const place = since.findLastIndex((begin) => begin <= zxid);

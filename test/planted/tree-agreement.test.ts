@@ -1,0 +1,33 @@
+/** Model-planted bugs that store another ACL or Stat on the servers that do not answer the write. */
+import { expect, test } from 'vitest';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
+
+const file = 'src/server/core/tree/txn-effect.ts';
+const SET_ACL = 'tree.setAcl(path, acl, version)';
+const workload = workloads.get('tree');
+const drawn = generatePlan({
+  ...{ seed: 'a1', workload, nemesis: ['none'], world: 'simulation' },
+  ...{ nodes: 3, concurrency: 4, timeLimitMs: 3000 },
+});
+// Only a snapshot shows the tree that a server has in its memory.
+const plan = { ...drawn, cluster: { ...drawn.cluster, snapCount: 20 } };
+
+test.each([
+  ['acl', SET_ACL, 'tree.setAcl(path, audience.isAnswered ? acl : acl.slice(-1), version)'],
+  ['aversion', SET_ACL, 'tree.setAcl(path, acl, audience.isAnswered ? version : 0)'],
+  [
+    'mtime',
+    '{ version, zxid, timeMs, sums }',
+    '{ version, zxid, timeMs: audience.isAnswered ? timeMs : 0n, sums }',
+  ],
+  [
+    'ctime',
+    'parentCversion, zxid, timeMs }',
+    'parentCversion, zxid, timeMs: audience.isAnswered ? timeMs : 0n }',
+  ],
+])('tree-agreement finds a replica with another %s', (member, find, replacement) => {
+  const { checks } = simulatorWith([{ file, find, replacement }])(plan, true).result;
+  const { anomalies = [] } = checks.find(({ checker }) => checker === 'tree-agreement') ?? {};
+  expect(anomalies.map(({ message }) => message).join()).toContain(`): ${member} `);
+});
