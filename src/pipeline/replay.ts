@@ -20,9 +20,9 @@ import type { PipelineContext } from './context.ts';
 import { UsageError } from './errors.ts';
 import { exitCodeOf } from './exit-code.ts';
 import { isOfUser, summarizeRun } from './stored/save-run.ts';
-import { unjudgedFinding } from './stored/unjudged-finding.ts';
 import type { Summary } from './summary.ts';
 import { prepareToRun } from './systems/plan-system.ts';
+import { unjudgedFinding } from './unjudged.ts';
 
 /** Real servers repeat a violation in some runs only. */
 const TIMES_AFTER_VIOLATION = 10;

@@ -11,6 +11,10 @@ export interface Summary {
   readonly planHash: string | null;
   readonly traceHash: string | null;
   readonly counts: Readonly<Record<string, number>>;
+  /** How many cases the checkers excused, by `checker: reason`. */
+  readonly excused?: Readonly<Record<string, number>>;
+  /** The checkers that lacked their evidence, each with the reason. */
+  readonly notJudged?: Readonly<Record<string, string>>;
   /** Rare events that the run contained, and how often. */
   readonly reached?: Readonly<Record<string, number>>;
   /** Which faults a violation needs, if this was measured. */

@@ -146,7 +146,7 @@ export function portfolioRun(index: number, run: SimulationRun): PortfolioRun {
 }
 
 function withoutDetails(detailed: RunResult): RunResult {
-  const { checkMs: _, ...result } = detailed;
+  const { checkMs: _, notJudged: __, ...result } = detailed;
   return {
     ...result,
     checks: [],

@@ -1,4 +1,5 @@
 /** Saves many runs with one report and one verdict, and summarizes them. */
+
 import { counted } from '../../base/counted.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { RunResult } from '../../harness/index.ts';
@@ -15,6 +16,7 @@ import { judgeClaims } from '../../systems/zookeeper/job/claims.ts';
 import { exitCodeOf } from '../exit-code.ts';
 import { describeEnvironment } from '../host.ts';
 import type { Summary } from '../summary.ts';
+import { limitsOf } from '../unjudged.ts';
 import { countsOf, nodePathsOf, pathsOf, saveFinished, saveOrSay } from './save-run.ts';
 import { reportInput } from './stored-run.ts';
 
@@ -117,6 +119,7 @@ function saveMany(
     planHash: null,
     traceHash: null,
     counts,
+    ...limitsOf(results),
     ...claimed,
     exitCode,
     paths: {

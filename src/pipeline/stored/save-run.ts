@@ -19,8 +19,8 @@ import { zookeeper } from '../../systems/zookeeper/system.ts';
 import { exitCodeOf } from '../exit-code.ts';
 import { describeEnvironment, shownPath } from '../host.ts';
 import { type Summary, verdictWords } from '../summary.ts';
+import { limitsOf, needsSimulation } from '../unjudged.ts';
 import { saveRun } from './stored-run.ts';
-import { needsSimulation } from './unjudged-finding.ts';
 
 /** True if the plan tests code of the user. */
 export function isOfUser({ file, system }: Plan): boolean {
@@ -109,6 +109,7 @@ export function summarizeRun(
     planHash: result.planHash,
     traceHash: result.traceHash,
     counts: countsOf([result]),
+    ...limitsOf([result]),
     reached: Object.fromEntries(
       result.goals
         .filter(({ isOwed, count }) => !isOwed && count > 0)

@@ -1,0 +1,49 @@
+/** Judges a stored run again, with the checkers as they are now. */
+import { realpathSync } from 'node:fs';
+import { umpireVersion } from '../../build/umpire-version.ts';
+import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
+import type { RunResult } from '../../harness/result.ts';
+import { createDatedDirectory } from '../../harness/store/store.ts';
+import type { Workload } from '../../harness/workload.ts';
+import { writeRunReports } from '../../report/index.ts';
+import { withNodeNames } from '../../systems/maelstrom/names.ts';
+import { maelstrom } from '../../systems/maelstrom/system.ts';
+import { exitCodeOf } from '../exit-code.ts';
+import { shownPath } from '../host.ts';
+import { countsOf, replayCommands } from '../stored/save-run.ts';
+import { reportInput, type StoredRun } from '../stored/stored-run.ts';
+import type { Summary } from '../summary.ts';
+import { limitsOf } from '../unjudged.ts';
+import { judgeAgain } from './judge-again.ts';
+
+/** The new result and its report go to `checks/<time>` in the directory of the run. */
+export function checkRun(
+  run: StoredRun,
+  workload: Workload,
+  budgetMs: number,
+): { readonly result: RunResult; readonly summary: Summary } {
+  const { directory, plan, recording } = run;
+  const { evidence: _, ...judged } = judgeAgain(run, workload, budgetMs);
+  const { notJudged: __, ...stored } = run.result;
+  const sentence = namingPlantedBugs(judged, plan.zoo);
+  const renewed = { ...stored, ...judged, sentence, checkedBy: umpireVersion() };
+  const result =
+    plan.system === maelstrom.name ? withNodeNames(renewed, plan.workloadParams) : renewed;
+  const checked = createDatedDirectory(realpathSync(directory.path), 'checks', Date.now());
+  const { verdict, reasons, seed, planHash, traceHash } = result;
+  const resultFile = checked.writeResult(result);
+  const report = writeRunReports(checked.path, reportInput(plan, result, recording));
+  const summary: Summary = {
+    ...{ verdict, sentence: result.sentence, reasons, seed, planHash, traceHash },
+    counts: countsOf([result]),
+    ...limitsOf([result]),
+    exitCode: exitCodeOf(verdict),
+    paths: {
+      directory: shownPath(directory.path),
+      report: shownPath(report),
+      result: shownPath(resultFile),
+    },
+    next: replayCommands(directory.path, plan, result),
+  };
+  return { result, summary };
+}
