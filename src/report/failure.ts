@@ -6,6 +6,8 @@
 import { violationsIn } from '../checker/findings.ts';
 import { clientOf, sentenceCase } from '../checker/report.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import { factsOf } from '../harness/facts/facts.ts';
+import { overlaps } from '../harness/facts/spans.ts';
 import { faultName, faultsNear, timesOfLoss } from '../harness/judge/losses.ts';
 import { faultKinds } from '../harness/nemesis/faults.ts';
 import type { FaultRecord } from '../harness/result.ts';
@@ -44,13 +46,12 @@ export function failureOf(input: ReportInput): Failure | undefined {
   const time = anomalyTimes(input)(anomaly);
   const from = Math.min(time, ...operations.map(({ invoke }) => invoke.time));
   const to = Math.max(time, ...operations.map(({ completion }) => completion?.time ?? 0));
+  const { timeline } = factsOf({ history: input.history, faults: result.faults });
   const lastLost = check.loss && timesOfLoss(check.loss, input.history).at(-1);
   const faults =
     lastLost === undefined
-      ? result.faults.filter(
-          ({ applied, healed }) => applied !== undefined && applied <= to && (healed ?? to) >= from,
-        )
-      : faultsNear(lastLost, result.faults);
+      ? timeline.faults.filter(({ held }) => overlaps(held, { from, until: to }))
+      : faultsNear(lastLost, timeline.faults);
   return { check, anomaly, from, to, operations, faults };
 }
 

@@ -1,8 +1,9 @@
 /** What the page says and shows of lost writes. */
+
 import { violationsIn } from '../checker/findings.ts';
 import type { Loss } from '../checker/verdict.ts';
+import { type Fault, faultsIn } from '../harness/facts/faults.ts';
 import { amountOfLoss, faultName, faultsNear, timesOfLoss } from '../harness/judge/losses.ts';
-import type { FaultRecord } from '../harness/result.ts';
 import { formatCount, formatTime, plural } from './format.ts';
 import type { ReportInput } from './input.ts';
 import type { Payload, PayloadLoss } from './payload.ts';
@@ -26,7 +27,7 @@ export function openingOf(
 ): Payload['opening'] {
   const last = loss && timesOfLoss(loss, history).at(-1);
   if (last === undefined) return null;
-  const near = faultsNear(last, result.faults);
+  const near = faultsNear(last, faultsIn({ history, faults: result.faults }));
   const times = [
     last,
     ...near.flatMap(({ requested, applied, healed = applied }) => [requested, healed]),
@@ -39,9 +40,10 @@ export function openingOf(
 /** When the lost writes were acknowledged, and how many of them near each fault. */
 export function spreadSentence(loss: Loss, { result, history }: ReportInput): string {
   const times = timesOfLoss(loss, history);
-  const counts = new Map<FaultRecord, number>();
+  const faults = faultsIn({ history, faults: result.faults });
+  const counts = new Map<Fault, number>();
   for (const time of times) {
-    const fault = faultsNear(time, result.faults).at(-1);
+    const fault = faultsNear(time, faults).at(-1);
     if (fault !== undefined) counts.set(fault, (counts.get(fault) ?? 0) + 1);
   }
   const [first, last] = [times[0], times.at(-1)].map((time = 0) => formatTime(time));
@@ -52,7 +54,7 @@ export function spreadSentence(loss: Loss, { result, history }: ReportInput): st
     .slice(0, FAULTS_SAID_MAX)
     .map(
       ([fault, count]) =>
-        `${formatCount(count)} near ${faultName(fault)} (at ${formatTime(fault.applied ?? 0)})`,
+        `${formatCount(count)} near ${faultName(fault)} (at ${formatTime(fault.applied)})`,
     );
   if (counts.size > said.length)
     said.push(`the rest near ${plural(counts.size - said.length, 'other fault')}`);

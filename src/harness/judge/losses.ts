@@ -2,9 +2,11 @@
  * Relates lost writes to the faults of a run. A fault loses writes that were acknowledged before it or during it, so the
  * last lost write points at it. This is nearness in time, and no proof of a cause.
  */
+
 import type { HistoryEntry } from '../../checker/history.ts';
 import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Loss } from '../../checker/verdict.ts';
+import { type Fault, faultsIn } from '../facts/faults.ts';
 import type { FaultRecord } from '../result.ts';
 
 /** A fault that follows a write so closely is named even if another one was open. */
@@ -19,14 +21,12 @@ export function timesOfLoss(
   return entries.flatMap((index) => times.get(index) ?? []).sort((a, b) => a - b);
 }
 
-type Applied = FaultRecord & { readonly applied: number };
-
-/** The newest fault that was open at that time, and the next one. If there is neither, the last one of the run. */
-export function faultsNear(time: number, faults: readonly FaultRecord[]): readonly Applied[] {
+/** The newest fault that was held at that time, and the next one. If there is neither, the last one of the run. */
+export function faultsNear(time: number, faults: readonly Fault[]): readonly Fault[] {
   const all = faults
-    .filter((fault): fault is Applied => fault.applied !== undefined && fault.isMissed !== true)
+    .filter(({ isMissed }) => isMissed !== true)
     .sort((a, b) => a.applied - b.applied);
-  const open = all.findLast(({ applied, healed = time }) => applied < time && time <= healed);
+  const open = all.findLast(({ held }) => held.from < time && time <= held.until);
   const next = all.find(({ applied }) => applied >= time);
   const isSoon = next !== undefined && next.applied - time <= SOON_NS;
   // A deposed leader may acknowledge writes until it hears of the heal.
@@ -61,7 +61,7 @@ export function lossHeadline(
 ): string {
   const last = timesOfLoss(loss, history).at(-1);
   if (last === undefined) return amountOfLoss(loss);
-  const near = faultsNear(last, faults).map((fault) => {
+  const near = faultsNear(last, faultsIn({ history, faults })).map((fault) => {
     const { applied, healed = last } = fault;
     const name = `${faultName(fault)} (at ${formatTime(applied)})`;
     if (last <= applied) return `${formatTime(applied - last)} before ${name}`;
