@@ -24,7 +24,7 @@ import {
   withConstants,
 } from '../src/build/bundle.ts';
 import { projectRoot } from '../src/build/installation.ts';
-import { NODE_NEEDED } from '../src/cli/node-version.ts';
+import { NODE_NEEDED } from '../src/build/node-version.ts';
 import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
 import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';

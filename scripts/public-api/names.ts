@@ -73,14 +73,10 @@ function clientNames(): string[] {
 
 /** These names exist only in the code that dispatches on them. They are the quoted texts in each match. */
 const dispatchers: readonly (readonly [prefix: string, file: string, pattern: RegExp])[] = [
-  [
-    'route serve',
-    'src/cli/commands/serve/serve-store.ts',
-    /pathname(?: === |\.startsWith\()'.*?'/g,
-  ],
+  ['route serve', 'src/local/serve-store.ts', /pathname(?: === |\.startsWith\()'.*?'/g],
   ['route admin', 'src/server/runtime/admin/admin-commands.ts', /names: \[.*?\]/gs],
   ['route admin', 'src/server/runtime/admin/admin-data-commands.ts', /\['\w+', \w+\]/g],
-  ['route ensemble', 'src/cli/commands/ensemble/control-server.ts', /'[A-Z]+ \/.*?':/g],
+  ['route ensemble', 'src/local/control-server.ts', /'[A-Z]+ \/.*?':/g],
   ['route metrics', 'src/server/runtime/admin/http-servers.ts', /METRICS_PATH = '.*?'/g],
   ['route registry', 'src/registry/core/service.ts', /(?:api|rest\[\d\]) === '.*?'/g],
   ['route eureka', 'src/registry/core/eureka.ts', /case '[A-Z]+ .*?'/g],

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** `umpire`: refuses an old Node.js before it loads code that such a Node.js cannot even parse. */
-import { isNodeRecent, NODE_NEEDED } from './node-version.ts';
+import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
 
 if (isNodeRecent()) {
   const { needsGuard, runGuarded } = await import('./commands/check/memory-guard.ts');

@@ -3,14 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { serverCheckCommand } from '../../src/cli/commands/server/data-command.ts';
-import {
-  createServers,
-  findServers,
-  type LocalServer,
-  startServers,
-  statusOf,
-  stopServers,
-} from '../../src/cli/commands/server/local-servers.ts';
 import { serverSalvageCommand } from '../../src/cli/commands/server/salvage-command.ts';
 import {
   serverStartCommand,
@@ -18,6 +10,14 @@ import {
 } from '../../src/cli/commands/server/server-command.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
 import { toText, ZooKeeper } from '../../src/client/index.ts';
+import {
+  createServers,
+  findServers,
+  type LocalServer,
+  startServers,
+  statusOf,
+  stopServers,
+} from '../../src/local/local-servers.ts';
 import { findFreePorts, portProblem } from '../../src/server/runtime/net/free-ports.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 

@@ -1,8 +1,8 @@
 /** `umpire doctor`: exits with 5 if nothing can run on this host. */
 
 import { ExitCode } from '../../../harness/result.ts';
+import { describeFindings, examineHost } from '../../../local/doctor.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { describeFindings, examineHost } from './doctor.ts';
 
 export async function doctorCommand(shell: Shell): Promise<number> {
   const findings = await examineHost(shell.options.out);

@@ -1,10 +1,10 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
+import { serveControl } from '../../../local/control-server.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { serveControl } from './control-server.ts';
 
 export interface EnsembleOptions {
   readonly servers: string;

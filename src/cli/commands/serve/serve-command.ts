@@ -1,9 +1,9 @@
 /** `umpire serve`: shows the store in a browser until it is interrupted. */
 import { resolve } from 'node:path';
+import { serveStore } from '../../../local/serve-store.ts';
 import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { serveStore } from './serve-store.ts';
 
 export interface ServeOptions {
   readonly port: string;

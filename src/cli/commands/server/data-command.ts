@@ -1,14 +1,14 @@
 /** `umpire server check` and `umpire server print`: look at the files of a server that does not start. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { hasQuorumWithout, salvageLine } from '../../../local/damage-advice.ts';
+import { findServers } from '../../../local/local-servers.ts';
 import { CommandError, UsageError } from '../../../pipeline/errors.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { canHeal } from '../../../server/core/quorum/can-heal.ts';
 import { RESTORE_ADVICE } from '../../../server/runtime/startup-error.ts';
 import { checkData, type DataCheck, printFile } from '../../../server/tools/data-files.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { hasQuorumWithout, salvageLine } from './damage-advice.ts';
-import { findServers } from './local-servers.ts';
 
 /** `check`: a server would not start with its data, or would cut off the end of its log. `print`: a file cannot be read. */
 const NOT_COMPLETE = 1;

@@ -1,6 +1,12 @@
 /** `umpire server salvage`: lets a server with damaged files start again, with the part of its history that is whole. */
 import type { FileOperationId, FileResult } from '../../../base/file.ts';
 import { formatHex } from '../../../base/zxid.ts';
+import {
+  clientAddressOf,
+  findServers,
+  type LocalServer,
+  pidOf,
+} from '../../../local/local-servers.ts';
 import { CommandError, UsageError } from '../../../pipeline/errors.ts';
 import { salvageDirectory } from '../../../server/core/storage/damaged-directory.ts';
 import { directoriesOf } from '../../../server/core/storage/directory.ts';
@@ -11,7 +17,6 @@ import { portProblem } from '../../../server/runtime/net/free-ports.ts';
 import { RESTORE_ADVICE } from '../../../server/runtime/startup-error.ts';
 import { checkData } from '../../../server/tools/data-files.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { clientAddressOf, findServers, type LocalServer, pidOf } from './local-servers.ts';
 
 const NOT_SALVAGED = 1;
 

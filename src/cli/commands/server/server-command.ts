@@ -4,10 +4,6 @@ import { dirname, join } from 'node:path';
 import { bundleServer } from '../../../build/bundle.ts';
 import { commandLine, isBuilt, projectRoot } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
-import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { parseCount } from '../../shared/arguments.ts';
-import type { Shell } from '../../shared/shell.ts';
 import {
   clientAddressOf,
   createServers,
@@ -19,7 +15,11 @@ import {
   stopServers,
   type UnusableServer,
   usable,
-} from './local-servers.ts';
+} from '../../../local/local-servers.ts';
+import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
+import { shownPath } from '../../../pipeline/host.ts';
+import { parseCount } from '../../shared/arguments.ts';
+import type { Shell } from '../../shared/shell.ts';
 
 export interface ServerStartOptions {
   readonly servers?: string;

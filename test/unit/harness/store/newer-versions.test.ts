@@ -4,10 +4,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readEvidence } from '../../../../src/cli/commands/claims/claims-files.ts';
-import { createServers, findServers } from '../../../../src/cli/commands/server/local-servers.ts';
 import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
 import { findCampaign } from '../../../../src/harness/campaign/files.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
+import { createServers, findServers } from '../../../../src/local/local-servers.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
 import { createServer } from '../../../../src/server/index.ts';
 import {

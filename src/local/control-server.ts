@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { messageOf } from '../../../base/thrown.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
-import type { EmbeddedEnsemble } from '../../../server/tools/embedded-ensemble.ts';
-import type { Link, LostReply } from '../../../server/tools/link.ts';
+import { messageOf } from '../base/thrown.ts';
+import { EnvironmentError } from '../pipeline/errors.ts';
+import type { EmbeddedEnsemble } from '../server/tools/embedded-ensemble.ts';
+import type { Link, LostReply } from '../server/tools/link.ts';
 
 type Body = Readonly<Record<string, unknown>>;
 type Route = (id: number, body: Body) => Promise<unknown>;

@@ -11,6 +11,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, win32 } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { serverStartCommand } from '../../../src/cli/commands/server/server-command.ts';
+import { Shell } from '../../../src/cli/shared/shell.ts';
 import {
   createServers,
   findProcesses,
@@ -18,10 +20,8 @@ import {
   startServers,
   statusOf,
   stopServers,
-} from '../../../../../src/cli/commands/server/local-servers.ts';
-import { serverStartCommand } from '../../../../../src/cli/commands/server/server-command.ts';
-import { Shell } from '../../../../../src/cli/shared/shell.ts';
-import { settingLine } from '../../../../../src/server/runtime/config/config-entries.ts';
+} from '../../../src/local/local-servers.ts';
+import { settingLine } from '../../../src/server/runtime/config/config-entries.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { isNodeRecent, NODE_NEEDED } from '../../../src/cli/node-version.ts';
+import { isNodeRecent, NODE_NEEDED } from '../../../src/build/node-version.ts';
 
 test('the oldest Node.js that works is the one of package.json', () => {
   const manifest = JSON.parse(

@@ -8,15 +8,15 @@ import { accessSync, constants, existsSync, mkdirSync, readdirSync } from 'node:
 import { createServer } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { messageOf } from '../../../base/thrown.ts';
-import type { DockerHost } from '../../../harness/world/container/docker-host.ts';
-import { whyNoFuse } from '../../../harness/world/fuse/mount.ts';
-import { whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
-import { namespaceLinks, whyNoTool } from '../../../harness/world/namespace/link-tools.ts';
-import { whyNotOnPlatform } from '../../../harness/world/platform.ts';
-import { gapIn } from '../../../harness/world/primitives.ts';
-import { faketimeLibrary } from '../../../harness/world/real/clock-fault.ts';
-import { isNodeRecent, NODE_NEEDED } from '../../node-version.ts';
+import { messageOf } from '../base/thrown.ts';
+import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
+import type { DockerHost } from '../harness/world/container/docker-host.ts';
+import { whyNoFuse } from '../harness/world/fuse/mount.ts';
+import { whyNoNamespaces } from '../harness/world/namespace/enter.ts';
+import { namespaceLinks, whyNoTool } from '../harness/world/namespace/link-tools.ts';
+import { whyNotOnPlatform } from '../harness/world/platform.ts';
+import { gapIn } from '../harness/world/primitives.ts';
+import { faketimeLibrary } from '../harness/world/real/clock-fault.ts';
 
 export interface Finding {
   readonly name: string;
@@ -178,7 +178,7 @@ function links(): Finding[] {
 
 /** Starts a container and tries out which faults work in it. */
 async function containers(): Promise<Finding[]> {
-  const { findEngine } = await import('../../../harness/world/container/docker.ts');
+  const { findEngine } = await import('../harness/world/container/docker.ts');
   const engine = await findEngine();
   const found: Finding = {
     name: 'docker',
@@ -192,7 +192,7 @@ async function containers(): Promise<Finding[]> {
   };
   if (typeof engine === 'string') return [found];
   try {
-    const { openDockerHost } = await import('../../../systems/zookeeper/hosts/real-worlds.ts');
+    const { openDockerHost } = await import('../systems/zookeeper/hosts/real-worlds.ts');
     const { images, host } = await openDockerHost(engine, () => {});
     return [found, ...containerFindings(images.base, host)];
   } catch (error) {

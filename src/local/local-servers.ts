@@ -17,19 +17,19 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
-import { askSocket, askText } from '../../../harness/world/real/probes.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
-import { peerListenHost, type ServerConfig } from '../../../server/core/context/config.ts';
-import { ConfigEntries, settingLine } from '../../../server/runtime/config/config-entries.ts';
-import { loadServerConfig } from '../../../server/runtime/config/zoo-cfg.ts';
-import { HEAP_FLAGS } from '../../../server/runtime/heap-limits.ts';
-import { portProblem } from '../../../server/runtime/net/free-ports.ts';
-import { bindError, StartupError } from '../../../server/runtime/startup-error.ts';
-import { readIdentity } from '../../../server/runtime/tls/identity.ts';
-import type { TlsSettings } from '../../../server/runtime/tls/settings.ts';
-import { readPart } from '../../../server/tools/data-files.ts';
+import { HarnessError } from '../harness/harness-error.ts';
+import { parseStored, type StoredFormat } from '../harness/stored-format.ts';
+import { askSocket, askText } from '../harness/world/real/probes.ts';
+import { EnvironmentError } from '../pipeline/errors.ts';
+import { peerListenHost, type ServerConfig } from '../server/core/context/config.ts';
+import { ConfigEntries, settingLine } from '../server/runtime/config/config-entries.ts';
+import { loadServerConfig } from '../server/runtime/config/zoo-cfg.ts';
+import { HEAP_FLAGS } from '../server/runtime/heap-limits.ts';
+import { portProblem } from '../server/runtime/net/free-ports.ts';
+import { bindError, StartupError } from '../server/runtime/startup-error.ts';
+import { readIdentity } from '../server/runtime/tls/identity.ts';
+import type { TlsSettings } from '../server/runtime/tls/settings.ts';
+import { readPart } from '../server/tools/data-files.ts';
 import { hasQuorumWithout, salvageLine } from './damage-advice.ts';
 
 /** Enough to find the process of a server, and to stop it. */

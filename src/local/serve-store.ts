@@ -13,13 +13,13 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { extname, join, resolve, sep } from 'node:path';
-import { messageOf } from '../../../base/thrown.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
-import { followLatest } from '../../../harness/store/latest-run.ts';
-import { RunDirectory } from '../../../harness/store/store.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
-import { readMetadata } from '../../../pipeline/stored/stored-run.ts';
-import { html } from '../../../report/html.ts';
+import { messageOf } from '../base/thrown.ts';
+import { HarnessError } from '../harness/harness-error.ts';
+import { followLatest } from '../harness/store/latest-run.ts';
+import { RunDirectory } from '../harness/store/store.ts';
+import { EnvironmentError } from '../pipeline/errors.ts';
+import { readMetadata } from '../pipeline/stored/stored-run.ts';
+import { html } from '../report/html.ts';
 import {
   type ComparedRun,
   comparePage,
@@ -29,7 +29,7 @@ import {
   page,
   Store,
   type StoreEntry,
-} from '../../../report/store-page/index.ts';
+} from '../report/store-page/index.ts';
 
 export interface StoreServer {
   readonly url: string;
