@@ -60,6 +60,8 @@ export type CommandAnswer =
       readonly reason: string;
       /** The same command would be refused again later. */
       readonly isPermanent?: boolean;
+      /** The command has begun, and may take effect all the same. */
+      readonly isIndefinite?: boolean;
     };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

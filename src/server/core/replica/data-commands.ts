@@ -37,6 +37,7 @@ const restored = (zxid: Zxid): CommandAnswer => ({ ok: true, values: { last_zxid
 const unconfirmed = (why: string): CommandAnswer => ({
   ok: false,
   reason: `the restore is not confirmed: ${why}`,
+  isIndefinite: true,
 });
 
 export class DataCommands {

@@ -36,17 +36,17 @@ export const featureGoals: readonly ZooKeeperGoal[] = [
   { name: 'node deleted after its TTL', countIn: ttlNodesDeleted },
   {
     name: 'members of the ensemble changed',
-    countIn: where(({ changesMembers }) => changesMembers === 1, reported(memberChanges)),
+    countIn: whereMembersChange(reported(memberChanges)),
   },
   {
     name: 'leader handed over to a successor',
-    countIn: under('reconfig', endsOfRoles('handed-over')),
+    countIn: whereMembersChange(endsOfRoles('handed-over')),
   },
   {
     name: 'server changed between voter and observer',
-    countIn: under('reconfig', votersObserving),
+    countIn: whereMembersChange(votersObserving),
   },
-  { name: 'change of the members refused', countIn: under('reconfig', changesRefused) },
+  { name: 'change of the members refused', countIn: whereMembersChange(changesRefused) },
   {
     name: 'commit by a weighted quorum',
     countIn: where(
@@ -115,9 +115,8 @@ function where(
     isPossible(ensembleOf(evidence.plan.cluster)) ? count(evidence) : undefined;
 }
 
-function under(kind: string, count: Count): ZooKeeperGoal['countIn'] {
-  return (evidence) =>
-    evidence.plan.faults.some((fault) => fault.kind === kind) ? count(evidence) : undefined;
+function whereMembersChange(count: ZooKeeperGoal['countIn']): ZooKeeperGoal['countIn'] {
+  return where(({ changesMembers }) => changesMembers === 1, count);
 }
 
 /** Any run may reach such a goal, but only a run whose scenario aims at it can miss it. */

@@ -141,7 +141,7 @@ function* restoreOn(world: World, node: number, file: Uint8Array): Task<string |
   yield* insist(world, function* () {
     const answer = yield* command(world, node, 'restore', file);
     problem = answer.ok ? undefined : `server ${node} answered: ${answer.reason}`;
-    return problem?.includes('is not confirmed') ? undefined : problem;
+    return !answer.ok && answer.isIndefinite === true ? undefined : problem;
   });
   return problem;
 }
