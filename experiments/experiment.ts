@@ -5,15 +5,14 @@
  */
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
-import type { Plan } from '../src/harness/index.ts';
-import type { ClusterSpec } from '../src/harness/plan/plan.ts';
+import { generatePlan, type Plan } from '../src/harness/index.ts';
 import type { MakeServer } from '../src/harness/system.ts';
 import { SimulationWorld } from '../src/harness/world/simulation/simulation-world.ts';
 import type { World } from '../src/harness/world/world.ts';
 import { registry } from '../src/systems/registry/system.ts';
-import { type EnsembleSpec, ensembleOf } from '../src/systems/zookeeper/nodes/cluster.ts';
-import { tolerancePlan } from '../src/systems/zookeeper/scenarios/tolerance/setting.ts';
+import { shortTicks } from '../src/systems/zookeeper/scenarios/tolerance.ts';
 import { zookeeper } from '../src/systems/zookeeper/system.ts';
+import { tolerance } from '../workloads/tolerance/workload.ts';
 import { Ensemble, play, type Script } from './ensemble.ts';
 import { Observations } from './observations.ts';
 import { registryWithZooKeeper } from './registry-with-zookeeper.ts';
@@ -56,16 +55,20 @@ export type ExperimentEnding =
   | { readonly ok: false; readonly error: string; readonly seen?: Observations };
 
 /** The ensemble of an experiment as a plan. The plan has no operations and no faults. */
-export function experimentPlan(experiment: Experiment, seed: string): Plan {
+export function experimentPlan(
+  experiment: Pick<Experiment, 'claim' | 'system' | 'nodes' | 'cluster'>,
+  seed: string,
+): Plan {
   const { claim, system, nodes, cluster } = experiment;
-  const plan = tolerancePlan(nodes, `${seed}/${claim}`);
-  const workload = `experiment ${claim}`;
-  if (system === undefined) {
-    const spec = { ...ensembleOf(plan.cluster), ...cluster } as EnsembleSpec;
-    return { ...plan, workload, cluster: spec };
-  }
-  const spec = { ...otherSystems[system].cluster(nodes), ...cluster } as ClusterSpec;
-  return { ...plan, workload, system, cluster: spec };
+  const tested = system === undefined ? zookeeper : otherSystems[system];
+  return generatePlan({
+    seed: `${seed}/${claim}`,
+    workload: { ...tolerance, name: `experiment ${claim}`, system: tested },
+    // A plan for real servers draws no settings, so the experiment is the same in all worlds.
+    ...{ world: 'process', nemesis: [], nodes, concurrency: 0, timeLimitMs: 0 },
+    settings: { ...(system === undefined && shortTicks), ...cluster },
+    ...(system && { system }),
+  });
 }
 
 /** Starts the world, waits until it serves, runs the script and stops the world. */

@@ -12,7 +12,7 @@ import { runMany } from '../src/harness/runner/jobs.ts';
 import { catchBug } from '../src/harness/runner/known-bug.ts';
 import type { WorldName } from '../src/harness/world/world.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
-import { observeTolerance } from '../src/systems/zookeeper/scenarios/quorum/observe-tolerance.ts';
+import { observeTolerance } from '../src/systems/zookeeper/job/tolerance.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import {
   type EvidenceRule,

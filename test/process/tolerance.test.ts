@@ -1,25 +1,17 @@
-/** The same observation as in simulation, on real processes: the smallest ensemble that tolerates anything. */
+/** The same plan as in simulation, on real processes: the smallest ensemble that tolerates anything. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { carryOut } from '../../src/harness/runner/carry-out.ts';
+import { contextFor } from '../../src/harness/runner/context.ts';
 import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
-import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
-import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
+import { observationsOf } from '../../src/harness/tolerance/pattern-fault.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
+import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers/checkers.ts';
-import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
-import { wordOf } from '../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
-import { observeAll } from '../../src/systems/zookeeper/scenarios/tolerance/run-patterns.ts';
-import { tolerancePlan } from '../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
-import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
-import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
-
-let bundle: ServerBundle;
-beforeAll(async () => {
-  bundle = await openServerBundle();
-});
-afterAll(() => bundle.remove());
-
-const SEED = '5eed';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { wordOf } from '../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
+import { toleranceScenario } from '../../src/systems/zookeeper/scenarios/tolerance.ts';
 
 /** The leader is lost, then the leader and one more, then it is cut off. */
 const patterns: readonly Pattern[] = [
@@ -29,29 +21,20 @@ const patterns: readonly Pattern[] = [
 ];
 
 test('three processes tolerate one crash and not two, and serve on one side of a cut', async () => {
-  const { cluster } = tolerancePlan(3, SEED);
-  const world = new ProcessWorld({
-    cluster,
-    seed: SEED,
-    system: umpireProcesses(bundle.serverFile),
-  });
-  const observations: Observation[] = [];
-  const error = await new Promise((done) => {
-    observeAll(world, patterns, SEED, (one) => observations.push(one), done);
-  });
-  expect(error).toBeUndefined();
+  const draw = { seed: '5eed', world: 'process', workloads: engine.workloads };
+  const plan = planOf(toleranceScenario(patterns, 0, draw), draw);
+  const { result, recording } = await carryOut(plan, 'process', contextFor(testbed));
+  const observations = observationsOf(patterns, result);
   const judged = judgeTolerance([{ world: 'process', observations }], wordOf(), [], false);
-  expect(judged.reasons).toEqual([]);
-  expect(judged.verdict).toBe('pass');
+  expect([judged.verdict, judged.reasons]).toEqual(['pass', []]);
   const outcomes = observations.map(({ groups }) => groups.map(({ outcome }) => outcome));
   expect(outcomes).toEqual([['served'], ['refused'], ['served', 'refused']]);
   for (const { groups } of observations) {
     for (const { isServedAgain } of groups) expect(isServedAgain).toBe(true);
   }
   // The same wires, as an outsider saw them.
-  const evidence = { plan: { cluster, faults: [] }, wires: world.wires() } as unknown as Evidence;
   const ofWires = zookeeperCheckers.filter(({ name }) => /^(wire|tap)-/.test(name));
-  const checks = ofWires.flatMap((checker) => checker.check(evidence));
+  const checks = ofWires.flatMap((checker) => checker.check({ ...recording, plan }));
   expect(checks.map(({ checker, verdict }) => [checker, verdict])).toEqual([
     ['wire-conformance', 'pass'],
     ['tap-clients', 'pass'],

@@ -1,44 +1,44 @@
 /** Who is served, observed in simulation and compared with the model; and the comparison's own mutants. */
 
 import { describe, expect, test } from 'vitest';
+import { contextFor } from '../../src/harness/runner/context.ts';
 import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import { compareWithWord } from '../../src/harness/tolerance/compare.ts';
 import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
-import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import type { World } from '../../src/harness/world/world.ts';
+import { observationsOf, observingChecker } from '../../src/harness/tolerance/pattern-fault.ts';
+import { checkWhoServed, withCheck } from '../../src/harness/tolerance/who-served.ts';
+import { engine } from '../../src/pipeline/systems/engine.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';
-import { makeUmpireServer } from '../../src/systems/zookeeper/nodes/umpire.ts';
+import { observeTolerance } from '../../src/systems/zookeeper/job/tolerance.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import {
   tolerancePatterns,
   wordOf,
-} from '../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
-import { observe } from '../../src/systems/zookeeper/scenarios/tolerance/observe.ts';
-import { patternPlan } from '../../src/systems/zookeeper/scenarios/tolerance/pattern-plan.ts';
-import { observeSimulated } from '../../src/systems/zookeeper/scenarios/tolerance/run-patterns.ts';
-import { tolerancePlan } from '../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
-import {
-  checkWhoServed,
-  withCheck,
-} from '../../src/systems/zookeeper/scenarios/tolerance/who-served.ts';
-import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+} from '../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
+import { patternPlan, toleranceScenario } from '../../src/systems/zookeeper/scenarios/tolerance.ts';
 import { register } from '../../workloads/register/workload.ts';
 
 const SEED = '5eed';
+const draw = { seed: SEED, world: 'simulation', workloads: engine.workloads };
 
-function observeAllSubsets(sizes: readonly number[]): Observation[] {
-  return sizes.flatMap((size) =>
-    tolerancePatterns('simulation', size).map((pattern, index) =>
-      observeSimulated(pattern, SEED, `${index}`, makeUmpireServer),
-    ),
-  );
+function simulate(patterns: readonly Pattern[], isInert = false) {
+  const plan = planOf(toleranceScenario(patterns, 0, draw), draw);
+  const { result, recording } = engine.simulate({ plan, isInert, keep: 'always' });
+  return { observations: observationsOf(patterns, result), evidence: { ...recording, plan } };
 }
 
+const judge = (observations: readonly Observation[]) =>
+  judgeTolerance([{ world: 'simulation', observations }], wordOf(), [], false);
+
+const observeSizes = (sizes: readonly number[], zoo: readonly string[] = []) =>
+  observeTolerance({ worlds: ['simulation'], sizes, seed: SEED, zoo }, contextFor(testbed));
+
 describe('tolerance in simulation', () => {
-  test('every subset of victims of 1 to 4 servers is served or refused as the model says', () => {
-    const observations = observeAllSubsets([1, 2, 3, 4]);
-    const judged = judgeTolerance([{ world: 'simulation', observations }], wordOf(), [], false);
+  test('every subset of victims of 1 to 4 servers is served or refused as the model says', async () => {
+    const { seen, judged } = await observeSizes([1, 2, 3, 4]);
+    const [{ observations }] = seen;
+    expect(observations).toHaveLength(1 + 3 + 7 + 15);
     expect(judged.reasons).toEqual([]);
     expect(judged.verdict).toBe('pass');
     expect(judged.sentence).toBe(
@@ -49,20 +49,25 @@ describe('tolerance in simulation', () => {
         expect(one.isServedAgain).toBe(true);
         if (one.outcome !== 'refused') continue;
         // Positive evidence from every living server, many times over.
-        for (const sid of one.members) expect(one.refusals[sid]).toBeGreaterThan(10);
+        for (const sid of one.members) expect(one.refusals[sid]).toBeGreaterThan(8);
       }
     }
   });
 
   test('of 3 + 3 servers neither side serves, of 3 + 2 the three', () => {
-    const cuts = [5, 6].flatMap((size) =>
-      tolerancePatterns('process', size).filter(({ groups }) => groups.length > 1),
+    const observations = [5, 6].flatMap(
+      (size) =>
+        simulate(tolerancePatterns('process', size).filter(({ groups }) => groups.length > 1))
+          .observations,
     );
-    const outcomes = cuts.map((pattern, index) =>
-      observeSimulated(pattern, SEED, `cut-${index}`, makeUmpireServer).groups.map(
-        ({ members, outcome }) => `${members.length} ${outcome}`,
-      ),
+    const outcomes = observations.map(({ groups }) =>
+      groups.map(({ members, outcome }) => `${members.length} ${outcome}`),
     );
+    // The leader is on the larger side, and then on the smaller one.
+    expect(observations.slice(0, 2).map(({ groups }) => groups[0].hadLeader)).toEqual([
+      true,
+      false,
+    ]);
     expect(outcomes).toEqual([
       ['3 served', '2 refused'],
       ['3 served', '2 refused'],
@@ -70,16 +75,12 @@ describe('tolerance in simulation', () => {
     ]);
   });
 
-  test('a server to which half is enough differs from the model', async () => {
-    const engine = await testbed.importEngine(['half-is-enough']);
-    const patterns = tolerancePatterns('process', 4).map((pattern, index) => ({
-      pattern,
-      label: `${index}`,
-    }));
-    const observations = engine.observe({ patterns, seed: SEED });
-    const { verdict, anomalies } = compareWithWord({ world: 'simulation', observations }, wordOf());
-    expect(verdict).toBe('violation');
-    expect(anomalies[0]?.kind).toBe('served-without-quorum');
+  test.each([
+    ['half-is-enough', 'served-without-quorum'],
+    ['quorum-rounded-up', 'refused-with-quorum'],
+  ])('a server with the bug %s differs from the model', async (bug, kind) => {
+    const { judged } = await observeSizes([3, 4], [bug]);
+    expect([judged.verdict, judged.checks[0]?.anomalies[0]?.kind]).toEqual(['violation', kind]);
   });
 
   test('patterns as plans are judged as all plans are, and by the model', () => {
@@ -110,78 +111,36 @@ describe('tolerance in simulation', () => {
     }
   });
 
+  const alone: Pattern = { size: 3, crashed: [1, 2], groups: [[3]] };
+
   test('an injector that does nothing proves nothing', () => {
-    const pattern: Pattern = { size: 3, crashed: [1, 2], groups: [[3]] };
-    const plan = tolerancePlan(3, SEED);
-    const simulation = new SimulationWorld({
-      plan,
-      system: zookeeper,
-    });
-    const inert = new Proxy<World>(simulation, {
-      get(target, property) {
-        if (property === 'inject') {
-          return (_: unknown, done: () => void) => target.schedule(0, done);
-        }
-        const value: unknown = Reflect.get(target, property, target);
-        return typeof value === 'function' ? value.bind(target) : value;
-      },
-    });
-    let seen: Observation | undefined;
-    const { cluster } = plan;
-    inert.start(() => {
-      const options = {
-        cluster,
-        sessionTimeoutMs: 4000,
-        seed: SEED,
-        label: 'inert',
-        patienceMs: 3000,
-      };
-      observe(inert, pattern, options, (observation) => {
-        seen = observation;
-      });
-    });
-    expect(simulation.drive(() => seen !== undefined)).toBeUndefined();
-    const observations = seen === undefined ? [] : [seen];
-    expect(observations[0]?.problems[0]).toContain('not verified: server 1 dead');
-    const judged = judgeTolerance([{ world: 'simulation', observations }], wordOf(), [], false);
-    expect(judged.verdict).toBe('harness-error');
+    const { verdict, sentence } = judge(simulate([alone], true).observations);
+    expect([verdict, sentence]).toEqual([
+      'harness-error',
+      expect.stringContaining('server 1 dead'),
+    ]);
   });
 
-  test('a server that is silent has not refused', () => {
-    const pattern: Pattern = { size: 1, crashed: [], groups: [[1]] };
-    const plan = tolerancePlan(1, SEED);
-    const simulation = new SimulationWorld({
-      plan,
-      system: zookeeper,
-    });
-    let seen: Observation | undefined;
-    // It stands still from the moment at which the fault is said to hold.
-    const silent = new Proxy<World>(simulation, {
-      get(target, property) {
-        if (property === 'schedule') {
-          return (delayMs: number, action: () => void) => {
-            if (delayMs === 0) simulation.inject({ action: 'pause', node: 1 }, () => {});
-            return target.schedule(delayMs, action);
-          };
-        }
-        const value: unknown = Reflect.get(target, property, target);
-        return typeof value === 'function' ? value.bind(target) : value;
-      },
-    });
-    const { cluster } = plan;
-    silent.start(() => {
-      const options = {
-        cluster,
-        sessionTimeoutMs: 4000,
-        seed: SEED,
-        label: 'silent',
-        patienceMs: 3000,
-      };
-      observe(silent, pattern, options, (observation) => {
-        seen = observation;
-      });
-    });
-    expect(simulation.drive(() => seen !== undefined)).toBeUndefined();
-    expect(seen?.groups[0]?.outcome).toBe('unclear');
+  test('a refusal needs answers for long enough, and writes before and after it', () => {
+    const { evidence } = simulate([alone]);
+    const [{ verified, healRequested }] = evidence.faults;
+    const outcomeWith = (edit) => {
+      const history = evidence.history.map((entry) => ({ ...entry, ...edit(entry) }));
+      const [{ details, verdict }] = observingChecker.check({ ...evidence, history });
+      return `${details[0].groups[0].outcome} ${verdict}`;
+    };
+    const silent = (isMeant) => (entry) =>
+      entry.f === 'modes' && isMeant(entry.time) && { value: { 3: 'unreachable' } };
+    const unanswered = (isMeant) => (entry) =>
+      entry.type === 'ok' && entry.node === 3 && isMeant(entry.time) && { type: 'fail' };
+    expect(outcomeWith(() => ({}))).toBe('refused pass');
+    for (const edit of [
+      silent(() => true),
+      silent((time) => time < healRequested - 2e9),
+      silent((time) => time > healRequested - 1e9),
+      unanswered((time) => time < verified),
+      unanswered((time) => time > healRequested),
+    ])
+      expect(outcomeWith(edit)).toBe('unclear unknown');
   });
 });

@@ -1,5 +1,6 @@
 /** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
 import type { Prng } from '../../base/prng.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
 import type { Expectation, HeldInjection } from '../world/primitives.ts';
 import type { Injection, World } from '../world/world.ts';
@@ -67,6 +68,8 @@ export interface FaultEffect {
   readonly nodes: readonly number[];
   readonly injections: readonly HeldInjection[];
   readonly expectations: readonly Expectation[];
+  /** Asked repeatedly after the verification. The fault counts as held, and can be healed, only when it returns true. */
+  isDecided?(history: readonly HistoryEntry[], verifiedNs: number, nowNs: number): boolean;
   /**
    * Replaces the injections periodically. `turn` returns those of the given period; period 0 has
    * `injections`.

@@ -37,6 +37,7 @@ const MEET_MS = 200;
 /** A failing disk that began with an operation waits so long for a call that it can refuse. */
 const MEET_DISK_MS = 10_000;
 const IDLE_POLL_MS = 50;
+const DECIDE_POLL_MS = 200;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -598,7 +599,7 @@ export class Nemesis {
   }
 
   #verifyApplied(active: ActiveFault, effect: FaultEffect, isApplied: boolean): void {
-    const { fault, record } = active;
+    const { record } = active;
     const isSlow = effect.injections.some((one) => rowOf(one).isSlowToVerify);
     const timeoutMs = (isSlow ? VERIFY_HEAL_MS : VERIFY_MS) + 2 * (effect.strobe?.everyMs ?? 0);
     const { steps } = active;
@@ -621,30 +622,36 @@ export class Nemesis {
         record.evidence = [record.evidence, ...failures].filter((text) => text !== '').join('; ');
         this.#note(active, 'not verified', { evidence: record.evidence });
       }
-      this.#settle(active, 'held');
-      if (active.healWhenHeld) {
-        this.#heal(active);
-        return;
-      }
-      if (fault.failover !== undefined) {
-        this.#holdForFailover(active, fault.failover);
-        return;
-      }
-      if (fault.heal === 'final') {
-        const done = this.#whenHeld;
-        this.#whenHeld = undefined;
-        done?.();
-        return;
-      }
-      if (fault.isScripted === true) return;
-      const heldMs = (this.#world.nowNs() - (record.applied ?? 0)) / 1e6;
-      const delayMs = Math.max(0, fault.heal.after - heldMs);
-      this.#world.schedule(delayMs, () => this.#healWhenMet(active));
+      this.#hold(active, effect);
     };
     verify(this.#world, expectations, timeoutMs, (failures) => {
       if (steps === undefined || !isApplied || failures.length > 0) verified(failures);
       else verifyStep(this.#world, steps, 'start', verified);
     });
+  }
+
+  #hold(active: ActiveFault, effect: FaultEffect): void {
+    const { fault, record } = active;
+    const { verified, applied = 0 } = record;
+    const nowNs = this.#world.nowNs();
+    if (
+      verified !== undefined &&
+      effect.isDecided?.(this.#recorder.entries, verified, nowNs) === false
+    ) {
+      this.#world.schedule(DECIDE_POLL_MS, () => this.#hold(active, effect));
+      return;
+    }
+    this.#settle(active, 'held');
+    if (active.healWhenHeld) this.#heal(active);
+    else if (fault.failover !== undefined) this.#holdForFailover(active, fault.failover);
+    else if (fault.heal === 'final') {
+      const done = this.#whenHeld;
+      this.#whenHeld = undefined;
+      done?.();
+    } else if (fault.isScripted !== true) {
+      const delayMs = Math.max(0, fault.heal.after - (this.#world.nowNs() - applied) / 1e6);
+      this.#world.schedule(delayMs, () => this.#healWhenMet(active));
+    }
   }
 
   /** A fault of disks has met the program if it did so on one of its victims. */

@@ -12,7 +12,7 @@ import {
   type Word,
   type WorldObservations,
 } from './compare.ts';
-import { type Observation, type Outcome, STOOD_STILL } from './observation.ts';
+import type { Observation, Outcome } from './observation.ts';
 import { describePattern } from './pattern.ts';
 
 export interface TableCell {
@@ -55,21 +55,23 @@ export function judgeTolerance(
   isInterrupted: boolean,
 ): ToleranceJudgement {
   const checks = seen.map((world) => compareWithWord(world, word));
-  const problems = seen.flatMap(({ world, observations }) =>
-    observations.flatMap((observation) =>
-      observation.problems.map(
-        (problem) => `${describePattern(observation.pattern)} (${world}): ${problem}`,
+  const flaws = (textsOf: (observation: Observation) => readonly string[]): string[] =>
+    seen.flatMap(({ world, observations }) =>
+      observations.flatMap((one) =>
+        textsOf(one).map((text) => `${describePattern(one.pattern)} (${world}): ${text}`),
       ),
-    ),
-  );
-  const stalls = problems.filter((problem) => problem.includes(STOOD_STILL));
+    );
   const interrupted = isInterrupted
     ? [`Interrupted: only ${countOf(seen)} patterns of failure were observed.`]
     : [];
   const found: Readonly<Record<Verdict, readonly string[]>> = {
     violation: messagesOf(checks, 'violation'),
-    'harness-error': [...errors, ...problems.filter((problem) => !stalls.includes(problem))],
-    unknown: [...interrupted, ...stalls, ...messagesOf(checks, 'unknown')],
+    'harness-error': [...errors, ...flaws(({ problems }) => problems)],
+    unknown: [
+      ...interrupted,
+      ...messagesOf(checks, 'unknown'),
+      ...flaws(({ undecided }) => (undecided === undefined ? [] : [undecided])),
+    ],
     'not-exercised': [...messagesOf(checks, 'not-exercised'), ...oneSided(seen)],
     pass: [],
   };

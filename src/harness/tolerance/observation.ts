@@ -1,8 +1,17 @@
-/** An observation under one pattern of failure. The format is the same for every system. */
+/**
+ * Reads from a history which groups of servers served under a pattern of failures. The outcomes are:
+ *
+ *   served    a write began and was acknowledged at a server of the group while the pattern held
+ *   refused   all servers of the group answered repeatedly, up to the heal, that they are not serving; no write was
+ *             acknowledged there; and the group acknowledged writes before the pattern and after its heal
+ *   unclear   anything else; it proves nothing
+ *
+ * Missing answers never count as a refusal. This file does not know which group may serve.
+ */
+import type { HistoryEntry } from '../../checker/history.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Span } from '../facts/spans.ts';
 import type { Pattern } from './pattern.ts';
-
-/** A problem with these words comes from a busy machine. It leaves the verdict unknown, as it does in a run. */
-export const STOOD_STILL = 'the harness stood still';
 
 export type Outcome = 'served' | 'refused' | 'unclear';
 
@@ -19,7 +28,7 @@ export interface GroupObservation {
   readonly watchedMs: number;
   /** Answers `not serving`, by sid. */
   readonly refusals: Readonly<Record<number, number>>;
-  /** The client was served again after the heal. */
+  /** The group acknowledged a write after the heal. */
   readonly isServedAgain: boolean;
   /** In one sentence, for the table. */
   readonly evidence: string;
@@ -32,4 +41,91 @@ export interface Observation {
   readonly groups: readonly GroupObservation[];
   /** Faults of the harness or of the host: the observation proves nothing. */
   readonly problems: readonly string[];
+  /** Says why its run is undecided, as on a machine that stood still. */
+  readonly undecided?: string;
+}
+
+const WRITES: ReadonlySet<string> = new Set(['write', 'cas']);
+
+const toMs = (ns: number): number => Math.round(ns / 1e6);
+
+/** Returns the acknowledgement of a write that began and ended within the span, at one of these servers. */
+export function writeAt(
+  facts: Facts,
+  members: readonly number[],
+  { from, until }: Span,
+): HistoryEntry | undefined {
+  return facts.operations.find(
+    ({ f, invoke, completion }) =>
+      WRITES.has(f) &&
+      completion?.type === 'ok' &&
+      members.includes(completion.node ?? 0) &&
+      invoke.time >= from &&
+      completion.time <= until,
+  )?.completion;
+}
+
+function modesWithin(facts: Facts, { from, until }: Span): ReturnType<typeof facts.notes<'modes'>> {
+  return facts.notes('modes').filter(({ time }) => from <= time && time <= until);
+}
+
+/** Returns for how long, up to the end of the span, all these servers answered only that they are not serving. */
+export function refusedForMs(facts: Facts, members: readonly number[], span: Span): number {
+  const notes = modesWithin(facts, span);
+  const other = notes.findLastIndex(({ value }) =>
+    members.some((sid) => value[sid] !== 'not-serving'),
+  );
+  const [first, last] = [notes[other + 1], notes.at(-1)];
+  return first === undefined || last === undefined ? 0 : toMs(last.time - first.time);
+}
+
+/** The outcome as far as the span itself shows it. */
+export function outcomeWithin(
+  facts: Facts,
+  members: readonly number[],
+  span: Span,
+  patienceMs: number,
+): Outcome {
+  if (writeAt(facts, members, span) !== undefined) return 'served';
+  // On a slow host an election takes longer too, so a refusal must last twice as long as the start of the ensemble.
+  const leastMs = Math.max(patienceMs, 2 * toMs(facts.startOf('workload') ?? 0));
+  return refusedForMs(facts, members, span) >= leastMs ? 'refused' : 'unclear';
+}
+
+/** `span`: from the verification of the pattern until its heal began. */
+export function observeGroup(
+  facts: Facts,
+  members: readonly number[],
+  span: Span,
+  patienceMs: number,
+): Omit<GroupObservation, 'hadLeader'> {
+  const hasWrite = (from: number, until: number): boolean =>
+    writeAt(facts, members, { from, until }) !== undefined;
+  const [wasServed, isServedAgain] = [hasWrite(0, span.from), hasWrite(span.until, Infinity)];
+  const seen = outcomeWithin(facts, members, span, patienceMs);
+  const outcome = seen === 'refused' && !(wasServed && isServedAgain) ? 'unclear' : seen;
+  const write = writeAt(facts, members, span);
+  const servedAfterMs = write === undefined ? null : toMs(write.time - span.from);
+  const refusedMs = refusedForMs(facts, members, span);
+  const modes = modesWithin(facts, span).map(({ value }) => value);
+  const refusals = Object.fromEntries(
+    members.map((sid) => [sid, modes.filter((one) => one[sid] === 'not-serving').length]),
+  );
+  const counts = members.map((sid) => `${sid} ${refusals[sid]}×`).join(', ');
+  const last = members.map((sid) => `${sid} ${modes.at(-1)?.[sid] ?? 'unreachable'}`).join(', ');
+  const evidence = {
+    served: `a write was acknowledged and read back ${servedAfterMs} ms into the fault`,
+    refused: `not serving for ${refusedMs} ms, answered by ${counts}`,
+    unclear: `last seen ${last}; not serving answered by ${counts}; ${wasServed ? '' : 'NOT '}served before the fault`,
+  }[outcome];
+  return {
+    members,
+    outcome,
+    servedAfterMs,
+    refusedForMs: refusedMs,
+    watchedMs: toMs(span.until - span.from),
+    refusals,
+    isServedAgain,
+    evidence: `${evidence}; ${isServedAgain ? 'served again' : 'NOT served'} after the heal`,
+  };
 }

@@ -7,6 +7,7 @@ import { registryDiscovery } from '../../../workloads/discovery/registry-workloa
 import { workloads } from '../../../workloads/index.ts';
 import { mixed } from '../../../workloads/mixed/workload.ts';
 import { production } from '../../../workloads/production/workload.ts';
+import { tolerance } from '../../../workloads/tolerance/workload.ts';
 import { NamespaceWorld, ProcessWorld } from '../../harness/index.ts';
 import { serveCalls } from '../../harness/runner/worker-pool.ts';
 import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
@@ -29,6 +30,7 @@ export const engine: CommandEngine = {
       ...workloads,
       [mixed.name, mixed] as const,
       [production.name, production] as const,
+      [tolerance.name, tolerance] as const,
       [registryDiscovery.name, registryDiscovery] as const,
     ]),
   ),

@@ -1,4 +1,4 @@
-/** The engine for our own server. It can also observe which clients are served under a pattern of faults. */
+/** The engine for our own server. It also makes the worlds of real servers. */
 
 import type { System, Workload } from '../../harness/index.ts';
 import type { ClusterSpec } from '../../harness/plan/plan.ts';
@@ -13,20 +13,9 @@ import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import type { World } from '../../harness/world/world.ts';
 import { isProduction } from './nodes/cluster.ts';
 import { inProduction } from './nodes/production-setup.ts';
-import {
-  type Observation,
-  observeAll,
-  observeSimulated,
-  type Pattern,
-} from './scenarios/tolerance/index.ts';
 import { apacheProcesses, type SystemName, umpireProcesses, zookeeper } from './system.ts';
 
 type Options<All> = Omit<All, 'system'>;
-
-export interface ObserveTask {
-  readonly patterns: readonly { readonly pattern: Pattern; readonly label: string }[];
-  readonly seed: string;
-}
 
 export interface Servers {
   readonly system: SystemName;
@@ -45,9 +34,6 @@ function processesOf({ system, serverFile, apache }: Servers, cluster: ClusterSp
 }
 
 export interface ZooKeeperEngine extends Engine {
-  /** In simulation, where each pattern has an ensemble of its own. */
-  readonly observe: (task: ObserveTask) => readonly Observation[];
-  readonly observeAll: typeof observeAll;
   readonly makeProcessWorld: (options: Options<RealWorldOptions>, servers: Servers) => World;
   readonly makeNamespaceWorld: (options: Options<RealWorldOptions>, servers: Servers) => World;
   readonly makeContainerWorld: (options: Options<ContainerWorldOptions>) => World;
@@ -56,9 +42,6 @@ export interface ZooKeeperEngine extends Engine {
 export function makeZooKeeperEngine(workloads: ReadonlyMap<string, Workload>): ZooKeeperEngine {
   return {
     ...makeEngine(workloads),
-    observe: ({ patterns, seed }) =>
-      patterns.map(({ pattern, label }) => observeSimulated(pattern, seed, label)),
-    observeAll,
     makeProcessWorld: (options, servers) =>
       new ProcessWorld({ ...options, system: processesOf(servers, options.cluster) }),
     makeNamespaceWorld: (options, servers) =>

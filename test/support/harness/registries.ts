@@ -1,12 +1,12 @@
 /** Servers of the AP registry in any world, for scripts. */
 
 import { Ensemble, play, type Script } from '../../../experiments/ensemble.ts';
+import { experimentPlan } from '../../../experiments/experiment.ts';
 import { prngStream } from '../../../src/base/prng.ts';
 import type { Plan } from '../../../src/harness/index.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
 import type { World } from '../../../src/harness/world/world.ts';
 import { registry } from '../../../src/systems/registry/system.ts';
-import { tolerancePlan } from '../../../src/systems/zookeeper/scenarios/tolerance/setting.ts';
 
 export type RegistryScript = (registries: Ensemble) => Script<void>;
 
@@ -19,7 +19,11 @@ export function simulateRegistries(
   more: Readonly<Record<string, number>> = {},
 ): void {
   const drawn = registry.cluster(NODES, prngStream(SEED, 'cluster'));
-  const plan: Plan = { ...tolerancePlan(NODES, SEED), cluster: { ...drawn, ...more } };
+  const plan: Plan = {
+    ...experimentPlan({ system: 'registry', claim: '', nodes: NODES }, SEED),
+    seed: SEED,
+    cluster: { ...drawn, ...more },
+  };
   const world = new SimulationWorld({ plan, system: registry });
   let ended: { readonly error?: Error } | undefined;
   runRegistries(world, script, (error) => {

@@ -8,7 +8,7 @@ import { withTestbed } from '../../../pipeline/context.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { codeOf, type summarizeJob } from '../../../pipeline/job.ts';
 import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
-import { patternRuns } from '../../../systems/zookeeper/scenarios/quorum/run-pattern-plans.ts';
+import { patternRuns } from '../../../systems/zookeeper/job/pattern-runs.ts';
 import { parseSeed } from '../../shared/arguments.ts';
 import { timingOptions } from '../../shared/fault-timing.ts';
 import { maelstromLine } from '../../shared/jobs/maelstrom-job.ts';

@@ -8,6 +8,7 @@ import { UsageError } from '../../../pipeline/errors.ts';
 import { summarizeMany } from '../../../pipeline/stored/save-many.ts';
 import { saveFinished } from '../../../pipeline/stored/save-run.ts';
 import { selfCheckRuns } from '../../../pipeline/systems/testbed.ts';
+import { saveObservations } from '../../../pipeline/tolerance.ts';
 import { runJob } from '../../../systems/zookeeper/job/run-job.ts';
 import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
@@ -24,7 +25,6 @@ import {
   runOptions,
 } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
-import { saveObservations } from '../tolerance/tolerance-command.ts';
 
 type OptionName = keyof RunOptions;
 

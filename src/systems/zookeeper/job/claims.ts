@@ -8,8 +8,11 @@ import type { CheckResult, Verdict } from '../../../checker/verdict.ts';
 import { plainName } from '../../../harness/define/combine-workloads.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import type { Claim } from '../../../harness/judge/job-result.ts';
+import type {
+  ToleranceJudgement,
+  ToleranceTable,
+} from '../../../harness/tolerance/judge-tolerance.ts';
 import type { Measure } from '../checkers/measures.ts';
-import type { ToleranceJudgement, ToleranceTable } from '../scenarios/tolerance/index.ts';
 import { REAL_SIZES, SIMULATED_SIZES } from './job-list.ts';
 
 export interface ClaimEvidence {

@@ -6,6 +6,7 @@ import { generatePlan, type Plan, type Workload } from '../../../harness/index.t
 import { familyOf } from '../../../harness/judge/coverage.ts';
 import { faultKinds, laneOf } from '../../../harness/nemesis/faults.ts';
 import { fitsPlan, scenarioAt, scenariosOf } from '../../../harness/runner/scenario-turns.ts';
+import { crashPatterns, type Pattern } from '../../../harness/tolerance/pattern.ts';
 import { aimedScenarios, mixedScenario } from '../scenarios/aimed.ts';
 import { capScenario } from '../scenarios/cap.ts';
 import {
@@ -18,8 +19,7 @@ import {
   seedOf,
 } from '../scenarios/job-scenario.ts';
 import { ensembleScenario, restartsScenario } from '../scenarios/production.ts';
-import { wordOf } from '../scenarios/quorum/patterns.ts';
-import { crashPatterns, type Pattern } from '../scenarios/tolerance/index.ts';
+import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { zabScenarios } from '../scenarios/zab.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;

@@ -6,9 +6,10 @@ import type { Claim, JobDetails, PartTime } from '../../../harness/judge/job-res
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
+import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
+import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
 import type { JobRequest } from '../scenarios/job-scenario.ts';
-import { wordOf } from '../scenarios/quorum/patterns.ts';
-import { judgeTolerance, type WorldObservations } from '../scenarios/tolerance/index.ts';
+import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { judgeClaims, placeOf } from './claims.ts';
 import { familiesOf, missingModelFaults } from './job-list.ts';
 import { type CheckedModels, describeModels } from './models.ts';

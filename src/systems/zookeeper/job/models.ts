@@ -4,8 +4,8 @@ import { surveyPolicies } from '../../../../spec/models/cap-register.ts';
 import { paxos } from '../../../../spec/models/paxos/paxos.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import type { ModelContribution, ModelRun } from '../../../harness/judge/job-result.ts';
+import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
 import { partlyFollowed } from '../checkers/modelled-events.ts';
-import type { WorldObservations } from '../scenarios/tolerance/index.ts';
 import { placeOf } from './claims.ts';
 
 export interface CheckedModel {

@@ -5,12 +5,13 @@ import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../../../harness/runner/context.ts';
 import type { RealWorldName } from '../../../harness/runner/testbed.ts';
+import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
+import type { Observation } from '../../../harness/tolerance/observation.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
-import { observeForReal } from '../scenarios/quorum/observe-tolerance.ts';
-import { wordOf } from '../scenarios/quorum/patterns.ts';
-import { judgeTolerance, type Observation } from '../scenarios/tolerance/index.ts';
+import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { REAL_SIZES, realPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
+import { ensemblesFor, observe } from './tolerance.ts';
 
 export interface RealPart {
   readonly world: RealWorldName;
@@ -99,20 +100,16 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
     part.modelRuns.push(...compareWithModel(scenario, run));
     if (world === 'container' && worldFailure(part) !== undefined) return part;
   }
-  const lists = REAL_SIZES.map((size) => realPatterns(request, size));
-  if (lists.flat().length === 0) return part;
+  const ensembles = REAL_SIZES.flatMap((size) => ensemblesFor(realPatterns(request, size), world));
+  if (ensembles.length === 0) return part;
   const seen = await attempt('tolerance', part, work, async () => {
-    const { seed, zoo = [] } = request;
-    const found = await Promise.all(
-      lists.map((patterns) =>
-        observeForReal(patterns, world, seed, zoo, context).catch((error) => ({
-          observations: [],
-          error: messageOf(error),
-        })),
-      ),
-    );
-    const observations = found.flatMap((one) => one.observations);
-    const errors = found.flatMap(({ error }) => error ?? []);
+    const errors: string[] = [];
+    // These runs have almost no checkers, so they can share the thread.
+    const options = { world, workers: ensembles.length };
+    const observations = await observe(ensembles, request, options, context).catch((error) => {
+      errors.push(messageOf(error));
+      return [];
+    });
     const judged = judgeTolerance(
       [{ world, observations }],
       wordOf(),

@@ -2,7 +2,6 @@
 
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { openPool } from '../../../harness/runner/context.ts';
-import { inOrder } from '../../../harness/runner/in-order.ts';
 import { runAll } from '../../../harness/runner/run-all.ts';
 import {
   type CheckedItem,
@@ -12,11 +11,12 @@ import {
 import { type NumberedTask, portfolioPlansOf } from '../../../harness/runner/series.ts';
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
+import type { Observation } from '../../../harness/tolerance/observation.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
-import type { Observation } from '../scenarios/tolerance/index.ts';
 import type { SimulatedList } from './default-plans.ts';
 import { PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
 import type { Lane } from './lane.ts';
+import { type Ensemble, ensemblesFor, observe } from './tolerance.ts';
 
 type Listed = Pick<ScenarioPlan, 'plan'> & Partial<ScenarioPlan>;
 
@@ -40,7 +40,7 @@ export async function runSimulatedPart(
   const pool = await openPool(context, request.zoo);
   const tally = new Tally(request.workloads);
   const modelRuns: ModelRun[] = [];
-  const observations: Observation[] = [];
+  let observations: readonly Observation[] = [];
   let checked: readonly CheckedItem[] = [];
   let begun = 0;
 
@@ -85,15 +85,16 @@ export async function runSimulatedPart(
     }
     const first = request.isFromModel === true ? 'model plans' : 'mixed and model plans';
     await simulate(first, aimed.length, (index) => aimed[index] as Listed);
-    const patterns = SIMULATED_SIZES.flatMap((size) =>
-      simulatedPatterns(request, size).map((pattern, index) => ({ pattern, label: `${index}` })),
+    const ensembles = SIMULATED_SIZES.flatMap((size) =>
+      ensemblesFor(simulatedPatterns(request, size), 'simulation'),
     );
-    await lane.timed('tolerance', async () => {
-      const observe = (index: number) =>
-        pool.call('observe', { patterns: patterns.slice(index, index + 1), seed: request.seed });
-      for await (const seen of inOrder(numbers('tolerance', patterns.length), pool.size, observe))
-        observations.push(...seen);
-    });
+    function* inTime(): Generator<Ensemble> {
+      for (const place of numbers('tolerance', ensembles.length))
+        yield ensembles[place] as Ensemble;
+    }
+    observations = await lane.timed('tolerance', () =>
+      observe(inTime(), request, { world: 'simulation', pool }, context),
+    );
     if (request.isFromModel !== true) {
       await simulate('workloads × faults', grid.length, (index) => ({
         plan: (grid[index] as SimulatedList['grid'][number])(),

@@ -9,7 +9,7 @@ import type {
 } from '../../../../src/harness/tolerance/observation.ts';
 import { crashPatterns, type Pattern } from '../../../../src/harness/tolerance/pattern.ts';
 import { renderToleranceReport } from '../../../../src/report/tolerance/render-tolerance.ts';
-import { wordOf } from '../../../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
+import { wordOf } from '../../../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
 import { readSources, resolveImport } from '../../tidy/imports.ts';
 
 function group(members: readonly number[], outcome: Outcome): GroupObservation {
@@ -113,6 +113,12 @@ describe('the observed table against the word of the model', () => {
     expect(judge(table.with(0, broken)).verdict).toBe('harness-error');
   });
 
+  test('an undecided run leaves it open', () => {
+    const table = rightTable();
+    const late = { ...(table[0] as Observation), undecided: 'the machine was busy' };
+    expect(judge(table.with(0, late)).verdict).toBe('unknown');
+  });
+
   test('a table without refusals, or without anything, compares nothing', () => {
     const served = rightTable().filter(({ pattern }) => pattern.crashed.length <= 1);
     expect(judge(served).verdict).toBe('not-exercised');
@@ -155,19 +161,16 @@ describe('tables as terminal and report show them', () => {
 });
 
 test('the observing code knows no quorum: it imports none, and counts none', () => {
-  const sources = readSources([
-    'src/harness/tolerance',
-    'src/systems/zookeeper/scenarios/tolerance',
-  ]);
+  const sources = readSources(['src/harness/tolerance', 'workloads/tolerance']).concat(
+    readSources(['src/systems/zookeeper/scenarios']).filter(({ path }) =>
+      path.endsWith('/tolerance.ts'),
+    ),
+  );
   expect(sources.length).toBeGreaterThan(6);
   for (const { path, code, imports } of sources) {
     const resolved = imports.map((specifier) => resolveImport(path, specifier));
     expect(
-      resolved.filter((target) =>
-        /^spec\/|^src\/server\/|^src\/systems\/(?!zookeeper\/(cluster|system|tolerance)\b)|quorum/.test(
-          target,
-        ),
-      ),
+      resolved.filter((target) => /^spec\/|^src\/server\/|voters|quorum/.test(target)),
     ).toEqual([]);
     expect([path, /quorumOf|isQuorum|majority/i.exec(code)?.[0]]).toEqual([path, undefined]);
   }

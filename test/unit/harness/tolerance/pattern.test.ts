@@ -6,7 +6,7 @@ import {
   crashPatterns,
   describePattern,
 } from '../../../../src/harness/tolerance/pattern.ts';
-import { tolerancePatterns } from '../../../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
+import { tolerancePatterns } from '../../../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
 
 describe('patterns of failure', () => {
   test('every subset of victims that leaves a server, once', () => {

@@ -7,7 +7,7 @@ import { renderPortfolioJunit } from '../../../../../src/report/junit.ts';
 import { renderPortfolioMarkdown } from '../../../../../src/report/markdown.ts';
 import { judgeClaims } from '../../../../../src/systems/zookeeper/job/claims.ts';
 import { judgeJob } from '../../../../../src/systems/zookeeper/job/judge-job.ts';
-import { wordOf } from '../../../../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
+import { wordOf } from '../../../../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
 import { samplePortfolio, sampleRun } from '../../../report/sample-run.ts';
 import {
   measures,

@@ -4,21 +4,32 @@ import { expect, test } from 'vitest';
 import { contextFor } from '../../../../../src/harness/runner/context.ts';
 import { Lane } from '../../../../../src/systems/zookeeper/job/lane.ts';
 import { runRealPart } from '../../../../../src/systems/zookeeper/job/real-part.ts';
+import { tolerance } from '../../../../../workloads/tolerance/workload.ts';
 import { observed, request } from './sample-job.ts';
+
+function observedRun(plan, isFailed) {
+  const details = plan.faults.map(({ params }) => observed(JSON.parse(params.pattern)));
+  const result = isFailed
+    ? { verdict: 'harness-error', sentence: 'the engine is gone', checks: [] }
+    : { verdict: 'pass', checks: [{ checker: 'observed-groups', details }] };
+  return { plan, result, recording: { history: [] } };
+}
 
 async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn } = {}) {
   const worlds = [];
   const engine = {
-    workloads: new Map(),
+    workloads: new Map([[tolerance.name, tolerance]]),
     runPlan(plan, world, _workload, _settings, done) {
+      if (plan.workload === tolerance.name)
+        return done(observedRun(plan, world === toleranceFailsIn));
       const ending = endings[worlds.push(world) - 1] ?? 'pass';
       if (ending === 'throws') throw new Error(ending);
       const [verdict, endNs] = ending === 'no start' ? ['violation', 0] : [ending, 1];
-      done({ plan, result: { verdict, sentence: ending }, recording: { workloadNs: [0, endNs] } });
-    },
-    observeAll(world, patterns, _seed, onObserved, done) {
-      for (const pattern of patterns) onObserved(observed(pattern));
-      done(world === toleranceFailsIn ? 'the engine is gone' : undefined);
+      done({
+        plan,
+        result: { verdict, sentence: ending },
+        recording: { workloadNs: [0, endNs], history: [] },
+      });
     },
   };
   const testbed = {
@@ -28,7 +39,15 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
   };
   const lane = new Lane('real servers', contextFor(testbed), deadlineMs);
   const listed = [
-    { scenario: { name: 'locks, counters, registration' }, plan: { cluster: { nodes: 3 } } },
+    {
+      scenario: { name: 'locks, counters, registration' },
+      plan: {
+        cluster: { nodes: 3 },
+        knobs: { timeLimitMs: 1 },
+        faults: [],
+        final: { timeoutMs: 1 },
+      },
+    },
   ];
   const part = await runRealPart({ request, listed, lane, simulated: Promise.resolve() }, asked);
   const verdicts = part.runs.map(({ result }) => result.verdict);

@@ -1,20 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { atLeastHalf, faultPatternsWithLeader } from '../../../../../../spec/models/quorum.ts';
-import type { HistoryEntry } from '../../../../../../src/checker/history.ts';
-import { planHash } from '../../../../../../src/harness/plan/plan-hash.ts';
-import type { FaultRecord, RunResult } from '../../../../../../src/harness/result.ts';
-import { parsePlan } from '../../../../../../src/harness/store/plan-file.ts';
-import type { Pattern } from '../../../../../../src/harness/tolerance/pattern.ts';
-import { wordOf } from '../../../../../../src/systems/zookeeper/scenarios/quorum/patterns.ts';
-import {
-  patternOf,
-  patternPlan,
-} from '../../../../../../src/systems/zookeeper/scenarios/tolerance/pattern-plan.ts';
+import { atLeastHalf, faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
+import type { HistoryEntry } from '../../../../src/checker/history.ts';
+import { planHash } from '../../../../src/harness/plan/plan-hash.ts';
+import type { FaultRecord, RunResult } from '../../../../src/harness/result.ts';
+import { parsePlan } from '../../../../src/harness/store/plan-file.ts';
+import type { Pattern } from '../../../../src/harness/tolerance/pattern.ts';
 import {
   checkWhoServed,
+  patternOf,
   withCheck,
-} from '../../../../../../src/systems/zookeeper/scenarios/tolerance/who-served.ts';
-import { register } from '../../../../../../workloads/register/workload.ts';
+} from '../../../../src/harness/tolerance/who-served.ts';
+import { wordOf } from '../../../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
+import { patternPlan } from '../../../../src/systems/zookeeper/scenarios/tolerance.ts';
+import { register } from '../../../../workloads/register/workload.ts';
 
 const S = 1e9;
 const cut: Pattern = {
@@ -41,7 +39,7 @@ function planOf(pattern: Pattern) {
 function recordsOf(plan: ReturnType<typeof planOf>, verified: number | null = 2 * S) {
   return plan.faults.map(
     ({ id, kind }): FaultRecord => ({
-      ...{ id, kind, nodes: [], requested: 1 * S, applied: 1.5 * S },
+      ...{ id, kind, nodes: [], requested: 1 * S, applied: 1.5 * S, healRequested: 10 * S },
       ...(verified === null ? {} : { verified }),
       ...{ evidence: '', overlappedOperations: 1 },
     }),

@@ -8,9 +8,10 @@ import {
   majority,
   type QuorumRule,
   servingGroups,
-} from '../../../../../spec/models/quorum.ts';
-import type { WorldName } from '../../../../harness/world/world.ts';
-import { crashPatterns, type Pattern, type Word } from '../tolerance/index.ts';
+} from '../../../../spec/models/quorum.ts';
+import type { Word } from '../../../harness/tolerance/compare.ts';
+import { crashPatterns, type Pattern } from '../../../harness/tolerance/pattern.ts';
+import type { WorldName } from '../../../harness/world/world.ts';
 
 /**
  * The groups that the model expects to serve under a rule. A rule other than ZooKeeper's is a mutant of the

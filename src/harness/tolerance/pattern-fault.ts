@@ -1,0 +1,108 @@
+/** A pattern of failures as a fault of a plan, and the checker that observes the servers under it. */
+import { type Prng, prngStream } from '../../base/prng.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { Findings } from '../../checker/report.ts';
+import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
+import type { ScriptStep } from '../generate/script.ts';
+import type { FaultKind, FaultParams } from '../nemesis/fault-kind.ts';
+import type { RunResult } from '../result.ts';
+import { type Observation, observeGroup, outcomeWithin } from './observation.ts';
+import { assignParts, type Pattern } from './pattern.ts';
+
+/** A group that neither serves nor refuses for this long is unclear. */
+const DECIDE_NS = 60e9;
+
+/** Its victim is the leader, around which it arranges the pattern. It holds until every group has served or refused. */
+export const patternFault: FaultKind = {
+  name: 'pattern',
+  family: 'own',
+  title: 'some servers are killed, and the others are cut into groups',
+  needs: ['kill', 'start', 'cut'],
+  minNodes: 1,
+  isSpecial: true,
+  maxHoldMs: 0,
+  draw: (_, { nodes }) => ({ target: { pick: nodes === 1 ? 'any' : 'leader' }, params: {} }),
+  effect({ victims, params, prng }) {
+    const { crashed, groups } = patternAround(victims, params, prng);
+    const links = groups.flatMap((group) => {
+      const others = groups.flat().filter((to) => !group.includes(to));
+      return group.flatMap((from) => others.map((to) => ({ from, to })));
+    });
+    return {
+      nodes: victims,
+      injections: [
+        ...links.map((link) => ({ action: 'cut', ...link }) as const),
+        ...crashed.map((node) => ({ action: 'kill', node }) as const),
+      ],
+      expectations: [
+        ...links.map((link) => ({ probe: 'link', ...link, state: 'blocked' }) as const),
+        ...crashed.map((node) => ({ probe: 'process', node, state: 'dead' }) as const),
+      ],
+      isDecided(history, from, until) {
+        const facts = factsOf({ history });
+        const isClear = (group: readonly number[]): boolean =>
+          outcomeWithin(facts, group, { from, until }, Number(params.patienceMs)) !== 'unclear';
+        return until - from >= DECIDE_NS || groups.every(isClear);
+      },
+    };
+  },
+};
+
+/** `patienceMs`: all servers of a group must answer for this long that they are not serving. */
+export function patternStep(pattern: Pattern, patienceMs: number): ScriptStep {
+  const params = { pattern: JSON.stringify(pattern), patienceMs };
+  return { fault: patternFault.name, params, forMs: 1 };
+}
+
+function patternAround([leader = 1]: readonly number[], params: FaultParams, prng: Prng): Pattern {
+  return assignParts(JSON.parse(String(params.pattern)) as Pattern, leader, prng);
+}
+
+/** It only observes. The caller compares the observations in its `details` with a model. */
+export const observingChecker: Checker<Evidence> = {
+  name: 'observed-groups',
+  promise: 'each group of servers either serves or answers that it is not serving',
+  check(evidence) {
+    const observations = observationsIn(evidence);
+    const findings = new Findings();
+    for (const { outcome, members } of observations.flatMap(({ groups }) => groups)) {
+      findings.looked++;
+      if (outcome === 'unclear') findings.leaveOpen(`nothing is proven of ${members.join(' ')}`);
+    }
+    const good = 'Each group served or refused';
+    return [findings.result(observingChecker.name, 'groups of servers', good, observations)];
+  },
+};
+
+/** A pattern that was not verified has no observation. */
+function observationsIn(evidence: Evidence): Observation[] {
+  const { plan, faults = [] } = evidence;
+  return faults.flatMap(({ id, nodes, verified: from, healRequested: until }) => {
+    const params = plan.faults.find((fault) => fault.id === id)?.params;
+    if (params?.pattern === undefined || from === undefined || until === undefined) return [];
+    const pattern = patternAround(nodes, params, prngStream(plan.seed, `fault/${id}`));
+    const [leader = null] = nodes;
+    const groups = pattern.groups.map((members) => ({
+      ...observeGroup(factsOf(evidence), members, { from, until }, Number(params.patienceMs)),
+      hadLeader: members.some((sid) => sid === leader),
+    }));
+    return [{ pattern, leader, groups, problems: [] }];
+  });
+}
+
+/** The observations in the result of a run with these patterns. A run that failed in itself proves nothing about them. */
+export function observationsOf(patterns: readonly Pattern[], result: RunResult): Observation[] {
+  const { checks, verdict, sentence, seed } = result;
+  const check = checks.find(({ checker }) => checker === observingChecker.name);
+  const seen = (check?.details ?? []) as readonly Observation[];
+  const why = `${sentence} (seed ${seed})`;
+  const isWhole = seen.length === patterns.length;
+  // The other goals of a run do not matter here, because each observation has its own evidence.
+  if (isWhole && (verdict === 'pass' || verdict === 'not-exercised')) return [...seen];
+  const missing = patterns
+    .slice(seen.length)
+    .map((pattern) => ({ pattern, leader: null, groups: [], problems: [] }));
+  const flaw = verdict === 'unknown' ? { undecided: why } : { problems: [why] };
+  return [...seen, ...missing].map((one) => ({ ...one, ...flaw }));
+}

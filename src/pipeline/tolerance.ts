@@ -1,0 +1,95 @@
+/** Observes which servers serve under patterns of failures, and stores the result with its report. */
+import { register } from '../../workloads/register/workload.ts';
+import { umpireVersion } from '../build/umpire-version.ts';
+import { toJson } from '../harness/plan/plan-hash.ts';
+import { ExitCode, RESULT_VERSION } from '../harness/result.ts';
+import { createRunDirectory, type RunDirectory } from '../harness/store/store.ts';
+import type { WorldObservations } from '../harness/tolerance/compare.ts';
+import type { ToleranceTable } from '../harness/tolerance/judge-tolerance.ts';
+import type { Outcome } from '../harness/tolerance/observation.ts';
+import { sidsOf } from '../harness/tolerance/pattern.ts';
+import { writeToleranceReport } from '../report/tolerance/index.ts';
+import {
+  type PatternPlansRequest,
+  runPatternPlans,
+} from '../systems/zookeeper/job/pattern-runs.ts';
+import {
+  LARGEST_SIZE,
+  observeTolerance,
+  type ToleranceRequest,
+} from '../systems/zookeeper/job/tolerance.ts';
+import type { PipelineContext } from './context.ts';
+import { exitCodeOf } from './exit-code.ts';
+import { describeEnvironment, shownPath } from './host.ts';
+import { summarizeMany } from './stored/save-many.ts';
+import type { Summary } from './summary.ts';
+
+const FILES = { directory: '.', report: 'report.html', result: 'result.json', junit: 'junit.xml' };
+
+/** `again` is the command that repeats it. */
+export async function runTolerance(
+  request: ToleranceRequest,
+  again: string,
+  context: PipelineContext,
+): Promise<{ readonly summary: Summary; readonly tables: readonly ToleranceTable[] }> {
+  const { seed, zoo, sizes = sidsOf(LARGEST_SIZE) } = request;
+  const startedMs = Date.now();
+  const directory = createRunDirectory(context.out, 'tolerance', startedMs);
+  const { seen, judged } = await observeTolerance(request, context);
+  const result = {
+    v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
+    name: 'tolerance',
+    ...judged,
+    ...{ sizes, seed, zoo, commit: context.commit },
+    date: new Date(startedMs).toISOString(),
+    durationMs: Date.now() - startedMs,
+    environment: describeEnvironment(),
+    replay: [again],
+  };
+  directory.write(FILES.result, `${toJson(result, 1)}\n`);
+  saveObservations(directory, seen);
+  writeToleranceReport(directory.path, result);
+  const { verdict, sentence, reasons, tables } = judged;
+  const observations = seen.flatMap((world) => world.observations);
+  const count = (wanted: Outcome): number =>
+    observations.flatMap(({ groups }) => groups).filter(({ outcome }) => outcome === wanted).length;
+  const summary: Summary = {
+    ...{ verdict, sentence, reasons, seed, planHash: null, traceHash: null },
+    counts: {
+      patterns: observations.length,
+      served: count('served'),
+      refused: count('refused'),
+      unclear: count('unclear'),
+    },
+    exitCode: context.signal.aborted ? ExitCode.interrupted : exitCodeOf(verdict),
+    paths: Object.fromEntries(
+      Object.entries(FILES).map(([name, file]) => [name, shownPath(directory.file(file))]),
+    ),
+    next: [again],
+  };
+  return { summary, tables };
+}
+
+/** Runs the patterns under the workload `register`, with all checkers. */
+export async function runTolerancePlans(
+  request: Omit<PatternPlansRequest, 'workload'>,
+  again: string,
+  context: PipelineContext,
+): Promise<Summary> {
+  const [name, startedMs] = ['tolerance-plans', Date.now()];
+  const directory = createRunDirectory(context.out, name, startedMs);
+  const many = await runPatternPlans({ ...request, workload: register }, context);
+  const asked = { name, seed: request.seed, commit: context.commit, startedMs, again: [again] };
+  return summarizeMany(directory, asked, many);
+}
+
+export function saveObservations(
+  directory: RunDirectory,
+  seen: readonly WorldObservations[],
+): void {
+  const lines = seen.flatMap(({ world, observations }) =>
+    observations.map((observation) => `${toJson({ world, ...observation })}\n`),
+  );
+  directory.write('observations.ndjson', lines.join(''));
+}

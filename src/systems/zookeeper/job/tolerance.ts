@@ -1,0 +1,98 @@
+/** Runs the plans that observe which servers serve under patterns of failures, and compares them with the quorum model. */
+
+import { counted } from '../../../base/counted.ts';
+import type { RunContext } from '../../../harness/runner/context.ts';
+import { type RunAllOptions, type RunTask, runAll } from '../../../harness/runner/run-all.ts';
+import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
+import {
+  judgeTolerance,
+  type ToleranceJudgement,
+} from '../../../harness/tolerance/judge-tolerance.ts';
+import type { Observation } from '../../../harness/tolerance/observation.ts';
+import { type Pattern, sidsOf } from '../../../harness/tolerance/pattern.ts';
+import { observationsOf } from '../../../harness/tolerance/pattern-fault.ts';
+import type { WorldName } from '../../../harness/world/world.ts';
+import { type Draw, planOf } from '../scenarios/job-scenario.ts';
+import { tolerancePatterns, wordOf } from '../scenarios/quorum-patterns.ts';
+import { toleranceScenario } from '../scenarios/tolerance.ts';
+
+export const LARGEST_SIZE = 8;
+/** Containers cost seconds to start. */
+const CONTAINER_SIZES = [3, 4, 5, 6];
+/** The start and the end of a run cost as much as a pattern. So a simulated ensemble meets this many, one after the other. */
+const SIMULATED_PATTERNS = 12;
+
+/** The patterns of one run, and its place among the runs of that size. */
+export interface Ensemble {
+  readonly patterns: readonly Pattern[];
+  readonly index: number;
+}
+
+/** All patterns have one size. Real servers take seconds to start, so one ensemble of them meets all patterns. */
+export function ensemblesFor(patterns: readonly Pattern[], world: WorldName): Ensemble[] {
+  const count = world === 'simulation' ? SIMULATED_PATTERNS : Math.max(1, patterns.length);
+  return Array.from({ length: Math.ceil(patterns.length / count) }, (_, index) => ({
+    patterns: patterns.slice(count * index, count * (index + 1)),
+    index,
+  }));
+}
+
+export async function observe(
+  ensembles: Iterable<Ensemble>,
+  { seed, zoo = [] }: Pick<Draw, 'seed' | 'zoo'>,
+  options: RunAllOptions,
+  context: RunContext,
+): Promise<Observation[]> {
+  const { workloads } = await context.testbed.importEngine([]);
+  const draw = { seed, zoo, workloads, world: options.world };
+  function* tasks(): Generator<RunTask & Ensemble> {
+    for (const { patterns, index } of ensembles) {
+      const plan = planOf(toleranceScenario(patterns, index, draw), draw);
+      yield { patterns, index, plan, keep: 'never' };
+    }
+  }
+  const observations: Observation[] = [];
+  for await (const { task, result } of runAll(tasks(), options, context)) {
+    if (!context.signal.aborted) observations.push(...observationsOf(task.patterns, result));
+  }
+  return observations;
+}
+
+export interface ToleranceRequest {
+  readonly worlds: readonly WorldName[];
+  /** Numbers of servers; default: 1 to `LARGEST_SIZE`, and fewer in containers. */
+  readonly sizes?: readonly number[] | undefined;
+  readonly seed: string;
+  readonly zoo: readonly string[];
+}
+
+export interface ObservedTolerance {
+  readonly seen: readonly WorldObservations[];
+  readonly judged: ToleranceJudgement;
+}
+
+/** Every pattern in every world, compared with the quorum model. Ends early when the context's signal aborts. */
+export async function observeTolerance(
+  request: ToleranceRequest,
+  context: RunContext,
+): Promise<ObservedTolerance> {
+  function* ensemblesIn(world: WorldName): Generator<Ensemble> {
+    const { sizes = world === 'container' ? CONTAINER_SIZES : sidsOf(LARGEST_SIZE) } = request;
+    for (const size of sizes) {
+      const all = ensemblesFor(tolerancePatterns(world, size), world);
+      for (const ensemble of all) {
+        context.progress.update(
+          `${world}  ${counted(size, 'server')}: run ${ensemble.index + 1} of ${all.length}`,
+        );
+        yield ensemble;
+      }
+    }
+  }
+  const seen: WorldObservations[] = [];
+  for (const world of request.worlds)
+    seen.push({
+      world,
+      observations: await observe(ensemblesIn(world), request, { world }, context),
+    });
+  return { seen, judged: judgeTolerance(seen, wordOf(), [], context.signal.aborted) };
+}
