@@ -120,7 +120,11 @@ test('without a quorum the outcome is open, also with read-only mode', () => {
       ]);
       for (const link of links) yield* inject(world, { action: 'cut', ...link });
       expect(yield* restore(world, [1, a])).toEqual([
-        { ok: false, reason: expect.stringMatching(/no quorum .* within 30 s.*restore again/) },
+        {
+          ok: false,
+          isIndefinite: true,
+          reason: expect.stringMatching(/no quorum .* within 30 s.*restore again/),
+        },
       ]);
       for (const link of links) yield* inject(world, { action: 'join', ...link });
       expect(yield* dataOn(world, 1)).toBe('a');

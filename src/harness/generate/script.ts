@@ -114,7 +114,8 @@ const isTimed = (step: ScriptStep): boolean =>
   (step.atMs ?? step.when ?? step.withOperation) !== undefined;
 
 /** Timed faults are numbered like drawn ones, and the time of the plan goes on while they are applied and healed. */
-function asTimed({ stopsClock: _, ...fault }: PlanFault, index: number): PlanFault {
+function asTimed(planned: PlanFault, index: number): PlanFault {
+  const { stopsClock: _, ...fault } = planned;
   return { ...fault, id: `f${index + 1}` };
 }
 

@@ -46,5 +46,3 @@ export function printSummary(shell: Shell, summary: Summary): number {
   shell.printJson(rest);
   return summary.exitCode;
 }
-
-export { summarizeMany } from '../../../pipeline/stored/save-many.ts';

@@ -4,6 +4,7 @@ import type { RunResult } from '../../../harness/index.ts';
 import { coverageOf } from '../../../harness/judge/coverage.ts';
 import type { Claim, JobDetails, PartTime } from '../../../harness/judge/job-result.ts';
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
+import { judgeNamedFaults } from '../../../harness/nemesis/named-faults.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
@@ -65,6 +66,11 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     if (!isSound) reasons.push(['harness-error', `The ${name} model is broken. ${sentence}`]);
   }
   if (isWhole) reasons.push(...worlds.flatMap((world) => coverageGaps(request, world, results)));
+  if (leftOut.length === 0 && !isInterrupted) {
+    const named = judgeNamedFaults(request, results);
+    for (const reason of named.reasons) reasons.push(['not-exercised', reason]);
+    for (const note of named.notes) reasons.push(['pass', note]);
+  }
   const isOwed = isWhole && usualFaults.every((kind) => request.nemesis.includes(kind));
   const modelRuns = [...(real?.modelRuns ?? []), ...(simulated?.modelRuns ?? [])];
   return {

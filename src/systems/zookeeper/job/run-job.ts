@@ -1,6 +1,7 @@
 /** The main job. Real servers mostly wait, so the simulation runs beside them. */
 
 import type { RunContext } from '../../../harness/runner/context.ts';
+import { checkFaults } from '../../../harness/runner/plan-run.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import type { Draw, JobRequest } from '../scenarios/job-scenario.ts';
@@ -24,6 +25,7 @@ export async function runJob(
     isFromModel = false,
     budgetMs = Number.POSITIVE_INFINITY,
   } = request;
+  await checkFaults(request, world ?? 'simulation', context);
   const startedMs = performance.now();
   const hasSimulation = world === undefined || world === 'simulation';
   const { workloads } = await context.testbed.importEngine([]);
