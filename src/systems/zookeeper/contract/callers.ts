@@ -2,11 +2,11 @@
 import { ANONYMOUS, type Caller, digestId } from './acl.ts';
 import type { Call } from './journal/sessions.ts';
 
-/** The settings of the servers that change their answers. The defaults are those of ZooKeeper. */
+/** The settings of the servers that change their answers. */
 export interface ServerSettings {
   /** `skipACL` */
   readonly skipsAcl?: boolean;
-  /** `enforceQuota` */
+  /** `enforceQuota`. If it is not given, a server may refuse a write beyond a hard limit, and need not. */
   readonly enforcesQuotas?: boolean;
   /** 256 or 512 if digests use SHA-2. */
   readonly digestBits?: number | undefined;

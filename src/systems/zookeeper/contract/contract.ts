@@ -132,7 +132,7 @@ function judgeOnce(
   const callers = new Callers(options);
   const lifetimes =
     sessions.version > 1 ? new LifetimeJudge(tree, order.uncertain, options.lifetimes) : undefined;
-  const model = { tree, callers, lifetimes, enforcesQuotas: options.enforcesQuotas === true };
+  const model = { tree, callers, lifetimes, enforcesQuotas: options.enforcesQuotas };
   const timeline = replayTransactions(order, model, stamps, { replay, multi, sequences });
   const readFindings = { reads, ownWrites, multi, ephemerals };
   const readJudge = new ReadJudge(sessions, order, timeline, { stamps, callers }, readFindings);

@@ -40,7 +40,7 @@ export interface ReplayFindings {
 export interface Model {
   readonly tree: PlainTree;
   readonly callers: Callers;
-  readonly enforcesQuotas: boolean;
+  readonly enforcesQuotas: boolean | undefined;
   readonly lifetimes: LifetimeJudge | undefined;
 }
 
@@ -121,12 +121,14 @@ class Replay {
 
   #request(call: Call, zxid: number, place: number): void {
     const session = call.connection.session.id;
-    const { callers, enforcesQuotas } = this.#model;
-    const caller = callers.of(call);
+    const caller = this.#model.callers.of(call);
+    const enforcesQuotas =
+      this.#tree.hasQuotas &&
+      (this.#model.enforcesQuotas ??
+        call.writeReplies.some(({ error }) => error === 'QuotaExceeded'));
     // Times are checked separately: all replies must show the same time for a zxid.
     const context: WriteContext = { session, zxid, timeMs: 0, caller, enforcesQuotas };
-    this.#isUsageUncertain =
-      enforcesQuotas && this.#tree.hasQuotas && this.#racesForQuota(call, zxid);
+    this.#isUsageUncertain = enforcesQuotas && this.#racesForQuota(call, zxid);
     if (call.op === 'close') this.#close(session, zxid);
     else if (!call.isAnswered) this.#unanswered(call, this.#order.txns.pathsAt(place), context);
     else if (call.op === 'multi') this.#several(call, context);

@@ -155,7 +155,13 @@ describe('a quota', () => {
     expect(exact.write(set('/a/b', 'xxx')).kinds(enforced)).toEqual([]);
     expect(limited().create('/a/c').kinds(enforced)).toEqual(['reply-differs']);
     expect(limited().write(set('/a/b', 'xxxx')).kinds(enforced)).toEqual(['reply-differs']);
-    expect(limited().create('/a/c').kinds()).toEqual([]);
+  });
+
+  test('may be enforced or not, if the settings are unknown', () => {
+    expect(limited().create('/a/c', {}, 'QuotaExceeded').create('/a/c').kinds()).toEqual([]);
+    expect(limited().write(set('/a/b', 'xxx'), { error: 'QuotaExceeded' }).kinds()).toEqual([
+      'reply-differs',
+    ]);
   });
 
   test('may be exceeded by writes that are under way together', () => {
