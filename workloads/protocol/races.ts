@@ -1,26 +1,31 @@
 /** Two sessions, or several programs of one client, use the same nodes at the same time. */
 import { type Program, zk } from '../../src/client/index.ts';
-import { OpCode } from '../../src/wire/client.ts';
+import { PlainTree, type PlainWrite } from '../../src/systems/zookeeper/contract/plain-tree.ts';
 import { ROOT } from './fixtures.ts';
 import { Guest } from './guest.ts';
-import { expectErrors, type RawReply, RawSession } from './raw-session.ts';
+import { expectErrors, type RawReply, RawSession, rejectDisturbances } from './raw-session.ts';
 import { type RawRequest, request } from './requests.ts';
 import { expectEqual, type Visit } from './visit.ts';
 
-const EPHEMERAL = { flags: 1 };
 const ROUNDS = 3;
 const BURSTS = 4;
-const refusals: readonly string[] = ['NoNode', 'NodeExists'];
 
 interface Sent {
   readonly session: RawSession;
-  readonly path: string;
   readonly request: RawRequest;
+  /** Undefined for the end of the session. */
+  readonly write?: PlainWrite;
+}
+
+function send(session: RawSession, op: 'create' | 'delete' | 'setData', path: string): Sent {
+  const sent = request(op, path, op === 'create' ? { flags: 1 } : {});
+  session.send(sent);
+  return { session, request: sent, write: { op, path, data: null, flags: 1, version: -1 } };
 }
 
 /**
  * Both sessions write the same ephemeral nodes without waiting for answers, and one of them closes meanwhile. Afterwards the other
- * must own the nodes that it created last, by the zxids of the answers.
+ * deletes the nodes. Every answer must be that of the model, in the order of the zxids.
  */
 export function* racingSessions(visit: Visit): Program<void> {
   const { prng } = visit;
@@ -33,44 +38,37 @@ export function* racingSessions(visit: Visit): Program<void> {
       const session = burst % 2 === 0 ? leaving : staying;
       const path = prng.pick(paths);
       const ops = prng.pick([['create'], ['delete', 'create'], ['setData'], ['delete']] as const);
-      for (const op of ops) {
-        const one = request(op, path, op === 'create' ? EPHEMERAL : {});
-        sent.push({ session, path, request: one });
-        session.send(one);
-      }
+      for (const op of ops) sent.push(send(session, op, path));
       // Requests on different connections overtake each other otherwise.
       yield* visit.wait(prng.int(1, 3));
     }
     const close = request('closeSession');
     leaving.send(close);
-    const owners = yield* ownersAfter(sent);
-    expectErrors(close, [(yield* leaving.reply()).error], ['Ok']);
-    yield* staying.askAll(
-      paths.map((path) => [
-        request('delete', path),
-        owners.get(path) === staying ? 'Ok' : 'NoNode',
-      ]),
-    );
+    const answers = yield* answersTo([...sent, { session: leaving, request: close }]);
+    answers.push(...(yield* answersTo(paths.map((path) => send(staying, 'delete', path)))));
+    const tree = PlainTree.empty();
+    tree.load(ROOT, {});
+    for (const { session, write, ...answer } of answers.sort((a, b) => Number(a.zxid - b.zxid))) {
+      const context = { session: session.id, zxid: Number(answer.zxid), timeMs: 0 };
+      if (write === undefined) tree.closeSession(session.id, context.zxid);
+      expectErrors(
+        answer.request,
+        [answer.error],
+        [(write && tree.write(write, context).error) ?? 'Ok'],
+      );
+    }
   }
   yield* staying.close();
 }
 
-function* ownersAfter(sent: readonly Sent[]): Program<Map<string, RawSession>> {
-  const done: (Sent & Pick<RawReply, 'zxid'>)[] = [];
+function* answersTo(sent: readonly Sent[]): Program<(Sent & RawReply)[]> {
+  const answers = [];
   for (const one of sent) {
-    const { error, zxid } = yield* one.session.reply();
-    if (refusals.includes(error)) continue;
-    expectErrors(one.request, [error], ['Ok']);
-    done.push({ ...one, zxid });
+    const reply = yield* one.session.reply();
+    rejectDisturbances(one.request, [reply.error]);
+    answers.push({ ...one, ...reply });
   }
-  const owners = new Map<string, RawSession>();
-  for (const { request: sentRequest, path, session } of done.sort((a, b) =>
-    Number(a.zxid - b.zxid),
-  )) {
-    if (sentRequest.type === OpCode.create) owners.set(path, session);
-    else if (sentRequest.type === OpCode.delete) owners.delete(path);
-  }
-  return owners;
+  return answers;
 }
 
 const ways = [

@@ -44,14 +44,18 @@ export function handshake(fields: Partial<ConnectRequest> = {}): Uint8Array {
 }
 
 /** Throws Disturbed for errors that any request may get. */
+export function rejectDisturbances({ name }: RawRequest, errors: readonly string[]): void {
+  const disturbance = errors.find((error) => disturbances.includes(error));
+  if (disturbance !== undefined) throw new Disturbed(`the answer to ${name} was ${disturbance}`);
+}
+
 export function expectErrors(
-  { name }: RawRequest,
+  sent: RawRequest,
   actual: readonly string[],
   due: readonly string[],
 ): void {
-  const disturbance = actual.find((error) => disturbances.includes(error));
-  if (disturbance !== undefined) throw new Disturbed(`the answer to ${name} was ${disturbance}`);
-  expectEqual(`the answer to ${name}`, actual.join(), due.join());
+  rejectDisturbances(sent, actual);
+  expectEqual(`the answer to ${sent.name}`, actual.join(), due.join());
 }
 
 /** The errors of the parts of a multi. */
