@@ -1,7 +1,7 @@
 /** Each scheme of authentication, with right and wrong passwords: an identity opens its own nodes and no others. */
 import type { Program } from '../../src/client/index.ts';
+import { digestId } from '../../src/systems/zookeeper/contract/acl.ts';
 import {
-  digestOf,
   SASL_SUPER_USER,
   SASL_USER,
   SECURE_PORT,
@@ -66,7 +66,7 @@ function aclsFor({ cluster, isSimulated }: Visit, address: string): Record<strin
     address: aclOf('ip', address),
     range: aclOf('ip', `${neighbour}/31`),
     neighbour: aclOf('ip', neighbour),
-    digest: aclOf('digest', digestOf('bob:right', cluster)),
+    digest: aclOf('digest', digestId('bob:right', cluster.digestBits)),
     ...(isSimulated && { version6: aclOf('ip', '::/0') }),
     ...(cluster.hasUsers === 1 && {
       sasl: aclOf('sasl', SASL_USER.user),

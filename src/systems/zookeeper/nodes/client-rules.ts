@@ -2,12 +2,11 @@
  * Simulated ensembles with users, an audit log and limits for their clients. A plan's `cluster` has the limits under their names
  * in `ServerConfig`, `ThrottlingSettings` and `Thresholds`.
  */
-import { sha1 } from '@noble/hashes/legacy.js';
-import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type { AnsweringSystem } from '../../../harness/system.ts';
 import type { DigestAlgorithm, ServerConfig } from '../../../server/core/context/config.ts';
 import { Listener } from '../../../server/core/context/seam.ts';
+import { digestId } from '../contract/acl.ts';
 import { zookeeper } from '../system.ts';
 import { OBSERVER_MASTER_PORT, SUPER_PASSWORD, simulatedConfig } from './cluster.ts';
 
@@ -47,12 +46,6 @@ export const clientRules: readonly Partial<ClusterSpec>[] = [
   },
 ].map((rules) => Object.assign(rules, { hasClientRules: 1 }));
 
-/** The id under which servers know `user:password`. It does not use their code, so that it can judge them. */
-export function digestOf(credentials: string, { digestBits }: ClusterSpec): string {
-  const hash = digestBits === undefined ? sha1 : digestBits === 256 ? sha256 : sha512;
-  return `${credentials.split(':')[0]}:${btoa(String.fromCharCode(...hash(new TextEncoder().encode(credentials))))}`;
-}
-
 function withRules(config: ServerConfig, cluster: ClusterSpec): ServerConfig {
   const limits = Object.entries(cluster).filter(([name]) => name in config.throttling);
   return {
@@ -65,7 +58,7 @@ function withRules(config: ServerConfig, cluster: ClusterSpec): ServerConfig {
     maxClientConnections: cluster.maxClientConnections ?? 0,
     maxFrameSizeBytes: cluster.maxFrameSizeBytes ?? config.maxFrameSizeBytes,
     digestAlgorithm: `SHA-${cluster.digestBits ?? 1}` as DigestAlgorithm,
-    superDigest: digestOf(`super:${SUPER_PASSWORD}`, cluster),
+    superDigest: digestId(`super:${SUPER_PASSWORD}`, cluster.digestBits),
     isAudited: cluster.isAudited === 1,
     skipsAcl: cluster.skipsAcl === 1,
     ...(cluster.requiresLogin === 1 && { requiredSchemes: ['sasl', 'digest', 'x509'] }),
