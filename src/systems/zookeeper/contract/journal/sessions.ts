@@ -54,8 +54,8 @@ interface Client {
   pending: number[];
   head: number;
   pings: number[];
-  /** The call of its newest reply. */
-  answered: Call | undefined;
+  /** The index of the call of its newest reply. */
+  answered: number | undefined;
   /** The credentials with which a server has answered it. */
   credentials: readonly string[];
   deliveries: Deliveries | undefined;
@@ -109,8 +109,8 @@ export class SessionCollector {
         return;
       case 'watching':
         if (client.answered === undefined) throw new JournalError(place, 'no reply left the watch');
-        client.deliveries ??= new Deliveries(client.answered.connection, this.#deliveries);
-        client.deliveries.watching(record.watch, client.answered);
+        client.deliveries ??= new Deliveries(openOf(client, place), this.#deliveries);
+        client.deliveries.watching(record.watch, this.#calls.at(client.answered));
         return;
       case 'awaited':
         client.deliveries?.awaited(record);
@@ -262,7 +262,7 @@ export class SessionCollector {
     this.#stream.addReply(index);
     const call = this.#calls.at(index);
     if (call.op === 'setWatches') connection.openRestores--;
-    client.answered = call;
+    client.answered = index;
     client.deliveries?.answered(call);
     if (connection.identities.length + client.credentials.length > 0 && call.op !== 'ping') {
       this.#checkIdentities(client, call);
