@@ -26,7 +26,7 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   [
     'client contract',
     (name) =>
-      /^(zookeeper-|permissions|alone|passing-nodes|granted-timeouts|session-writes|resumed-sessions|ended-sessions|refused-sessions|watch-delivery)/.test(
+      /^(zookeeper-|permissions|alone|returned-errors|passing-nodes|granted-timeouts|session-writes|resumed-sessions|ended-sessions|refused-sessions|watch-delivery)/.test(
         name,
       ),
   ],

@@ -24,7 +24,7 @@ import {
 } from '../../systems/zookeeper/contract/journal/journal-format.ts';
 
 /** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
-const RECORDING: StoredFormat = { name: 'a recording', version: 1 };
+const RECORDING: StoredFormat = { name: 'a recording', version: 2 };
 const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
 
 /** The rest of a recording, besides history, events and the servers' files. */
