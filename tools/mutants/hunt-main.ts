@@ -1,3 +1,7 @@
+/**
+ * A process that simulates plans on the engine of one mutant. A mutant may loop for ever, or allocate all memory of the machine. A
+ * process of its own can count both, and threads of one process cannot.
+ */
 import { findingOf } from '../../src/harness/runner/bug-search.ts';
 import { contextFor } from '../../src/harness/runner/context.ts';
 import { type RunTask, runAll } from '../../src/harness/runner/run-all.ts';

@@ -73,7 +73,7 @@ const allowed = {
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
   'src/pipeline/': [...systemParts, ...systems, 'src/maelstrom-node/', 'src/report/', 'workloads/'],
-  'src/local/': [...systemParts, 'src/pipeline/', 'src/report/'],
+  'src/local/': [...systemParts, 'src/systems/zookeeper/', 'src/pipeline/', 'src/report/'],
   'tools/': [...systemParts, ...systems, 'src/pipeline/', 'src/cli/', 'workloads/'],
   'src/cli/': [
     'tools/',

@@ -20,7 +20,7 @@ export interface CheckCommandOptions {
   readonly html?: string;
   readonly index?: string;
   readonly engine: string;
-  readonly budget: string;
+  readonly budget?: string;
 }
 
 const ENGINES: readonly Engine[] = ['auto', 'fast', 'jit', 'wgl', 'plain'];
@@ -32,8 +32,8 @@ export function checkCommand(
   options: CheckCommandOptions,
   shell: Shell,
 ): Promise<number> | number {
-  const { index, model, html, engine } = options;
-  const budgetMs = parseDuration(options.budget, '--budget');
+  const { index, model, html, engine, budget } = options;
+  const budgetMs = parseDuration(budget ?? '60s', '--budget');
   const show = ({ lines, json }: CheckOutput): void => {
     for (const line of lines) shell.print(line);
     shell.printJson(json);
@@ -68,7 +68,8 @@ export function checkCommand(
     ...ofHistory,
     '--engine': engine === 'auto' ? undefined : engine,
   });
-  return checkStoredRun(path, options, budgetMs, shell);
+  // The run was judged without a limit, and a second check must be able to give the same verdict.
+  return checkStoredRun(path, options, budget === undefined ? Infinity : budgetMs, shell);
 }
 
 function refuseUnused(subject: string, given: Readonly<Record<string, string | undefined>>): void {

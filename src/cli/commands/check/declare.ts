@@ -21,7 +21,7 @@ export function declareCheck(program: Command, act: Act): void {
     .option('--html <file>', 'write a page about the verdict')
     .option('--index <file>', 'check all histories of an index, and compare with its verdicts')
     .option('--engine <name>', 'auto, fast, jit, wgl or plain; with --index also all', 'auto')
-    .option('--budget <duration>', 'time limit for the checkers of one history or run', '60s')
+    .option('--budget <duration>', 'time limit for the checkers; default: 60s, and none for a run')
     .option(...trustOption)
     .action((path: string, options: CheckCommandOptions & OutputOptions) =>
       act(
