@@ -9,6 +9,7 @@ import { operationGoal } from '../../harness/judge/goals.ts';
 import { type Judgement, judge } from '../../harness/judge/judge.ts';
 import type { Workload } from '../../harness/workload.ts';
 import type { StoredRun } from '../stored/stored-run.ts';
+import { unjudgedFinding } from '../unjudged.ts';
 import { TimeBudget } from './time-budget.ts';
 
 /**
@@ -55,6 +56,9 @@ export function judgeAgain(
     },
   };
   const judged = judge(plan, ofThatVersion, recording, Date.now);
+  const lost = judged.verdict === 'pass' ? unjudgedFinding(result, [judged]) : undefined;
+  if (lost !== undefined)
+    return { ...judged, verdict: 'not-exercised', sentence: lost, reasons: [lost] };
   if (unjudged.size === 0) return judged;
   const notes = [...unjudged].map(
     ([name, why]) => `not judged: ${name} is newer than this run: ${why}`,

@@ -35,7 +35,8 @@ describe('documents of the checkers', () => {
     const text = readFileSync('docs/reference/workloads.md', 'utf8');
     const table = text.slice(text.indexOf('| checker | promise |')).split('\n\n')[0] ?? '';
     const rows = checkersIn(workloads.values()).map(
-      ({ name, promise }) => `| \`${name}\` | ${promise} |`,
+      ({ name, promise, needs = [] }) =>
+        `| \`${name}\` | ${promise} | ${needs.map((need) => need.description).join(', ')} |`,
     );
     expect(table.split('\n').slice(2)).toEqual(rows);
   });

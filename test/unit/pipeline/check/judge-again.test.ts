@@ -11,9 +11,10 @@ const checker = (name, verdict, more = {}) => ({
   check: () => [{ checker: name, verdict, looked: 1, items: 'items', summary: '', anomalies: [] }],
   ...more,
 });
-const judged = (budgetMs, ...checkers) =>
+const judged = (budgetMs, ...checkers) => judgedAfter([], budgetMs, ...checkers);
+const judgedAfter = (checks, budgetMs, ...checkers) =>
   judgeAgain(
-    { plan, recording, result: { verdict: 'violation' } },
+    { plan, recording, result: { verdict: 'violation', checks } },
     { owedKinds: [], checkers, system: { causes: [], checkers: [], goals: [] } },
     budgetMs,
   );
@@ -41,4 +42,14 @@ test('a checker that lacks its evidence does not run, and the result says why', 
   expect(verdict).toBe('pass');
   expect(notJudged).toEqual({ blind: 'needs a wire tap' });
   expect(checks[0]).toMatchObject({ checker: 'seeing', needs: ['tap'] });
+});
+
+test('a stored violation does not become a pass because its checker no longer judges', () => {
+  const anomalies = [{ kind: 'lost', message: 'A write is lost.', entries: [] }];
+  const stored = [{ checker: 'finder', verdict: 'violation', anomalies }];
+  expect(judgedAfter(stored, 60_000, checker('other', 'pass'))).toMatchObject({
+    verdict: 'not-exercised',
+    sentence: expect.stringMatching(/^The violation was not tested again. It was found by finder/),
+  });
+  expect(judgedAfter(stored, 60_000, checker('finder', 'pass')).verdict).toBe('pass');
 });

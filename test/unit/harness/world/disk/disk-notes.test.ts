@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { checkServersLived } from '../../../../../src/harness/judge/availability.ts';
 import type { Recording } from '../../../../../src/harness/recording.ts';
+import { recordOfFaults } from '../../../../support/harness/recorded-faults.ts';
 
 test('the summary names the stops after damage, and the repair', () => {
   const history = ['stopped-by-damage', 'repaired', 'stopped-by-damage'].map((event) => ({
@@ -9,9 +10,11 @@ test('the summary names the stops after damage, and the repair', () => {
     f: 'disk',
     value: { node: 1, event },
   }));
+  const injections = [{ action: 'damage', node: 1 }];
+  const damaged = recordOfFaults([{ at: [1, 2, 3], kind: 'damage-flip', injections }], 4);
   const recording = {
-    history,
-    faults: [{ kind: 'damage-flip' }],
+    ...damaged,
+    history: [...damaged.history, ...history],
     exits: [],
     events: new Map([[1, []]]),
   };
