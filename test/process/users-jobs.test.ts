@@ -8,6 +8,7 @@ import { projectRoot } from '../../src/build/installation.ts';
 import { startRedis } from '../support/cli/campaign.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
+import { sized } from '../support/setup/size.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'umpire-users-jobs-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -72,7 +73,7 @@ test.skipIf(!hasRedis)(
     const { url, child } = await startRedis(root);
     onTestFinished(() => void child.kill('SIGKILL'));
     const [unprepared, other] = [startWorker(url), startWorker(url, 'node.mjs')];
-    startWorker(url, 'umpire.ts');
+    for (let count = 0; count < sized(1, 2); count++) startWorker(url, 'umpire.ts');
     await umpire(here, `campaign ${FILE} --redis ${url} --batch 1 --out campaign`);
     expect(tracesIn('campaign')).toEqual(tracesIn('whole'));
     expect(unprepared.output).toContain('not taking part, because it tests umpire.ts');

@@ -2,14 +2,9 @@
 
 import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
-import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
-import { summarizeMany } from '../../../pipeline/stored/save-many.ts';
-import { saveFinished } from '../../../pipeline/stored/save-run.ts';
-import { selfCheckRuns } from '../../../pipeline/systems/testbed.ts';
-import { saveObservations } from '../../../pipeline/tolerance.ts';
-import { runJob } from '../../../systems/zookeeper/job/run-job.ts';
+import { runMainJob } from '../../../pipeline/main-job.ts';
 import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount } from '../../shared/arguments.ts';
@@ -44,30 +39,17 @@ export async function jobCommand(
   const request = jobRequest(options, asked);
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
-  const startedMs = Date.now();
-  const directory = createRunDirectory(
-    shell.options.out,
-    isFromModel ? 'from-model' : 'default',
-    startedMs,
-  );
   const where =
     world === undefined
       ? 'in simulation and on real servers, two to four minutes on two cores'
       : `in the world ${world}`;
   shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()} ${where}; seed ${seed}`);
-  const many = await runJob(request, selfCheckRuns(), shell);
-  const details = describeJob(many.job, Date.now() - startedMs);
-  for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.line(line);
   const command = isFromModel ? 'run --from-model' : options.job === true ? 'run --job' : 'run';
   // A larger budget adds no plans from models.
   const again = againCommands(options, seed, command).slice(0, isFromModel ? 1 : undefined);
-  const name = isFromModel ? 'plans from models' : 'default job';
-  const about = { name, seed, commit: shell.commit, startedMs, again };
-  const summary = summarizeMany(directory, about, many);
-  saveObservations(directory, many.seen);
-  for (const [index, run] of many.setAside.entries()) {
-    saveFinished(new RunDirectory(directory.file(`set-aside/${index + 1}`)), run);
-  }
+  const { summary, many, durationMs } = await runMainJob(request, again, shell);
+  const details = describeJob(many.job, durationMs);
+  for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.line(line);
   return printSummary(shell, summary);
 }
 
