@@ -32,7 +32,10 @@ export async function bundle(
     entryPoints: [entryPoint],
     bundle: true,
     write: false,
-    minify: true,
+    minifySyntax: true,
+    minifyWhitespace: true,
+    // Short names depend on the whole text. With them, an engine with a bug may differ from the right one everywhere.
+    minifyIdentifiers: globalName !== ENGINE_NAME,
     format: 'iife',
     platform: 'browser',
     target: 'es2023',
