@@ -73,7 +73,8 @@ const forNode = {
   platform: 'node',
   target: 'node20',
   format: 'esm',
-  external: [...Object.keys(manifest.peerDependencies), 'esbuild', './tools/*'],
+  // A relative pattern would also match the imports of `src/server/tools`.
+  external: [...Object.keys(manifest.peerDependencies), 'esbuild', join(projectRoot, 'tools/*')],
   write: false,
   logLevel: 'warning',
 } satisfies BuildOptions;

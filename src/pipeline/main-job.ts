@@ -1,5 +1,7 @@
 /** Runs the main job, and stores its result with its report. */
+import type { RunContext } from '../harness/runner/context.ts';
 import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
+import type { ZooKeeperEngine } from '../systems/zookeeper/engine.ts';
 import { runJob } from '../systems/zookeeper/job/run-job.ts';
 import type { JobRequest } from '../systems/zookeeper/scenarios/job-scenario.ts';
 import type { PipelineContext } from './context.ts';
@@ -19,7 +21,7 @@ interface FinishedJob {
 export async function runMainJob(
   request: JobRequest,
   again: readonly string[],
-  context: PipelineContext,
+  context: PipelineContext & RunContext<ZooKeeperEngine>,
 ): Promise<FinishedJob> {
   const { seed, isFromModel } = request;
   const startedMs = Date.now();

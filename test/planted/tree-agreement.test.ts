@@ -10,8 +10,12 @@ const drawn = generatePlan({
   ...{ seed: 'a1', workload, nemesis: ['none'], world: 'simulation' },
   ...{ nodes: 3, concurrency: 4, timeLimitMs: 3000 },
 });
-// Only a snapshot shows the tree that a server has in its memory.
-const plan = { ...drawn, cluster: { ...drawn.cluster, snapCount: 20 } };
+// Only `alone` changes ACLs, and only a snapshot shows the tree that a server has in its memory.
+const clients = drawn.clients.map(({ id, ops }) => ({
+  id,
+  ops: ops.map((op) => ({ id: op.id, after: 0, f: 'alone' })),
+}));
+const plan = { ...drawn, clients, cluster: { ...drawn.cluster, snapCount: 20 } };
 
 test.each([
   ['acl', SET_ACL, 'tree.setAcl(path, audience.isAnswered ? acl : acl.slice(-1), version)'],
