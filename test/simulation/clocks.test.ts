@@ -62,7 +62,7 @@ function withoutWallTime({ evidence }: RunOutcome): readonly string[] {
   };
   const text = (value: unknown): string =>
     JSON.stringify(value, (key, item: unknown) => {
-      if (key === 'wallMs' || key === 'digest' || key === 'fingerprint') return undefined;
+      if (['wallMs', 'ctime', 'mtime', 'digest', 'fingerprint'].includes(key)) return undefined;
       if (typeof item === 'bigint') return `0x${BigInt.asUintN(64, item).toString(16)}`;
       if (item instanceof Map) return [...item];
       return item instanceof Uint8Array ? [...item].join() : item;

@@ -10,6 +10,7 @@ import { judgePortfolio, runMany } from '../../src/harness/runner/jobs.ts';
 import { judgeMany, type ManyRuns } from '../../src/harness/runner/many-runs.ts';
 import { planRun } from '../../src/harness/runner/plan-run.ts';
 import { runAll } from '../../src/harness/runner/run-all.ts';
+import { seriesOf } from '../../src/harness/runner/series.ts';
 import type { KeptRun } from '../../src/harness/runner/tally.ts';
 import { simulationTestbed, type Testbed } from '../../src/harness/runner/testbed.ts';
 import { WorkerPool } from '../../src/harness/runner/worker-pool.ts';
@@ -147,7 +148,7 @@ describe('required workloads', () => {
 
   test.each(['simulation', 'process'])('need enough runs in the world %s', async (world) => {
     const asked = { ...required, maxRuns: 1 };
-    await expect(runMany(asked, world, contextFor(testbed))).rejects.toMatchObject({
+    await expect(seriesOf(asked, world, contextFor(testbed))).rejects.toMatchObject({
       code: 'too-few-runs',
       advice: expect.stringMatching(/^Use --runs \d+, or choose fewer/),
     });

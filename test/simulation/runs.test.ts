@@ -8,9 +8,11 @@ import {
   runSimulated,
   type SimulatedSettings,
 } from '../../src/harness/runner/one-run.ts';
+import { canBeSimulated } from '../../src/harness/runner/other-world.ts';
 import { type FailedRun, shrinkPlan, signatureOf } from '../../src/harness/shrink/shrink.ts';
 import type { Workload } from '../../src/harness/workload.ts';
 import type { World } from '../../src/harness/world/world.ts';
+import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';
 import { crashingAtCommit, spinning, unreachable, withoutFlush } from './broken-servers.ts';
@@ -78,8 +80,8 @@ describe('the unpatched server passes', () => {
   });
 
   // The main job injects and verifies each of the usual faults.
-  const unusual = [...faultKinds].filter(
-    ([name, { isRealOnly }]) => !usualFaults.includes(name) && !isRealOnly,
+  const unusual = [...faultKinds.keys()].filter(
+    (name) => !usualFaults.includes(name) && canBeSimulated(planOf('register', [name]), zookeeper),
   );
 
   test.each(unusual)('register under %s', (name) => {
