@@ -22,6 +22,11 @@ export type EndedRun<Task extends RunTask = RunTask> = Ended & {
   readonly task: Task;
 } & ('keep' extends keyof Task ? unknown : FinishedRun);
 
+interface Turn<Task extends RunTask> {
+  readonly lines: readonly string[];
+  readonly run: EndedRun<Task> | undefined;
+}
+
 export interface RunAllOptions {
   readonly world: WorldName;
   /** So many runs are under way at once. Default: one for each core in simulation, and one on real servers. */
@@ -54,11 +59,11 @@ export async function* runAll<Task extends RunTask>(
   const { testbed, commit, progress } = context;
   let opened: WorkerPool<Engine> | Promise<WorkerPool<Engine>> | undefined;
 
-  const simulate = async (task: Task, signal: AbortSignal): Promise<Ended> => {
+  const simulate = async (task: Task, lines: string[], signal: AbortSignal): Promise<Ended> => {
     const { plan, keep = 'always', isTwice = false, isInert = false } = task;
     opened ??= pool ?? openPool(context, plan.zoo, workers);
     const used = await opened;
-    const say = (line: string): void => progress.line(line);
+    const say = (line: string): void => void lines.push(line);
     try {
       const asked = { plan, commit, keep, isTwice, isInert };
       return { ...(await used.call('simulate', asked, say, signal)), plan };
@@ -69,7 +74,11 @@ export async function* runAll<Task extends RunTask>(
     }
   };
 
-  const runOne = async (task: Task, left: AbortSignal): Promise<Ended | undefined> => {
+  const runOne = async (
+    task: Task,
+    lines: string[],
+    left: AbortSignal,
+  ): Promise<Ended | undefined> => {
     const { plan, keep = 'always' } = task;
     const { limitMs = limitMsOf(plan) } = options;
     const late = new AbortController();
@@ -77,7 +86,7 @@ export async function* runAll<Task extends RunTask>(
     const signal = AbortSignal.any([context.signal, left, late.signal]);
     try {
       let run: Ended;
-      if (world === 'simulation') run = await simulate(task, signal);
+      if (world === 'simulation') run = await simulate(task, lines, signal);
       else {
         const real = await runForReal(plan, world, { testbed, commit, progress, signal });
         const { recording: _, ...rest } = real;
@@ -90,14 +99,17 @@ export async function* runAll<Task extends RunTask>(
     }
   };
 
-  const withTask = async (task: Task, left: AbortSignal): Promise<EndedRun<Task> | undefined> => {
-    const run = await runOne(task, left);
-    return run && ({ ...run, task } as EndedRun<Task>);
+  // The output of a simulation waits for its turn too, so that the lines of several runs do not mix.
+  const withTask = async (task: Task, left: AbortSignal): Promise<Turn<Task>> => {
+    const lines: string[] = [];
+    const run = await runOne(task, lines, left);
+    return { lines, run: run && ({ ...run, task } as EndedRun<Task>) };
   };
 
   try {
     const taken = untilAborted(tasks, context.signal);
-    for await (const run of inOrder(taken, workers, withTask, BACKLOG * workers)) {
+    for await (const { lines, run } of inOrder(taken, workers, withTask, BACKLOG * workers)) {
+      for (const line of lines) progress.line(line);
       if (run !== undefined) yield run;
     }
   } finally {
