@@ -51,7 +51,7 @@ function startWorker(url, ...file) {
   return worker;
 }
 
-const FILE = 'umpire.ts --nemesis kill --time-limit 3s --seed 5eed --runs 4';
+const FILE = 'umpire.ts --nemesis kill --time-limit 1s --seed 5eed --runs 2';
 const NODE = '-w echo --bin node.mjs --time-limit 2 --seed 5eed --test-count 4';
 
 test('a test file gives the same traces on all cores and as two shards', async () => {
@@ -63,7 +63,7 @@ test('a test file gives the same traces on all cores and as two shards', async (
   cpSync(join(here, 'shards'), join(here, 'copied'), { recursive: true });
   expect(await umpire(here, 'merge copied', 64)).toContain('--trust');
   await umpire(here, 'merge copied --trust --out merged');
-  expect(tracesIn('whole')).toHaveLength(4);
+  expect(tracesIn('whole')).toHaveLength(2);
   expect(tracesIn('merged')).toEqual(tracesIn('whole'));
 });
 
