@@ -51,7 +51,7 @@ export function faultsPage(): string {
     [
       '* A host may lack a tool or a right that a fault needs. `umpire doctor` examines it.',
       '* The world `running` is a cluster that `--connect` names. It kills and pauses only with `--kill` and `--pause`.',
-      '* A system of `defineSystem` has no faults of the family `client`. Its [simulated](simulated-programs.md) disks only lose power.',
+      '* A system of `defineSystem` has no faults of the family `client`, and no `members`. Its [simulated](simulated-programs.md) disks only lose power.',
       '* In the world `process`, partitions and slow links need a `linkProbe` in the definition of the system.',
       '* On real servers, `slow-links` too runs only on request: see [bad links, scripts and your own faults](own-faults.md).',
       '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',

@@ -1,5 +1,7 @@
 /** A job is a request for one system in one world. `run`, `test` and `maelstrom test` do theirs here, whole or as a shard. */
+
 import { createHash } from 'node:crypto';
+import { counted } from '../base/counted.ts';
 import { umpireVersion } from '../build/umpire-version.ts';
 import { faultKindsOf } from '../harness/nemesis/faults.ts';
 import { withNamedFaults } from '../harness/nemesis/named-faults.ts';
@@ -119,6 +121,9 @@ export function summarizeJob(
   const { name, again, options } = job;
   const asked = { name: `${name} portfolio`, seed: options.seed ?? '', again, ...about };
   const summary = summarizeMany(directory, asked, many);
+  const { length } = many.results.filter(({ verdict }) => verdict === summary.verdict);
+  if (summary.verdict !== 'pass' && length > 0)
+    progress.line(`✕ ${length} of ${counted(many.results.length, 'run')}: ${summary.verdict}`);
   if (job.world === 'simulation') writePortfolioSummary(directory, many, summary, job, about);
   return summary;
 }

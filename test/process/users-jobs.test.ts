@@ -95,6 +95,11 @@ export const workloads = [workload, { ...workload, name: 'second' }];`;
   expect(output).toContain('the workload second would not run');
 });
 
+test('a fault that a simulated test file cannot have is refused with its reason', async () => {
+  const output = await umpire(here, 'test umpire.ts --world simulation --nemesis client-pause', 5);
+  expect(output).toContain('the clients of a test file run in the test itself');
+});
+
 test('the replay of a node tells a changed file from a second trace of the same code', async () => {
   const folder = project('replayed');
   const line = 'maelstrom test -w echo --bin node.mjs --world simulation --time-limit 1';

@@ -262,7 +262,7 @@ function checkNumber(
   const unit = name.endsWith('Ms') ? ' of milliseconds' : '';
   throw mistake(
     subject,
-    `has \`${name}\` ${String(given)}`,
+    `has \`${name}\` ${typeof given === 'number' ? given : JSON.stringify(given)}`,
     `Write a whole number${unit} from ${least} to ${most}.`,
   );
 }

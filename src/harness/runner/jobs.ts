@@ -1,4 +1,5 @@
 /** Jobs of many runs: as many as a number or a budget asks for, in one world. */
+import { counted } from '../../base/counted.ts';
 import { faultKindsOf, usualFaults } from '../nemesis/faults.ts';
 import { judgeNamedFaults } from '../nemesis/named-faults.ts';
 import type { Verdict } from '../result.ts';
@@ -63,7 +64,7 @@ export async function runSeries(
     const faults = [...new Set(plan.faults.map(({ kind }) => kind))].join(', ') || 'no faults';
     context.progress.update(
       `${describeLeft(leftMs)} · ${tally.operations} operations · ${faults} · ` +
-        `${plan.workload} in simulation, ${tally.runs} runs, ${tally.violations} violations`,
+        `${plan.workload} in simulation, ${counted(tally.runs, 'run')}, ${counted(tally.violations, 'violation')}`,
     );
   }
   return tally.close({ coverage: series.coverage, planned: tally.runs * (shard?.count ?? 1) });

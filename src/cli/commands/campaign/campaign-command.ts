@@ -87,7 +87,7 @@ async function coordinate(given: JobOptions, options: QueueOptions, shell: Shell
     const module = moduleOf(stored);
     const watcher = new LiveProgress(
       shell,
-      module === undefined ? 'worker' : `worker ${shellWord(shownPath(module))}`,
+      `worker${module === undefined ? '' : ` ${shellWord(shownPath(module))}`}${server}`,
     );
     const { many, failed } = await conduct(files, runs, batchSize, redis, watcher, shell);
     const alone = [...failed.keys()].map((index) => runs.job.commandFor(index));

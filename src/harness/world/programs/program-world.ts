@@ -145,7 +145,12 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       undo: ({ node, variant }, done) => done(this.#startNode(node, variant)),
       probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
     };
+    const ofClients = 'the clients of a test file run in the test itself, and have no faults';
     return {
+      'client-pause': ofClients,
+      'client-clock': ofClients,
+      disconnect: ofClients,
+      leave: "only the members of Umpire's own ZooKeeper can change",
       cut: {
         apply: switchLink,
         undo: switchLink,

@@ -177,6 +177,11 @@ export abstract class RealWorld extends ListingWorld implements World {
   protected abstract prepare(): Promise<Ensemble>;
   /** Releases the resources of `prepare`, after all servers have ended. Called once, also after a failure. */
   protected abstract release(): Promise<void>;
+
+  /** @deprecated Use `primitives`. */
+  protected whyNoLinkFault(fault: Parameters<RealLinks['whyNot']>[0]): string | undefined {
+    return this.links.whyNot(fault);
+  }
   /** The primitives that this kind of world supports. This class has their steps. */
   protected abstract listSupport(): Support;
 
