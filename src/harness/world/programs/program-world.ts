@@ -150,7 +150,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       'client-pause': ofClients,
       'client-clock': ofClients,
       disconnect: ofClients,
-      leave: "only the members of Umpire's own ZooKeeper can change",
+      leave: 'the nodes of a test file cannot leave their cluster',
       cut: {
         apply: switchLink,
         undo: switchLink,

@@ -291,7 +291,7 @@ test.each<[unknown, string]>([
   ['kill', 'step 1 of the script has no name'],
   [{ fault: 'kil' }, 'unknown fault `kil`'],
   [{ fault: 'kill', for: 5 }, 'unknown member `for`'],
-  [{ fault: 'kill', forMs: '5s' }, '`forMs` 5s'],
+  [{ fault: 'kill', forMs: '5s' }, '`forMs` "5s"'],
   [
     { fault: 'kill', during: [{ fault: 'pause', target: 4 }] },
     'step 1.1 of the script has the target 4',
