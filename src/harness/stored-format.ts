@@ -1,4 +1,5 @@
 /** Parses stored JSON and checks the version of its format. `docs/reference/stored-files.md` lists the formats. */
+import type { z } from 'zod';
 import { messageOf } from '../base/thrown.ts';
 import { HarnessError } from './harness-error.ts';
 
@@ -9,16 +10,22 @@ export interface StoredFormat {
   readonly version: number;
   /** The code of the error for other versions. Default: `unknown-version`. */
   readonly errorCode?: string;
+  /** The members that readers rely on, in all versions. */
+  readonly shape?: z.ZodType;
 }
 
-/** Throws HarnessError unless the value is an object of a known version. Without `v` it has version 1. */
+/** Throws HarnessError unless the value is an object of a known version and shape. Without `v` it has version 1. */
 export function checkVersion(value: unknown, file: string, format: StoredFormat): void {
   if (!isObject(value)) throw damaged(file, `it does not contain ${format.name}`);
   const { v = 1, umpireVersion } = value;
   if (typeof v !== 'number' || !Number.isInteger(v) || v < 1) {
     throw damaged(file, `its version is ${JSON.stringify(v)}, and not a whole number from 1`);
   }
-  if (v <= format.version) return;
+  if (v <= format.version) {
+    const [issue] = format.shape?.safeParse(value).error?.issues ?? [];
+    if (issue !== undefined) throw damaged(file, `${issue.path.join('.')}: ${issue.message}`);
+    return;
+  }
   const writer = typeof umpireVersion === 'string' ? `Umpire ${umpireVersion}` : 'a newer Umpire';
   throw new HarnessError(
     format.errorCode ?? 'unknown-version',
@@ -58,7 +65,7 @@ export function parseStoredLines<T>(text: string, file: string, format?: StoredF
     .map((line) => parseStored<T>(line, file, format));
 }
 
-function damaged(file: string, why: string): HarnessError {
+export function damaged(file: string, why: string): HarnessError {
   return new HarnessError(
     'damaged-file',
     `${file} is damaged`,

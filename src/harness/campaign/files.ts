@@ -3,13 +3,14 @@ import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HarnessError } from '../harness-error.ts';
 import { toJson } from '../plan/plan-hash.ts';
+import { JOB_SHAPE, RUN_LINE } from '../store/run-lines.ts';
 import { createRunDirectory, RunDirectory } from '../store/store.ts';
 import { checkVersion, parseStored, type StoredFormat } from '../stored-format.ts';
 import { isDiskFull } from '../world/temporary-folder.ts';
 import type { Campaign, Numbered } from './campaign.ts';
 
 /** Version 2 may name a user's system. */
-const FORMAT: StoredFormat = { name: 'a campaign', version: 2 };
+const FORMAT: StoredFormat = { name: 'a campaign', version: 2, shape: JOB_SHAPE };
 const FOLDER = 'campaign';
 const ABOUT = 'campaign.json';
 const RUNS = 'runs.ndjson';
@@ -62,7 +63,9 @@ export function readRuns<R extends Numbered>(directory: RunDirectory): R[] {
   const runs = new Map<number, R>();
   for (const line of readFileSync(file, 'utf8').split('\n')) {
     const run = line === '' ? undefined : parseWhole<R>(line);
-    if (run !== undefined) runs.set(run.index, run);
+    if (run === undefined) continue;
+    checkVersion(run, file, RUN_LINE);
+    runs.set(run.index, run);
   }
   return [...runs.values()];
 }

@@ -9,13 +9,14 @@ import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { KeptRun, PortfolioRun } from '../../harness/runner/tally.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { identityOf, ORIGIN_FILE, outsideOf } from '../../harness/store/plan-origin.ts';
+import { JOB_SHAPE, RUN_LINE } from '../../harness/store/run-lines.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
 import type { StoredFormat } from '../../harness/stored-format.ts';
 import { parseStored, parseStoredLines } from '../../harness/stored-format.ts';
 import { loadRun } from './stored-run.ts';
 
 /** Version 2 may name a user's system. */
-const FORMAT: StoredFormat = { name: 'a shard', version: 2 };
+const FORMAT: StoredFormat = { name: 'a shard', version: 2, shape: JOB_SHAPE };
 const ABOUT = 'shard.json';
 const RUNS = 'runs.ndjson';
 
@@ -77,7 +78,7 @@ function readShard(path: string): StoredShard {
   const file = join(path, ABOUT);
   const about = parseStored<ShardAbout>(readFileSync(file, 'utf8'), file, FORMAT);
   const runsFile = join(path, RUNS);
-  const runs = parseStoredLines<PortfolioRun>(readFileSync(runsFile, 'utf8'), runsFile);
+  const runs = parseStoredLines<PortfolioRun>(readFileSync(runsFile, 'utf8'), runsFile, RUN_LINE);
   return { ...about, path, runs };
 }
 

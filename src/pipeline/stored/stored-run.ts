@@ -14,12 +14,13 @@ import { readMessageTrace, saveMessageTrace } from '../../harness/store/message-
 import { readPlan } from '../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import type { StoredFormat } from '../../harness/stored-format.ts';
-import { parseStored } from '../../harness/stored-format.ts';
+import { damaged, parseStored } from '../../harness/stored-format.ts';
 import type { WireRecording } from '../../harness/world/wire-tap/wire-tap.ts';
 import { type ReportInput, writeRunReports } from '../../report/index.ts';
 import type { JournalRecord } from '../../systems/zookeeper/contract/journal/journal.ts';
 import {
   formatRecord,
+  JournalFormatError,
   parseJournal,
 } from '../../systems/zookeeper/contract/journal/journal-format.ts';
 
@@ -159,7 +160,7 @@ export function loadRun(path: string): StoredRun {
   const result = directory.readResult();
   const plan = readPlan(located.plan);
   const { wires, ...rest } = readMetadata(directory);
-  const sessions = directory.readSessions();
+  const sessions = readJournal(directory);
   // The system of a user numbers the versions of its events itself.
   const format = plan.file === undefined ? EVENTS : undefined;
   const events = new Map(
@@ -170,7 +171,7 @@ export function loadRun(path: string): StoredRun {
     logs: new Map(rest.logs),
     messageTrace: readMessageTrace(directory, rest, result.nodes),
     history: directory.readHistory(),
-    ...(sessions === undefined ? {} : { sessions: [...parseJournal(sessions)] }),
+    ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires: { ...wires, events: directory.readTap() } }),
     events,
     files: new Map(
@@ -178,6 +179,19 @@ export function loadRun(path: string): StoredRun {
     ),
   };
   return { directory, plan, result, recording };
+}
+
+function readJournal(directory: RunDirectory): JournalRecord[] | undefined {
+  const lines = directory.readSessions();
+  if (lines === undefined) return undefined;
+  const file = directory.file('sessions.ndjson');
+  // A run without sessions has no such file. The checkers would skip an empty one in silence.
+  if (lines.every((line) => line.trim() === '')) throw damaged(file, 'it is empty');
+  try {
+    return [...parseJournal(lines)];
+  } catch (error) {
+    throw error instanceof JournalFormatError ? damaged(file, error.message) : error;
+  }
 }
 
 export function readMetadata(directory: RunDirectory): RecordingMetadata {
