@@ -7,6 +7,8 @@ export interface Finding {
   /** The first of the check's anomalies in time; undefined if the check reported none. */
   readonly anomaly: Anomaly | undefined;
   readonly message: string;
+  /** The broken property in a few words. */
+  readonly property: string;
 }
 
 /**
@@ -18,7 +20,8 @@ export function violationsIn(checks: readonly CheckResult[]): readonly Finding[]
     .filter(({ verdict }) => verdict === 'violation')
     .map((check) => {
       const anomaly = earliestOf(check.anomalies);
-      return { check, anomaly, message: anomaly?.message ?? check.summary };
+      const property = anomaly?.property ?? check.property ?? check.checker;
+      return { check, anomaly, property, message: anomaly?.message ?? check.summary };
     })
     .sort((one, other) => layerOf(one) - layerOf(other) || timeOf(one) - timeOf(other) || 0);
 }

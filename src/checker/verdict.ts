@@ -48,6 +48,8 @@ export type Layer = (typeof layers)[number];
 export interface Anomaly {
   /** Stable kebab-case id, e.g. `acknowledged-write-lost`. */
   readonly kind: string;
+  /** Replaces the `property` of its checker. */
+  readonly property?: string;
   /** One sentence in the system's words, with client, node and times where they exist. */
   readonly message: string;
   /** Indices of history entries that show it. */
@@ -76,6 +78,8 @@ export interface CheckResult {
   readonly checker: string;
   /** The promise that holds if the checker passes. */
   readonly promise?: string;
+  /** The broken property in a few words, such as `Split brain`. Failures are grouped by it. Default: the checker's name. */
+  readonly property?: string;
   /** Default: `application`. */
   readonly layer?: Layer;
   readonly verdict: CheckVerdict;

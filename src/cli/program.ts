@@ -112,7 +112,7 @@ async function withShell(
   options: OutputOptions,
 ): Promise<number> {
   const { out = DEFAULT_STORE, json = false, quiet = false } = options;
-  const shell = new (await import('./shared/shell.ts')).Shell({ out, json, quiet });
+  const shell = new (await import('./shared/shell.ts')).Shell({ ...options, out, json, quiet });
   try {
     return await work(shell);
   } catch (error) {

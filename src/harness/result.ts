@@ -62,6 +62,8 @@ export interface RunResult {
   readonly nodes: number;
   readonly seed: string;
   readonly planHash: string;
+  /** Present if the plan has paths that differ between hosts or runs. This is its hash without them. */
+  readonly portableHash?: string;
   readonly traceHash: string | null;
   readonly commit: string | null;
   /** The code that made the run; see `umpireVersion`. It is added when the result is stored. Null: unknown. */
@@ -81,11 +83,12 @@ export interface RunResult {
   readonly measures?: Readonly<Record<string, number>>;
   /** Measured for plans that were shrunk in simulation. */
   readonly likelihood?: Likelihood;
+  readonly certainty?: Certainty;
   /** The faults that this host cannot inject, with the reason. */
   readonly notInjected: Readonly<Record<string, string>>;
   /** The folder in which the working directories of the nodes were kept, each under its id. */
   readonly nodeFiles?: string;
-  /** Commands that repeat the run. */
+  /** Commands that repeat the run. After a failure the first one needs no stored file, if a command has drawn the plan. */
   readonly replay: readonly string[];
   /** Wall milliseconds that each checker took; not part of any hash. */
   readonly checkMs?: Readonly<Record<string, number>>;
@@ -116,4 +119,12 @@ export interface Likelihood {
   readonly plan: Share;
   /** Of the plan without one fault, by the fault's id. */
   readonly without: Readonly<Record<string, Share>>;
+}
+
+/** When a violation became certain. A fork repeats the run up to a time, and goes on with other randomness. */
+export interface Certainty {
+  /** Nanoseconds on the run's axis. From this time on, most forks fail in the same way. */
+  readonly time: number;
+  /** The measured points, in the order of their times. */
+  readonly curve: readonly (Share & { readonly time: number })[];
 }

@@ -1,7 +1,6 @@
 /** A job is a request for one system in one world. `run`, `test` and `maelstrom test` do theirs here, whole or as a shard. */
 
 import { createHash } from 'node:crypto';
-import { counted } from '../base/counted.ts';
 import { umpireVersion } from '../build/umpire-version.ts';
 import { faultKindsOf } from '../harness/nemesis/faults.ts';
 import { withNamedFaults } from '../harness/nemesis/named-faults.ts';
@@ -12,19 +11,23 @@ import { codeVersion } from '../harness/runner/code-version.ts';
 import type { FinishedRun } from '../harness/runner/context.ts';
 import { judgeSeries, runSeries } from '../harness/runner/jobs.ts';
 import type { ManyRuns } from '../harness/runner/many-runs.ts';
-import { checkFaults, planRun, type RunRequest } from '../harness/runner/plan-run.ts';
+import { checkFaults, isSingleRun, planRun, type RunRequest } from '../harness/runner/plan-run.ts';
 import { runAll } from '../harness/runner/run-all.ts';
 import { seriesOf, tasksOf, workloadsOf } from '../harness/runner/series.ts';
 import type { Testbed } from '../harness/runner/testbed.ts';
-import { createRunDirectory, type RunDirectory } from '../harness/store/store.ts';
+import { describeLikelihood } from '../harness/shrink/likelihood.ts';
+import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
 import { enterWorld } from '../harness/world/namespace/enter.ts';
 import type { WorldName } from '../harness/world/world.ts';
 import { type PipelineContext, withTestbed } from './context.ts';
+import { shownPath } from './host.ts';
 import { type JobCommands, writePortfolioSummary } from './stored/portfolio-summary.ts';
+import type { TriagedRuns } from './stored/save-failures.ts';
 import { type ManyRunsAsked, summarizeMany } from './stored/save-many.ts';
-import { summarizeRun } from './stored/save-run.ts';
+import { saveFinished, summarizeRun } from './stored/save-run.ts';
 import { type JobOptions, writeShard } from './stored/shard-files.ts';
 import type { Summary } from './summary.ts';
+import { shrinkFailure, Triage } from './triage.ts';
 
 export interface Job extends JobCommands {
   /** The first word in the names of its directories. */
@@ -46,12 +49,11 @@ export interface Job extends JobCommands {
 
 export async function runJob(job: Job, given: PipelineContext): Promise<Summary> {
   const { request, world } = job;
-  const { workloads, budgetMs, maxRuns, shard, running } = request;
+  const { shard, running } = request;
   const context = withTestbed(given, job.testbed);
   await enterWorld(world, running);
   await checkFaults(request, world, context);
-  if (workloads.length === 1 && (budgetMs ?? maxRuns) === undefined)
-    return await runOnce(job, context);
+  if (isSingleRun(request)) return await runOnce(job, context);
   if (job.stopsAtFailure === true && shard === undefined)
     return await runUntilFailure(job, context);
   const series = await seriesOf(request, world, context);
@@ -61,8 +63,9 @@ export async function runJob(job: Job, given: PipelineContext): Promise<Summary>
   if (job.title !== undefined)
     context.progress.line(`Testing ${job.title}: many runs in the world ${world}`);
   const code = shard === undefined ? undefined : await codeOf(job, context);
-  const tally = await runSeries(series, request, { world }, context);
-  const many = await judgeSeries(request, series, tally, context);
+  const triage = new Triage(job.argumentsFor, context);
+  const tally = await runSeries(series, request, { world }, triage.context);
+  const many = await triage.finish(await judgeSeries(request, series, tally, triage.context));
   const { commit } = context;
   const summary = summarizeJob(job, many, directory, { commit, startedMs }, context);
   if (code !== undefined)
@@ -79,19 +82,28 @@ async function runOnce(job: Job, context: PipelineContext): Promise<Summary> {
     const seconds = `${plan.knobs.timeLimitMs / 1000} ${world === 'simulation' ? 'simulated ' : ''}seconds`;
     context.progress.line(`Testing ${title}: ${plan.workload}, ${seconds} of operations`);
   }
-  return await summarizeOne(request, directory, await carryOut(plan, world, context), context);
+  return await summarizeOne(job, directory, await carryOut(plan, world, context), context);
 }
 
 /** A run that is judged by itself must have had each fault that the user has named. */
 async function summarizeOne(
-  request: RunRequest,
+  { request, argumentsFor }: Job,
   directory: RunDirectory,
   run: FinishedRun,
   context: PipelineContext,
 ): Promise<Summary> {
   const systems = (await workloadsOf(request, context)).map(({ system }) => system);
   const result = withNamedFaults(request, run.result, faultKindsOf(...systems));
-  return summarizeRun(directory, { ...run, result }, context);
+  const summary = summarizeRun(directory, { ...run, result }, context, argumentsFor);
+  const shrunk = await shrinkFailure(run, context.triage.shrinkMs ?? 0, context);
+  if (shrunk === undefined) return summary;
+  const folder = new RunDirectory(directory.file('shrunk'));
+  const needs = describeLikelihood(saveFinished(folder, shrunk.run));
+  return {
+    ...summary,
+    needs,
+    paths: { ...summary.paths, shrunk: shownPath(folder.file('report.html')) },
+  };
 }
 
 async function runUntilFailure(job: Job, context: PipelineContext): Promise<Summary> {
@@ -102,7 +114,7 @@ async function runUntilFailure(job: Job, context: PipelineContext): Promise<Summ
   for await (const { task, ...run } of runAll(tasks, { world }, context)) {
     progress.line(`test ${task.index + 1} of ${series.total}, seed ${run.plan.seed}`);
     const directory = createRunDirectory(out, `${name}-${run.plan.workload}`, Date.now());
-    const summary = await summarizeOne(request, directory, run as FinishedRun, context);
+    const summary = await summarizeOne(job, directory, run as FinishedRun, context);
     if (summary.exitCode !== ExitCode.pass || task.index + 1 === series.total) return summary;
     progress.line(`passed: ${summary.sentence}`);
   }
@@ -112,7 +124,7 @@ async function runUntilFailure(job: Job, context: PipelineContext): Promise<Summ
 /** Stores the runs of a job, wherever they took place. */
 export function summarizeJob(
   job: Pick<Job, 'name' | 'world' | 'again' | 'options' | 'remarksOn'> & JobCommands,
-  many: ManyRuns,
+  many: TriagedRuns,
   directory: RunDirectory,
   about: Pick<ManyRunsAsked, 'commit' | 'startedMs'> & Partial<ManyRunsAsked>,
   { progress }: PipelineContext,
@@ -121,9 +133,6 @@ export function summarizeJob(
   const { name, again, options } = job;
   const asked = { name: `${name} portfolio`, seed: options.seed ?? '', again, ...about };
   const summary = summarizeMany(directory, asked, many);
-  const { length } = many.results.filter(({ verdict }) => verdict === summary.verdict);
-  if (summary.verdict !== 'pass' && length > 0)
-    progress.line(`✕ ${length} of ${counted(many.results.length, 'run')}: ${summary.verdict}`);
   if (job.world === 'simulation') writePortfolioSummary(directory, many, summary, job, about);
   return summary;
 }

@@ -1,4 +1,5 @@
 /** Gives the shards of a job one verdict and one report, as if one process had run all of it. */
+
 import { HarnessError } from '../harness/harness-error.ts';
 import { judgePortfolio } from '../harness/runner/jobs.ts';
 import { seriesOf } from '../harness/runner/series.ts';
@@ -7,6 +8,7 @@ import { type PipelineContext, withTestbed } from './context.ts';
 import { type Job, summarizeJob } from './job.ts';
 import { type JobOptions, keptRunsOf, type StoredShard } from './stored/shard-files.ts';
 import type { Summary } from './summary.ts';
+import { Triage } from './triage.ts';
 
 /** `job` is made from the `commonOptions` of the shards. */
 export async function merge(
@@ -19,7 +21,8 @@ export async function merge(
   const plan = await (await seriesOf(job.request, 'simulation', context)).planAt(0);
   const runs = shards.flatMap((shard) => shard.runs);
   const kept = shards.flatMap((shard) => keptRunsOf(shard, plan));
-  const many = await judgePortfolio(job.request, runs, kept, context);
+  const judged = await judgePortfolio(job.request, runs, kept, context);
+  const many = await new Triage(job.argumentsFor, context).finish(judged);
   const directory = createRunDirectory(context.out, `${job.name}-portfolio`, Date.now());
   const startedMs = many.results.reduce(
     (least, { date }) => Math.min(least, Date.parse(date)),

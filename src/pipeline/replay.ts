@@ -2,9 +2,12 @@
  * Runs a stored plan again. A simulation gives the same trace, bit by bit, or says that it did not. Real servers get the same
  * operations and faults, and the summary says how often the verdict came back.
  */
+
 import { basename, resolve } from 'node:path';
 import { mergeVerdicts } from '../checker/verdict.ts';
 import type { Plan, RunResult } from '../harness/index.ts';
+import { isFailure } from '../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../harness/plan/printed-seed.ts';
 import { ExitCode } from '../harness/result.ts';
 import { carryOut } from '../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../harness/runner/context.ts';
@@ -28,13 +31,20 @@ import { unjudgedFinding } from './unjudged.ts';
 const TIMES_AFTER_VIOLATION = 10;
 
 export interface StoredPlan {
-  /** The plan's file, or the directory of its run. */
+  /** The plan's file, the directory of its run, or the seed that gave it. */
   readonly path: string;
   readonly plan: Plan;
   /** The result of its first run, if it is known. */
   readonly earlier: RunResult | undefined;
   /** Says that other code stored the plan. Undefined if this code did. */
   readonly otherVersion: string | undefined;
+  /** Present if the plan was drawn again from its seed. */
+  readonly drawn?: {
+    readonly world: WorldName;
+    readonly argumentsFor: ArgumentsFor;
+    /** Says that the plan does not have the hash that was given with the seed. */
+    readonly mismatch: string | undefined;
+  };
 }
 
 export interface ReplayRequest {
@@ -49,8 +59,8 @@ export async function replay(
   request: ReplayRequest,
   given: PipelineContext,
 ): Promise<Summary> {
-  const { path, plan, earlier } = stored;
-  const asked = request.world ?? (earlier?.world as WorldName | undefined);
+  const { path, plan, earlier, drawn } = stored;
+  const asked = request.world ?? ((drawn ?? earlier)?.world as WorldName | undefined);
   if (asked === 'simulation' && plan.system !== undefined && !isOfUser(plan)) {
     throw new UsageError({
       code: 'system-not-here',
@@ -65,13 +75,20 @@ export async function replay(
     Date.now(),
   );
   directory.writePlan(plan);
-  if (world === 'simulation') return await replayInSimulation(stored, directory, context);
-  const { times = earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1 } = request;
-  return await replayOnRealServers(stored, world, times, directory, context);
+  const summary =
+    world === 'simulation'
+      ? await replayInSimulation(stored, directory, context)
+      : await replayOnRealServers(stored, world, request.times, directory, context);
+  if (drawn?.mismatch === undefined) return summary;
+  if (summary.exitCode !== ExitCode.pass)
+    return { ...summary, reasons: [...summary.reasons, drawn.mismatch] };
+  const verdict = 'not-exercised';
+  const sentence = `The run was not repeated, and another plan passed. ${drawn.mismatch}`;
+  return { ...summary, verdict, sentence, exitCode: ExitCode[verdict] };
 }
 
 async function replayInSimulation(
-  { plan, earlier, otherVersion }: StoredPlan,
+  { plan, earlier, otherVersion, drawn }: StoredPlan,
   directory: RunDirectory,
   context: PipelineContext,
 ): Promise<Summary> {
@@ -81,7 +98,7 @@ async function replayInSimulation(
       'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.',
     );
   const run = await carryOut(plan, 'simulation', context);
-  const saved = summarizeRun(directory, run, context);
+  const saved = summarizeRun(directory, run, context, drawn?.argumentsFor);
   const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
@@ -108,18 +125,23 @@ async function replayInSimulation(
 }
 
 async function replayOnRealServers(
-  { plan, earlier }: StoredPlan,
+  { plan, earlier, drawn }: StoredPlan,
   world: RealWorldName,
-  times: number,
+  askedTimes: number | undefined,
   directory: RunDirectory,
   context: PipelineContext,
 ): Promise<Summary> {
   const { progress, signal } = context;
   const runs: FinishedRun[] = [];
+  // A seed does not say how its run ended, so its plan runs until it fails.
+  const stopsAtFailure = drawn !== undefined && askedTimes === undefined;
+  const times =
+    askedTimes ?? (stopsAtFailure || earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1);
   const tasks = Array.from({ length: times }, () => ({ plan }));
   for await (const run of runAll(tasks, { world }, context)) {
     runs.push(run);
     progress.line(`run ${runs.length} of ${times}: ${run.result.verdict}. ${run.result.sentence}`);
+    if (stopsAtFailure && isFailure(run.result)) break;
   }
   if (runs.length === 0) signal.throwIfAborted();
   const results = runs.map(({ result }) => result);
@@ -133,7 +155,7 @@ async function replayOnRealServers(
     `violated${wanted === undefined ? '' : `, ${repeated} with the same finding`}.`;
   progress.line(words);
   const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
-  const summary = summarizeRun(directory, shown, context);
+  const summary = summarizeRun(directory, shown, context, drawn?.argumentsFor);
   const isGreen = summary.exitCode === ExitCode.pass;
   const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
   const verdict = 'not-exercised';

@@ -1,19 +1,12 @@
 /** Finds the smallest plan that still fails in the same way, and stores its run. */
+
 import { basename, resolve } from 'node:path';
 import { isBuilt } from '../build/installation.ts';
 import type { Plan } from '../harness/index.ts';
-import type { Likelihood } from '../harness/result.ts';
-import { carryOut } from '../harness/runner/carry-out.ts';
-import { type FinishedRun, openPool, type RunContext } from '../harness/runner/context.ts';
-import type { ShrinkTask } from '../harness/runner/engine.ts';
+import type { FinishedRun, RunContext } from '../harness/runner/context.ts';
 import { runAll } from '../harness/runner/run-all.ts';
 import type { RealWorldName } from '../harness/runner/testbed.ts';
-import {
-  type FailedRun,
-  type ShrinkResult,
-  shrinkSlowly,
-  signatureOf,
-} from '../harness/shrink/shrink.ts';
+import { type FailedRun, shrinkSlowly, signatureOf } from '../harness/shrink/shrink.ts';
 import { createRunDirectory } from '../harness/store/store.ts';
 import type { WorldName } from '../harness/world/world.ts';
 import { plural } from '../report/format.ts';
@@ -21,7 +14,9 @@ import type { PipelineContext } from './context.ts';
 import { UsageError } from './errors.ts';
 import { shownPath } from './host.ts';
 import type { StoredPlan } from './replay.ts';
+import { shrinkInSimulation } from './shrink-plan.ts';
 import { isOfUser, summarizeRun } from './stored/save-run.ts';
+import type { ShrunkRun } from './stored/shrunk.ts';
 import { describeShrunk, nothingToShrink, regressionOf, sizeOf } from './stored/shrunk.ts';
 import { loadRun } from './stored/stored-run.ts';
 import type { Summary } from './summary.ts';
@@ -36,54 +31,55 @@ const TRIES = 2;
 const FIRST_RUNS = 6;
 
 export async function shrink(
-  { path, plan, earlier }: StoredPlan,
+  stored: StoredPlan,
   askedMs: number | undefined,
   given: PipelineContext,
 ): Promise<Summary> {
+  const { path, plan, earlier, drawn } = stored;
   // Systems of this project fail in simulation too, where a run takes no time.
-  const asked = isOfUser(plan) ? (earlier?.world as WorldName | undefined) : 'simulation';
+  const asked = isOfUser(plan)
+    ? ((drawn ?? earlier)?.world as WorldName | undefined)
+    : 'simulation';
   const { context, world } = await prepareToRun(plan, path, asked, given);
   const shrunk =
     world === 'simulation'
       ? await shrinkInSimulation({ plan, budgetMs: askedMs ?? DEFAULT_BUDGET_MS }, context)
-      : await shrinkForReal(path, world, askedMs ?? DEFAULT_REAL_BUDGET_MS, context);
+      : await shrinkForReal(stored, world, askedMs ?? DEFAULT_REAL_BUDGET_MS, context);
   context.progress.line(describeShrunk(plan, shrunk, context.signal.aborted));
-  const run = shrunk.run ?? (await carryOut(shrunk.plan, 'simulation', context));
-  const { likelihood } = shrunk;
-  const result = { ...run.result, ...(likelihood === undefined ? {} : { likelihood }) };
+  const { run } = shrunk;
+  const { result } = run;
   const directory = createRunDirectory(
     context.out,
     `shrink-${basename(resolve(path))}`,
     Date.now(),
   );
-  const summary = summarizeRun(directory, { ...run, result }, context);
+  const summary = summarizeRun(directory, run, context);
   if (isOfUser(plan) || isBuilt || result.verdict !== 'violation') return summary;
   const regression = directory.write('regression.json', regressionOf(run.plan, result));
   return { ...summary, paths: { ...summary.paths, regression: shownPath(regression) } };
 }
 
-type Shrunk = ShrinkResult & { readonly run?: FinishedRun; readonly likelihood?: Likelihood };
-
-export async function shrinkInSimulation(task: ShrinkTask, context: RunContext): Promise<Shrunk> {
-  const { plan } = task;
-  context.progress.update(`shrinking ${sizeOf(plan)}`);
-  const pool = await openPool(context, plan.zoo, 1);
-  try {
-    const shrunk = await pool.call('shrink', task);
-    if (shrunk.first.verdict !== 'violation') throw nothingToShrink(shrunk.first, 'in simulation');
-    return shrunk;
-  } finally {
-    await pool.close();
-  }
+/** A seed has no stored run, so its plan runs until it fails. */
+async function firstRunOf(
+  { path, plan, drawn }: StoredPlan,
+  world: RealWorldName,
+  context: RunContext,
+): Promise<FinishedRun> {
+  if (drawn === undefined) return loadRun(path);
+  const tries = Array.from({ length: FIRST_RUNS }, () => ({ plan }));
+  for await (const run of runAll(tries, { world }, context))
+    if (run.result.verdict === 'violation') return run;
+  context.signal.throwIfAborted();
+  throw notRepeatable(FIRST_RUNS);
 }
 
 async function shrinkForReal(
-  path: string,
+  stored: StoredPlan,
   world: RealWorldName,
   budgetMs: number,
   context: RunContext,
-): Promise<Shrunk> {
-  const { plan, result, recording } = loadRun(path);
+): Promise<ShrunkRun> {
+  const { plan, result, recording } = await firstRunOf(stored, world, context);
   const { signal, progress } = context;
   if (result.verdict !== 'violation') throw nothingToShrink(result, 'in its first run');
   const signature = signatureOf(result);
@@ -107,7 +103,11 @@ async function shrinkForReal(
   const shrunk = await shrinkSlowly(plan, first, fails, mayGoOn);
   if (smallest !== undefined) return { ...shrunk, run: smallest };
   signal.throwIfAborted();
-  throw new UsageError({
+  throw notRepeatable(runs);
+}
+
+function notRepeatable(runs: number): UsageError {
+  return new UsageError({
     code: 'not-repeatable',
     what: `The violation did not come back in ${plural(runs, 'run')} of the plan.`,
     why: 'On real servers the same plan leads to another interleaving each time.',

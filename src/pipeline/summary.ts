@@ -1,12 +1,17 @@
 /** The outcome of a command, as the terminal, `--json` and GitHub show it. */
 
 import type { Verdict } from '../checker/verdict.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { Claim } from '../harness/judge/job-result.ts';
 
 export interface Summary {
   readonly verdict: Verdict;
   readonly sentence: string;
   readonly reasons: readonly string[];
+  /** The failed runs of a job, grouped by property. */
+  readonly failures?: readonly FailureGroup[];
+  /** With `failures`: those of `reasons` that belong to no single run. */
+  readonly remarks?: readonly string[];
   readonly seed: string;
   readonly planHash: string | null;
   readonly traceHash: string | null;

@@ -1,4 +1,5 @@
 /** Observes which servers serve under patterns of failures, and stores the result with its report. */
+
 import { register } from '../../workloads/register/workload.ts';
 import { umpireVersion } from '../build/umpire-version.ts';
 import { toJson } from '../harness/plan/plan-hash.ts';
@@ -10,6 +11,7 @@ import type { Outcome } from '../harness/tolerance/observation.ts';
 import { sidsOf } from '../harness/tolerance/pattern.ts';
 import { writeToleranceReport } from '../report/tolerance/index.ts';
 import {
+  NO_SELF_CHECK,
   type PatternPlansRequest,
   runPatternPlans,
 } from '../systems/zookeeper/job/pattern-runs.ts';
@@ -21,21 +23,28 @@ import {
 import type { PipelineContext } from './context.ts';
 import { exitCodeOf } from './exit-code.ts';
 import { describeEnvironment, shownPath } from './host.ts';
+import type { JobCommands } from './stored/portfolio-summary.ts';
+import { saveFailures } from './stored/save-failures.ts';
 import { summarizeMany } from './stored/save-many.ts';
 import type { Summary } from './summary.ts';
+import { Triage } from './triage.ts';
 
 const FILES = { directory: '.', report: 'report.html', result: 'result.json', junit: 'junit.xml' };
 
-/** `again` is the command that repeats it. */
 export async function runTolerance(
   request: ToleranceRequest,
-  again: string,
+  { command, argumentsFor }: JobCommands,
   context: PipelineContext,
 ): Promise<{ readonly summary: Summary; readonly tables: readonly ToleranceTable[] }> {
   const { seed, zoo, sizes = sidsOf(LARGEST_SIZE) } = request;
   const startedMs = Date.now();
   const directory = createRunDirectory(context.out, 'tolerance', startedMs);
-  const { seen, judged } = await observeTolerance(request, context);
+  const triage = new Triage(argumentsFor, context);
+  const { seen, judged, failed } = await observeTolerance(request, triage.context);
+  const runs = { results: failed.map((run) => run.result), kept: failed, otherReasons: [] };
+  const triaged = await triage.finish({ ...NO_SELF_CHECK, ...runs, isInterrupted: false });
+  const { failures } = saveFailures(directory, triaged);
+  const next = [...failures.slice(0, 1).map((group) => group.command), command];
   const result = {
     v: RESULT_VERSION,
     umpireVersion: umpireVersion(),
@@ -45,7 +54,8 @@ export async function runTolerance(
     date: new Date(startedMs).toISOString(),
     durationMs: Date.now() - startedMs,
     environment: describeEnvironment(),
-    replay: [again],
+    replay: next,
+    failures,
   };
   directory.write(FILES.result, `${toJson(result, 1)}\n`);
   saveObservations(directory, seen);
@@ -66,7 +76,8 @@ export async function runTolerance(
     paths: Object.fromEntries(
       Object.entries(FILES).map(([name, file]) => [name, shownPath(directory.file(file))]),
     ),
-    next: [again],
+    ...(failures.length > 0 && { failures, remarks: [] }),
+    next,
   };
   return { summary, tables };
 }
@@ -74,13 +85,16 @@ export async function runTolerance(
 /** Runs the patterns under the workload `register`, with all checkers. */
 export async function runTolerancePlans(
   request: Omit<PatternPlansRequest, 'workload'>,
-  again: string,
+  { command, argumentsFor }: JobCommands,
   context: PipelineContext,
 ): Promise<Summary> {
   const [name, startedMs] = ['tolerance-plans', Date.now()];
   const directory = createRunDirectory(context.out, name, startedMs);
-  const many = await runPatternPlans({ ...request, workload: register }, context);
-  const asked = { name, seed: request.seed, commit: context.commit, startedMs, again: [again] };
+  const triage = new Triage(argumentsFor, context);
+  const many = await triage.finish(
+    await runPatternPlans({ ...request, workload: register }, triage.context),
+  );
+  const asked = { name, seed: request.seed, commit: context.commit, startedMs, again: [command] };
   return summarizeMany(directory, asked, many);
 }
 

@@ -1,6 +1,8 @@
 /** The input of a report. All of it is data from a run directory. */
+
 import type { HistoryEntry } from '../checker/history.ts';
 import type { TimedEvent } from '../harness/evidence.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { Claim, JobDetails } from '../harness/judge/job-result.ts';
 import type { Plan } from '../harness/plan/plan.ts';
 import type { Recording } from '../harness/recording.ts';
@@ -31,7 +33,9 @@ export interface PortfolioReportInput {
   readonly name: string;
   readonly verdict: Verdict;
   readonly sentence: string;
+  /** Findings and notes that belong to no single run. */
   readonly reasons: readonly string[];
+  readonly failures?: readonly FailureGroup[];
   /** Entries of the zoo that were put into the sources on purpose. */
   readonly plantedBugs?: readonly string[];
   readonly date: string;
@@ -53,7 +57,7 @@ export interface PortfolioReportInput {
   readonly notInjected: Readonly<Record<string, string>>;
   readonly replay: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** The failing run. If all passed, one to look at. */
+  /** The first failure, shrunk if that was possible. If all runs passed, one to look at. */
   readonly focus?: ReportInput;
 }
 
@@ -61,6 +65,7 @@ export interface PortfolioReportInput {
 export interface ToleranceReportInput extends ToleranceJudgement {
   readonly name: string;
   readonly sizes: readonly number[];
+  readonly failures?: readonly FailureGroup[];
   readonly seed: string;
   /** Bugs that were put into the servers. */
   readonly zoo: readonly string[];

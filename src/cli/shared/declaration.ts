@@ -1,9 +1,10 @@
 /** The parts that the declarations of commands share. A declaration loads the code of its command on use. */
 import type { Command } from 'commander';
-import { DEFAULT_STORE } from './defaults.ts';
-import type { Shell } from './shell.ts';
+import { DEFAULT_STORE, LATEST } from './defaults.ts';
+import { addOnUse } from './lazy-options.ts';
+import type { Shell, TriageFlags } from './shell.ts';
 
-export interface OutputOptions {
+export interface OutputOptions extends TriageFlags {
   readonly out?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -21,6 +22,28 @@ export function output(command: Command): Command {
     .option('--out <directory>', 'where runs are stored', DEFAULT_STORE)
     .option('--json', 'print one line of JSON at the end')
     .option('--quiet', 'print only errors');
+}
+
+export const shrinkBudgetOption = [
+  '--shrink-budget <duration>',
+  'time for shrinking the first simulated failure of each property, or 0; default: 15s, and 0 for a single run',
+] as const;
+
+/** Adds the options that say what a command with many runs does about failures. */
+export function triage(command: Command): Command {
+  return command.option('--fail-fast', 'stop at the first failure').option(...shrinkBudgetOption);
+}
+
+/** Adds the arguments of a command that takes a stored run or a seed. `stored` describes the other forms of the first one. */
+export function takingSeed(command: Command, stored: string): Command {
+  addOnUse(command, async () => (await import('./stored/seed-options.ts')).addSeedOptions(command));
+  return command
+    .argument(
+      '[run]',
+      `the seed of a run, with the options that its failure printed; ${stored}`,
+      LATEST,
+    )
+    .argument('[file...]', 'with a seed: the test file, or the arguments of a Maelstrom node');
 }
 
 export const redisOption = [

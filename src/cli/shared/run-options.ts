@@ -206,14 +206,25 @@ export function onlyRunOptions(options: RunOptions): RunOptions {
   return Object.fromEntries(Object.entries(options).filter(([name]) => name in runOptions));
 }
 
+/** The options of a table as words of a command line, in the order of the table. */
+export function optionWords(
+  options: object,
+  table: Readonly<Record<string, { readonly flags: string }>> = runOptions,
+): string[] {
+  return Object.entries(table).flatMap(([name, { flags }]) => {
+    const value = (options as Readonly<Record<string, unknown>>)[name];
+    if (value === undefined) return [];
+    return value === true ? flagOf(flags) : `${flagOf(flags)} ${shellWord(String(value))}`;
+  });
+}
+
+/** `-w, --workload <name>` gives `--workload`. */
+export const flagOf = (flags: string): string => /--[\w-]+/.exec(flags)?.[0] ?? flags;
+
 /** `command` may have arguments. */
 export function commandWithOptions(options: RunOptions, command = 'run'): string {
-  const words = Object.entries<RunOption>(runOptions).flatMap(([name, { flags }]) => {
-    const value = options[name as keyof RunOptions];
-    return value === undefined ? [] : [`${flags.split(' ')[0]} ${shellWord(String(value))}`];
-  });
   const [name = '', ...others] = command.split(' ');
-  return commandLine(name, [...others, ...words].join(' '));
+  return commandLine(name, [...others, ...optionWords(options)].join(' '));
 }
 
 /** Commands that repeat the run, or run it longer, with the same options. */

@@ -6,15 +6,22 @@ import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { ExitCode } from '../../harness/result.ts';
 import type { RunContext } from '../../harness/runner/context.ts';
-import type { PipelineContext } from '../../pipeline/context.ts';
+import type { PipelineContext, TriageOptions } from '../../pipeline/context.ts';
 import type { CommandEngine } from '../../pipeline/systems/engine.ts';
 import { testbed } from '../../pipeline/systems/testbed.ts';
+import { parseDuration } from './arguments.ts';
 import { makeProgress, type Progress } from './output/progress.ts';
 
 /** The terminal sends Ctrl-C to all processes, and on a busy machine `tsx` passes it on once more. */
 const REPEATED_SIGNAL_MS = 500;
 
-export interface GlobalOptions {
+/** The options that say what a job does about its failures. */
+export interface TriageFlags {
+  readonly failFast?: boolean;
+  readonly shrinkBudget?: string;
+}
+
+export interface GlobalOptions extends TriageFlags {
   readonly out: string;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -24,6 +31,7 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
   readonly testbed = testbed;
   readonly options: GlobalOptions;
   readonly progress: Progress;
+  readonly triage: TriageOptions;
   /** Aborted by the first Ctrl-C; the second one ends the process at once. */
   readonly signal: AbortSignal;
   readonly #controller = new AbortController();
@@ -41,6 +49,7 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
 
   constructor(options: GlobalOptions) {
     this.options = options;
+    this.triage = triageOf(options);
     this.progress = makeProgress(options.quiet);
     this.signal = this.#controller.signal;
     process.on('SIGINT', this.#onInterrupt);
@@ -79,6 +88,15 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
     process.off('SIGINT', this.#onInterrupt);
     process.off('SIGTERM', this.#onInterrupt);
   }
+}
+
+function triageOf({ failFast, shrinkBudget }: TriageFlags): TriageOptions {
+  if (shrinkBudget === undefined) return { failsFast: failFast };
+  const isOff = /^0(ms|s|m|h)?$/.test(shrinkBudget);
+  return {
+    failsFast: failFast,
+    shrinkMs: isOff ? 0 : parseDuration(shrinkBudget, '--shrink-budget'),
+  };
 }
 
 export { readVersion };

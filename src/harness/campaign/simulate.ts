@@ -60,7 +60,7 @@ export interface ConductedCampaign {
   readonly failed: ReadonlyMap<number, string>;
 }
 
-/** Has all missing runs done by workers, and judges all of them together. */
+/** Has all missing runs done by workers until `stop` aborts, and judges all of them together. */
 export async function conduct(
   { campaign, directory }: CampaignFiles,
   campaignRuns: CampaignRuns,
@@ -68,6 +68,7 @@ export async function conduct(
   redis: CampaignRedis,
   watcher: CampaignWatcher,
   context: RunContext,
+  stop = context.signal,
 ): Promise<ConductedCampaign> {
   const { signal, progress } = context;
   const { plans, judge } = campaignRuns;
@@ -76,7 +77,7 @@ export async function conduct(
   const missing = new Set(Array.from({ length: plans.total }, (_, index) => index));
   for (const { index } of runs) missing.delete(index);
   const failed = await coordinate<PortfolioRun>(redis, {
-    ...{ campaign, missing, batchSize, signal },
+    ...{ campaign, missing, batchSize, signal: stop },
     say: (line) => progress.line(line),
     save(results) {
       appendRuns(directory, results);

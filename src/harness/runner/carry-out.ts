@@ -30,5 +30,6 @@ async function runOne(
 ): Promise<FinishedRun> {
   for await (const run of runAll([{ plan }], options, context)) return run;
   const lost = lostRun(plan, options.world, 'it was interrupted', context.commit);
-  return { ...lost, result: { ...lost.result, verdict: 'unknown', sentence: INTERRUPTED } };
+  const result = { ...lost.result, verdict: 'unknown', sentence: INTERRUPTED } as const;
+  return { plan, result, recording: { ...lost.recording, isInterrupted: true } };
 }

@@ -21,6 +21,8 @@ export interface RunContext<E extends Engine = Engine> {
     /** Prints a line that stays. */
     line(text: string): void;
   };
+  /** Gets the result of each run of a job when that run has ended. */
+  readonly onResult?: ((result: RunResult) => void) | undefined;
 }
 
 /** Never aborts and shows no progress, unless `more` says so. */

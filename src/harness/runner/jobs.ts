@@ -52,6 +52,7 @@ export async function runSeries(
     const { task, plan, result, recording } = run;
     tally.add(portfolioRun(task.index, run));
     if (recording !== undefined) tally.keep({ ...run, index: task.index, recording });
+    context.onResult?.(result);
     if (!isSimulated) continue;
     // The simulation would refuse the user's program in every other run too.
     if (result.verdict === 'harness-error' && !series.isPortfolio) break;

@@ -1,7 +1,10 @@
 /** Combines the results of many runs into one verdict. */
+import { counted } from '../../base/counted.ts';
 import { mergeVerdicts } from '../../checker/verdict.ts';
+import { isFailure } from '../judge/failure-groups.ts';
 import { BOUND_FAULTS_GOAL, FAULT_GOAL } from '../judge/goals.ts';
 import type { Claim, JobDetails } from '../judge/job-result.ts';
+import { printedSeed } from '../plan/printed-seed.ts';
 import type { Goal, RunResult, Verdict } from '../result.ts';
 import type { FinishedRun } from './context.ts';
 import type { CheckedItem } from './self-check.ts';
@@ -18,6 +21,8 @@ export interface ManyRuns {
   /** Other reasons against a pass, each with the verdict that it leads to. With `pass` it is only a note. */
   readonly otherReasons: readonly (readonly [Verdict, string])[];
   readonly isInterrupted: boolean;
+  /** The first failure has interrupted the runs, and not the user. */
+  readonly isStoppedAtFailure?: boolean;
   /**
    * These runs are one shard of several. Other shards may reach what these do not, so this is judged when the shards are
    * merged.
@@ -37,41 +42,52 @@ export interface ManyJudgement {
   readonly reasons: readonly string[];
   /** Findings that lead to a better verdict, or notes on a pass. */
   readonly others: readonly string[];
+  /** The runs that stand against a pass. */
+  readonly failures: readonly RunResult[];
+  /** Those of `reasons` and `others` that are not about one of these runs. */
+  readonly remarks: readonly string[];
   /** One seed gave two traces, in these runs or in the self-check. */
   readonly isNondeterministic: boolean;
 }
 
+type Reason = readonly [Verdict, string];
+
 export function judgeMany(many: ManyRuns): ManyJudgement {
-  const findings = findingsOf(many);
+  const failed = failedRuns(many);
+  const general = generalReasons(many);
+  const findings = [...failed.map(reasonOf), ...general];
   const verdict = mergeVerdicts([...findings.map(([found]) => found), 'pass']);
-  const isDecisive = ([found]: readonly [Verdict, string]): boolean =>
-    found === verdict && found !== 'pass';
-  const others = findings.filter((one) => !isDecisive(one)).map(([, reason]) => reason);
+  const isDecisive = ([found]: Reason): boolean => found === verdict && found !== 'pass';
+  const textsOf = (reasons: readonly Reason[]): string[] => reasons.map(([, text]) => text);
+  const notes = verdict === 'pass' ? notesOf(many.results) : [];
   return {
     verdict,
-    reasons: findings.filter(isDecisive).map(([, reason]) => reason),
-    others: verdict === 'pass' ? [...others, ...notesOf(many.results)] : others,
+    reasons: textsOf(findings.filter(isDecisive)),
+    others: [...textsOf(findings.filter((one) => !isDecisive(one))), ...notes],
+    failures: failed.filter((result) => isFailure(result) || result.verdict === verdict),
+    remarks: [...textsOf(general), ...notes],
     isNondeterministic:
       many.nondeterministic.length > 0 ||
       many.selfCheck.some(({ isAboutTraces, passed }) => isAboutTraces && !passed),
   };
 }
 
-/** All reasons against a pass. */
-function findingsOf(many: ManyRuns): [Verdict, string][] {
-  const findings: [Verdict, string][] = [];
-  const reached = goalsReached(many.results);
-  for (const result of many.results) {
-    if (result.verdict === 'pass' || isMadeUpFor(result, reached)) continue;
-    if (result.verdict === 'not-exercised' && many.isShard === true) continue;
-    const { nemesis } = result;
-    // A long list would bury the finding.
-    const faults = nemesis.length > 6 ? `${nemesis.length} kinds of faults` : nemesis.join(', ');
-    findings.push([
-      result.verdict,
-      `${result.sentence} (${result.workload} under ${faults}, ${result.world}, seed ${result.seed})`,
-    ]);
-  }
+function failedRuns({ results, isShard }: ManyRuns): RunResult[] {
+  const reached = goalsReached(results);
+  return results.filter(
+    (result) =>
+      isFailure(result) || (result.verdict !== 'pass' && !isShard && !isMadeUpFor(result, reached)),
+  );
+}
+
+function reasonOf(result: RunResult): Reason {
+  const { verdict, sentence, workload, world } = result;
+  return [verdict, `${sentence} (${workload}, ${world}, seed ${printedSeed(result)})`];
+}
+
+/** The reasons against a pass that belong to no single run. */
+function generalReasons(many: ManyRuns): Reason[] {
+  const findings: Reason[] = [];
   for (const item of many.selfCheck) {
     if (item.passed) continue;
     // Two different traces have an exit code of their own, which is more precise than this verdict.
@@ -87,7 +103,9 @@ function findingsOf(many: ManyRuns): [Verdict, string][] {
     const names = missed.map(({ name }) => name).join(', ');
     findings.push(['not-exercised', `Never reached in these runs: ${names}.`]);
   }
-  if (many.isInterrupted) findings.push(['unknown', 'Interrupted before the end.']);
+  if (many.isStoppedAtFailure === true)
+    findings.push(['unknown', 'The job stopped at its first failure, because of --fail-fast.']);
+  else if (many.isInterrupted) findings.push(['unknown', 'Interrupted before the end.']);
   return findings;
 }
 
@@ -108,7 +126,6 @@ function goalsReached(results: readonly RunResult[]): Set<string> {
  * have no operations left.
  */
 function isMadeUpFor(result: RunResult, reached: ReadonlySet<string>): boolean {
-  if (result.verdict !== 'not-exercised') return false;
   const missed = result.goals.filter(({ count, isOwed }) => isOwed && count === 0);
   if (missed.some(({ name }) => name === BOUND_FAULTS_GOAL)) return false;
   return missed.length > 0 && missed.every(({ name }) => reached.has(goalKey(result, name)));
@@ -122,7 +139,6 @@ function notesOf(results: readonly RunResult[]): string[] {
     .flatMap(({ reasons, workload, seed }) =>
       reasons.map((note) => `${note} (${workload}, seed ${seed})`),
     );
-  if (thin > 0)
-    notes.unshift(`${thin} of the runs did not exercise all that they owed; others did.`);
+  if (thin > 0) notes.unshift(`Other runs reached the goals that ${counted(thin, 'run')} missed.`);
   return notes;
 }

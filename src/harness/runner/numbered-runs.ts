@@ -8,7 +8,7 @@ import { type KeptRun, type PortfolioRun, portfolioRun, worthKeeping } from './t
 import type { WorkerPool } from './worker-pool.ts';
 
 export interface NumberedPlans extends Pick<Series, 'total' | 'planAt' | 'isTwice' | 'isShown'> {
-  /** Judges the recording further. */
+  /** @deprecated A replay does not call it. Give the workload a checker instead. */
   readonly judge?: (run: FinishedRun) => RunResult;
 }
 

@@ -11,7 +11,7 @@ import { namingPlantedBugs } from '../judge/planted-bugs.ts';
 import type { MessageRecorder } from '../message-trace.ts';
 import { faultKinds, whyNotInjectable } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
-import { planHash } from '../plan/plan-hash.ts';
+import { hashesOf } from '../plan/printed-seed.ts';
 import type { Recording } from '../recording.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../result.ts';
 import { interpret, type RunStatus } from '../run/interpreter.ts';
@@ -237,7 +237,7 @@ function resultOf(
     nemesis: nemesis.length === 0 ? ['none'] : nemesis,
     nodes: plan.cluster.nodes,
     seed: plan.seed,
-    planHash: planHash(plan),
+    ...hashesOf(plan),
     traceHash: world.traceHash(),
     commit,
     date: new Date(startedMs).toISOString(),

@@ -50,6 +50,10 @@ export interface Shard {
   readonly count: number;
 }
 
+export function isSingleRun({ workloads, maxRuns, budgetMs }: RunRequest): boolean {
+  return workloads.length === 1 && (maxRuns ?? budgetMs) === undefined;
+}
+
 /** The faults that are possible with this number of servers. */
 export function possibleFaults(
   nemesis: readonly string[],
@@ -93,9 +97,7 @@ export async function planRun(
 ): Promise<Plan> {
   const { draw, kinds } = await fitFaults(request, workload, world, context);
   const plan = draw();
-  const { workloads, maxRuns, budgetMs, namedFaults } = request;
-  const isOnlyRun = workloads.length === 1 && maxRuns === undefined && budgetMs === undefined;
-  if (!isOnlyRun || namedFaults === undefined) return plan;
+  if (!isSingleRun(request) || request.namedFaults === undefined) return plan;
   for (const [name, members] of namedKinds(request, kinds)) {
     if (members.some((one) => plan.faults.some(({ kind }) => kind === one.name))) continue;
     throw new HarnessError(

@@ -58,6 +58,21 @@ export function plansOf(request: RunRequest, named: readonly Workload[]): Portfo
   };
 }
 
+/** `id` is the part of a run's seed after the request's seed and a dash. Returns undefined if no plan has it. */
+export function planWithId(
+  request: RunRequest,
+  named: readonly Workload[],
+  id: string,
+): Plan | undefined {
+  const workloads = turnsOf(request, named);
+  const number = Number.parseInt(id, 16);
+  const swarm = number - workloads.length * request.nemesis.length;
+  if (id === `0${number.toString(16)}`) return coveragePlan(request, workloads, number);
+  return id === number.toString(16) && swarm >= 0
+    ? swarmPlan(request, workloads, swarm)
+    : undefined;
+}
+
 export function isRunTwice({ seed, twicePerMille = 0 }: RunRequest, index: number): boolean {
   return prngStream(`${seed}-${index.toString(16)}`, 'portfolio/twice').chance(twicePerMille);
 }
@@ -86,10 +101,15 @@ function coverageSize(request: RunRequest, workloads: readonly Workload[]): numb
  */
 function coveragePlan(request: RunRequest, workloads: readonly Workload[], index: number): Plan {
   const { nemesis, nodes, timeLimitMs } = request;
-  const perFault = plansPerFault(request, workloads);
+  // The number of runs must not change a plan, because its seed alone has to give it again.
+  const perFault = plansPerFault({ ...request, maxRuns: 1 }, workloads);
+  const [round, place] = [
+    Math.floor(index / (perFault * nemesis.length)),
+    index % (perFault * nemesis.length),
+  ];
   const first = prngStream(request.seed, 'portfolio/coverage').int(0, workloads.length - 1);
-  const fault = nemesis[Math.floor(index / perFault)] as string;
-  const workload = workloads[(first + index) % workloads.length] as Workload;
+  const fault = nemesis[Math.floor(place / perFault)] as string;
+  const workload = workloads[(first + place + round) % workloads.length] as Workload;
   const { minNodes = 1, bestNodes = DEFAULT_NODES } =
     faultKindsOf(workload.system).get(fault) ?? {};
   // The leading 0 keeps these seeds apart from those of the swarms.

@@ -6,7 +6,7 @@ import type { Workload } from '../workload.ts';
 import type { WorldName } from '../world/world.ts';
 import type { RunContext } from './context.ts';
 import { planRun, possibleFaults, type RunRequest } from './plan-run.ts';
-import { isRunTwice, type PortfolioPlans, plansOf } from './portfolio.ts';
+import { isRunTwice, type PortfolioPlans, plansOf, planWithId } from './portfolio.ts';
 
 const TWICE_PER_MILLE = 50;
 
@@ -58,10 +58,22 @@ export async function portfolioPlansOf(
   request: RunRequest,
   context: RunContext,
 ): Promise<PortfolioPlans> {
+  return plansOf(forPortfolio(request), await workloadsOf(request, context));
+}
+
+/** The plan of the request's portfolio whose seed ends with this id. */
+export async function portfolioPlanWithId(
+  request: RunRequest,
+  id: string,
+  context: RunContext,
+): Promise<Plan | undefined> {
+  return planWithId(forPortfolio(request), await workloadsOf(request, context), id);
+}
+
+function forPortfolio(request: RunRequest): RunRequest {
   const { nodes, nemesis, twicePerMille = TWICE_PER_MILLE } = request;
   const possible = nodes === undefined ? nemesis : possibleFaults(nemesis, nodes);
-  const asked = { ...request, nemesis: possible, twicePerMille };
-  return plansOf(asked, await workloadsOf(request, context));
+  return { ...request, nemesis: possible, twicePerMille };
 }
 
 export async function workloadsOf(

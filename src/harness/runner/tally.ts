@@ -2,6 +2,7 @@
  * Collects the runs of a portfolio. The order in which they end, and the machines that they ran on, make no difference:
  * the same runs give the same tally.
  */
+import { groupByProperty, isFailure } from '../judge/failure-groups.ts';
 import type { Goal, RunResult, Verdict } from '../result.ts';
 import type { FinishedRun } from './context.ts';
 import type { SimulationRun } from './engine.ts';
@@ -88,8 +89,7 @@ export class Tally {
   /** Keeps a recording as long as there are not enough others that are more important. */
   keep({ index, plan, result, recording, nodeFiles }: KeptRun): void {
     this.#kept.push({ index, plan, result, recording, ...(nodeFiles && { nodeFiles }) });
-    this.#kept.sort(compareKept);
-    this.#kept = this.#kept.slice(0, this.#keptMax);
+    this.#kept = mostImportant(this.#kept, this.#keptMax);
   }
 
   /** `coverage`: so many of the first plans run each workload under each fault. `planned`: so many plans ran. */
@@ -116,10 +116,16 @@ export class Tally {
 
 type Ranked = Pick<PortfolioRun, 'index' | 'result'>;
 
-/** Sorts by the importance of the verdict, then by the number of the run. The order in which runs ended does not matter. */
-function compareKept(a: Ranked, b: Ranked): number {
+/**
+ * Chooses `count` runs by their verdicts and numbers, and the first failure of each property. The order in which the runs ended
+ * does not matter.
+ */
+function mostImportant<Run extends Ranked>(runs: readonly Run[], count: number): Run[] {
   const rank = ({ result }: Ranked): number => keptFirst.indexOf(result.verdict);
-  return rank(a) - rank(b) || a.index - b.index;
+  const sorted = runs.toSorted((a, b) => rank(a) - rank(b) || a.index - b.index);
+  const groups = groupByProperty(sorted.map(({ result }) => result).filter(isFailure));
+  const firsts = new Set(Array.from(groups.values(), ([first]) => first));
+  return sorted.filter(({ result }, place) => place < count || firsts.has(result));
 }
 
 /** The numbers of the runs whose recordings a `Tally` would keep if it got all of them. */
@@ -127,11 +133,8 @@ export function worthKeeping(
   runs: readonly PortfolioRun[],
   isShown: (index: number) => boolean,
 ): number[] {
-  return runs
-    .filter(({ index, result }) => result.verdict !== 'pass' || isShown(index))
-    .sort(compareKept)
-    .slice(0, KEPT_MAX)
-    .map(({ index }) => index);
+  const notable = runs.filter(({ index, result }) => result.verdict !== 'pass' || isShown(index));
+  return mostImportant(notable, KEPT_MAX).map(({ index }) => index);
 }
 
 export function portfolioRun(index: number, run: SimulationRun): PortfolioRun {

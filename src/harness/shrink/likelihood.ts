@@ -32,6 +32,16 @@ export function likelihoodOf(
   };
 }
 
+/** The faults without which the violation was rarer, or never came. Undefined if that was not measured. */
+export function neededFaults({
+  likelihood,
+  faults,
+}: Pick<RunResult, 'likelihood' | 'faults'>): readonly FaultRecord[] | undefined {
+  if (likelihood === undefined) return undefined;
+  const { plan, without } = likelihood;
+  return faults.filter(({ id }) => (without[id]?.failed ?? Infinity) < Math.max(1, plan.failed));
+}
+
 /** Says of each fault when it happened and whether the violation needs it. A run without faults gets one sentence. */
 export function describeLikelihood({
   likelihood,

@@ -64,7 +64,7 @@ export function compareWithWord(
   word: Word,
 ): CheckResult {
   const findings = new Findings();
-  for (const observation of observations) compareOne(findings, world, observation, word);
+  for (const observation of observations) compareOne(findings, ` (${world})`, observation, word);
   checkPatience(findings, observations);
   return findings.result(
     `tolerance-${world}`,
@@ -74,14 +74,14 @@ export function compareWithWord(
   );
 }
 
-function compareOne(
+export function compareOne(
   findings: Findings,
-  world: WorldName,
+  place: string,
   { pattern, groups }: Observation,
   word: Word,
 ): void {
   const mustServe = new Set(word(pattern).map((group) => group.join(' ')));
-  const where = `${describePattern(pattern)} (${world})`;
+  const where = describePattern(pattern) + place;
   for (const { members, outcome, evidence } of groups) {
     findings.looked++;
     const name = members.join(' ');

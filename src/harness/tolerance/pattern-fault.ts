@@ -1,12 +1,15 @@
 /** A pattern of failures as a fault of a plan, and the checker that observes the servers under it. */
+
 import { type Prng, prngStream } from '../../base/prng.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { violationsIn } from '../../checker/findings.ts';
 import { Findings } from '../../checker/report.ts';
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { ScriptStep } from '../generate/script.ts';
 import type { FaultKind, FaultParams } from '../nemesis/fault-kind.ts';
 import type { RunResult } from '../result.ts';
+import { compareOne, type Word } from './compare.ts';
 import { type Observation, observeGroup, outcomeWithin } from './observation.ts';
 import { assignParts, type Pattern } from './pattern.ts';
 
@@ -75,6 +78,21 @@ export const observingChecker: Checker<Evidence> = {
   },
 };
 
+const COMPARING = 'quorum-model';
+
+/** Compares the observations of one run with a prediction. So the run fails by itself, also in a replay. */
+export function comparingChecker(word: Word): Checker<Evidence> {
+  return {
+    name: COMPARING,
+    promise: 'exactly those groups of servers serve that the quorum model names',
+    check(evidence) {
+      const findings = new Findings();
+      for (const one of observationsIn(evidence)) compareOne(findings, '', one, word);
+      return [findings.result(COMPARING, 'groups of servers', 'Each group did as the model says')];
+    },
+  };
+}
+
 /** A pattern that was not verified has no observation. */
 function observationsIn(evidence: Evidence): Observation[] {
   const { plan, faults = [] } = evidence;
@@ -99,7 +117,11 @@ export function observationsOf(patterns: readonly Pattern[], result: RunResult):
   const why = `${sentence} (seed ${seed})`;
   const isWhole = seen.length === patterns.length;
   // The other goals of a run do not matter here, because each observation has its own evidence.
-  if (isWhole && (verdict === 'pass' || verdict === 'not-exercised')) return [...seen];
+  const isSound =
+    verdict === 'violation'
+      ? violationsIn(checks).every((found) => found.check.checker === COMPARING)
+      : verdict === 'pass' || verdict === 'not-exercised';
+  if (isWhole && isSound) return [...seen];
   const missing = patterns
     .slice(seen.length)
     .map((pattern) => ({ pattern, leader: null, groups: [], problems: [] }));

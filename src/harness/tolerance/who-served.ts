@@ -3,18 +3,18 @@
  * show which groups served; the servers' own answers show which ones refused. The result is compared with a
  * given prediction.
  */
+import type { Checker } from '../../checker/checker.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
-import { type CheckResult, isWorse } from '../../checker/verdict.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Span } from '../facts/spans.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Recording } from '../recording.ts';
-import type { RunResult } from '../result.ts';
 import type { Word } from './compare.ts';
 import { refusedForMs, writeAt } from './observation.ts';
 import { describePattern, type Pattern, sidsOf } from './pattern.ts';
 
-type Run = Pick<Recording, 'faults' | 'history' | 'workloadNs'> & { readonly plan: Plan };
+type Run = Pick<Evidence, 'plan' | 'faults' | 'history'>;
 
 /** This many answers `not serving` in a row, up to the heal, count as a refusal. */
 const ANSWERS = 3;
@@ -26,6 +26,16 @@ export function patternOf({ cluster: { nodes: size }, faults }: Plan): Pattern {
   const named = String(faults[0]?.params.groups ?? living.join(' '));
   const groups = named === '' ? [] : named.split('|').map((group) => group.split(' ').map(Number));
   return { size, crashed, groups };
+}
+
+/** It judges the plans whose parameters have `isPattern`. */
+export function whoServed(word: Word): Checker<Evidence> {
+  return {
+    name: 'who-served',
+    promise:
+      'under a pattern of the quorum model, exactly those servers serve that the model names',
+    check: (run) => (run.plan.workloadParams.isPattern === 1 ? [checkWhoServed(run, word)] : []),
+  };
 }
 
 export function checkWhoServed(run: Run, word: Word): CheckResult {
@@ -40,7 +50,12 @@ export function checkWhoServed(run: Run, word: Word): CheckResult {
 }
 
 /** The time from the last verification of a fault to the first heal. */
-function windowOf({ plan, faults: all, workloadNs: [start, end] }: Run): Span | undefined {
+function windowOf(run: Run): Span | undefined {
+  const { plan, faults: all = [] } = run;
+  const [start, end] = [
+    factsOf(run).startOf('workload') ?? 0,
+    factsOf(run).startOf('heal') ?? Infinity,
+  ];
   const faults = all.filter(({ id }) => plan.faults.some((planned) => planned.id === id));
   if (faults.length < plan.faults.length) return undefined;
   const from = Math.max(start, ...faults.map(({ verified = Infinity }) => verified));
@@ -72,6 +87,12 @@ function compare(findings: Findings, run: Run, span: Span, word: Word): void {
       if (silent.length > 0)
         findings.leaveOpen(`${where}: ${silent.join(' ')} did not answer that it is not serving`);
     } else if (writeAt(facts, group, span) === undefined) {
+      // A shrunk plan may have no operation left that could have been served.
+      const lateNs = (span.from + span.until) / 2;
+      if (!facts.operations.some(({ invoke: { time } }) => lateNs <= time && time <= span.until)) {
+        findings.leaveOpen(`${where}: no client began an operation in the second half`);
+        continue;
+      }
       findings.add({
         kind: 'refused-with-quorum',
         message: `${where}: ${group.join(' ')} acknowledged no write, where the model says that it serves`,
@@ -80,14 +101,4 @@ function compare(findings: Findings, run: Run, span: Span, word: Word): void {
       });
     }
   }
-}
-
-/** Adds one check to the result. It can make the verdict worse. */
-export function withCheck(result: RunResult, check: CheckResult): RunResult {
-  const checks = [...result.checks, check];
-  const sentence = check.anomalies[0]?.message ?? check.summary;
-  const reasons = check.verdict === 'pass' ? result.reasons : [...result.reasons, sentence];
-  return isWorse(check.verdict, result.verdict)
-    ? { ...result, checks, reasons, verdict: check.verdict, sentence }
-    : { ...result, checks, reasons };
 }

@@ -1,7 +1,9 @@
 /** `summary.json`: many simulated runs in a few numbers, small enough to be kept beside the sources. */
 
-import { readVersion } from '../../build/installation.ts';
+import { commandLine, readVersion } from '../../build/installation.ts';
 import type { RunResult } from '../../harness/index.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import { RESULT_VERSION } from '../../harness/result.ts';
 import type { ManyRuns } from '../../harness/runner/many-runs.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
@@ -13,8 +15,7 @@ const LISTED_MAX = 100;
 export interface JobCommands {
   /** The command that runs the job again. */
   readonly command: string;
-  /** Returns the command that repeats one of its runs. */
-  commandFor(index: number): string;
+  readonly argumentsFor: ArgumentsFor;
 }
 
 export function writePortfolioSummary(
@@ -33,7 +34,7 @@ function portfolioSummary(
   const results = portfolio.map(({ result }) => result);
   const simulatedMs = portfolio.map((run) => run.simulatedMs);
   const { ok, fail, info, operations } = countsOf(results);
-  const bad = portfolio.filter(({ result }) => !isGood(result));
+  const bad = portfolio.filter(({ result }) => isFailure(result));
   return {
     v: RESULT_VERSION,
     date: new Date(startedMs).toISOString().slice(0, 10),
@@ -53,18 +54,15 @@ function portfolioSummary(
     },
     ranTwice: portfolio.filter(({ secondTraceHash }) => secondTraceHash !== undefined).length,
     differentTraces: nondeterministic,
-    failures: bad.slice(0, LISTED_MAX).map(({ index, result }) => ({
+    failures: bad.slice(0, LISTED_MAX).map(({ result }) => ({
       verdict: result.verdict,
       sentence: result.sentence,
       seed: result.seed,
-      again: job.commandFor(index),
+      again: commandLine('replay', job.argumentsFor(result)),
     })),
     failuresNotListed: Math.max(0, bad.length - LISTED_MAX),
   };
 }
-
-const isGood = ({ verdict }: RunResult): boolean =>
-  verdict === 'pass' || verdict === 'not-exercised';
 
 function verifiedFaults({ faults }: RunResult): string[] {
   return faults.filter(({ verified }) => verified !== undefined).map(({ kind }) => kind);

@@ -1,6 +1,7 @@
 /** Saves many runs with one report and one verdict, and summarizes them. */
 
 import { counted } from '../../base/counted.ts';
+import { commandLine } from '../../build/installation.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { RunResult } from '../../harness/index.ts';
 import { coverageOf } from '../../harness/judge/coverage.ts';
@@ -8,8 +9,7 @@ import type { Claim } from '../../harness/judge/job-result.ts';
 import { operationsText } from '../../harness/judge/judge.ts';
 import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
 import { ExitCode, type Goal, RESULT_VERSION } from '../../harness/result.ts';
-import type { FinishedRun } from '../../harness/runner/context.ts';
-import { judgeMany, type ManyRuns } from '../../harness/runner/many-runs.ts';
+import { judgeMany } from '../../harness/runner/many-runs.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import { type PortfolioReportInput, writePortfolioReports } from '../../report/index.ts';
 import { judgeClaims } from '../../systems/zookeeper/job/claims.ts';
@@ -17,6 +17,7 @@ import { exitCodeOf } from '../exit-code.ts';
 import { describeEnvironment } from '../host.ts';
 import type { Summary } from '../summary.ts';
 import { limitsOf } from '../unjudged.ts';
+import { isSameRun, saveFailures, type TriagedRuns } from './save-failures.ts';
 import { countsOf, nodePathsOf, pathsOf, saveFinished, saveOrSay } from './save-run.ts';
 import { reportInput } from './stored-run.ts';
 
@@ -32,7 +33,7 @@ export interface ManyRunsAsked {
 export function summarizeMany(
   directory: RunDirectory,
   asked: ManyRunsAsked,
-  many: ManyRuns,
+  many: TriagedRuns,
 ): Summary {
   const judgement = judgeMany(many);
   const { verdict, reasons } = judgement;
@@ -44,8 +45,8 @@ export function summarizeMany(
 function saveMany(
   directory: RunDirectory,
   asked: ManyRunsAsked,
-  many: ManyRuns,
-  { verdict, reasons, others, isNondeterministic }: ReturnType<typeof judgeMany>,
+  many: TriagedRuns,
+  { verdict, reasons, others, remarks, isNondeterministic }: ReturnType<typeof judgeMany>,
 ): Summary {
   const { results, selfCheck, goals, job, claims = claimsOf(results) } = many;
   const claimed = claims.length === 0 ? {} : { claims };
@@ -59,21 +60,23 @@ function saveMany(
     verdict === 'pass'
       ? namingPlantedBugs({ verdict, sentence: good }, plantedBugs)
       : (reasons[0] ?? '');
-  const saved = saveKept(directory, many);
-  const decisive =
-    verdict === 'pass' ? undefined : saved.find(({ run }) => run.result.verdict === verdict);
+  for (const { name, run } of selfCheck)
+    if (run !== undefined) saveFinished(new RunDirectory(directory.file(`canaries/${name}`)), run);
+  const { kept, shrunk, failures } = saveFailures(directory, many);
+  const worst = failures.find((group) => group.verdict === verdict);
+  const decisive = kept.find(({ path }) => path === worst?.run);
   // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
-  const focus =
-    decisive ?? saved.find(({ result }) => result.world !== 'simulation') ?? saved.at(-1);
-  const links = new Map(saved.map(({ run, path }) => [run.result.planHash, path] as const));
-  const next = [...(decisive?.result.replay ?? []), ...asked.again];
+  const focus = decisive ?? kept.find(({ result }) => result.world !== 'simulation') ?? kept.at(-1);
+  const shown = shrunk.find(({ path }) => path === worst?.shrunk?.run) ?? focus;
+  const next = [...(decisive?.result.replay ?? (worst ? [worst.command] : [])), ...asked.again];
+  const isNew = (reason: string): boolean =>
+    reason !== sentence && !claims.some((claim) => reason.endsWith(claim.sentence));
   const input: PortfolioReportInput = {
     name: asked.name,
     verdict,
     sentence,
-    reasons: [...reasons.slice(1), ...others].filter(
-      (reason) => !claims.some((claim) => reason.endsWith(claim.sentence)),
-    ),
+    reasons: remarks.filter(isNew),
+    failures,
     ...(plantedBugs.length > 0 ? { plantedBugs } : {}),
     date: new Date(asked.startedMs).toISOString(),
     durationMs: Date.now() - asked.startedMs,
@@ -83,24 +86,25 @@ function saveMany(
     ...(job === undefined ? {} : { job }),
     selfCheck,
     rows: results.map((result) => {
-      const path = links.get(result.planHash);
-      return path === undefined ? { result } : { result, link: `${path}/report.html` };
+      const path = kept.find((run) => isSameRun(run.result, result))?.path;
+      const replay = [commandLine('replay', many.argumentsFor(result))];
+      return { result: { ...result, replay }, ...(path && { link: `${path}/report.html` }) };
     }),
     goals,
     notInjected: Object.assign({}, ...realResults.map(({ notInjected }) => notInjected)),
     replay: next,
     environment: describeEnvironment(),
-    ...(focus === undefined
-      ? {}
-      : { focus: reportInput(focus.run.plan, focus.result, focus.run.recording) }),
+    ...(shown && { focus: reportInput(shown.plan, shown.result, shown.recording) }),
   };
   writePortfolioReports(directory.path, input);
+  const allReasons = [...reasons.slice(1), ...others].filter(isNew);
   const { focus: _, rows, ...rest } = input;
   const listed = rows.map(({ result, link }) => ({ ...shortResult(result), link: link ?? null }));
   const stored = {
     v: RESULT_VERSION,
     umpireVersion: umpireVersion(),
     ...rest,
+    reasons: allReasons,
     counts,
     coverage: coverageOf(results),
     selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
@@ -108,13 +112,15 @@ function saveMany(
     runs: listed,
   };
   directory.write('result.json', `${JSON.stringify(stored, null, 1)}\n`);
-  const exitCode = many.isInterrupted
-    ? ExitCode.interrupted
-    : exitCodeOf(verdict, isNondeterministic);
+  const exitCode =
+    many.isInterrupted && many.isStoppedAtFailure !== true
+      ? ExitCode.interrupted
+      : exitCodeOf(verdict, isNondeterministic);
   return {
     verdict,
     sentence,
-    reasons: input.reasons,
+    reasons: allReasons,
+    ...(failures.length > 0 && { failures, remarks: input.reasons }),
     seed: asked.seed,
     planHash: null,
     traceHash: null,
@@ -146,25 +152,6 @@ function shortResult(result: RunResult): Record<string, unknown> {
   const { planHash, traceHash, durationMs, plantedBugs } = result;
   return {
     ...{ name, verdict, sentence, world, system, workload, nemesis, nodes, seed },
-    ...{ planHash, traceHash, durationMs, plantedBugs },
+    ...{ planHash, traceHash, durationMs, plantedBugs, command: result.replay[0] },
   };
-}
-
-interface SavedRun {
-  readonly run: FinishedRun;
-  readonly result: RunResult;
-  /** Below the directory. */
-  readonly path: string;
-}
-
-function saveKept(directory: RunDirectory, many: ManyRuns): SavedRun[] {
-  for (const { name, run } of many.selfCheck) {
-    if (run === undefined) continue;
-    saveFinished(new RunDirectory(directory.file(`canaries/${name}`)), run);
-  }
-  return many.kept.map((run) => {
-    const path = `runs/${run.result.world}-${run.result.name.replace(/[^\w.-]/g, '_')}`;
-    const result = saveFinished(new RunDirectory(directory.file(path)), run);
-    return { run, result, path };
-  });
 }

@@ -1,4 +1,5 @@
 /** Saves a finished run with its report, and summarizes it. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
@@ -6,6 +7,7 @@ import { commandLine } from '../../build/installation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { faultKinds } from '../../harness/nemesis/faults.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import { ExitCode } from '../../harness/result.ts';
 import type { FinishedRun, RunContext } from '../../harness/runner/context.ts';
 import { mayRunAsProcesses } from '../../harness/runner/other-world.ts';
@@ -41,12 +43,20 @@ export function countsOf(results: readonly RunResult[]): Record<string, number> 
   return { ...counts, operations: counts.ok + counts.fail + counts.info };
 }
 
-/** Commands that repeat the run, with the path where it was saved. */
-export function replayCommands(path: string, plan: Plan, result: RunResult): string[] {
+/** Commands that repeat the run, which was saved at `path`. Those of a failure begin with its `seed`: see `ArgumentsFor`. */
+export function replayCommands(
+  path: string,
+  plan: Plan,
+  result: RunResult,
+  seed?: string,
+): string[] {
   const shown = shellWord(shownPath(path));
-  const commands = [commandLine('replay', shown)];
-  const isShrinkable = result.world === 'simulation' || isOfUser(plan);
-  if (isShrinkable && result.verdict === 'violation') commands.push(commandLine('shrink', shown));
+  const first = result.verdict === 'pass' ? shown : (seed ?? shown);
+  const commands = [commandLine('replay', first)];
+  // On real servers, shrinking starts from the stored run.
+  if (result.verdict === 'violation' && (result.world === 'simulation' || isOfUser(plan)))
+    commands.push(commandLine('shrink', result.world === 'simulation' ? first : shown));
+  if (first !== shown) commands.push(commandLine('replay', shown));
   // The nodes of a test file may lack any other fault as processes, such as partitions.
   const isInProcesses =
     plan.file === undefined
@@ -60,11 +70,15 @@ export function replayCommands(path: string, plan: Plan, result: RunResult): str
 }
 
 /** Saves one run with its commands and environment in it; returns the result as saved. */
-export function saveFinished(directory: RunDirectory, run: FinishedRun): RunResult {
+export function saveFinished(
+  directory: RunDirectory,
+  run: FinishedRun,
+  argumentsFor?: ArgumentsFor,
+): RunResult {
   const result: RunResult = {
     ...run.result,
     ...saveNodeFiles(directory, run),
-    replay: replayCommands(directory.path, run.plan, run.result),
+    replay: replayCommands(directory.path, run.plan, run.result, argumentsFor?.(run.result)),
     environment: { ...describeEnvironment(), ...run.result.environment },
   };
   saveRun(directory, run.plan, result, run.recording);
@@ -98,9 +112,10 @@ export function summarizeRun(
   directory: RunDirectory,
   run: FinishedRun,
   { testbed, progress, signal }: RunContext,
+  argumentsFor?: ArgumentsFor,
 ): Summary {
   for (const line of testbed.describeRun?.(run) ?? []) progress.line(line);
-  const result = saveOrSay(directory, run.result, () => saveFinished(directory, run));
+  const result = saveOrSay(directory, run.result, () => saveFinished(directory, run, argumentsFor));
   return {
     verdict: result.verdict,
     sentence: result.sentence,

@@ -2,10 +2,15 @@
 
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { FinishedRun } from '../../harness/runner/context.ts';
 import type { ShrinkResult } from '../../harness/shrink/shrink.ts';
 import { plural } from '../../report/format.ts';
 import { zooEntries } from '../../systems/zookeeper/zoo.ts';
 import { UsageError } from '../errors.ts';
+
+export interface ShrunkRun extends ShrinkResult {
+  readonly run: FinishedRun;
+}
 
 export function sizeOf({ clients, faults }: Plan): string {
   const operations = clients.reduce((sum, { ops }) => sum + ops.length, 0);

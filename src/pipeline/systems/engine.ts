@@ -10,10 +10,12 @@ import { production } from '../../../workloads/production/workload.ts';
 import { tolerance } from '../../../workloads/tolerance/workload.ts';
 import { NamespaceWorld, ProcessWorld } from '../../harness/index.ts';
 import { serveCalls } from '../../harness/runner/worker-pool.ts';
+import { comparingChecker } from '../../harness/tolerance/pattern-fault.ts';
 import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import type { World } from '../../harness/world/world.ts';
 import { registryProcesses } from '../../systems/registry/system.ts';
 import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
+import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 
 export interface CommandEngine extends ZooKeeperEngine {
   /** `serverFile`: the bundle of the registry's server. */
@@ -24,13 +26,16 @@ export interface CommandEngine extends ZooKeeperEngine {
   ) => World;
 }
 
+/** The workload only observes. It must not read the model with which it is compared. */
+const compared = { ...tolerance, checkers: [...tolerance.checkers, comparingChecker(wordOf())] };
+
 export const engine: CommandEngine = {
   ...makeZooKeeperEngine(
     new Map([
       ...workloads,
       [mixed.name, mixed] as const,
       [production.name, production] as const,
-      [tolerance.name, tolerance] as const,
+      [tolerance.name, compared] as const,
       [registryDiscovery.name, registryDiscovery] as const,
     ]),
   ),

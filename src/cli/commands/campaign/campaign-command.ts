@@ -4,6 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import { commandLine } from '../../../build/installation.ts';
 import type { Campaign } from '../../../harness/campaign/campaign.ts';
 import {
   type CampaignFiles,
@@ -12,13 +13,17 @@ import {
 } from '../../../harness/campaign/files.ts';
 import { closeRedis, openRedis } from '../../../harness/campaign/redis.ts';
 import { type CampaignWatcher, conduct } from '../../../harness/campaign/simulate.ts';
+import { nameOfPlan } from '../../../harness/plan/printed-seed.ts';
 import { codeVersion } from '../../../harness/runner/code-version.ts';
+import type { RunContext } from '../../../harness/runner/context.ts';
 import type { PortfolioRun } from '../../../harness/runner/tally.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
+import { withTestbed } from '../../../pipeline/context.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { shownPath } from '../../../pipeline/host.ts';
 import { summarizeJob } from '../../../pipeline/job.ts';
 import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
+import { Triage } from '../../../pipeline/triage.ts';
 import { parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
 import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';
@@ -85,15 +90,31 @@ async function coordinate(given: JobOptions, options: QueueOptions, shell: Shell
     say(`  to go on after a stop: ${again}`);
     if (runs === undefined) return await conductWalks(files, batchSize, redis, again, shell);
     const module = moduleOf(stored);
+    const { plans, job, testbed = shell.testbed } = runs;
+    const triage = new Triage(job.argumentsFor, withTestbed(shell, testbed));
     const watcher = new LiveProgress(
-      shell,
+      triage.context,
       `worker${module === undefined ? '' : ` ${shellWord(shownPath(module))}`}${server}`,
     );
-    const { many, failed } = await conduct(files, runs, batchSize, redis, watcher, shell);
-    const alone = [...failed.keys()].map((index) => runs.job.commandFor(index));
-    const next = new Set([...(many.isInterrupted ? [again] : alone), campaignCommandLine(stored)]);
+    const ended = await conduct(
+      files,
+      runs,
+      batchSize,
+      redis,
+      watcher,
+      shell,
+      triage.context.signal,
+    );
+    const many = await triage.finish(ended.many);
+    const commandFor = async (index: number): Promise<string> =>
+      commandLine('replay', job.argumentsFor(nameOfPlan(await plans.planAt(index), 'simulation')));
+    const alone = await Promise.all([...ended.failed.keys()].map(commandFor));
+    const next = new Set([
+      ...(triage.context.signal.aborted ? [again] : alone),
+      campaignCommandLine(stored),
+    ]);
     const about = { name: `campaign ${id}`, commit, startedMs, again: [...next] };
-    return printSummary(shell, summarizeJob(runs.job, many, directory, about, shell));
+    return printSummary(shell, summarizeJob(job, many, directory, about, shell));
   } finally {
     closeRedis(redis);
   }
@@ -155,9 +176,9 @@ function refuseOtherCode(campaign: Campaign, code: string): void {
   });
 }
 
-/** One line with the state of the campaign, and one that stays for each violation. */
+/** One line with the state of the campaign. The context gets each result. */
 class LiveProgress implements CampaignWatcher {
-  readonly #shell: Shell;
+  readonly #context: RunContext;
   readonly #worker: string;
   readonly #startedMs = performance.now();
   #before: number | undefined;
@@ -167,26 +188,25 @@ class LiveProgress implements CampaignWatcher {
   #violations = 0;
 
   /** `worker`: the command that starts a worker for this campaign. */
-  constructor(shell: Shell, worker: string) {
+  constructor(context: RunContext, worker: string) {
     this.#worker = commandWithOptions({}, worker);
-    this.#shell = shell;
+    this.#context = context;
   }
 
   add(runs: readonly PortfolioRun[], total: number): void {
     if (this.#before === undefined && runs.length > 0) {
       const what = runs.length === total ? 'complete' : 'continued';
-      this.#shell.progress.line(
+      this.#context.progress.line(
         `The campaign is ${what}: ${runs.length} of ${total} runs were stored`,
       );
     }
     this.#total = total;
     this.#runs += runs.length;
     this.#before ??= runs.length;
-    for (const { index, operations, result } of runs) {
+    for (const { operations, result } of runs) {
       this.#operations += operations;
-      if (result.verdict !== 'violation') continue;
-      this.#violations++;
-      this.#shell.progress.line(`✕ run ${index + 1}: ${result.sentence}`);
+      if (result.verdict === 'violation') this.#violations++;
+      this.#context.onResult?.(result);
     }
   }
 
@@ -196,7 +216,7 @@ class LiveProgress implements CampaignWatcher {
     const left = done === 0 ? '' : `${Math.ceil(leftMs / 60_000)} min left · `;
     const helpers =
       workers === 0 ? `no worker yet: ${this.#worker}` : `${workers ?? 'uncounted'} workers`;
-    this.#shell.progress.update(
+    this.#context.progress.update(
       `${left}${this.#runs} of ${this.#total} runs · ${this.#violations} violations · ` +
         `${this.#operations} operations · ${helpers}`,
     );

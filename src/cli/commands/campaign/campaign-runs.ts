@@ -13,10 +13,10 @@ import { parseSeed } from '../../shared/arguments.ts';
 import { timingOptions } from '../../shared/fault-timing.ts';
 import { maelstromLine } from '../../shared/jobs/maelstrom-job.ts';
 import { storedJob } from '../../shared/jobs/stored-job.ts';
+import { parsePlannedSizes, toleranceArguments } from '../../shared/jobs/tolerance-options.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { commandWithOptions, type RunOptions, runOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { parsePlannedSizes } from '../tolerance/tolerance-command.ts';
 import { walkOptions } from './walk-campaign.ts';
 
 /** With the seed, once it is drawn. */
@@ -92,8 +92,7 @@ export async function campaignRuns(
     workload: register,
   };
   const command = campaignCommandLine(options);
-  // Patterns can only be repeated together.
-  const commands = { command, commandFor: () => command, again: [command] };
+  const commands = { command, argumentsFor: toleranceArguments(request, true), again: [command] };
   return {
     ...patternRuns(request, shell),
     job: {

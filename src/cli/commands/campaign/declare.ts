@@ -1,12 +1,19 @@
 /** The arguments and options of `umpire campaign`. */
+
 import type { Command } from 'commander';
-import { type Act, type OutputOptions, output, redisOption } from '../../shared/declaration.ts';
+import {
+  type Act,
+  type OutputOptions,
+  output,
+  redisOption,
+  triage,
+} from '../../shared/declaration.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
 import type { QueueOptions } from './campaign-command.ts';
 import type { CampaignRunOptions } from './campaign-runs.ts';
 
 export function declareCampaign(program: Command, act: Act): void {
-  const campaign = output(program.command('campaign'));
+  const campaign = triage(output(program.command('campaign')));
   addOnUse(campaign, async () => {
     const { campaignRunOptions } = await import('./campaign-runs.ts');
     for (const [flags, about] of campaignRunOptions) campaign.option(flags, about);

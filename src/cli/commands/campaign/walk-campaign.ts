@@ -133,12 +133,17 @@ export async function conductWalks(
   const runs = readRuns<WalkedRun>(directory);
   const missing = new Set(Array.from({ length: total }, (_, index) => index));
   for (const { index } of runs) missing.delete(index);
+  const stop = new AbortController();
   const failed = await coordinate<WalkedRun>(redis, {
-    ...{ campaign, missing, batchSize, signal },
+    ...{ campaign, missing, batchSize, signal: AbortSignal.any([signal, stop.signal]) },
     say: (line) => progress.line(line),
     save(results) {
       appendRuns(directory, results);
       runs.push(...results);
+      for (const { index } of results.filter(({ violations }) => violations.length > 0)) {
+        progress.line(`✕ ${plan.commandFor(index)}`);
+        if (shell.triage.failsFast === true) stop.abort();
+      }
     },
     progress: ({ workers }) => {
       const broken = runs.filter(({ violations }) => violations.length > 0).length;

@@ -1,6 +1,7 @@
 /** The arguments and options of `umpire maelstrom`. */
+
 import type { Command } from 'commander';
-import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
+import { type Act, type OutputOptions, output, triage } from '../../shared/declaration.ts';
 import type { MaelstromOptions } from '../../shared/jobs/maelstrom-options.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
 import type { QueueOptions } from '../campaign/campaign-command.ts';
@@ -11,7 +12,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
   const maelstrom = program
     .command('maelstrom')
     .description("test nodes that speak Maelstrom's protocol, in any language");
-  const test = output(maelstrom.command('test'));
+  const test = triage(output(maelstrom.command('test')));
   addOnUse(test, async () => {
     const { maelstromOptions } = await import('../../shared/jobs/maelstrom-options.ts');
     for (const { flags, about } of Object.values(maelstromOptions)) test.option(flags, about);
@@ -34,7 +35,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
         options,
       ),
     );
-  const campaign = output(maelstrom.command('campaign'));
+  const campaign = triage(output(maelstrom.command('campaign')));
   addOnUse(campaign, async () => {
     const { maelstromOptions } = await import('../../shared/jobs/maelstrom-options.ts');
     const { world: _, shard: __, ...taken } = maelstromOptions;

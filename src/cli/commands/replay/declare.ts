@@ -1,26 +1,35 @@
 /** The arguments and options of `umpire replay`. */
+
 import type { Command } from 'commander';
 import { worldNames } from '../../../harness/runner/testbed.ts';
-import { type Act, type OutputOptions, output, trustOption } from '../../shared/declaration.ts';
-import { LATEST } from '../../shared/defaults.ts';
+import {
+  type Act,
+  type OutputOptions,
+  output,
+  takingSeed,
+  trustOption,
+} from '../../shared/declaration.ts';
 import type { ReplayOptions } from './replay-command.ts';
 
 export function declareReplay(program: Command, act: Act): void {
-  output(program.command('replay'))
-    .description('run a stored plan again; a simulation repeats exactly')
-    .argument('[run]', 'run directory, plan.json, or the link of a match of the playground', LATEST)
+  takingSeed(
+    output(program.command('replay')),
+    'or a run directory, a plan.json, or a link of the playground',
+  )
+    .description('repeat a run from its seed or its stored plan; a simulation repeats exactly')
     .option(
       '--world <name>',
       `${worldNames.join(', ')}; default: where it ran, or one that fits a bare plan`,
     )
     .option(
       '--times <count>',
-      'how many times on real servers; default: 10 after a violation, else 1',
+      'how many times on real servers; default: 10 after a violation, up to 10 for a seed, else 1',
     )
     .option(...trustOption)
-    .action((run: string, options: ReplayOptions & OutputOptions) =>
+    .action((run: string, words: string[], options: ReplayOptions & OutputOptions) =>
       act(
-        async (shell) => (await import('./replay-command.ts')).replayCommand(run, options, shell),
+        async (shell) =>
+          (await import('./replay-command.ts')).replayCommand(run, words, options, shell),
         options,
       ),
     );

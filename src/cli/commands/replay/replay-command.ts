@@ -6,7 +6,7 @@ import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import type { ConsentOptions } from '../../shared/stored/plan-consent.ts';
-import { readStoredPlan } from '../../shared/stored/stored-plan.ts';
+import { planNamed } from '../../shared/stored/stored-plan.ts';
 import { replayLink } from './replay-link.ts';
 
 export interface ReplayOptions extends ConsentOptions {
@@ -16,6 +16,7 @@ export interface ReplayOptions extends ConsentOptions {
 
 export async function replayCommand(
   path: string,
+  words: readonly string[],
   options: ReplayOptions,
   shell: Shell,
 ): Promise<number> {
@@ -25,6 +26,6 @@ export async function replayCommand(
   const times =
     options.times === undefined ? undefined : parseCount(options.times, '--times', 1, 1_000);
   if (path.includes('#') && !existsSync(path)) return await replayLink(path, shell);
-  const stored = await readStoredPlan(path, options, shell);
+  const stored = await planNamed(path, words, options, shell);
   return printSummary(shell, await replay(stored, { world, times }, shell));
 }

@@ -1,11 +1,12 @@
 /** The arguments and options of `umpire run`. */
+
 import type { Command } from 'commander';
-import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
+import { type Act, type OutputOptions, output, triage } from '../../shared/declaration.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
 import type { SharedOptions } from './run-or-test.ts';
 
 export function declareRun(program: Command, act: Act): void {
-  const command = output(program.command('run', { isDefault: true }));
+  const command = triage(output(program.command('run', { isDefault: true })));
   addOnUse(command, async () => (await import('./run-or-test.ts')).addSharedOptions(command));
   command
     .description(

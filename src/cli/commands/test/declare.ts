@@ -1,12 +1,13 @@
 /** The arguments and options of `umpire test`. */
+
 import type { Command } from 'commander';
-import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
+import { type Act, type OutputOptions, output, triage } from '../../shared/declaration.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import { addOnUse } from '../../shared/lazy-options.ts';
 import type { SharedOptions } from '../run/run-or-test.ts';
 
 export function declareTest(program: Command, act: Act): void {
-  const command = output(program.command('test'));
+  const command = triage(output(program.command('test')));
   addOnUse(command, async () => (await import('../run/run-or-test.ts')).addSharedOptions(command));
   command
     .description(

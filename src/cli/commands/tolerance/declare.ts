@@ -1,10 +1,11 @@
 /** The arguments and options of `umpire tolerance`. */
+
 import type { Command } from 'commander';
-import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
+import { type Act, type OutputOptions, output, triage } from '../../shared/declaration.ts';
 import type { ToleranceOptions } from './tolerance-command.ts';
 
 export function declareTolerance(program: Command, act: Act): void {
-  output(program.command('tolerance'))
+  triage(output(program.command('tolerance')))
     .description('observe how many servers may fail, and compare with the model')
     .option('--world <names>', 'such as simulation,process; default: simulation')
     .option('--sizes <sizes>', 'servers of the ensembles, as 1..8 or 3,5; default: 3..4')

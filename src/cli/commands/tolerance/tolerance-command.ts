@@ -8,10 +8,14 @@
 import { commandLine } from '../../../build/installation.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
 import { runTolerance, runTolerancePlans } from '../../../pipeline/tolerance.ts';
 import { LARGEST_SIZE, type ToleranceRequest } from '../../../systems/zookeeper/job/tolerance.ts';
 import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';
+import {
+  LARGEST_PLANNED,
+  parseSizes,
+  toleranceArguments,
+} from '../../shared/jobs/tolerance-options.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { toleranceText } from './tolerance-text.ts';
@@ -26,8 +30,6 @@ export interface ToleranceOptions {
   readonly share?: string;
 }
 
-/** The list of all patterns grows quickly with the size. */
-const LARGEST_PLANNED = 7;
 const DEFAULT_SHARE = '6';
 const DEFAULT_SIZES = '3..4';
 
@@ -42,13 +44,18 @@ export async function toleranceCommand(options: ToleranceOptions, shell: Shell):
       sizes: request.sizes.filter((size) => size <= LARGEST_PLANNED),
       share: parseCount(share, '--share', 1, 1_000),
     };
-    const again = `${commandOf(request)} --plans --share ${share}`;
-    return printSummary(shell, await runTolerancePlans(plans, again, shell));
+    const command = `${commandOf(request)} --plans --share ${share}`;
+    const commands = { command, argumentsFor: toleranceArguments(plans, true) };
+    return printSummary(shell, await runTolerancePlans(plans, commands, shell));
   }
   const isAll = options.all === true;
   // Undefined: as many sizes as each world can take in some minutes.
   const sizes = isAll && options.sizes === undefined ? undefined : request.sizes;
-  const { summary, tables } = await runTolerance({ ...request, sizes }, commandOf(request), shell);
+  const commands = {
+    command: commandOf(request),
+    argumentsFor: toleranceArguments(request, false),
+  };
+  const { summary, tables } = await runTolerance({ ...request, sizes }, commands, shell);
   shell.print(toleranceText(tables));
   shell.print(`\n${scopeOf(request, isAll)}`);
   return printSummary(shell, summary);
@@ -80,38 +87,6 @@ async function possibleWorlds(shell: Shell): Promise<WorldName[]> {
   if (why === undefined) return [...observedWorlds];
   shell.print(`Not in containers: ${why}`);
   return observedWorlds.filter((world) => world !== 'container');
-}
-
-/** Sizes whose patterns can be listed as plans. */
-export function parsePlannedSizes(text: string): number[] {
-  const sizes = parseSizes(text);
-  if (sizes.every((size) => size <= LARGEST_PLANNED)) return sizes;
-  throw new UsageError({
-    code: 'bad-sizes',
-    what: `--tolerance ${text} has too many patterns.`,
-    next: `Write sizes up to ${LARGEST_PLANNED}.`,
-  });
-}
-
-/** `4`, `3,5` or `1..8`. */
-function parseSizes(text: string): number[] {
-  const sizes = text.split(',').flatMap((part) => {
-    const [first = '', last = first, ...more] = part.split('..');
-    if (more.length > 0) throw badSizes(text);
-    const from = parseCount(first, '--sizes', 1, LARGEST_SIZE);
-    const to = parseCount(last, '--sizes', 1, LARGEST_SIZE);
-    if (to < from) throw badSizes(text);
-    return Array.from({ length: to - from + 1 }, (_, index) => from + index);
-  });
-  return [...new Set(sizes)].sort((a, b) => a - b);
-}
-
-function badSizes(text: string): UsageError {
-  return new UsageError({
-    code: 'bad-sizes',
-    what: `--sizes ${JSON.stringify(text)} names no sizes.`,
-    next: `Write one size, several with commas, or a range such as 1..${LARGEST_SIZE}.`,
-  });
 }
 
 function scopeOf({ worlds, sizes }: Asked, isAll: boolean): string {

@@ -1,5 +1,7 @@
 /** The job of `umpire run` with options: ZooKeeper servers that Umpire starts. */
+
 import { readVersion } from '../../../build/installation.ts';
+import { isSingleRun } from '../../../harness/runner/plan-run.ts';
 import type { Job } from '../../../pipeline/job.ts';
 import { testbed } from '../../../pipeline/systems/testbed.ts';
 import { conformanceSummary } from '../output/conformance-text.ts';
@@ -10,9 +12,10 @@ import {
   againCommands,
   commandWithOptions,
   onlyRunOptions,
+  optionWords,
   type RunOptions,
 } from '../run-options.ts';
-import { commandsOf } from './job-commands.ts';
+import { commandsOf, notOfPlans, realWorldOf, seedArguments } from './job-commands.ts';
 
 export function builtInJob(options: RunOptions, request: AskedRun): Job {
   const { world = 'simulation', seed, system, hasRareSettings } = request;
@@ -20,6 +23,15 @@ export function builtInJob(options: RunOptions, request: AskedRun): Job {
     ...{ name: world, request, world, testbed, title: titleOf(system) },
     ...commandsOf(onlyRunOptions(options), request, commandWithOptions),
     again: againCommands(options, seed),
+    argumentsFor(run) {
+      // The seed of a portfolio's run means another plan than the same seed of a single run. `--runs` tells them apart.
+      const isPortfolio = world === 'simulation' && !isSingleRun(request);
+      const runs =
+        isPortfolio && request.workloads.length === 1 ? (options.runs ?? '1') : undefined;
+      const workload = isPortfolio ? options.workload : run.workload;
+      const own = { ...options, ...notOfPlans, runs, workload, world: realWorldOf(run) };
+      return seedArguments(run, ...optionWords(own));
+    },
     remarksOn: ({ results }) => [
       ...conformanceSummary(results),
       ...knownBugsSummary(results),

@@ -3,7 +3,6 @@
 import { randomBytes } from 'node:crypto';
 import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
 import type { RunningCluster } from '../../../harness/plan/plan.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/running.ts';
 
@@ -74,15 +73,6 @@ function checkTogether(
     what: `--${found} ${isRunning ? 'does not go with' : 'needs'} --connect.`,
     next: isRunning ? 'Leave it out.' : 'Name the nodes of the cluster: --connect HOST:PORT,…',
   });
-}
-
-/** The words that begin the same test again, with the shell's quotes. */
-export function connectCommand(file: string | undefined, options: ConnectOptions): string {
-  const words = Object.entries(connectOptions).flatMap(([name, { flags }]) => {
-    const value = options[name as keyof ConnectOptions];
-    return value === undefined ? [] : [`${flags.split(' ')[0]} ${shellWord(value)}`];
-  });
-  return ['test', ...(file === undefined ? [] : [shellWord(file)]), ...words].join(' ');
 }
 
 function parse(text: string, option: string): ConnectString {

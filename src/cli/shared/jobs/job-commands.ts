@@ -1,25 +1,34 @@
 /** The options of a job as they are stored, and the commands that are made from them. */
+import { printedSeed, type RunName } from '../../../harness/plan/printed-seed.ts';
 import type { RunRequest } from '../../../harness/runner/plan-run.ts';
 import type { Job } from '../../../pipeline/job.ts';
 import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
 
-/** `given` has the number of runs under the name `runsName`. */
+/** These options decide which runs take place, and not what the plan of a run is. */
+export const notOfPlans = {
+  seed: undefined,
+  runs: undefined,
+  testCount: undefined,
+  budget: undefined,
+  shard: undefined,
+  twice: undefined,
+};
+
 export function commandsOf(
   given: JobOptions,
-  { seed, shard, maxRuns = 0 }: RunRequest,
+  { seed, shard }: RunRequest,
   commandWith: (options: JobOptions) => string,
-  runsName = 'runs',
-): Pick<Job, 'options' | 'command' | 'commandFor'> {
+): Pick<Job, 'options' | 'command'> {
   // The part is a number also where Kubernetes chose it.
   const options = { ...given, seed, ...(shard && { shard: `${shard.index + 1}/${shard.count}` }) };
-  return {
-    options,
-    command: commandWith(options),
-    // The run is the only one in its shard. A shard has a number of runs, and no budget.
-    commandFor(index) {
-      const count = Math.max(maxRuns, index + 1);
-      const alone = { [runsName]: `${count}`, shard: `${index + 1}/${count}`, budget: undefined };
-      return commandWith({ ...options, ...alone });
-    },
-  };
+  return { options, command: commandWith(options) };
 }
+
+/** The printed seed of a run, and the words that decided its plan. */
+export function seedArguments(run: RunName, ...words: readonly string[]): string {
+  return [printedSeed(run), ...words].join(' ');
+}
+
+/** For a system whose default world is the simulation. */
+export const realWorldOf = ({ world }: RunName): string | undefined =>
+  world === 'simulation' ? undefined : world;

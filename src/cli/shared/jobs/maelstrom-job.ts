@@ -1,4 +1,5 @@
 /** The job of `umpire maelstrom test`. */
+
 import { commandLine } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import type { Job } from '../../../pipeline/job.ts';
@@ -6,9 +7,9 @@ import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
 import { nodeTestbed } from '../../../pipeline/systems/maelstrom-node.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { parseShard } from '../arguments.ts';
-import { checkShard } from '../run-options.ts';
+import { checkShard, optionWords } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
-import { commandsOf } from './job-commands.ts';
+import { commandsOf, notOfPlans, seedArguments } from './job-commands.ts';
 import { namedNodes } from './maelstrom-nodes.ts';
 import {
   type MaelstromOptions,
@@ -37,11 +38,15 @@ export async function maelstromJob(
     ),
     logsErrors: options.logStderr === true,
   };
-  const commands = commandsOf(storedOptions(options), request, maelstromLine, 'testCount');
+  const stored = storedOptions(options);
+  const ofNode = args.length === 0 ? [] : ['--', ...args.map(shellWord)];
+  const commands = commandsOf(stored, request, (all) => [maelstromLine(all), ...ofNode].join(' '));
   return {
     ...{ name: maelstrom.name, request, world, stopsAtFailure: true, ...commands },
     testbed: await nodeTestbed(node, world, (line) => shell.progress.line(line)),
     again: [commands.command],
+    argumentsFor: (run) =>
+      seedArguments(run, ...optionWords({ ...stored, ...notOfPlans }, maelstromOptions), ...ofNode),
   };
 }
 
@@ -55,9 +60,5 @@ export function storedOptions(options: MaelstromOptions): JobOptions {
 }
 
 export function maelstromLine(options: JobOptions, command = 'test'): string {
-  const words = Object.entries(maelstromOptions).flatMap(([name, { flags }]) => {
-    const value = options[name];
-    return value === undefined ? [] : [`${/--[\w-]+/.exec(flags)?.[0]} ${shellWord(value)}`];
-  });
-  return commandLine('maelstrom', [command, ...words].join(' '));
+  return commandLine('maelstrom', [command, ...optionWords(options, maelstromOptions)].join(' '));
 }

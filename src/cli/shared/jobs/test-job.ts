@@ -2,6 +2,7 @@
 
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import type { RunRequest } from '../../../harness/runner/plan-run.ts';
+import { shellWord } from '../../../harness/shell-word.ts';
 import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
@@ -21,13 +22,14 @@ import {
   againCommands,
   checkShard,
   commandWithOptions,
+  optionWords,
   parseRunOptions,
   type RunOptions,
   runOptions,
 } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
-import { type ConnectOptions, connectCommand, connectOptions, parseRunning } from './connect.ts';
-import { commandsOf } from './job-commands.ts';
+import { type ConnectOptions, connectOptions, parseRunning } from './connect.ts';
+import { commandsOf, notOfPlans, seedArguments } from './job-commands.ts';
 
 /** The options of `run` that make sense for any system. */
 const forAnySystem = [
@@ -77,7 +79,8 @@ export async function testJob(
   if (request.running !== undefined && request.nemesis.length === 0) {
     shell.progress.line('without faults: they need a command of yours, such as --kill');
   }
-  const command = connectCommand(file?.path, options);
+  const fileWord = file === undefined ? [] : [shellWord(file.path)];
+  const command = ['test', ...fileWord, ...optionWords(options, connectOptions)].join(' ');
   return {
     name: workloads.get(request.workloads[0] as string)?.system.name ?? '',
     ...{ request, world, testbed },
@@ -85,6 +88,15 @@ export async function testJob(
       commandWithOptions(all, command),
     ),
     again: againCommands(options, request.seed, command),
+    argumentsFor(run) {
+      // The file gives its own options again.
+      const own = {
+        ...{ ...given, ...notOfPlans },
+        workload: workloads.size > 1 ? run.workload : undefined,
+        world: world === 'running' ? undefined : run.world,
+      };
+      return seedArguments(run, ...fileWord, ...optionWords(own, testOptions));
+    },
   };
 }
 

@@ -9,10 +9,14 @@ const REASONS_SHOWN_MAX = 5;
 
 export function printSummary(shell: Shell, summary: Summary): number {
   shell.progress.done();
-  const { verdict, sentence, reasons, paths, next } = summary;
+  const { verdict, sentence, reasons, remarks = reasons, failures = [], paths, next } = summary;
   // The sentence ends with the first reason.
-  const others = reasons.filter((reason) => !sentence.endsWith(reason));
+  const others = remarks.filter((reason) => !sentence.endsWith(reason));
   const lines = ['', `${words[verdict]}  ${indented(sentence)}`];
+  for (const { count, sentence: first, command, shrunk } of failures) {
+    lines.push(`  ${count} × ${indented(first)}`, `    ${command}`);
+    for (const need of shrunk?.needs ?? []) lines.push(`    ${need}`);
+  }
   for (const reason of others.slice(0, REASONS_SHOWN_MAX)) lines.push(`  · ${indented(reason)}`);
   if (others.length > REASONS_SHOWN_MAX) {
     lines.push(`  · … and ${others.length - REASONS_SHOWN_MAX} more, in the report`);
@@ -25,6 +29,7 @@ export function printSummary(shell: Shell, summary: Summary): number {
     lines.push(`${index === 0 ? 'needs  ' : '       '} ${need}`);
   }
   if (paths.report !== undefined) lines.push(`report  ${paths.report}`);
+  if (paths.shrunk !== undefined) lines.push(`shrunk  ${paths.shrunk}`);
   if (paths.logs !== undefined) lines.push(`logs    ${join(paths.logs, '*', 'server.log')}`);
   if (paths.data !== undefined) lines.push(`data    ${paths.data}`);
   if (paths.regression !== undefined) lines.push(`test    ${paths.regression}`);

@@ -1,17 +1,36 @@
 /** The argument of `replay` and `shrink`. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { parsePrintedSeed } from '../../../harness/plan/printed-seed.ts';
 import { readPlanFile } from '../../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../../harness/store/store.ts';
 import type { StoredPlan } from '../../../pipeline/replay.ts';
 import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import { runOptions } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from './one-of-many.ts';
 import { noteOtherVersion } from './other-version.ts';
 import { type ConsentOptions, requireConsent } from './plan-consent.ts';
+import { onlySeedOptions, refuseOthers } from './seed-options.ts';
+
+/** A file or directory with the name of a seed comes first. `words` are the arguments after the first. */
+export async function planNamed(
+  name: string,
+  words: readonly string[],
+  options: ConsentOptions,
+  shell: Shell,
+): Promise<StoredPlan> {
+  const seed = existsSync(name) ? undefined : parsePrintedSeed(name);
+  const given = onlySeedOptions(options);
+  if (seed !== undefined)
+    return await (await import('./seeded-plan.ts')).seededPlan(seed, words, given, shell);
+  refuseOthers(given, { world: runOptions.world }, words, 'a stored plan');
+  return await readStoredPlan(name, options, shell);
+}
 
 /** Reads a plan that will run again, says at once if other code stored it, and gets consent if it needs that. */
-export async function readStoredPlan(
+async function readStoredPlan(
   path: string,
   options: ConsentOptions,
   shell: Shell,

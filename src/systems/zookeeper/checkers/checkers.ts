@@ -2,10 +2,12 @@
 
 import { type Checker, checkersOf, needing } from '../../../checker/checker.ts';
 import { quorumRuleOf } from '../../../harness/plan/voters.ts';
+import { whoServed } from '../../../harness/tolerance/who-served.ts';
 import { checkZooKeeper, judgeZooKeeper } from '../contract/contract.ts';
 import { contractOptions } from '../facts/contract-evidence.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { hasJournal, sessionsOf } from '../facts/sessions.ts';
+import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { complaints } from './complaints.ts';
 import { checkWireConformance } from './conformance.ts';
 import { crashPoints } from './crash-points.ts';
@@ -108,5 +110,5 @@ export const zookeeperCheckers: readonly Checker<Evidence>[] = [
   ...[sessionWrites, resumedSessions, endedSessions, refusedSessions, grantedTimeouts],
   ...[minorityWrites, timelyFlushes, lonelyLeaders, silentPartners, timelyService, joinedLearners],
   ...[acceptedClients, keptConnections, idleServers, complaints, exceptions, undamagedFiles],
-  ...[crashPoints, purge, ...conformance, ...ofWires],
+  ...[crashPoints, purge, whoServed(wordOf()), ...conformance, ...ofWires],
 ];

@@ -7,6 +7,7 @@ import { familyOf } from '../../../harness/judge/coverage.ts';
 import { faultKinds, laneOf } from '../../../harness/nemesis/faults.ts';
 import { fitsPlan, scenarioAt, scenariosOf } from '../../../harness/runner/scenario-turns.ts';
 import { crashPatterns, type Pattern } from '../../../harness/tolerance/pattern.ts';
+import type { WorldName } from '../../../harness/world/world.ts';
 import { aimedScenarios, mixedScenario } from '../scenarios/aimed.ts';
 import { capScenario } from '../scenarios/cap.ts';
 import {
@@ -21,6 +22,7 @@ import {
 import { ensembleScenario, restartsScenario } from '../scenarios/production.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { zabScenarios } from '../scenarios/zab.ts';
+import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
 export const REAL_SIZES = [3, 4] as const;
@@ -113,7 +115,7 @@ export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
 }
 
 /** Every subset of crashed servers, and every cut into two sides with the leader on either. */
-export function simulatedPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
+function simulatedPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
   const families = familiesOf(nemesis);
   const cuts = [...faultPatternsWithLeader(size)].filter(
     ({ crashed, groups }) => crashed.length === 0 && groups.length === 2,
@@ -130,4 +132,22 @@ export function realPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
   const crashes = [...faultPatternsWithLeader(size)].filter(({ groups }) => groups.length === 1);
   const fatal = crashes.find((pattern) => wordOf()(pattern).length === 0)?.crashed.length ?? size;
   return crashes.filter(({ crashed }) => crashed.length <= fatal);
+}
+
+/** The runs in which the job observes patterns of the quorum model. */
+export function jobEnsembles(request: JobRequest, world: WorldName): Ensemble[] {
+  const [sizes, patternsOf] =
+    world === 'simulation' ? [SIMULATED_SIZES, simulatedPatterns] : [REAL_SIZES, realPatterns];
+  return sizes.flatMap((size) => ensemblesFor(patternsOf(request, size), world));
+}
+
+/** The plan with this seed among those that the job lists for a world. The random plans are not listed. */
+export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan | undefined {
+  const plans = [
+    ...jobEnsembles(request, draw.world).map((ensemble) => tolerancePlan(ensemble, draw)),
+    ...aimedRuns(request, draw).map(({ plan }) => plan),
+  ];
+  const grid = draw.world === 'simulation' && !request.isFromModel ? gridPlans(request, draw) : [];
+  const drawCell = grid.find((_, index) => seedOf(draw, idOf('grid', index)) === seed);
+  return drawCell?.() ?? plans.find((plan) => plan.seed === seed);
 }

@@ -8,18 +8,16 @@ import { faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
 import { counted } from '../../../base/counted.ts';
 import { prngStream } from '../../../base/prng.ts';
 import type { CampaignRuns } from '../../../harness/campaign/simulate.ts';
-import type { Plan, RunResult, Workload } from '../../../harness/index.ts';
-import type { FinishedRun, RunContext } from '../../../harness/runner/context.ts';
+import type { Plan, Workload } from '../../../harness/index.ts';
+import type { RunContext } from '../../../harness/runner/context.ts';
 import { withoutResult } from '../../../harness/runner/jobs.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
 import { runAll } from '../../../harness/runner/run-all.ts';
-import { checkWhoServed, withCheck } from '../../../harness/tolerance/who-served.ts';
+import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
-import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { patternPlan } from '../scenarios/tolerance.ts';
 
-const KEPT_MAX = 8;
-const NO_SELF_CHECK = { selfCheck: [], goals: [], nondeterministic: [] };
+export const NO_SELF_CHECK = { selfCheck: [], goals: [], nondeterministic: [] };
 
 export interface PatternPlansRequest {
   readonly worlds: readonly WorldName[];
@@ -31,31 +29,29 @@ export interface PatternPlansRequest {
   readonly share: number;
 }
 
-/** Keeps the recordings of the first runs that did not pass, and of the last run. */
+/** Keeps the recordings of the first runs that did not pass, and of the last run in each world. */
 export async function runPatternPlans(
   request: PatternPlansRequest,
   context: RunContext,
 ): Promise<ManyRuns> {
-  const results: RunResult[] = [];
-  const failed: FinishedRun[] = [];
-  let last: FinishedRun[] = [];
+  const tally = new Tally([]);
   for (const world of request.worlds) {
-    const tasks = plansOf(request, world).map((plan) => ({ plan }));
-    for await (const ended of runAll(tasks, { world }, context)) {
-      const run = judged(ended);
-      const { verdict, nodes } = run.result;
-      results.push(run.result);
-      if (verdict !== 'pass' && failed.length < KEPT_MAX) failed.push(run);
-      last = [run];
+    const plans = patternPlansOf(request, world);
+    const tasks = plans.map((plan) => ({ plan }));
+    for await (const run of runAll(tasks, { world }, context)) {
+      const { plan, result } = run;
+      const index = tally.runs;
+      tally.add(portfolioRun(index, run));
+      if (result.verdict !== 'pass' || plan === plans.at(-1)) tally.keep({ ...run, index });
+      context.onResult?.(result);
       if (world === 'simulation')
-        context.progress.update(`simulation  ${results.length} of ${tasks.length} plans`);
-      else context.progress.line(`${verdict}  ${counted(nodes, 'server')}, ${world}`);
+        context.progress.update(`simulation  ${tally.runs} of ${tasks.length} plans`);
+      else context.progress.line(`${result.verdict}  ${counted(result.nodes, 'server')}, ${world}`);
     }
   }
+  const { results, kept } = tally.close({ coverage: 0, planned: tally.runs });
   return {
-    ...NO_SELF_CHECK,
-    results,
-    kept: [...new Set([...failed, ...last])],
+    ...{ ...NO_SELF_CHECK, results, kept },
     otherReasons: results.length === 0 ? [['not-exercised', 'No plan was run.']] : [],
     isInterrupted: context.signal.aborted,
   };
@@ -65,7 +61,7 @@ export type CampaignedPatterns = Omit<PatternPlansRequest, 'worlds' | 'share'>;
 
 /** The plans of all patterns in simulation, for a campaign on many machines. */
 export function patternRuns(request: CampaignedPatterns, { signal }: RunContext): CampaignRuns {
-  const plans = plansOf({ ...request, worlds: ['simulation'], share: 0 }, 'simulation');
+  const plans = patternPlansOf({ ...request, worlds: ['simulation'], share: 0 }, 'simulation');
   const total = plans.length;
   return {
     plans: {
@@ -73,7 +69,6 @@ export function patternRuns(request: CampaignedPatterns, { signal }: RunContext)
       planAt: (index) => plans[index] as Plan,
       isTwice: () => false,
       isShown: (index) => index === total - 1,
-      judge: (run) => judged(run).result,
     },
     zoo: request.zoo,
     judge: async (portfolio, kept, failed) => ({
@@ -88,7 +83,7 @@ export function patternRuns(request: CampaignedPatterns, { signal }: RunContext)
 }
 
 /** The seed of a plan: the request's seed, followed by the plan's place in the model's list. */
-function plansOf(
+export function patternPlansOf(
   { sizes, seed, zoo, workload, share }: PatternPlansRequest,
   world: WorldName,
 ): Plan[] {
@@ -98,11 +93,4 @@ function plansOf(
   );
   if (world === 'simulation') return plans;
   return prngStream(seed, `plans/${world}`).shuffle(plans).slice(0, share);
-}
-
-function judged(run: FinishedRun): FinishedRun {
-  const { plan } = run;
-  const { faults, history, workloadNs } = run.recording;
-  const check = checkWhoServed({ plan, faults, history, workloadNs }, wordOf());
-  return { ...run, result: withCheck(run.result, check) };
 }

@@ -1,6 +1,7 @@
 /** The part of the main job that runs on real servers: in containers where an engine works, else as processes. */
 
 import { messageOf } from '../../../base/thrown.ts';
+import { isFailure } from '../../../harness/judge/failure-groups.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../../../harness/runner/context.ts';
@@ -9,9 +10,9 @@ import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
-import { REAL_SIZES, realPatterns } from './job-list.ts';
+import { jobEnsembles } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { ensemblesFor, observe } from './tolerance.ts';
+import { observe } from './tolerance.ts';
 
 export interface RealPart {
   readonly world: RealWorldName;
@@ -99,14 +100,18 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
     part.setAside.push(...attempts.slice(0, -1));
     part.modelRuns.push(...compareWithModel(scenario, run));
     if (world === 'container' && worldFailure(part) !== undefined) return part;
+    context.onResult?.(run.result);
   }
-  const ensembles = REAL_SIZES.flatMap((size) => ensemblesFor(realPatterns(request, size), world));
+  const ensembles = jobEnsembles(request, world);
   if (ensembles.length === 0) return part;
   const seen = await attempt('tolerance', part, work, async () => {
     const errors: string[] = [];
+    const failed: FinishedRun[] = [];
     // These runs have almost no checkers, so they can share the thread.
     const options = { world, workers: ensembles.length };
-    const observations = await observe(ensembles, request, options, context).catch((error) => {
+    const observations = await observe(ensembles, request, options, context, (run) =>
+      failed.push(run),
+    ).catch((error) => {
       errors.push(messageOf(error));
       return [];
     });
@@ -116,10 +121,13 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
       errors,
       context.signal.aborted,
     );
-    return [{ observations, errors }, judged];
+    return [{ observations, errors, failed }, judged];
   });
   part.observations.push(...(seen?.observations ?? []));
   part.errors.push(...(seen?.errors ?? []));
+  part.runs.push(...(seen?.failed ?? []));
+  if (world === 'container' && worldFailure(part) !== undefined) return part;
+  for (const { result } of seen?.failed ?? []) context.onResult?.(result);
   return part;
 }
 
@@ -146,8 +154,10 @@ async function attempt<T>(
     await simulated;
     [value, judged] = await lane.timed(name, act);
   }
-  lane.context.progress.line(
-    `${judged.verdict === 'pass' ? '✓' : '✕'} ${title}: ${judged.sentence}`,
-  );
+  // The triage prints a failure, with its command.
+  if (!isFailure(judged))
+    lane.context.progress.line(
+      `${judged.verdict === 'pass' ? '✓' : '○'} ${title}: ${judged.sentence}`,
+    );
   return value;
 }

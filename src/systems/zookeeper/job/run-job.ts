@@ -78,13 +78,13 @@ class Lanes {
   }
 
   async run<T>(name: string, work: (lane: Lane) => Promise<T>): Promise<T | undefined> {
-    const { testbed, commit, progress: shared } = this.#context;
+    const { testbed, commit, onResult, progress: shared } = this.#context;
     const signal = AbortSignal.any([this.#context.signal, this.#failure.signal]);
     const progress: RunContext['progress'] = {
       line: (text) => shared.line(text),
       update: (text) => shared.update([...this.#texts.set(name, text).values()].join(' │ ')),
     };
-    const lane = new Lane(name, { testbed, commit, signal, progress }, this.#deadlineMs);
+    const lane = new Lane(name, { testbed, commit, signal, progress, onResult }, this.#deadlineMs);
     this.all.push(lane);
     try {
       return await work(lane);

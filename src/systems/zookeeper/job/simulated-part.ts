@@ -14,9 +14,9 @@ import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import type { SimulatedList } from './default-plans.ts';
-import { PORTFOLIO_RUNS, SIMULATED_SIZES, simulatedPatterns } from './job-list.ts';
+import { jobEnsembles, PORTFOLIO_RUNS } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { type Ensemble, ensemblesFor, observe } from './tolerance.ts';
+import { type Ensemble, observe } from './tolerance.ts';
 
 type Listed = Pick<ScenarioPlan, 'plan'> & Partial<ScenarioPlan>;
 
@@ -69,6 +69,7 @@ export async function runSimulatedPart(
         const { task, result, recording } = run;
         const { index, listed } = task;
         tally.add(portfolioRun(index, run));
+        context.onResult?.(result);
         if (recording === undefined) continue;
         if (listed.scenario)
           modelRuns.push(...compareWithModel(listed.scenario, { ...run, recording }));
@@ -85,15 +86,19 @@ export async function runSimulatedPart(
     }
     const first = request.isFromModel === true ? 'model plans' : 'mixed and model plans';
     await simulate(first, aimed.length, (index) => aimed[index] as Listed);
-    const ensembles = SIMULATED_SIZES.flatMap((size) =>
-      ensemblesFor(simulatedPatterns(request, size), 'simulation'),
-    );
+    const ensembles = jobEnsembles(request, 'simulation');
     function* inTime(): Generator<Ensemble> {
       for (const place of numbers('tolerance', ensembles.length))
         yield ensembles[place] as Ensemble;
     }
     observations = await lane.timed('tolerance', () =>
-      observe(inTime(), request, { world: 'simulation', pool }, context),
+      observe(inTime(), request, { world: 'simulation', pool }, context, (run) => {
+        // Of these runs only the failures count among those of the job.
+        const index = begun++;
+        tally.add(portfolioRun(index, run));
+        tally.keep({ ...run, index });
+        context.onResult?.(run.result);
+      }),
     );
     if (request.isFromModel !== true) {
       await simulate('workloads × faults', grid.length, (index) => ({

@@ -1,8 +1,11 @@
 /** Runs the plans that observe which servers serve under patterns of failures, and compares them with the quorum model. */
 
 import { counted } from '../../../base/counted.ts';
-import type { RunContext } from '../../../harness/runner/context.ts';
-import { type RunAllOptions, type RunTask, runAll } from '../../../harness/runner/run-all.ts';
+import { isFailure } from '../../../harness/judge/failure-groups.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import type { FinishedRun, RunContext } from '../../../harness/runner/context.ts';
+import type { SimulationRun } from '../../../harness/runner/engine.ts';
+import { type RunAllOptions, runAll } from '../../../harness/runner/run-all.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
 import {
   judgeTolerance,
@@ -37,23 +40,30 @@ export function ensemblesFor(patterns: readonly Pattern[], world: WorldName): En
   }));
 }
 
+export type ObservedRun = FinishedRun & SimulationRun;
+
+export function tolerancePlan({ patterns, index }: Ensemble, draw: Draw): Plan {
+  return planOf(toleranceScenario(patterns, index, draw), draw);
+}
+
+/** `onFailure` gets each run that fails by itself. */
 export async function observe(
   ensembles: Iterable<Ensemble>,
   { seed, zoo = [] }: Pick<Draw, 'seed' | 'zoo'>,
   options: RunAllOptions,
   context: RunContext,
+  onFailure: (run: ObservedRun) => void,
 ): Promise<Observation[]> {
   const { workloads } = await context.testbed.importEngine([]);
   const draw = { seed, zoo, workloads, world: options.world };
-  function* tasks(): Generator<RunTask & Ensemble> {
-    for (const { patterns, index } of ensembles) {
-      const plan = planOf(toleranceScenario(patterns, index, draw), draw);
-      yield { patterns, index, plan, keep: 'never' };
-    }
+  function* tasks(): Generator<Ensemble & { readonly plan: Plan }> {
+    for (const ensemble of ensembles) yield { ...ensemble, plan: tolerancePlan(ensemble, draw) };
   }
   const observations: Observation[] = [];
-  for await (const { task, result } of runAll(tasks(), options, context)) {
-    if (!context.signal.aborted) observations.push(...observationsOf(task.patterns, result));
+  for await (const run of runAll(tasks(), options, context)) {
+    if (context.signal.aborted) continue;
+    observations.push(...observationsOf(run.task.patterns, run.result));
+    if (isFailure(run.result)) onFailure(run);
   }
   return observations;
 }
@@ -69,6 +79,7 @@ export interface ToleranceRequest {
 export interface ObservedTolerance {
   readonly seen: readonly WorldObservations[];
   readonly judged: ToleranceJudgement;
+  readonly failed: readonly FinishedRun[];
 }
 
 /** Every pattern in every world, compared with the quorum model. Ends early when the context's signal aborts. */
@@ -89,10 +100,14 @@ export async function observeTolerance(
     }
   }
   const seen: WorldObservations[] = [];
-  for (const world of request.worlds)
-    seen.push({
-      world,
-      observations: await observe(ensemblesIn(world), request, { world }, context),
-    });
-  return { seen, judged: judgeTolerance(seen, wordOf(), [], context.signal.aborted) };
+  const failed: FinishedRun[] = [];
+  const onFailure = (run: FinishedRun): void => {
+    failed.push(run);
+    context.onResult?.(run.result);
+  };
+  for (const world of request.worlds) {
+    const observations = await observe(ensemblesIn(world), request, { world }, context, onFailure);
+    seen.push({ world, observations });
+  }
+  return { seen, failed, judged: judgeTolerance(seen, wordOf(), [], context.signal.aborted) };
 }

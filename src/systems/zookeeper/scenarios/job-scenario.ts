@@ -58,6 +58,8 @@ export function idOf(group: keyof typeof groups, index: number): string {
   return `${groups[group]}${index.toString(16)}`;
 }
 
+export const isListedId = (id: string): boolean => id.length > 2 && id.startsWith('00');
+
 export function seedOf({ seed }: Pick<Draw, 'seed'>, id: string): string {
   return `${seed}-${id}`;
 }

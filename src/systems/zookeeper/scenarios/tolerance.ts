@@ -77,6 +77,7 @@ export function patternPlan({
       modesEveryMs: MODES_EVERY_MS,
       skipsTuning: true,
       stream: 'pattern',
+      operations: ({ workloadParams }) => ({ workloadParams: { ...workloadParams, isPattern: 1 } }),
       script({ prng, cluster }) {
         // If logs are equal, the server with the largest sid is elected, so it gets the leader's part.
         const { crashed, groups } = assignParts(parts, size, prng);

@@ -1,0 +1,60 @@
+/** The options of the main job: `umpire run` without options, with `--job` or with `--from-model`. */
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
+import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
+import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
+import { parseCount } from '../arguments.ts';
+import {
+  type AskedRun,
+  flagOf,
+  onlyRunOptions,
+  optionWords,
+  type RunFlags,
+  type RunOptions,
+  runFlags,
+  runOptions,
+} from '../run-options.ts';
+import { notOfPlans, realWorldOf, seedArguments } from './job-commands.ts';
+
+type OptionName = keyof RunOptions;
+
+const COMMON = ['world', 'nemesis', 'seed', 'budget', 'twice', 'zoo'] as const;
+const taken: Readonly<Record<keyof RunFlags, readonly OptionName[]>> = {
+  job: [...COMMON, 'timeLimit', 'concurrency'],
+  fromModel: [...COMMON, 'runs'],
+};
+/** All plans are drawn before the first run, and no two have the same faults. */
+const ZAB_RUNS_MAX = 500;
+
+export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest {
+  const mode = options.fromModel === true ? 'fromModel' : 'job';
+  const { flags } = runFlags[mode];
+  const flagNamed = (name: OptionName): string => flagOf(runOptions[name].flags);
+  const given = Object.keys(onlyRunOptions(options)) as OptionName[];
+  const refused = given.filter((name) => !taken[mode].includes(name)).map(flagNamed);
+  const special = asked.nemesis.find((kind) => kind === 'members' || !faultKinds.has(kind));
+  if (special !== undefined && refused.length === 0) refused.push(`--nemesis ${special}`);
+  if (refused.length > 0) {
+    throw new UsageError({
+      code: 'not-for-job',
+      what: `${flags} does not take ${refused.join(', ')}.`,
+      why: 'It has its own list of workloads and ensembles.',
+      next: `Leave out ${flags}, or use only ${taken[mode].map(flagNamed).join(', ')}.`,
+    });
+  }
+  if (options.runs !== undefined) parseCount(options.runs, '--runs', 1, ZAB_RUNS_MAX);
+  // An unknown bug is refused before it can look like a failure of the containers.
+  zooEntries(asked.zoo ?? []);
+  const world = options.world === undefined ? undefined : asked.world;
+  return { ...asked, world, isFromModel: mode === 'fromModel' };
+}
+
+export function mainJobArguments(options: RunOptions & RunFlags): ArgumentsFor {
+  // With --from-model, --runs is the number of ZAB's behaviours among which the seed is searched.
+  const runs = options.fromModel === true ? options.runs : undefined;
+  return (run) => {
+    const own = { ...options, ...notOfPlans, runs, job: undefined, world: realWorldOf(run) };
+    return seedArguments(run, ...optionWords(own, { ...runFlags, ...runOptions }));
+  };
+}

@@ -1,0 +1,63 @@
+/** Groups the failed runs of a job by the property that they broke. One bug mostly breaks few properties, in many runs. */
+import { violationsIn } from '../../checker/findings.ts';
+import { type Verdict, verdicts } from '../../checker/verdict.ts';
+import type { RunResult } from '../result.ts';
+
+/** The failed runs of one property, as the terminal, the report and `result.json` show them. */
+export interface FailureGroup {
+  readonly verdict: Verdict;
+  readonly property: string;
+  readonly count: number;
+  /** The sentence and the seed of the first run, and the command that repeats it. */
+  readonly sentence: string;
+  readonly seed: string;
+  readonly command: string;
+  /** The directory of the first run, below that of the job. */
+  readonly run?: string;
+  readonly shrunk?: ShrunkFailure;
+}
+
+export interface ShrunkFailure {
+  /** The directory of the shrunk run, below that of the job. */
+  readonly run: string;
+  /** Such as `1 fault and 10 operations`. */
+  readonly size: string;
+  /** False if the budget ended first. */
+  readonly isMinimal: boolean;
+  /** One sentence for each fault that is left. */
+  readonly needs: readonly string[];
+}
+
+const otherProperties: Readonly<Record<Verdict, string>> = {
+  violation: 'Violation',
+  'harness-error': 'Harness error',
+  unknown: 'Undecided',
+  'not-exercised': 'Not exercised',
+  pass: 'Pass',
+};
+
+type Judged = Pick<RunResult, 'verdict' | 'checks'>;
+
+/** The name of the group to which a run belongs. */
+export function propertyOf({ verdict, checks }: Judged): string {
+  const cause = verdict === 'violation' ? violationsIn(checks)[0] : undefined;
+  return cause?.property ?? otherProperties[verdict];
+}
+
+/** True if the run makes its job fail, whatever the other runs do. These may make up for a run that is not exercised. */
+export function isFailure({ verdict }: Pick<RunResult, 'verdict'>): boolean {
+  return verdict !== 'pass' && verdict !== 'not-exercised';
+}
+
+/** The worst verdict comes first. Groups with the same verdict, and the runs in each, keep their order. */
+export function groupByProperty<Run extends Judged>(runs: readonly Run[]): Map<string, Run[]> {
+  const rank = ({ verdict }: Run): number => verdicts.indexOf(verdict);
+  const groups = new Map<string, Run[]>();
+  for (const run of runs.toSorted((one, other) => rank(one) - rank(other))) {
+    const property = propertyOf(run);
+    const group = groups.get(property) ?? [];
+    group.push(run);
+    groups.set(property, group);
+  }
+  return groups;
+}

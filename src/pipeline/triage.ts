@@ -1,0 +1,102 @@
+/** Prints the failures of a job as they occur, and at its end groups them and shrinks the first of each group. */
+import { messageOf } from '../base/thrown.ts';
+import { commandLine } from '../build/installation.ts';
+import { groupByProperty, isFailure, propertyOf } from '../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../harness/plan/printed-seed.ts';
+import type { RunResult } from '../harness/result.ts';
+import { cores, type FinishedRun } from '../harness/runner/context.ts';
+import { inOrder } from '../harness/runner/in-order.ts';
+import { judgeMany, type ManyRuns } from '../harness/runner/many-runs.ts';
+import { type PipelineContext, withTestbed } from './context.ts';
+import { shrinkInSimulation } from './shrink-plan.ts';
+import { isSameRun, type TriagedGroup, type TriagedRuns } from './stored/save-failures.ts';
+import type { ShrunkRun } from './stored/shrunk.ts';
+
+const DEFAULT_SHRINK_MS = 15_000;
+/** This share of the budget is for the runs that show which faults are needed. */
+const EXPLAINING_SHARE = 0.4;
+
+export class Triage {
+  /** The runs of the job take this context. Its signal also aborts at the first failure, if the user has asked for that. */
+  readonly context: PipelineContext;
+  readonly #given: PipelineContext;
+  readonly #argumentsFor: ArgumentsFor;
+  readonly #stop = new AbortController();
+  readonly #properties = new Set<string>();
+
+  constructor(argumentsFor: ArgumentsFor, given: PipelineContext) {
+    this.#given = given;
+    this.#argumentsFor = argumentsFor;
+    this.context = {
+      ...withTestbed(given, given.testbed),
+      signal: AbortSignal.any([given.signal, this.#stop.signal]),
+      onResult: (result) => this.#print(result),
+    };
+  }
+
+  async finish(all: ManyRuns): Promise<TriagedRuns> {
+    const many = this.#stop.signal.aborted && !this.#given.signal.aborted ? asStopped(all) : all;
+    const { shrinkMs = DEFAULT_SHRINK_MS } = this.#given.triage;
+    const shrinkFirst = async ([property, results]: [
+      string,
+      RunResult[],
+    ]): Promise<TriagedGroup> => {
+      const run = many.kept.find(
+        ({ result }) => result.world === 'simulation' && isSameRun(result, results[0]),
+      );
+      const shrunk = run && (await shrinkFailure(run, shrinkMs, this.#given));
+      return { property, results: results as [RunResult], shrunk };
+    };
+    const groups: TriagedGroup[] = [];
+    for await (const group of inOrder(
+      groupByProperty(judgeMany(many).failures),
+      cores,
+      shrinkFirst,
+    ))
+      groups.push(group);
+    return { ...many, groups, argumentsFor: this.#argumentsFor };
+  }
+
+  /** Only the first failure of a property has its sentence, because one bug may fail hundreds of runs. */
+  #print(result: RunResult): void {
+    if (!isFailure(result) || this.context.signal.aborted) return;
+    const { progress, triage } = this.#given;
+    const property = propertyOf(result);
+    progress.line(`✕ ${commandLine('replay', this.#argumentsFor(result))}  # ${property}`);
+    if (!this.#properties.has(property)) progress.line(`  ${result.sentence}`);
+    this.#properties.add(property);
+    if (triage.failsFast === true) this.#stop.abort();
+  }
+}
+
+/** Runs on real servers that the stop has cut short are left out. They are not failures. */
+function asStopped(many: ManyRuns): ManyRuns {
+  const cut = many.kept.filter(({ recording }) => recording.isInterrupted === true);
+  return {
+    ...many,
+    results: many.results.filter((result) => !cut.some((run) => run.result === result)),
+    kept: many.kept.filter((run) => !cut.includes(run)),
+    isStoppedAtFailure: true,
+  };
+}
+
+/** Returns undefined unless it is a simulated violation. The verdict matters more than the shrunk run, so an error is only printed. */
+export async function shrinkFailure(
+  { plan, result }: FinishedRun,
+  budgetMs: number,
+  context: PipelineContext,
+): Promise<ShrunkRun | undefined> {
+  const isShrinkable = result.verdict === 'violation' && result.world === 'simulation';
+  if (!isShrinkable || budgetMs === 0 || context.signal.aborted) return undefined;
+  const likelihoodMs = Math.ceil(EXPLAINING_SHARE * budgetMs);
+  try {
+    return await shrinkInSimulation(
+      { plan, budgetMs: budgetMs - likelihoodMs, likelihoodMs },
+      context,
+    );
+  } catch (error) {
+    if (!context.signal.aborted)
+      context.progress.line(`The run ${plan.seed} was not shrunk: ${messageOf(error)}`);
+    return undefined;
+  }
+}
