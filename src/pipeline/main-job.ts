@@ -29,7 +29,7 @@ export async function runMainJob(
   const startedMs = Date.now();
   const [folder, name] = isFromModel
     ? ['from-model', 'plans from models']
-    : ['default', 'default job'];
+    : ['default', 'main job'];
   const directory = createRunDirectory(context.out, folder, startedMs);
   const triage = new Triage(argumentsFor, context);
   const many = await runJob(request, selfCheckRuns(), {

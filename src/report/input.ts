@@ -19,6 +19,7 @@ export interface ReportInput {
   readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
   readonly messageTrace?: Recording['messageTrace'];
   readonly output?: Recording['output'];
+  readonly logRecords?: Recording['logRecords'];
 }
 
 /** One line of a portfolio. */

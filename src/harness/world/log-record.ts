@@ -3,6 +3,8 @@ export interface LogRecord {
   readonly node: number;
   /** Nanoseconds on the world's clock. */
   readonly time: number;
+  /** Absent in runs of earlier releases. */
+  readonly level?: string | undefined;
   readonly message: string;
   readonly fields: Readonly<Record<string, unknown>>;
 }

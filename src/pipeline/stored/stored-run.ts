@@ -45,8 +45,8 @@ export interface StoredRun {
 }
 
 export function reportInput(plan: Plan, result: RunResult, recording: Recording): ReportInput {
-  const { history, events, messageTrace, output } = recording;
-  return { plan, result, history, events, messageTrace, output };
+  const { history, events, messageTrace, output, logRecords } = recording;
+  return { plan, result, history, events, messageTrace, output, logRecords };
 }
 
 /** Returns the path of the report. */

@@ -15,6 +15,7 @@ import type {
   ServerInput,
   TracedEvent,
 } from '../../../base/server-core.ts';
+import type { LogRecord } from '../log-record.ts';
 import type { SimulatedDisk } from './disk.ts';
 import { CoreHost, type Stage, type Waiting } from './host.ts';
 import type { Machine, Socket } from './network.ts';
@@ -43,7 +44,7 @@ export interface ServerHostOptions {
   readonly onTrace: (event: TracedEvent) => void;
   readonly onLog: (line: string) => void;
   /** Gets the lines of all levels. */
-  readonly onRecord?: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+  readonly onRecord?: (line: Omit<LogRecord, 'node' | 'time'>) => void;
   /** The process ended by itself. */
   readonly onExit: (code: number, reason: string, isCrash: boolean) => void;
 }
@@ -210,7 +211,7 @@ export class ServerHost extends CoreHost<ServerInput, ServerEffect> {
         onTrace(effect.event);
         return;
       case 'log':
-        this.#options.onRecord?.(effect.message, effect.fields);
+        this.#options.onRecord?.(effect);
         if (effect.level === 'warn' || effect.level === 'error') {
           onLog(`${effect.level}: ${effect.message} ${JSON.stringify(effect.fields, jsonValue)}`);
         }

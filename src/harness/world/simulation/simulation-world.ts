@@ -718,8 +718,8 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       clientPort: this.#clientPort,
       subjects: this.#system.subjects,
       onTrace: (event) => this.#traced(node, event),
-      onRecord: (message, fields) =>
-        this.logRecords.push({ node: node.sid, time: this.nowNs(), message, fields }),
+      onRecord: ({ level, message, fields }) =>
+        this.logRecords.push({ node: node.sid, time: this.nowNs(), level, message, fields }),
       onLog: (line) => {
         node.log.push(line);
         if (node.log.length > MAX_LOG_LINES) node.log.shift();
