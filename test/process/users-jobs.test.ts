@@ -110,3 +110,24 @@ test('the replay of a node tells a changed file from a second trace of the same 
   );
   expect(await umpire(folder, 'replay second/latest', 4)).toContain('one plan gave two traces');
 });
+
+test.each([
+  ['test failing.mjs --world simulation --nemesis kill --time-limit 1s --runs 2', 'failing.mjs'],
+  [
+    'maelstrom test -w echo --bin wrong.mjs --world simulation --time-limit 1 --test-count 2',
+    'wrong.mjs',
+  ],
+])('a failure of `%s` is repeated by its command on another machine', async (line, file) => {
+  const failing = `import { workload as good } from './umpire.ts';
+const anomalies = [{ kind: 'wrong', message: 'it is wrong', entries: [] }];
+const check = () => [{ checker: 'own', verdict: 'violation', looked: 1, items: 'runs', summary: '', anomalies }];
+export const workload = { ...good, checkers: [{ name: 'own', promise: 'it is right', check }] };`;
+  for (const folder of [here, there])
+    writeFileSync(join(folder, file), file === 'wrong.mjs' ? node('{ echo: 1 }') : failing);
+  const output = await umpire(here, `${line} --shrink-budget 0 --json --out red`, 1);
+  const [, words] = /npm run replay -- (\S+@.*?)(?: {2}#.*)?$/m.exec(output);
+  expect(await umpire(there, `replay ${words} --out again`, 1)).not.toContain('This code draws');
+  const stored = (folder, out) => JSON.parse(readFileSync(join(folder, out, 'latest/result.json')));
+  const first = stored(here, 'red');
+  expect(stored(there, 'again').traceHash).toBe((first.runs?.[0] ?? first).traceHash);
+});

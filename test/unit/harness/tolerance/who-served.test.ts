@@ -2,14 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { atLeastHalf, faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import { planHash } from '../../../../src/harness/plan/plan-hash.ts';
-import type { FaultRecord, RunResult } from '../../../../src/harness/result.ts';
+import type { FaultRecord } from '../../../../src/harness/result.ts';
 import { parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import type { Pattern } from '../../../../src/harness/tolerance/pattern.ts';
-import {
-  checkWhoServed,
-  patternOf,
-  withCheck,
-} from '../../../../src/harness/tolerance/who-served.ts';
+import { checkWhoServed, patternOf } from '../../../../src/harness/tolerance/who-served.ts';
 import { wordOf } from '../../../../src/systems/zookeeper/scenarios/quorum-patterns.ts';
 import { patternPlan } from '../../../../src/systems/zookeeper/scenarios/tolerance.ts';
 import { register } from '../../../../workloads/register/workload.ts';
@@ -109,7 +105,7 @@ describe('who was served while the faults held', () => {
             [3, 4],
           ],
         },
-        history([], [1, 2, 3, 4]),
+        history([[1, 8, 29]], [1, 2, 3, 4]),
         wordOf(atLeastHalf),
       ).verdict,
     ).toBe('violation');
@@ -144,7 +140,7 @@ describe('who was served while the faults held', () => {
   });
 
   test('a majority that acknowledged nothing is a violation', () => {
-    const { anomalies } = check(split, history([[1, 1, 4]], [4, 5]));
+    const { anomalies } = check(split, history([[1, 8, 29]], [4, 5]));
     expect(anomalies.map(({ kind }) => kind)).toEqual(['refused-with-quorum']);
   });
 
@@ -159,12 +155,7 @@ describe('who was served while the faults held', () => {
     expect(checkWhoServed(run, wordOf()).verdict).toBe('not-exercised');
   });
 
-  test('its finding makes a result worse and never better', () => {
-    const result = { verdict: 'pass', checks: [], reasons: [], sentence: 'fine' };
-    const bad = check(split, history([[1, 1, 4]], [4, 5]));
-    const worse = withCheck(result as unknown as RunResult, bad);
-    expect(worse).toMatchObject({ verdict: 'violation', sentence: bad.anomalies[0]?.message });
-    const same = withCheck({ ...worse, sentence: 'first' }, check(split, good));
-    expect(same).toMatchObject({ verdict: 'violation', sentence: 'first' });
+  test('a majority that was asked nothing has not refused', () => {
+    expect(check(split, history([[1, 1, 4]], [4, 5])).verdict).toBe('unknown');
   });
 });

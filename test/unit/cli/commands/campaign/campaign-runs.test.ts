@@ -9,6 +9,7 @@ import {
 } from '../../../../../src/cli/commands/campaign/campaign-runs.ts';
 import { walkedRun, walkPlan } from '../../../../../src/cli/commands/campaign/walk-campaign.ts';
 import { Shell } from '../../../../../src/cli/shared/shell.ts';
+import { nameOfPlan } from '../../../../../src/harness/plan/printed-seed.ts';
 
 const shell = new Shell({ out: 'store', json: false, quiet: true });
 afterAll(() => shell.close());
@@ -26,7 +27,9 @@ it('makes the same numbered plans from the same options', async () => {
 
 it('runs every pattern of the quorum model', async () => {
   const { plans, job } = await campaignRuns({ seed: '5eed', tolerance: '3' }, shell);
-  expect(job.commandFor(17)).toBe('npm run umpire -- campaign --tolerance 3 --seed 5eed');
+  expect(job.argumentsFor(nameOfPlan(plans.planAt(3), 'simulation'))).toMatch(
+    /^5eed-3@\w{6} --tolerance 3 --plans$/,
+  );
   expect(plans.total).toBe([...faultPatternsWithLeader(3)].length);
   expect(plans.planAt(plans.total - 1).cluster.nodes).toBe(3);
   const refused = [{ tolerance: '8' }, { tolerance: '3', runs: '5' }];
