@@ -1,4 +1,5 @@
 /** The questions that claims ask of models, each answered yes, no, or not at all. */
+import { formatCount } from '../../src/base/counted.ts';
 import type { Violation } from '../kernel/explore.ts';
 import type { Model, Predicate, ScopeRecord, Spec, Step } from '../kernel/model.ts';
 import type { Check } from './claim.ts';
@@ -193,11 +194,6 @@ export function formatScope(scope: ScopeRecord): string {
   return Object.entries(scope)
     .map(([key, value]) => `${key}=${value}`)
     .join(' ');
-}
-
-/** 1234567 → 1,234,567 */
-export function formatCount(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
 function ask(

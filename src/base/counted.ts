@@ -1,5 +1,10 @@
-/** A number with its noun, for sentences that programs read too: the digits are not grouped. */
+/** Counts as people read them, the same on every host. Ids, ports and zxids are not counts. */
 
-export function counted(count: number, singular: string): string {
-  return `${count} ${singular}${count === 1 ? '' : 's'}`;
+/** Writes 1234567 as `1,234,567`. */
+export function formatCount(count: number): string {
+  return String(count).replace(/(?<!\.\d*)\B(?=(\d{3})+(?!\d))/g, ',');
+}
+
+export function counted(count: number, singular: string, plural = `${singular}s`): string {
+  return `${formatCount(count)} ${count === 1 ? singular : plural}`;
 }

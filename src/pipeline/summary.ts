@@ -12,6 +12,8 @@ export interface Summary {
   readonly failures?: readonly FailureGroup[];
   /** With `failures`: those of `reasons` that belong to no single run. */
   readonly remarks?: readonly string[];
+  /** The bugs of the zoo that were put into the sources. */
+  readonly plantedBugs?: readonly string[];
   readonly seed: string;
   readonly planHash: string | null;
   readonly traceHash: string | null;

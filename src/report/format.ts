@@ -1,6 +1,8 @@
 /** Numbers as people read them; the same on every host. */
 import { finalNodeOf } from '../checker/report.ts';
 
+export { counted as plural, formatCount } from '../base/counted.ts';
+
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000;
 
@@ -18,15 +20,6 @@ export function formatDuration(ns: number): string {
   const seconds = Math.round(ns / NS_PER_S);
   if (seconds < 7_200) return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
   return `${Math.floor(seconds / 3_600)} h ${Math.floor((seconds % 3_600) / 60)} min`;
-}
-
-/** Thin spaces between groups of three. */
-export function formatCount(count: number): string {
-  return String(count).replace(/\B(?=(\d{3})+$)/g, '\u202f');
-}
-
-export function plural(count: number, singular: string, many = `${singular}s`): string {
-  return `${formatCount(count)} ${count === 1 ? singular : many}`;
 }
 
 export function formatShare(share: number): string {

@@ -71,7 +71,8 @@ ${job.notes.map((note) => html`<p class="meaning">${note}</p>`)}</div>${claimCar
   const together = html`${toleranceSection(job)}${coverageSection(rows)}${modelsSection(job)}
 ${verdict === 'pass' ? reasonsSection(input) : ''}<section id="facts"><h2>This job</h2>
 ${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
-${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}`;
+${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}
+${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<p>${job.whyNoContainers}</p>`)}`;
   if (failure !== undefined) return html`${top}${failure}${together}`;
   const timeline =
     focus === undefined

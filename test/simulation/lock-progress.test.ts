@@ -22,7 +22,7 @@ test('a client that resumes at the leader while its create waits leaves no secon
   for (const { result, recording } of runs) {
     expect(result.verdict).toBe('pass');
     expect(result.sentence).toMatch(
-      /^[1-9]\d* checks, 0 violations; [1-9]\d* operations.*, 6 faults verified\.$/,
+      /^[1-9]\d* checks, 0 violations; [1-9][\d,]* operations.*, 6 faults verified\.$/,
     );
     const granted = recording.history.filter(({ f, type }) => f === 'acquire' && type === 'ok');
     // A node that was left behind ends it after 16.

@@ -1,4 +1,5 @@
 /** The checks for claims about CAP. They look at all policies of the class: see `models/cap-register.ts`. */
+import { formatCount } from '../../../src/base/counted.ts';
 import {
   capRegister,
   describePolicy,
@@ -7,7 +8,7 @@ import {
   surveyPolicies,
   withoutPartitions,
 } from '../../models/cap-register.ts';
-import { type Enumerated, enumerated, formatCount } from '../checks.ts';
+import { type Enumerated, enumerated } from '../checks.ts';
 import type { ModelRunner } from '../model-runner.ts';
 
 const WRITES = 1;

@@ -49,6 +49,8 @@ export interface JobDetails {
   readonly models: readonly ModelContribution[];
   readonly modelRuns: readonly ModelRun[];
   readonly times: readonly PartTime[];
-  /** Remarks that do not change the verdict, such as the reason why no containers were used. */
+  /** Remarks that do not change the verdict, such as a run that was repeated. */
   readonly notes: readonly string[];
+  /** The reason why Docker could not be used. It may list every socket that was tried. */
+  readonly whyNoContainers?: string | undefined;
 }

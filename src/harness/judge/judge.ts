@@ -1,6 +1,6 @@
 /** Judges a recording. The verdict is the worst of all findings. */
 
-import { counted } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
@@ -308,7 +308,7 @@ function decide(
 
 /** Names the successful operations if most failed: only they are evidence. */
 export function operationsText(count: number, succeeded: number): string {
-  return `${counted(count, 'operation')}${succeeded * 2 < count ? ` (${succeeded} succeeded)` : ''}`;
+  return `${counted(count, 'operation')}${succeeded * 2 < count ? ` (${formatCount(succeeded)} succeeded)` : ''}`;
 }
 
 function sentenceOf(

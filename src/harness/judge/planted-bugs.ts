@@ -11,3 +11,11 @@ export function namingPlantedBugs(
   if (verdict !== 'pass') return `With the ${bugs}: ${sentence}`;
   return `The ${bugs} ${ids.length === 1 ? 'was' : 'were'} not found: ${sentence}`;
 }
+
+/** Undoes `namingPlantedBugs`, for a place that has named the bugs already. */
+export function withoutPlantedBugs(
+  { verdict, sentence }: { readonly verdict: Verdict; readonly sentence: string },
+  ids: readonly string[] = [],
+): string {
+  return sentence.replace(namingPlantedBugs({ verdict, sentence: '' }, ids), '');
+}

@@ -121,6 +121,7 @@ function saveMany(
     sentence,
     reasons: allReasons,
     ...(failures.length > 0 && { failures, remarks: input.reasons }),
+    ...(plantedBugs.length > 0 && { plantedBugs }),
     seed: asked.seed,
     planHash: null,
     traceHash: null,

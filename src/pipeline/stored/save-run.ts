@@ -120,6 +120,7 @@ export function summarizeRun(
     verdict: result.verdict,
     sentence: result.sentence,
     reasons: result.reasons,
+    ...(result.plantedBugs && { plantedBugs: result.plantedBugs }),
     seed: result.seed,
     planHash: result.planHash,
     traceHash: result.traceHash,

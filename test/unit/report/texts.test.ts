@@ -78,7 +78,7 @@ describe('Markdown', () => {
 
 describe('numbers', () => {
   it('reads well', () => {
-    expect(formatCount(1_234_567)).toBe('1\u202f234\u202f567');
+    expect(formatCount(1_234_567)).toBe('1,234,567');
     expect([400, 25_000, 1_500_000, 250_000_000, 12_481_000_000, 3e11].map(formatDuration)).toEqual(
       ['400 ns', '25 µs', '1.5 ms', '250 ms', '12.5 s', '5 min 0 s'],
     );

@@ -11,8 +11,7 @@ import { explainTrace } from '../../../../spec/kernel/explain.ts';
 import type { Violation } from '../../../../spec/kernel/explore.ts';
 import { type Model, mutate, type ScopeRecord } from '../../../../spec/kernel/model.ts';
 import type { Trace } from '../../../../spec/kernel/trace.ts';
-
-const count = (value: number): string => value.toLocaleString('en-US').replaceAll(',', ' ');
+import { formatCount } from '../../../base/counted.ts';
 
 export const showScope = (scope: ScopeRecord): string =>
   Object.entries(scope)
@@ -33,14 +32,14 @@ const indent = (text: string): string[] => text.split('\n').map((line) => `    $
 
 export function renderRun(model: Model, run: RunResult): string[] {
   const spec = model.define(run.scope);
-  const rate = run.seconds > 0 ? `, ${count(Math.round(run.distinct / run.seconds))}/s` : '';
+  const rate = run.seconds > 0 ? `, ${formatCount(Math.round(run.distinct / run.seconds))}/s` : '';
   return [
     `  ${showScope(run.scope)}; ${run.method}`,
-    `    ${count(run.distinct)} states, ${count(run.generated)} steps, depth ${run.depth}, ` +
+    `    ${formatCount(run.distinct)} states, ${formatCount(run.generated)} steps, depth ${run.depth}, ` +
       `${run.seconds.toFixed(1)} s${rate}: ${run.verdict}`,
     ...(run.ghostJoins === 0
       ? []
-      : [`    ${count(run.ghostJoins)} times a state came again with other ghosts`]),
+      : [`    ${formatCount(run.ghostJoins)} times a state came again with other ghosts`]),
     ...run.notChecked.map((sentence) => `    not checked: ${sentence}`),
     ...run.unrefuted.map((name) => `    holds and should not: ${name}`),
     ...run.violations.flatMap((violation) => renderViolation(spec, violation, 'violated:')),
@@ -65,8 +64,8 @@ function renderFindings(model: Model, run: RunResult): string[] {
 export function renderCoverage({ coverage }: Pick<ModelResult, 'coverage'>): string[] {
   const width = Math.max(0, ...coverage.map(({ name }) => name.length));
   return coverage.flatMap(({ name, firedTimes, newStates, guards }) => [
-    `    ${name.padEnd(width)}  fired ${count(firedTimes)}, new states ${count(newStates)}`,
-    ...guards.map(({ label, falseTimes }) => `      false ${count(falseTimes)}: ${label}`),
+    `    ${name.padEnd(width)}  fired ${formatCount(firedTimes)}, new states ${formatCount(newStates)}`,
+    ...guards.map(({ label, falseTimes }) => `      false ${formatCount(falseTimes)}: ${label}`),
   ]);
 }
 
@@ -75,7 +74,7 @@ function renderMutant({ name, about, kills, missing, states, seconds }: MutantRe
   const fate = missing.length === 0 ? 'killed by' : 'SURVIVES';
   return [
     `    ${name}: ${about}`,
-    `      ${fate} ${killers.join(', ')} [${count(states)} states, ${seconds.toFixed(1)} s]`,
+    `      ${fate} ${killers.join(', ')} [${formatCount(states)} states, ${seconds.toFixed(1)} s]`,
     ...missing.map((property) => `      not violated: ${property}`),
   ];
 }

@@ -3,6 +3,7 @@
  * in every world that was asked for, in runs that could be judged.
  */
 
+import { counted, formatCount } from '../../../base/counted.ts';
 import { sentenceCase } from '../../../checker/report.ts';
 import type { CheckResult, Verdict } from '../../../checker/verdict.ts';
 import { plainName } from '../../../harness/define/combine-workloads.ts';
@@ -31,9 +32,9 @@ interface RunClaim {
   readonly anomaly: string;
   /** The counts that must not be zero, each with the words for its absence. */
   readonly needs: Readonly<Partial<Record<Measure, string>>>;
-  evidence(count: (measure: Measure) => string): string;
+  evidence(sum: (measure: Measure) => number): string;
   /** The share of real servers, where a simulation ran too. */
-  share(count: (measure: Measure) => string): string;
+  share(sum: (measure: Measure) => number): string;
 }
 
 const cp: RunClaim = {
@@ -67,16 +68,13 @@ const cp: RunClaim = {
     minorityWrites: 'no write was sent to a minority that was cut off',
     majorityAcks: 'no majority acknowledged a write during a partition',
   },
-  evidence: (count) =>
-    `${count('linearizable')} operations were linearizable; sides cut off from a quorum acknowledged ` +
-    `${count('minorityAcks')} of ${count('minorityWrites')} writes and quorums went on with ${count('majorityAcks')}; ` +
-    `${count('staleReads')} of ${count('reads')} plain reads were stale, as ZooKeeper allows`,
-  share: (count) =>
-    `${count('linearizable')} operations, ${count('minorityAcks')} of ${count('minorityWrites')} writes`,
+  evidence: (sum) =>
+    `${counted(sum('linearizable'), 'checked operation')} were linearizable; sides without a quorum acknowledged ` +
+    `${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}, and quorums ${formatCount(sum('majorityAcks'))}; ` +
+    `${formatCount(sum('staleReads'))} of ${counted(sum('reads'), 'read request')} (an operation may send several) were stale, as ZooKeeper allows`,
+  share: (sum) =>
+    `${counted(sum('linearizable'), 'operation')}, ${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}`,
 };
-
-const withNoun = (digits: string, singular: string): string =>
-  `${digits} ${singular}${digits === '1' ? '' : 's'}`;
 
 const noSplitBrain: RunClaim = {
   checkers: ['one-leader-per-epoch', 'one-transaction-per-zxid', 'lonely-leaders'],
@@ -85,11 +83,11 @@ const noSplitBrain: RunClaim = {
     leaderChanges: 'the leader never changed',
     evenSplits: 'no ensemble was split evenly for as long as an election',
   },
-  evidence: (count) =>
-    `${withNoun(count('leaderChanges'), 'change')} of leader and ${withNoun(count('evenSplits'), 'even split')}; ` +
-    `each of ${count('epochs')} epochs had one leader, made by a quorum`,
-  share: (count) =>
-    `${count('leaderChanges')} of the changes, ${count('evenSplits')} of the splits`,
+  evidence: (sum) =>
+    `${counted(sum('leaderChanges'), 'change')} of leader and ${counted(sum('evenSplits'), 'even split')}; ` +
+    `each of ${counted(sum('epochs'), 'epoch')} had one leader, made by a quorum`,
+  share: (sum) =>
+    `${formatCount(sum('leaderChanges'))} of the changes, ${formatCount(sum('evenSplits'))} of the splits`,
 };
 
 export function judgeClaims(evidence: ClaimEvidence): Claim[] {
@@ -121,7 +119,7 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
   const scope =
     failed === 0
       ? ''
-      : `Without the ${failed} of ${results.length} runs that failed in another way or are undecided: `;
+      : `Without the ${formatCount(failed)} of ${counted(results.length, 'run')} that failed in another way or are undecided: `;
   const gaps = Object.entries(claim.needs).flatMap(([measure, text]) => {
     const lacking = worlds.filter((world) => sum(measure as Measure, [world]) === 0);
     return lacking.length === 0 ? [] : [`${text} ${lacking.map(placeOf).join(' or ')}`];
@@ -131,8 +129,8 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
   }
   const countIn =
     (among: readonly string[]) =>
-    (measure: Measure): string =>
-      sum(measure, among).toLocaleString('en-US');
+    (measure: Measure): number =>
+      sum(measure, among);
   const real = worlds.filter((world) => world !== 'simulation');
   const where =
     worlds.length === 1

@@ -1,7 +1,9 @@
 /** Checks the small models anew, and says what each model contributed to a job. */
+
 import { check, checkMutant } from '../../../../spec/kernel/check.ts';
 import { surveyPolicies } from '../../../../spec/models/cap-register.ts';
 import { paxos } from '../../../../spec/models/paxos/paxos.ts';
+import { formatCount } from '../../../base/counted.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import type { ModelContribution, ModelRun } from '../../../harness/judge/job-result.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
@@ -15,8 +17,6 @@ export interface CheckedModel {
 
 export type CheckedModels = Readonly<Record<'Paxos' | 'CAP', CheckedModel>>;
 
-const format = (count: number): string => count.toLocaleString('en-US');
-
 export function checkModels(): CheckedModels {
   const { verdict, distinct } = check(paxos);
   const { isKilled } = checkMutant(paxos, 'propose without a quorum');
@@ -26,12 +26,12 @@ export function checkModels(): CheckedModels {
     Paxos: {
       isSound: verdict === 'pass' && isKilled,
       sentence:
-        `The model ${verdict === 'pass' ? 'chose at most one value in all' : 'failed its check after'} ${format(distinct)} states, ` +
+        `The model ${verdict === 'pass' ? 'chose at most one value in all' : 'failed its check after'} ${formatCount(distinct)} states, ` +
         `and a proposer without a quorum ${isKilled ? 'made it choose two' : 'did not break it'}.`,
     },
     CAP: {
       isSound: both.length === 0,
-      sentence: `${both.length} of ${format(policies.length)} policies were both consistent and available.`,
+      sentence: `${both.length} of ${formatCount(policies.length)} policies were both consistent and available.`,
     },
   };
 }
@@ -46,7 +46,7 @@ export function describeModels(
     const all = results.flatMap(({ checks }) => checks).filter(({ checker }) => checker === name);
     const good = all.filter(({ verdict }) => verdict === 'pass');
     const count = good.reduce((sum, { looked }) => sum + looked, 0);
-    return `${good.length} of ${all.length} runs of ensembles (${format(count)} ${items})`;
+    return `${good.length} of ${all.length} runs of ensembles (${formatCount(count)} ${items})`;
   };
   const drove = (name: string, outcome: string): string => {
     const own = modelRuns.filter(({ model }) => model === name);

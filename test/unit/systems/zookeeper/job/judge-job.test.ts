@@ -39,7 +39,7 @@ test('a whole job passes, and each sentence has its sums and its worlds', () => 
   expect(verdict).toBe('pass');
   expect(claims.map(({ id }) => id)).toEqual(['cp', 'no-split-brain', 'quorum-tolerance']);
   expect(claims[0].sentence).toMatch(
-    /^1,200 operations.* 0 of 14 writes.* 6 of 100 .*real processes: 600/,
+    /^1,200 checked operations.* 0 of 14 writes.* 6 of 100 read requests .*real processes: 600/,
   );
   expect(claims[1].sentence).toMatch(/^4 changes of leader and 2 even splits/);
   expect(claims[2].sentence).toMatch(/1, 1, 2, 2 in simulation, and 1, 1 on real processes/);
