@@ -7,7 +7,7 @@ import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
 import type { OutputLine } from './world/timed-output.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
-import type { ServerExit, ServerFiles } from './world/world.ts';
+import type { Mode, ServerExit, ServerFiles } from './world/world.ts';
 
 /** A required reaction of the ensemble that did not come. */
 export interface Unavailability {
@@ -49,6 +49,13 @@ export interface Recording {
   /** Nanoseconds at which the workload phase began and ended. */
   readonly workloadNs: readonly [number, number];
   readonly durationNs: number;
+}
+
+/** The value of a history entry `role`: a node had this role from `sinceNs` until its next such entry. */
+export interface RoleSeen {
+  readonly node: number;
+  readonly role: Exclude<Mode, 'unreachable'>;
+  readonly sinceNs: number;
 }
 
 /** The value of a history entry `leaders`: these nodes gave only the answer "leader" from `sinceNs` until the entry. */

@@ -5,9 +5,12 @@ import type { HistoryEntry } from '../checker/history.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
 import type { MessageTrace } from '../harness/message-trace.ts';
 import type { FaultRecord } from '../harness/result.ts';
+import { neededFaults } from '../harness/shrink/likelihood.ts';
+import { askedRoles } from './asked-roles.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';
-import { openingOf, payloadLoss } from './lost-writes.ts';
+import { logLines } from './log-lines.ts';
+import { payloadLoss } from './lost-writes.ts';
 import { type ReportOperation, reportOperations, valueWords } from './operations.ts';
 import {
   IDLE,
@@ -19,6 +22,7 @@ import {
   type PayloadFault,
 } from './payload.ts';
 import { serverTimeline } from './server-spans.ts';
+import { openingOf } from './story.ts';
 import { anomalyTimes, endOfRun } from './times.ts';
 
 class Dictionary {
@@ -41,28 +45,24 @@ export function buildPayload(input: ReportInput): Payload {
   const anomalies = payloadAnomalies(input, operations);
   const { spans, marks } = serverTimeline(input.events, end);
   const failure = failureOf(input);
-  // The headline may begin with a capital letter where the message does not.
-  const headline = input.result.sentence.toLowerCase();
+  const needed = neededFaults(input.result) ?? [];
+  const found = input.result.checks.flatMap((check) => check.anomalies);
   return {
     v: PAYLOAD_VERSION,
     end,
     nodes: input.result.nodes,
     operations: operationColumns(operations, dictionary),
-    faults: input.result.faults.map(payloadFault),
-    spans,
+    faults: input.result.faults.map((fault) => payloadFault(fault, needed.includes(fault))),
+    spans: spans.length > 0 ? spans : askedRoles(input, end),
     marks,
     anomalies,
-    main: anomalies.findIndex(({ message }) => headline.includes(message.toLowerCase())),
+    main: failure === undefined ? -1 : found.indexOf(failure.anomaly),
     cut: failure === undefined ? null : cutOf(failure, input.result.nodes),
     messageTrace: input.messageTrace === undefined ? null : printableTrace(input.messageTrace),
     loss: payloadLoss(input),
-    opening: openingOf(failure?.check.loss, input),
-    output: (input.output ?? []).map(({ time, node, text, omitted = 0 }) => [
-      time,
-      node,
-      printable(text),
-      omitted,
-    ]),
+    opening: failure === undefined ? null : openingOf(failure, input),
+    certainty: input.result.certainty ?? null,
+    output: logLines(input),
     texts: dictionary.texts,
   };
 }
@@ -129,7 +129,7 @@ function resultText(invoke: HistoryEntry, completion: HistoryEntry | undefined) 
   return text === valueWords(invoke.value) ? undefined : text;
 }
 
-function payloadFault(fault: FaultRecord): PayloadFault {
+function payloadFault(fault: FaultRecord, isNeeded: boolean): PayloadFault {
   return {
     id: fault.id,
     kind: fault.kind,
@@ -140,6 +140,7 @@ function payloadFault(fault: FaultRecord): PayloadFault {
     healed: fault.healed ?? null,
     healVerified: fault.healVerified ?? null,
     evidence: fault.evidence,
+    isNeeded,
   };
 }
 
@@ -163,6 +164,7 @@ function payloadAnomalies(
       return {
         checker: check.checker,
         kind: anomaly.kind,
+        property: anomaly.property ?? check.property ?? anomaly.kind,
         message: anomaly.message,
         time: timeOf(anomaly),
         rows: [...rows],

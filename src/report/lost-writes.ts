@@ -6,10 +6,9 @@ import { type Fault, faultsIn } from '../harness/facts/faults.ts';
 import { amountOfLoss, faultName, faultsNear, timesOfLoss } from '../harness/judge/losses.ts';
 import { formatCount, formatTime, plural } from './format.ts';
 import type { ReportInput } from './input.ts';
-import type { Payload, PayloadLoss } from './payload.ts';
+import type { PayloadLoss } from './payload.ts';
 
 const FAULTS_SAID_MAX = 4;
-const MARGIN_NS = 500e6;
 
 /** Of the first checker that counted one. */
 export function payloadLoss({ result, history }: ReportInput): PayloadLoss | null {
@@ -18,23 +17,6 @@ export function payloadLoss({ result, history }: ReportInput): PayloadLoss | nul
   return loss === undefined
     ? null
     : { text: amountOfLoss(loss), times: timesOfLoss(loss, history) };
-}
-
-/** The last lost write, and the faults that the headline names. */
-export function openingOf(
-  loss: Loss | undefined,
-  { result, history }: ReportInput,
-): Payload['opening'] {
-  const last = loss && timesOfLoss(loss, history).at(-1);
-  if (last === undefined) return null;
-  const near = faultsNear(last, faultsIn({ history, faults: result.faults }));
-  const times = [
-    last,
-    ...near.flatMap(({ requested, applied, healed = applied }) => [requested, healed]),
-  ];
-  const [from, to] = [Math.min(...times), Math.max(...times)];
-  const margin = Math.max(MARGIN_NS, (to - from) / 2);
-  return { from: from - margin, to: to + margin, moment: near.at(-1)?.applied ?? last };
 }
 
 /** When the lost writes were acknowledged, and how many of them near each fault. */

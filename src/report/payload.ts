@@ -4,6 +4,7 @@
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
 import type { MessageTrace } from '../harness/message-trace.ts';
+import type { Certainty } from '../harness/result.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;
@@ -50,16 +51,27 @@ export interface PayloadFault {
   readonly healed: number | null;
   readonly healVerified: number | null;
   readonly evidence: string;
+  /** Without this fault the violation was rarer, or never came. Only a shrunk run has measured that. */
+  readonly isNeeded: boolean;
 }
 
 /** The role of a server between two moments. `down` is inferred from the gap between incarnations. */
-export type ServerRole = 'looking' | 'leading' | 'following' | 'observing' | 'standalone' | 'down';
+export type ServerRole =
+  | 'looking'
+  | 'leading'
+  | 'following'
+  | 'observing'
+  | 'standalone'
+  | 'down'
+  | 'serving'
+  | 'not serving';
 
 export interface ServerSpan {
   readonly node: number;
   readonly from: number;
   readonly to: number;
   readonly role: ServerRole;
+  /** 0 if the system has no epochs. */
   readonly epoch: number;
 }
 
@@ -72,6 +84,8 @@ export interface ServerMark {
 export interface PayloadAnomaly {
   readonly checker: string;
   readonly kind: string;
+  /** The broken property in a few words. */
+  readonly property: string;
   readonly message: string;
   readonly time: number;
   /** Rows of `OperationColumns`. */
@@ -94,8 +108,17 @@ export interface PayloadLoss {
   readonly times: readonly number[];
 }
 
-/** `omitted`: the node's lines that were left out before this one. */
-export type PayloadLine = readonly [time: number, node: number, text: string, omitted: number];
+export interface PayloadLine {
+  readonly time: number;
+  readonly node: number;
+  /** The message of a JSON line, or all of any other line. */
+  readonly text: string;
+  readonly level?: string;
+  /** The other fields of a JSON line, as `name=value`. */
+  readonly fields?: string;
+  /** So many lines of this node were left out before this one. */
+  readonly omitted?: number;
+}
 
 export interface Payload {
   readonly v: number;
@@ -114,8 +137,9 @@ export interface Payload {
   readonly cut: PayloadCut | null;
   readonly messageTrace: MessageTrace | null;
   readonly loss: PayloadLoss | null;
-  /** The window that the page opens on, and its moment. Null: those of the main anomaly. */
+  /** The window that the page of a violation opens on, and the moment of its logs. */
   readonly opening: { readonly from: number; readonly to: number; readonly moment: number } | null;
+  readonly certainty: Certainty | null;
   /** The lines of all nodes, by time. */
   readonly output: readonly PayloadLine[];
 }

@@ -1,5 +1,8 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
 import { verdicts } from '../checker/verdict.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
+import type { JobDetails } from '../harness/judge/job-result.ts';
+import { printedSeed } from '../harness/plan/printed-seed.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatCount, formatDuration, plural } from './format.ts';
@@ -26,54 +29,76 @@ import {
   timelineSection,
 } from './render.ts';
 import { goalsSection, notInjectedList, replaySection, whySection } from './sections.ts';
+import { triageList } from './triage-list.ts';
 import { verdictBadge, verdictIcon, verdictTitle } from './verdict-badge.ts';
 
 export function renderPortfolioReport(input: PortfolioReportInput): string {
-  const { focus, rows, job } = input;
+  const { focus, rows, job, name } = input;
   return page(
-    `${verdictTitle(input)}: ${input.name}`,
-    [plural(rows.length, 'run'), input.date],
+    `${decisiveGroup(input)?.property ?? verdictTitle(input)}: ${name}`,
+    [name, plural(rows.length, 'run'), input.date],
     html`${job === undefined ? portfolioBody(input) : jobBody(input, job)}${footer()}`,
     focus,
     coverageStyle + jobStyle,
   );
 }
 
-/** Returns the run that shows the violation, as in the report of one run. */
-function failingRun({ focus, rows, verdict }: PortfolioReportInput): Html | undefined {
-  if (verdict !== 'violation' || focus === undefined || failureOf(focus) === undefined)
-    return undefined;
-  const failed = rows.filter(({ result }) => result.verdict === verdict).length;
-  return html`${runBody(focus, html`<a href="#runs">in ${failed} of ${plural(rows.length, 'run')}</a>`)}
-<h2 class="focus-title">All runs together</h2>`;
+/** Returns undefined if no run has decided the verdict: the runs passed, or something else is worse than their failures. */
+function decisiveGroup({ failures, verdict }: PortfolioReportInput): FailureGroup | undefined {
+  return failures?.find((group) => group.verdict === verdict);
 }
 
-/** A violation comes first. Without one, the page begins with what was tested. */
+/** The verdict of all runs, and their failures by property. */
+function triageBanner(input: PortfolioReportInput): Html {
+  const { failures = [], rows, verdict, sentence } = input;
+  const failed = failures.reduce((sum, { count }) => sum + count, 0);
+  const tally = `${formatCount(failed)} of ${plural(rows.length, 'run')} failed.`;
+  return html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
+<b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, input.plantedBugs)}</div>`;
+}
+
+/** Returns the run that shows the violation, as in the report of one run. */
+function failingRun(input: PortfolioReportInput): Html | undefined {
+  const { focus, verdict } = input;
+  if (verdict !== 'violation' || focus === undefined || failureOf(focus) === undefined)
+    return undefined;
+  const shrunk = decisiveGroup(input)?.shrunk;
+  const which =
+    shrunk === undefined
+      ? 'The first failure'
+      : `The first failure, shrunk to ${shrunk.size}. Its times and servers may differ from those above`;
+  const { workload, nodes, world } = focus.result;
+  const note = html`<span>${which} · ${workload} · ${plural(nodes, 'server')} · ${world}</span>`;
+  return html`${runBody(focus, note)}<h2 class="focus-title">All runs together</h2>`;
+}
+
+/** The failures come first. Without any, the page begins with what was tested. */
 function portfolioBody(input: PortfolioReportInput): Html {
-  const { focus, rows, claims, verdict } = input;
+  const { focus, rows, claims, failures = [] } = input;
   const failure = failingRun(input);
   if (failure !== undefined) {
-    return html`${failure}${claimCards(claims)}${folded('What was tested', '', coverageSection(rows))}
+    return html`${triageBanner(input)}${failure}${claimCards(claims)}${folded('What was tested', '', coverageSection(rows))}
 ${portfolioSections(input)}`;
   }
-  return html`${headline({ ...input, facts: portfolioFacts(input) })}${claimCards(claims)}
-${verdict === 'violation' ? '' : reasonsSection(input)}${coverageSection(rows)}
+  const top =
+    failures.length > 0
+      ? triageBanner(input)
+      : headline({ ...input, facts: portfolioFacts(input) });
+  return html`${top}${claimCards(claims)}${reasonsInSight(input)}${coverageSection(rows)}
 ${portfolioSections(input)}${oneRun(focus, runSections)}`;
 }
 
-/** The claims come first. The timeline, the tolerance chart and the coverage follow without a click. */
-function jobBody(input: PortfolioReportInput, job: NonNullable<PortfolioReportInput['job']>): Html {
-  const { focus, rows, claims, verdict, sentence } = input;
+/** The failures come first, then the claims. The timeline, the tolerance chart and the coverage follow without a click. */
+function jobBody(input: PortfolioReportInput, job: JobDetails): Html {
+  const { focus, rows, claims } = input;
   const failure = failingRun(input);
-  const top = html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
-<b>${verdictTitle(input)}.</b> ${failure === undefined ? sentence : 'The first run that failed is shown below.'}</h1>
-${job.notes.map((note) => html`<p class="meaning">${note}</p>`)}</div>${claimCards(claims)}`;
-  const together = html`${toleranceSection(job)}${coverageSection(rows)}${modelsSection(job)}
-${verdict === 'pass' ? reasonsSection(input) : ''}<section id="facts"><h2>This job</h2>
+  const together = html`${toleranceSection(job)}${coverageSection(rows)}<section id="facts"><h2>This job</h2>
 ${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
+${folded('What the models contributed', plural(job.modelRuns.length, 'run'), modelsSection(job))}
 ${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}
-${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<p>${job.whyNoContainers}</p>`)}`;
-  if (failure !== undefined) return html`${top}${failure}${together}`;
+${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<section><p>${job.whyNoContainers}</p></section>`)}`;
+  if (failure !== undefined)
+    return html`${triageBanner(input)}${failure}${claimCards(claims)}${together}`;
   const timeline =
     focus === undefined
       ? ''
@@ -82,17 +107,28 @@ ${job.whyNoContainers === undefined ? '' : folded('Why no containers were used',
           undefined,
           html`<p class="quiet caption">${runSubtitle(focus)}. ${focus.result.sentence}</p>`,
         );
-  const why = verdict === 'pass' || verdict === 'violation' ? '' : reasonsSection(input);
-  return html`${top}${why}${timeline}${together}${oneRun(focus, (run) => html`${whySection(run)}${runTables(run)}`)}`;
+  return html`${triageBanner(input)}${claimCards(claims)}${reasonsInSight(input)}${timeline}${together}
+${oneRun(focus, (run) => html`${whySection(run)}${runTables(run)}`)}`;
+}
+
+/** The reasons explain the verdict only if the job did not pass and no run has decided it. Otherwise they are notes. */
+function areReasonsDecisive(input: PortfolioReportInput): boolean {
+  const isExplained = decisiveGroup(input) !== undefined || input.verdict === 'violation';
+  return input.verdict !== 'pass' && !isExplained;
+}
+
+function reasonsInSight(input: PortfolioReportInput): Html {
+  return listSection('all-reasons', 'Why', areReasonsDecisive(input) ? input.reasons : []);
 }
 
 function portfolioSections(input: PortfolioReportInput): Html {
-  const { rows, goals, selfCheck, reasons, replay, verdict } = input;
+  const { rows, goals, selfCheck, reasons, replay, job } = input;
   const reached = goals.filter(({ count }) => count > 0).length;
   const noticed = selfCheck.filter(({ passed }) => passed).length;
-  // Other verdicts than a violation have their reasons in sight.
-  const others = verdict === 'violation' ? reasonsSection(input) : html``;
-  return html`${folded('Other findings', formatCount(reasons.length), others)}
+  const notes = [
+    ...new Set([...(areReasonsDecisive(input) ? [] : reasons), ...(job?.notes ?? [])]),
+  ];
+  return html`${folded('Notes', formatCount(notes.length), listSection('notes', 'Notes', notes))}
 ${folded('Runs', runTally(rows), runsSection(input))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(input, 'all-goals'))}
 ${folded('Self-check', `${noticed} of ${selfCheck.length} passed`, selfCheckSection(input))}
@@ -131,10 +167,10 @@ function portfolioFacts(input: PortfolioReportInput): Headline['facts'] {
   ];
 }
 
-function reasonsSection({ reasons, verdict }: PortfolioReportInput): Html {
-  if (reasons.length === 0) return html``;
-  return html`<section id="all-reasons"><h2>${verdict === 'pass' ? 'To know' : 'Why'}</h2>
-<ul class="reasons">${reasons.map((reason) => html`<li>${reason}</li>`)}</ul></section>`;
+function listSection(id: string, title: string, items: readonly string[]): Html {
+  if (items.length === 0) return html``;
+  return html`<section id="${id}"><h2>${title}</h2>
+<ul class="reasons">${items.map((item) => html`<li>${item}</li>`)}</ul></section>`;
 }
 
 function selfCheckSection({ selfCheck }: PortfolioReportInput): Html {
@@ -175,17 +211,17 @@ ${runsTable(others.slice(0, OTHERS_MAX))}${
 function runsTable(rows: readonly PortfolioRow[]): Html {
   return html`<div class="scroll"><table class="runs"><thead><tr><th>Verdict</th><th>Workload</th>
 <th>Faults</th><th>World</th><th class="number">Operations</th><th class="number">Verified</th>
-<th>Seed</th><th>Finding</th></tr></thead><tbody>${rows.map(runRow)}</tbody></table></div>`;
+<th>Seed</th><th>Command and finding</th></tr></thead><tbody>${rows.map(runRow)}</tbody></table></div>`;
 }
 
 function runRow({ result, link }: PortfolioRow): Html {
   const operations = countOperations(result);
   const verified = result.faults.filter((fault) => fault.verified !== undefined).length;
-  const seed = html`<code>${result.seed}</code>`;
+  const seed = html`<code>${printedSeed(result)}</code>`;
   return html`<tr><td>${verdictBadge(result.verdict)}</td><td>${result.workload}</td>
 <td>${result.nemesis.join(', ') || '—'}</td><td>${result.world}</td>
 <td class="number">${formatCount(operations)}</td>
 <td class="number">${verified} of ${result.faults.length}</td>
-<td>${link === undefined ? seed : html`<a href="${link}">${seed}</a>`}</td>
-<td>${result.verdict === 'pass' ? '' : result.sentence}</td></tr>`;
+<td class="again">${link === undefined ? seed : html`<a href="${link}">${seed}</a>`}</td>
+<td><code>${result.replay[0]}</code>${result.verdict === 'pass' ? '' : html`<br>${result.sentence}`}</td></tr>`;
 }

@@ -3,8 +3,8 @@
  * script adds the timeline. A Content-Security-Policy forbids all network access.
  */
 import { gzipSync } from 'node:zlib';
-import { sentenceCase } from '../checker/report.ts';
-import { lossExample, lossHeadline } from '../harness/judge/losses.ts';
+import { propertyOf } from '../harness/judge/failure-groups.ts';
+import { withoutPlantedBugs } from '../harness/judge/planted-bugs.ts';
 import type { RunResult } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
@@ -23,6 +23,7 @@ import {
   whySection,
 } from './sections.ts';
 import { endOfRun } from './times.ts';
+import { propertySentence } from './triage-list.ts';
 import { plantedMeaning, verdictIcon, verdictTitle } from './verdict-badge.ts';
 
 /** Below this size, compressing the data has no noticeable effect. */
@@ -31,7 +32,7 @@ const PLAIN_DATA_MAX = 48_000;
 export function renderReport(input: ReportInput): string {
   const { result } = input;
   return page(
-    `${verdictTitle(result)}: ${result.name}`,
+    `${result.verdict === 'violation' ? propertyOf(result) : verdictTitle(result)}: ${result.name}`,
     [runSubtitle(input), result.date],
     html`${runBody(input)}${footer()}`,
     input,
@@ -80,7 +81,7 @@ export function runSubtitle({ result }: ReportInput): string {
   return `${result.workload} · ${faults} · ${plural(result.nodes, 'server')} · ${result.world}`;
 }
 
-/** A violation comes first, with its moment in the timeline; everything else is folded below it. */
+/** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
 export function runBody(input: ReportInput, note = html``): Html {
   const failure = failureOf(input);
   if (failure === undefined) {
@@ -102,19 +103,16 @@ ${folded('Run it again', plural(replay.length, 'command'), replaySection(replay)
 ${folded('Seed, plan and environment', result.seed, environmentSection(input), runFacts(input))}`;
 }
 
-function failureHeadline(
-  { result: { verdict, plantedBugs = [], faults }, history }: ReportInput,
-  { anomaly, check: { loss } }: Failure,
-  note: Html,
-): Html {
+function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html {
+  const { result } = input;
+  const { verdict, plantedBugs = [] } = result;
   const isPlanted = plantedBugs.length > 0;
-  const message = sentenceCase(anomaly.message);
-  const text = loss === undefined ? message : lossHeadline(loss, history, faults);
-  const end = text.indexOf(loss === undefined ? ': ' : ', ') + 1 || text.length;
-  return html`<div class="verdict failure ${isPlanted ? 'planted' : verdict}">
-<p class="kind">${verdictIcon(verdict)}<b>${verdictTitle({ verdict, plantedBugs })}</b>
+  return html`<div id="story" class="verdict failure ${isPlanted ? 'planted' : verdict}">
+<p class="kind">${verdictIcon(verdict)}<b>${verdictTitle(result)}</b>
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
-<h1><b>${text.slice(0, end)}</b>${text.slice(end)}</h1>${loss === undefined ? '' : html`<p class="example">${sentenceCase(lossExample(anomaly.message))}</p>`}</div>`;
+<h1>${propertySentence(propertyOf(result), withoutPlantedBugs(result, plantedBugs))}</h1>
+<ul id="reasons">${reasonsOf(failure, input).map((reason) => html`<li>${reason}</li>`)}</ul>
+${result.replay.slice(0, 1).map(commandBox)}</div>`;
 }
 
 export function folded(
@@ -180,7 +178,9 @@ function messagesPart({ messageTrace }: ReportInput): Html {
 const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
 <div class="canvas-box"><canvas id="overview" role="img" aria-label="Faults, lost writes, latency and rate over the whole run"></canvas></div></div>`;
 
-const logsPart = html`<div id="logs" class="script"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3><div class="logs"></div></div>`;
+const logsPart = html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
+<select aria-label="Whose lines"><option value="">all servers</option></select><label><input type="checkbox"> debug lines</label></div>
+<div class="logs"><div class="mono" tabindex="0"></div></div></div>`;
 
 function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
   const logs =
@@ -191,12 +191,12 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
     nodeFiles === undefined
       ? ''
       : html`<p id="node-files" class="quiet">The directory of each node N, with its data, is kept in <code>${nodeFiles}</code>${logs}.</p>`;
-  return html`${output.length === 0 ? '' : logsPart}${files}`;
+  return html`${logsPart}${files}`;
 }
 
-/** With a failure: its moment and its reasons first, and the tools folded. */
+/** With a failure the logs follow the picture, and the tools are folded. */
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
-  const { result, history } = input;
+  const { history } = input;
   // Only ZooKeeper's answers have one.
   const hasZxid = history.some(({ zxid }) => zxid !== undefined);
   const canvas = html`<p class="unscripted">The timeline of ${plural(history.length, 'history entry', 'history entries')}
@@ -218,12 +218,10 @@ is drawn with JavaScript. Everything below stands without it.</p>
     return html`<section id="timeline">${toolbar(input, hasZxid)}${caption}${minimap}${canvas}${hint}${chosen}${messagesPart(input)}${nodesPart(input)}${list}${tip}</section>`;
   }
   return html`<section id="timeline" class="lead">${canvas}${chosen}
-<ol id="reasons">${reasonsOf(failure, input).map((reason) => html`<li>${reason}</li>`)}</ol>
-${messagesPart(input)}
-${result.replay.slice(0, 1).map(commandBox)}
+${nodesPart(input)}${messagesPart(input)}
 <details id="tools" class="script"><summary>Explore the timeline: zoom, search, other findings</summary>
 ${toolbar(input, hasZxid, html`<button data-action="plots">Latency and rate of the window</button>`)}${minimap}${hint}${list}</details>
-${overviewPart}${nodesPart(input)}${tip}</section>`;
+${overviewPart}${tip}</section>`;
 }
 
 function toolbar({ result }: ReportInput, hasZxid: boolean, more = html``): Html {

@@ -2,7 +2,7 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
-import type { LeadersSeen } from '../recording.ts';
+import type { LeadersSeen, RoleSeen } from '../recording.ts';
 import type { DiskEvent } from '../world/world.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
@@ -12,6 +12,7 @@ interface Notes {
   readonly phase: string;
   /** The role that each node reported, by its id. */
   readonly modes: Readonly<Record<number, string>>;
+  readonly role: RoleSeen;
   readonly leaders: LeadersSeen;
   readonly disk: DiskEvent;
 }

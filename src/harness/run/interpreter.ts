@@ -327,8 +327,9 @@ class Interpreter {
     this.#workloadNs = [startNs, endNs];
     this.#nemesis.start();
     this.#noteModes();
-    if (this.#workload.system.hasSingleLeader === true)
-      watchLeaders(this.#world, this.#nodes, this.#recorder);
+    const { hasSingleLeader = false, failover } = this.#workload.system;
+    if (hasSingleLeader || failover?.hasRoles === true)
+      watchLeaders(this.#world, this.#nodes, this.#recorder, hasSingleLeader);
     const nemesis = this.#nemesis;
     const isOver = (): boolean => {
       const nowNs = nemesis.clock.nowNs();

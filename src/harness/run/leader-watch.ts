@@ -1,10 +1,10 @@
 /**
- * Asks all nodes for their roles throughout a run, and records who leads. Two answers never belong to the same moment, so two
+ * Asks all nodes for their roles throughout a run, and records each change. Two answers never belong to the same moment, so two
  * leaders are recorded only if both keep that answer while they are asked in turn.
  */
 import type { HistoryRecorder } from '../history.ts';
-import type { LeadersSeen } from '../recording.ts';
-import type { World } from '../world/world.ts';
+import type { LeadersSeen, RoleSeen } from '../recording.ts';
+import type { Mode, World } from '../world/world.ts';
 
 const POLL_MS = 400;
 const TURN_MS = 30;
@@ -12,11 +12,12 @@ const TURN_MS = 30;
 const MIN_ANSWERS = 8;
 const MIN_OVERLAP_MS = 500;
 
-/** It ends with the world's timers. */
+/** The watch ends with the world's timers. Only a system that promises a single leader has its leaders compared. */
 export function watchLeaders(
   world: Pick<World, 'probe' | 'schedule' | 'nowNs'>,
   nodes: readonly number[],
   recorder: Pick<HistoryRecorder, 'add'>,
+  hasSingleLeader: boolean,
 ): void {
   /** By their last answers. */
   const leaders = new Set<number>();
@@ -24,17 +25,17 @@ export function watchLeaders(
   const note = (value: LeadersSeen): void => {
     recorder.add({ process: 'nemesis', type: 'info', f: 'leaders', value });
   };
-  const ask = (node: number, done: (isLeader: boolean) => void): void =>
+  const ask = (node: number, done: (mode: Mode) => void): void =>
     world.probe({ probe: 'mode', node }, (result) => {
-      const isLeader = result.probe === 'mode' && result.mode === 'leader';
-      world.schedule(0, () => done(isLeader));
+      world.schedule(0, () => done(result.probe === 'mode' ? result.mode : 'unreachable'));
     });
   const compare = (pair: readonly number[]): void => {
     if (comparing.has(pair.join())) return;
     comparing.add(pair.join());
     let sinceNs = Infinity;
     const turn = (answers: number): void =>
-      ask(pair[answers % 2] as number, (isLeader) => {
+      ask(pair[answers % 2] as number, (mode) => {
+        const isLeader = mode === 'leader';
         if (answers === 2) sinceNs = world.nowNs();
         const isLong = answers >= MIN_ANSWERS && world.nowNs() - sinceNs >= MIN_OVERLAP_MS * 1e6;
         if (isLeader && isLong) note({ nodes: pair, sinceNs, answers });
@@ -44,15 +45,24 @@ export function watchLeaders(
     turn(1);
   };
   // Each node has a loop of its own, so that a silent node does not delay the questions to the others.
-  const poll = (node: number): void =>
-    ask(node, (isLeader) => {
+  const poll = (node: number, previous?: RoleSeen['role']): void => {
+    const askedNs = world.nowNs();
+    ask(node, (mode) => {
+      const role = mode === 'unreachable' ? 'not-serving' : mode;
+      if (role !== previous) {
+        // A missing answer is noticed only after a timeout, but the node was silent from the question on.
+        const sinceNs = role === 'not-serving' ? askedNs : world.nowNs();
+        const value: RoleSeen = { node, role, sinceNs };
+        recorder.add({ process: 'nemesis', type: 'info', f: 'role', value });
+      }
       const wasLeader = leaders.delete(node);
-      if (isLeader) {
+      if (hasSingleLeader && role === 'leader') {
         if (!wasLeader) note({ nodes: [node], sinceNs: world.nowNs(), answers: 1 });
         for (const other of leaders) compare([Math.min(node, other), Math.max(node, other)]);
         leaders.add(node);
       }
-      world.schedule(POLL_MS, () => poll(node));
+      world.schedule(POLL_MS, () => poll(node, role));
     });
+  };
   for (const node of nodes) poll(node);
 }

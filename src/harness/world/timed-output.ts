@@ -3,6 +3,7 @@
  * busiest seconds lose their middle lines, so that a flood does not displace the rest of the run.
  */
 import { shortened, withoutColours } from '../../base/plain-text.ts';
+import { shortenedJsonLine } from './json-line.ts';
 
 export interface OutputLine {
   readonly node: number;
@@ -21,7 +22,9 @@ export class TimedOutput {
 
   add(node: number, time: number, line: string): void {
     const lines = this.#byNode.get(node) ?? [];
-    lines.push({ node, time, text: shortened(withoutColours(line), LINE_LENGTH) });
+    const text = withoutColours(line);
+    const json = text.length > LINE_LENGTH ? shortenedJsonLine(text) : undefined;
+    lines.push({ node, time, text: json ?? shortened(text, LINE_LENGTH) });
     this.#byNode.set(node, lines.length > LINES_PER_NODE ? thinned(lines) : lines);
   }
 

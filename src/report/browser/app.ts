@@ -2,7 +2,7 @@
 import type { Payload } from '../payload.ts';
 import { Chart, type Hit } from './chart.ts';
 import { fillFacts, fillList, hitFacts, operationFacts } from './details.ts';
-import { showLogs } from './logs.ts';
+import { Logs } from './logs.ts';
 import { Marks } from './marks.ts';
 import { playMessages } from './message-player.ts';
 import { Minimap } from './minimap.ts';
@@ -28,6 +28,7 @@ class Page {
   readonly #canvas = element<HTMLCanvasElement>('timeline-canvas');
   readonly #minimap: Minimap;
   readonly #marks: Marks;
+  readonly #logs: Logs;
   readonly #overview: Overview | undefined;
   readonly #input = element<HTMLInputElement>('search');
   #found: readonly number[] | null = null;
@@ -39,6 +40,7 @@ class Page {
     this.chart = new Chart(this.#canvas, payload, !isLead, () => this.#afterDraw());
     this.#minimap = new Minimap(element('minimap'), this.chart.scene);
     this.#marks = new Marks(element('marks'), this.chart.scene);
+    this.#logs = new Logs(element('logs'), payload);
     this.#listenToPointer();
     this.#listenToKeys();
     this.#listenToControls();
@@ -47,13 +49,12 @@ class Page {
       this.#overview = new Overview(element('overview'), this.chart.scene, (time) =>
         this.#setMoment(time),
       );
-      this.#zoomTo(payload.main);
-      if (payload.opening !== null)
-        this.chart.scene.view.show(payload.opening.from, payload.opening.to);
     }
-    this.#setMoment(
-      payload.opening?.moment ?? payload.anomalies[payload.main]?.time ?? payload.end,
-    );
+    if (payload.opening !== null) {
+      this.chart.scene.anomaly = payload.main;
+      this.chart.scene.view.show(payload.opening.from, payload.opening.to);
+    }
+    this.#setMoment(payload.opening?.moment ?? payload.end);
     if (payload.messageTrace !== null)
       playMessages(element('messages'), this.chart.scene, payload.messageTrace);
     addEventListener('hashchange', () => this.#followHash());
@@ -61,10 +62,9 @@ class Page {
   }
 
   #setMoment(time: number): void {
-    const { scene } = this.chart;
-    if (scene.payload.output.length === 0) return;
-    scene.moment = time;
-    showLogs(element('logs'), scene.payload.output, time);
+    if (element('logs').hidden) return;
+    this.chart.scene.moment = time;
+    this.#logs.show(time);
     this.chart.redraw();
   }
 
@@ -280,6 +280,7 @@ class Page {
         if (event.key === 'Escape') this.#input.blur();
         return;
       }
+      if (event.target instanceof HTMLSelectElement) return;
       const action = keys[event.key];
       if (action === undefined) return;
       event.preventDefault();

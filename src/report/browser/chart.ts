@@ -4,6 +4,7 @@ import type { Payload } from '../payload.ts';
 import { operationBox, serverNodes } from './boxes.ts';
 import { emptyStrip } from './canvas.ts';
 import { decodeOperations, lanesOf } from './columns.ts';
+import { drawCertainty } from './draw-certainty.ts';
 import {
   drawClients,
   drawFaults,
@@ -131,6 +132,7 @@ export class Chart {
       drawLatency(scene, this.#scale);
       drawRate(scene);
     }
+    drawCertainty(scene);
     drawMoment(scene);
     drawAnomalies(scene);
     drawSelection(scene, this.#scale);
@@ -233,8 +235,10 @@ export class Chart {
   }
 }
 
-function drawMoment({ pen, view, theme, layout, moment }: Scene): void {
+function drawMoment({ pen, view, theme, layout, moment, payload }: Scene): void {
   if (moment === null || moment < view.from || moment > view.to) return;
+  // The moment of certainty has a line of its own.
+  if (moment === payload.certainty?.time) return;
   pen.fillStyle = theme.accent;
   pen.fillRect(Math.round(view.x(moment)), layout.axis.height, 1.5, layout.height - 44);
 }
@@ -266,11 +270,11 @@ function drawAnomalies(scene: Scene): void {
   const rankOf = (index: number): number =>
     index === scene.anomaly ? 2 : index === payload.main ? 1 : 0;
   const order = payload.anomalies
-    .map(({ time, kind }, index) => ({ time, kind, index, rank: rankOf(index) }))
+    .map(({ time, property }, index) => ({ time, property, index, rank: rankOf(index) }))
     .filter(({ time }) => time >= view.from && time <= view.to)
     .sort((a, b) => b.rank - a.rank || a.time - b.time);
   const taken: (readonly [from: number, to: number])[] = [];
-  for (const { time, kind, index, rank } of order) {
+  for (const { time, property, index, rank } of order) {
     const isMarked = rank > 0;
     const x = Math.round(view.x(time));
     if (!isMarked && taken.some(([from, to]) => x >= from && x <= to)) continue;
@@ -278,7 +282,7 @@ function drawAnomalies(scene: Scene): void {
     pen.globalAlpha = isMarked ? 1 : 0.55;
     const height = isMarked ? layout.height - layout.flags.top - 20 : layout.flags.height;
     pen.fillRect(x, layout.flags.top, isMarked ? 2 : 1, height);
-    const text = isMarked ? `${index + 1}  ${kind}  ${formatTime(time)}` : String(index + 1);
+    const text = isMarked ? `${property}  ${formatTime(time)}` : String(index + 1);
     const width = pen.measureText(text).width + 10;
     const left = Math.min(x, view.left + view.width - width + RIGHT_MARGIN);
     if (taken.some(([from, to]) => left < to && left + width > from)) continue;

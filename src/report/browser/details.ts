@@ -86,7 +86,7 @@ function serverFacts(scene: Scene, node: number, time: number): { title: string;
   );
   const facts: Fact[] = [['at', formatTime(time)]];
   if (span !== undefined) {
-    facts.push(['role', `${span.role}, epoch ${span.epoch}`]);
+    facts.push(['role', span.epoch === 0 ? span.role : `${span.role}, epoch ${span.epoch}`]);
     facts.push(['since', formatTime(span.from)]);
   }
   for (const mark of near.slice(0, MARKS_SHOWN_MAX)) facts.push([formatTime(mark.time), mark.text]);

@@ -7,6 +7,7 @@ import { clientText, type Lane, lowerBound, operationText } from './columns.ts';
 import {
   FAULT_HEIGHT,
   faultEnd,
+  faultText,
   fitText,
   gutterText,
   panelTitle,
@@ -95,33 +96,42 @@ function drawFault(
   }
   const state =
     fault.verified === null ? ' — not verified' : fault.healed === null ? ' — not healed' : '';
-  const text = `${fault.kind}  ${fault.nodes.join(' ')}${state}`;
+  const need = fault.isNeeded ? 'NEEDED  ' : '';
   pen.font = '600 11px system-ui, sans-serif';
-  // A long band contains its name. A short band has it to its right or left.
-  const width = pen.measureText(text).width;
   const bandEnd = whole.x + whole.width;
   const right = view.left + view.width;
   const border = next === undefined ? right : Math.min(right, view.x(next.requested));
-  const fitsRight = bandEnd + 8 + width < border;
-  const fitsLeft = whole.x - width - 8 >= left;
-  const isInside = whole.width > width + (fitsRight || fitsLeft ? 70 : 16);
-  if (!isInside && !fitsRight && !fitsLeft) return bandEnd;
-  const x = isInside ? whole.x + 8 : fitsRight ? bandEnd + 8 : whole.x - width - 8;
-  if (isInside) {
-    pen.fillStyle = theme.panel;
-    pen.globalAlpha = 0.92;
-    pen.fillRect(x - 4, y + 2, width + 8, height - 4);
-    pen.globalAlpha = 1;
-  }
-  pen.fillStyle = theme.ink;
+  // A long band contains its name. A short band has it to its right or left.
+  const place = (name: string): { text: string; width: number; x: number | undefined } => {
+    const text = `${need}${name}${state}`;
+    const { width } = pen.measureText(text);
+    const before = whole.x - width - 8;
+    const beside = bandEnd + 8 + width < border ? bandEnd + 8 : before >= left ? before : undefined;
+    const isInside = whole.width > width + (beside === undefined ? 16 : 70);
+    return { text, width, x: isInside ? whole.x + 8 : beside };
+  };
+  const long = place(faultText(fault));
+  const {
+    text,
+    width,
+    x: free,
+  } = long.x === undefined ? place(`${fault.kind}  ${fault.nodes.join(' ')}`) : long;
+  if (free === undefined && !fault.isNeeded) return bandEnd;
+  const x = free ?? Math.max(8, Math.min(whole.x + 8, right - width));
+  pen.fillStyle = fault.isNeeded ? theme.ink : theme.panel;
+  pen.globalAlpha = 0.92;
+  pen.fillRect(x - 4, y + 2, width + 8, height - 4);
+  pen.globalAlpha = 1;
+  pen.fillStyle = fault.isNeeded ? theme.panel : theme.ink;
   pen.textAlign = 'left';
   pen.textBaseline = 'middle';
   pen.fillText(text, x, y + height / 2 + 0.5);
   return Math.max(bandEnd, x + width);
 }
 
-const serverLegend =
+const reportedLegend =
   'block: leading (★ epoch) · line: following or observing · dots: looking · ✕: down';
+const askedLegend = 'block: leading · line: serving · dots: not serving · asked every 0.4 s';
 
 export function drawServers(scene: Scene): void {
   const { payload, layout, pen, theme, view } = scene;
@@ -130,8 +140,9 @@ export function drawServers(scene: Scene): void {
     ...(payload.cut === null
       ? []
       : [`A and B could not reach each other from ${formatTime(payload.cut.from)}`]),
-    // Only ZooKeeper's servers report their roles.
-    ...(payload.spans.length === 0 ? [] : [serverLegend]),
+    ...(payload.spans.length === 0
+      ? []
+      : [payload.marks.length > 0 ? reportedLegend : askedLegend]),
   ];
   panelTitle(scene, layout.servers, 'Servers', legend.join(' · '));
   const nodes = serverNodes(scene);
@@ -174,7 +185,7 @@ function drawServerSpan(scene: Scene, span: ServerSpan, y: number): void {
   if (box === undefined) return;
   const width = Math.max(1, box.width);
   const middle = y + SERVER_HEIGHT / 2;
-  const color = theme.epochs[(span.epoch - 1 + 600) % theme.epochs.length] as string;
+  const color = theme.epochs[Math.max(0, span.epoch - 1) % theme.epochs.length] as string;
   if (span.role === 'leading' || span.role === 'standalone') {
     pen.fillStyle = color;
     pen.fillRect(box.x, y + 2, width, SERVER_HEIGHT - 6);
@@ -182,19 +193,20 @@ function drawServerSpan(scene: Scene, span: ServerSpan, y: number): void {
     pen.fillStyle = theme.page;
     pen.textAlign = 'left';
     pen.textBaseline = 'middle';
-    const name = span.role === 'leading' ? `★ leader, epoch ${span.epoch}` : 'standalone';
-    const short = `★ ${span.epoch}`;
-    const text = [name, short].find((word) => pen.measureText(word).width < width - 10);
+    const title = span.role === 'leading' ? '★ leader' : 'standalone';
+    const names =
+      span.epoch === 0 ? [title, '★'] : [`${title}, epoch ${span.epoch}`, `★ ${span.epoch}`];
+    const text = names.find((word) => pen.measureText(word).width < width - 10);
     if (text !== undefined) pen.fillText(text, box.x + 5, middle - 0.5);
     return;
   }
-  if (span.role === 'following' || span.role === 'observing') {
+  if (['following', 'observing', 'serving'].includes(span.role)) {
     pen.fillStyle = color;
     pen.fillRect(box.x, middle - 3, width, 4);
     return;
   }
   pen.strokeStyle = theme.quiet;
-  if (span.role === 'looking') {
+  if (span.role !== 'down') {
     pen.lineWidth = 2;
     pen.setLineDash([2, 4]);
     line(pen, box.x, middle - 1, box.x + width, middle - 1);

@@ -1,27 +1,103 @@
-/** The lines that each node printed around one moment. They are the user's text, so they never become markup. */
+/** One list of what all nodes logged around a moment. The lines are the user's text, so they never become markup. */
 import { firstIndex } from '../../base/search.ts';
 import { formatTime, plural } from '../format.ts';
-import type { PayloadLine } from '../payload.ts';
+import type { Payload, PayloadLine } from '../payload.ts';
+import { faultText } from './scene.ts';
 
 const LINES_AROUND = 60;
+const MORE_LINES = 500;
 
-export function showLogs(
-  target: HTMLElement,
-  output: readonly PayloadLine[],
-  moment: number,
-): void {
-  (target.querySelector('output') as HTMLElement).textContent = formatTime(moment);
-  const nodes = [...new Set(output.map(([, node]) => node))].sort((a, b) => a - b);
-  const logs = nodes.map((node) =>
-    logBox(
-      `server ${node}`,
-      output.filter((line) => line[1] === node),
-      moment,
-      rowsOf,
-    ),
-  );
-  target.lastElementChild?.replaceChildren(...logs);
-  scrollToMarks(target, 0.5);
+/** Faults and findings stand between the lines. They belong to no node, so that every filter keeps them. */
+type Row = PayloadLine & { readonly kind?: 'fault' | 'out' };
+
+export class Logs {
+  readonly #root: HTMLElement;
+  readonly #box: HTMLElement;
+  readonly #node: HTMLSelectElement;
+  readonly #debug: HTMLInputElement;
+  readonly #rows: readonly Row[];
+  #moment = 0;
+
+  constructor(root: HTMLElement, payload: Payload) {
+    this.#root = root;
+    this.#box = root.querySelector('.mono') as HTMLElement;
+    this.#node = root.querySelector('select') as HTMLSelectElement;
+    this.#debug = root.querySelector('input') as HTMLInputElement;
+    const steps = payload.marks.map((mark) => ({ ...mark, level: 'step' }));
+    const lines = [...payload.output, ...steps];
+    this.#rows = [...lines, ...landmarks(payload)].sort((a, b) => a.time - b.time);
+    const nodes = [...new Set(lines.map(({ node }) => node))].sort((a, b) => a - b);
+    this.#node.append(...nodes.map((node) => new Option(nameOf(node), String(node))));
+    const hasDebug = lines.some(({ level }) => level === 'debug');
+    (this.#debug.parentElement as HTMLElement).hidden = !hasDebug;
+    root.hidden = lines.length === 0;
+    root.addEventListener('change', () => this.show(this.#moment));
+    // A list in a closed fold has no size, and cannot scroll yet.
+    root.closest('details')?.addEventListener('toggle', () => this.show(this.#moment));
+    this.#box.addEventListener('click', ({ target }) => {
+      if (getSelection()?.isCollapsed) (target as Element).closest('p')?.classList.toggle('whole');
+    });
+  }
+
+  show(moment: number): void {
+    this.#moment = moment;
+    (this.#root.querySelector('output') as HTMLElement).textContent = formatTime(moment);
+    const chosen = this.#node.value;
+    const rows = this.#rows.filter(
+      ({ node, level, kind }) =>
+        (kind !== undefined || chosen === '' || chosen === String(node)) &&
+        (level !== 'debug' || this.#debug.checked),
+    );
+    const next = firstIndex(rows.length, (at) => (rows[at] as Row).time > moment);
+    this.#box.replaceChildren(
+      ...nearest(rows.slice(0, next), 'earlier', LINES_AROUND),
+      make('hr'),
+      ...nearest(rows.slice(next), 'later', LINES_AROUND),
+    );
+    scrollToMarks(this.#root, 0.5);
+  }
+}
+
+const nameOf = (node: number): string => (node === 0 ? 'test' : `server ${node}`);
+
+function landmarks({ faults, anomalies, main, certainty }: Payload): Row[] {
+  const row = (kind: 'fault' | 'out', time: number | null, text: string): Row[] =>
+    time === null ? [] : [{ kind, time, node: 0, text }];
+  const anomaly = anomalies[main];
+  return [
+    ...faults.flatMap((fault) => [
+      ...row('fault', fault.applied, `${faultText(fault)} begins`),
+      ...row('fault', fault.healed, `${faultText(fault)} ends`),
+    ]),
+    ...row('out', certainty?.time ?? null, 'The violation is certain from here on.'),
+    ...row('out', anomaly?.time ?? null, `${anomaly?.property}: ${anomaly?.message}`),
+  ];
+}
+
+/** Returns the rows that are nearest to the moment, and a button that adds more of them. */
+function nearest(rows: readonly Row[], side: 'earlier' | 'later', count: number): HTMLElement[] {
+  const [shown, rest] =
+    side === 'later'
+      ? [rows.slice(0, count), rows.slice(count)]
+      : [rows.slice(-count), rows.slice(0, -count)];
+  const elements = shown.flatMap((row) => lineElements(row, nameOf(row.node)));
+  if (rest.length === 0) return elements;
+  const more = make('button', plural(rest.length, `${side} line`));
+  more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES)));
+  return side === 'later' ? [...elements, more] : [more, ...elements];
+}
+
+export function lineElements(row: Row, name: string): HTMLElement[] {
+  const { time, text, level, fields, omitted, kind } = row;
+  const line = make('p', make('time', formatTime(time)), ' ');
+  if (kind === undefined) line.append(make('b', name), ' ');
+  if (level !== undefined) line.append(make('em', level), ' ');
+  line.append(text);
+  if (fields) line.append(' ', make('small', fields));
+  line.dataset.kind = kind ?? '';
+  line.dataset.level = level ?? '';
+  if (omitted === undefined) return [line];
+  return [make('p', make('i', `… ${plural(omitted, 'line')} of ${name} left out`)), line];
 }
 
 /** Scrolls each box so that this share of it shows the past. */
@@ -33,26 +109,19 @@ export function scrollToMarks(target: HTMLElement, share: number): void {
 }
 
 /** The lines around a moment, which a rule marks. */
-export function logBox<Line extends readonly [time: number, ...unknown[]]>(
+export function logBox<Line extends { readonly time: number }>(
   caption: string,
   lines: readonly Line[],
   moment: number,
   render: (line: Line) => HTMLElement[],
 ): HTMLElement {
-  const next = firstIndex(lines.length, (at) => (lines[at] as Line)[0] > moment);
+  const next = firstIndex(lines.length, (at) => (lines[at] as Line).time > moment);
   const before = lines.slice(Math.max(0, next - LINES_AROUND), next).flatMap(render);
   const after = lines.slice(next, next + LINES_AROUND).flatMap(render);
   const box = make('div', ...before, make('hr'), ...after);
   box.className = 'mono';
   box.tabIndex = 0;
   return make('figure', make('figcaption', caption), box);
-}
-
-export function rowsOf([time, , text, omitted]: PayloadLine): HTMLElement[] {
-  const row = make('p', make('time', formatTime(time)), ` ${text}`);
-  return omitted === 0
-    ? [row]
-    : [make('p', make('i', `… ${plural(omitted, 'line')} left out`)), row];
 }
 
 export function make(tag: string, ...children: (HTMLElement | string)[]): HTMLElement {

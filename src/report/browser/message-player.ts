@@ -7,8 +7,8 @@ import {
   type TracedMessage,
 } from '../../harness/message-trace.ts';
 import { formatDuration, formatTime } from '../format.ts';
-import type { Payload } from '../payload.ts';
-import { logBox, make, rowsOf, scrollToMarks } from './logs.ts';
+import type { Payload, PayloadLine } from '../payload.ts';
+import { lineElements, logBox, make, scrollToMarks } from './logs.ts';
 import { arrangeColumns, isOfTest } from './message-layout.ts';
 import { drawMoment, type Moment } from './message-stage.ts';
 import { Playback, prefersReducedMotion } from './playback.ts';
@@ -22,8 +22,12 @@ const SLOW = { pace: 0.2, beforeUs: 1_200_000, afterUs: 500_000 };
 /** A message that took longer shows how long. */
 const LATE_US = 150_000;
 
-/** Its time is in nanoseconds. */
-type Row = readonly [time: number, kind: '' | 'late' | 'lost' | 'fault' | 'out', text: string];
+interface Row {
+  /** Nanoseconds. */
+  readonly time: number;
+  readonly kind: '' | 'late' | 'lost' | 'fault' | 'out';
+  readonly text: string;
+}
 
 export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: MessageTrace): void {
   const find = <T extends HTMLElement>(selector: string): T => root.querySelector(selector) as T;
@@ -36,10 +40,9 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
     .filter((us) => us < violationUs);
   const causeUs = Math.max(violationUs - LONGEST_US, ...faultsUs) - LEAD_US;
   const startUs = Math.max(fromUs, Math.min(causeUs, violationUs - SLOW.beforeUs));
-  const output = payload.output.map(
-    ([time, node, text, omitted]) =>
-      [time, node, `${nodeNames[node - 1] ?? TEST_ENDPOINT}: ${text}`, omitted] as const,
-  );
+  const output = payload.output.filter(({ level }) => level !== 'debug');
+  const outputElements = (line: PayloadLine): HTMLElement[] =>
+    lineElements(line, nodeNames[line.node - 1] ?? TEST_ENDPOINT);
   const hasPrograms = trace.messages.some(({ from }) => from === TEST_ENDPOINT);
   const slider = find<HTMLInputElement>('[type=range]');
   const choice = find<HTMLSelectElement>('select');
@@ -76,14 +79,14 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
     find('output').textContent = formatTime(time);
     slider.value = `${atUs}`;
     const counts = [rows, output].map((list) =>
-      firstIndex(list.length, (at) => (list[at]?.[0] ?? 0) > time),
+      firstIndex(list.length, (at) => (list[at]?.time ?? 0) > time),
     );
     if (counts.join() === passed) return;
     passed = counts.join();
     const title = output.length === 0 ? 'The programs printed nothing' : 'Output';
     find('.logs').replaceChildren(
       logBox('Messages and faults', rows, time, rowElements),
-      ...(hasPrograms || output.length > 0 ? [logBox(title, output, time, rowsOf)] : []),
+      ...(hasPrograms || output.length > 0 ? [logBox(title, output, time, outputElements)] : []),
     );
     scrollToMarks(root, 0.75);
   }
@@ -124,8 +127,8 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   for (const button of root.querySelectorAll<HTMLButtonElement>('[name=earlier], [name=later]')) {
     button.addEventListener('click', () => {
       const stopsUs = rows
-        .filter(([, kind]) => button.value === 'any' || (kind !== '' && kind !== 'late'))
-        .map(([time]) => time / 1000);
+        .filter(({ kind }) => button.value === 'any' || (kind !== '' && kind !== 'late'))
+        .map(({ time }) => time / 1000);
       if (button.name === 'earlier') stopAt(stopsUs.findLast((us) => us < nowUs) ?? fromUs);
       else stopAt(stopsUs.find((us) => us > nowUs) ?? toUs);
     });
@@ -146,25 +149,26 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
 function listRows({ faults, anomalies, main }: Payload, trace: MessageTrace): readonly Row[] {
   const name = (end: Endpoint): string =>
     typeof end === 'number' ? (trace.nodeNames[end - 1] ?? '') : end;
+  const row = (time: number, kind: Row['kind'], text: string): Row => ({ time, kind, text });
   const rows = trace.messages.map(({ from, to, text, detail = '', sentUs, arrivedUs }): Row => {
     const words = `${name(from)} → ${name(to)}  ${text} ${detail}`.trimEnd();
-    if (arrivedUs === null) return [sentUs * 1000, 'lost', `${words} (never arrived)`];
-    if (arrivedUs - sentUs < LATE_US) return [sentUs * 1000, '', words];
+    if (arrivedUs === null) return row(sentUs * 1000, 'lost', `${words} (never arrived)`);
+    if (arrivedUs - sentUs < LATE_US) return row(sentUs * 1000, '', words);
     const duration = formatDuration((arrivedUs - sentUs) * 1000);
-    return [sentUs * 1000, 'late', `${words} (took ${duration})`];
+    return row(sentUs * 1000, 'late', `${words} (took ${duration})`);
   });
   for (const { kind, nodes, applied, verified, healed, evidence } of faults) {
     const fault = nodes.length === 0 ? kind : `${kind} of ${nodes.map(name).join(', ')}`;
-    if (applied !== null) rows.push([applied, 'fault', `${fault} begins`]);
-    if (verified !== null) rows.push([verified, 'fault', `${fault} is verified: ${evidence}`]);
-    if (healed !== null) rows.push([healed, 'fault', `${fault} ends`]);
+    if (applied !== null) rows.push(row(applied, 'fault', `${fault} begins`));
+    if (verified !== null) rows.push(row(verified, 'fault', `${fault} is verified: ${evidence}`));
+    if (healed !== null) rows.push(row(healed, 'fault', `${fault} ends`));
   }
   const anomaly = anomalies[main];
-  if (anomaly !== undefined) rows.push([anomaly.time, 'out', anomaly.message]);
-  return rows.filter(([time]) => time <= trace.toUs * 1000).sort(([a], [b]) => a - b);
+  if (anomaly !== undefined) rows.push(row(anomaly.time, 'out', anomaly.message));
+  return rows.filter(({ time }) => time <= trace.toUs * 1000).sort((a, b) => a.time - b.time);
 }
 
-function rowElements([time, kind, text]: Row): HTMLElement[] {
+function rowElements({ time, kind, text }: Row): HTMLElement[] {
   const row = make('p', make('time', formatTime(time)), ` ${text}`);
   row.dataset.kind = kind;
   return [row];

@@ -131,11 +131,11 @@ function drawNode(pen: Pen, moment: Moment, node: number, { x, y }: Place): void
   const { theme, payload } = scene;
   const atNs = atUs * 1000;
   const span = roleAt(payload, node, atNs);
-  // Only ZooKeeper's servers report their roles.
-  const { role, epoch } = span ?? { role: payload.spans.length > 0 ? 'down' : '', epoch: 0 };
+  // A server that reports its role is down until its first event. The harness asks other nodes only once the workload runs.
+  const { role, epoch } = span ?? { role: payload.marks.length > 0 ? 'down' : '', epoch: 0 };
   const color = theme.epochs[(Math.max(1, epoch) - 1) % theme.epochs.length] ?? theme.ink;
   const isLeading = role === 'leading' || role === 'standalone';
-  const isServing = isLeading || role === 'following' || role === 'observing';
+  const isServing = isLeading || ['following', 'observing', 'serving'].includes(role);
   pen.setLineDash(isServing || role === '' ? [] : [3, 4]);
   const outline = isServing ? color : theme.quiet;
   circle(pen, { x, y }, RADIUS.node, outline, isLeading ? color : theme.panel);
@@ -143,7 +143,7 @@ function drawNode(pen: Pen, moment: Moment, node: number, { x, y }: Place): void
   if (isOut && payload.anomalies[payload.main]?.nodes.includes(node)) {
     circle(pen, { x, y }, RADIUS.node + 5, theme.violation);
   }
-  const words = isLeading ? `leader, epoch ${epoch}` : isServing ? `epoch ${epoch}` : role;
+  const words = isServing && epoch > 0 ? `${isLeading ? 'leader, ' : ''}epoch ${epoch}` : role;
   const faults = payload.faults.filter(
     ({ nodes, applied, healed }) =>
       nodes.includes(node) && (applied ?? Infinity) <= atNs && atNs < (healed ?? Infinity),

@@ -20,6 +20,7 @@ export interface Layout {
   readonly height: number;
   readonly axis: Panel;
   readonly flags: Panel;
+  readonly certainty: Panel;
   readonly faults: Panel;
   readonly losses: Panel;
   readonly servers: Panel;
@@ -55,7 +56,7 @@ export const SERVER_HEIGHT = 22;
 const LANES_HEIGHT_MAX = 420;
 const GAP = 10;
 
-/** `nameSpace`: nanoseconds for the name to the right of a short band. */
+/** `nameSpace`: nanoseconds for the name to the right of a short band. A needed fault has its own row, so that its name fits. */
 export function packFaults(
   faults: readonly PayloadFault[],
   axisEnd: number,
@@ -63,11 +64,18 @@ export function packFaults(
 ): number[] {
   const ends: number[] = [];
   return faults.map((fault) => {
-    let row = ends.findIndex((end) => end <= fault.requested);
+    let row = fault.isNeeded ? -1 : ends.findIndex((end) => end <= fault.requested);
     if (row < 0) row = ends.length;
-    ends[row] = Math.max(faultEnd(fault, axisEnd), fault.requested + nameSpace);
+    const end = Math.max(faultEnd(fault, axisEnd), fault.requested + nameSpace);
+    ends[row] = fault.isNeeded ? Infinity : end;
     return row;
   });
+}
+
+/** A fault of clients has no servers. */
+export function faultText({ kind, nodes }: PayloadFault): string {
+  if (nodes.length === 0) return kind;
+  return `${kind} of ${nodes.length === 1 ? 'server' : 'servers'} ${nodes.join(', ')}`;
 }
 
 /** A fault that was never healed lasts until the axis ends; one never applied is a moment. */
@@ -95,12 +103,14 @@ export function makeLayout(
   const laneHeight = Math.max(4, Math.min(20, Math.floor(LANES_HEIGHT_MAX / tracks)));
   const axis = place(24, 0);
   const flags = place(payload.anomalies.length > 0 ? 20 : 0, 2);
+  const certainty = place(titled(payload.certainty === null ? 0 : 40));
   const faults = place(
     titled(faultRows.length === 0 ? 0 : (Math.max(...faultRows) + 1) * FAULT_HEIGHT),
   );
   return {
     axis,
     flags,
+    certainty,
     faults,
     losses: place(titled(payload.loss === null ? 0 : 26)),
     servers: place(titled(servers * SERVER_HEIGHT)),
@@ -115,7 +125,12 @@ export function makeLayout(
 
 /** Faults, losses, latency and rate. */
 export function overviewLayout(payload: Payload, faultRows: readonly number[]): Layout {
-  const full = makeLayout({ ...payload, cut: null, spans: [], anomalies: [] }, [], faultRows, true);
+  const full = makeLayout(
+    { ...payload, cut: null, certainty: null, spans: [], anomalies: [] },
+    [],
+    faultRows,
+    true,
+  );
   const latency = { top: full.availability.top, height: TITLE_HEIGHT + 110 };
   const rate = { top: latency.top + latency.height + GAP, height: TITLE_HEIGHT + 44 };
   return { ...full, latency, rate, height: rate.top + rate.height + GAP + 20 };

@@ -102,10 +102,7 @@ describe('the axis of time', () => {
   const last = input.history.at(-1)?.time ?? 0;
   const withAnomaly = (anomaly: Partial<Anomaly>, events = input.events): Payload => {
     const found = { kind: 'late', message: 'it shows late', entries: [], ...anomaly };
-    const checks = input.result.checks.map((check, place) => {
-      return place === 0 ? { ...check, anomalies: [...check.anomalies, found] } : check;
-    });
-    const result = { ...input.result, checks, sentence: 'It shows late' };
+    const result = { ...input.result, checks: [{ ...input.result.checks[0], anomalies: [found] }] };
     return buildPayload({ ...input, result, events });
   };
   const mainOf = ({ anomalies, main }: Payload): PayloadAnomaly | undefined => anomalies[main];

@@ -62,11 +62,42 @@ describe('report page', () => {
 
   it('begins the report of many runs with the one that failed', () => {
     const page = renderPortfolioReport(samplePortfolio(sampleRun({ operations: 40 })));
-    expect(page).toContain('in 1 of 2 runs');
+    expect(page).toContain('1 of 2 runs failed');
+    expect(page.indexOf('id="groups"')).toBeLessThan(page.indexOf('<h1>'));
     expect(page.indexOf('<h1>')).toBeLessThan(page.indexOf('All runs together'));
     expect(page).toContain('href="runs/0001/report.html"');
     // The bad run stands before the good one.
     const runs = page.slice(page.indexOf('id="runs"'));
     expect(runs.indexOf('class="badge violation"')).toBeLessThan(runs.indexOf('more run'));
+  });
+
+  it('lists each property with its command and runs, and folds what is unrelated', () => {
+    const input = samplePortfolio(sampleRun({ operations: 40 }));
+    const shrunk = {
+      run: 'shrunk/a',
+      size: '1 fault and 2 operations',
+      isMinimal: true,
+      needs: [],
+    };
+    const other = { ...input.failures[0], property: '<Split> brain', count: 3, command: 'again' };
+    const job = {
+      tolerance: [],
+      models: [],
+      modelRuns: [],
+      times: [],
+      notes: ['A run was repeated.'],
+    };
+    const failures = [{ ...input.failures[0], shrunk }, other];
+    const page = renderPortfolioReport({ ...input, name: 'main job', failures, job });
+    expect(page).toContain('<title>Acknowledged write lost: main job</title>');
+    const banner = page.slice(page.indexOf('<main>'), page.indexOf('id="story"'));
+    expect(banner.match(/Acknowledged write lost:/g)).toHaveLength(2);
+    for (const text of ['5eed-0001@9f3c1a', '"shrunk/a/report.html"', '3 runs', '&lt;Split&gt;'])
+      expect(banner).toContain(text);
+    expect(banner).not.toContain('repeated');
+    expect(page).toMatch(/<details class="folded"><summary><h2>Notes<.*A run was repeated/s);
+    expect(page).toContain('The first failure, shrunk to 1 fault and 2 operations');
+    const runs = page.slice(page.indexOf('id="runs"'));
+    expect(runs).toMatch(/5eed5eed5eed5eed@9f3c1a<.*npm run replay -- store\/latest/s);
   });
 });

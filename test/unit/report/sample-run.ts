@@ -2,6 +2,7 @@
 import { prngStream } from '../../../src/base/prng.ts';
 import type { ProtocolActs, ProtocolEvent, RoleName } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
+import { propertyOf } from '../../../src/harness/judge/failure-groups.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { FaultRecord, RunResult, Verdict } from '../../../src/harness/result.ts';
 import type { PortfolioReportInput, ReportInput, TimedEvent } from '../../../src/report/input.ts';
@@ -31,10 +32,14 @@ export function sampleRun(options: SampleOptions): ReportInput {
 /** Two runs: `focus`, and one that passed. */
 export function samplePortfolio(focus: ReportInput): PortfolioReportInput {
   const good = sampleRun({ operations: 10, verdict: 'pass' });
-  const { verdict, sentence, date } = focus.result;
+  const { verdict, sentence, date, seed } = focus.result;
+  const command = 'npm run replay -- 5eed-0001@9f3c1a';
+  const property = propertyOf(focus.result);
+  const group = { verdict, property, count: 1, sentence, seed, command, run: 'runs/0001' };
   return {
     ...{ name: 'default', verdict, sentence, reasons: [], date, durationMs: 5_000 },
     ...{ commit: null, seed: '5eed', notInjected: {}, environment: {}, focus },
+    failures: verdict === 'pass' ? [] : [group],
     selfCheck: [{ name: 'ack-before-flush', passed: true, text: 'caught' }],
     rows: [{ result: good.result }, { result: focus.result, link: 'runs/0001/report.html' }],
     goals: [{ name: 'leader changed', isOwed: true, count: 3 }],
@@ -185,6 +190,7 @@ function sampleResult(
     checks: [
       {
         checker: 'durability',
+        property: 'Acknowledged write lost',
         verdict: isBad ? 'violation' : 'pass',
         looked: 3_811,
         items: 'acknowledged writes',

@@ -3,28 +3,33 @@ import { HistoryRecorder } from '../../../../src/harness/history.ts';
 import { singleLeader } from '../../../../src/harness/judge/single-leader.ts';
 import { watchLeaders } from '../../../../src/harness/run/leader-watch.ts';
 import { EventQueue } from '../../../../src/harness/world/simulation/event-queue.ts';
-import type { World } from '../../../../src/harness/world/world.ts';
+import type { Mode, World } from '../../../../src/harness/world/world.ts';
 import { type GivenFault, recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
 type Leads = (node: number, atMs: number) => boolean;
 
 /** Watches three nodes for 20 s. A node decides at once, and its answer takes `answerMs`. */
-function verdictOf(leads: Leads, given: GivenFault[] = [], answerMs = [1, 1, 1]) {
+function watch(modeOf: (node: number, atMs: number) => Mode, answerMs: number[], isSingle = true) {
   const queue = new EventQueue();
   const world = {
     nowNs: () => queue.nowUs * 1000,
     schedule: (ms, action) => queue.after(ms * 1000, action),
     probe(probe, done) {
       const { node } = probe as { node: number };
-      const mode = leads(node, queue.nowUs / 1000) ? 'leader' : 'follower';
+      const mode = modeOf(node, queue.nowUs / 1000);
       world.schedule(answerMs[node - 1] ?? 0, () => done({ probe: 'mode', mode }));
     },
   } as World;
   const recorder = new HistoryRecorder(world, 0);
-  watchLeaders(world, [1, 2, 3], recorder);
+  watchLeaders(world, [1, 2, 3], recorder, isSingle);
   for (let next = queue.take(20e6); next !== undefined; next = queue.take(20e6)) next();
+  return recorder.entries;
+}
+
+function verdictOf(leads: Leads, given: GivenFault[] = [], answerMs = [1, 1, 1]) {
+  const entries = watch((node, atMs) => (leads(node, atMs) ? 'leader' : 'follower'), answerMs);
   const { history, faults } = recordOfFaults(given, 0);
-  return singleLeader.check({ history: [...history, ...recorder.entries], faults })[0]?.verdict;
+  return singleLeader.check({ history: [...history, ...entries], faults })[0]?.verdict;
 }
 
 /** Node 2 leads from 5 s on, and node 1 until this time. */
@@ -56,4 +61,15 @@ test('a paused node gets time to step down, but not for ever', () => {
   expect(verdictOf(until(6500), [{ ...pause, nodes: [3] }])).toBe('violation');
   expect(verdictOf(until(10_000), [pause])).toBe('violation');
   expect(verdictOf(until(10_000), [pause, fault('zk-cut', 1, 4000, 9500)])).toBe('pass');
+});
+
+test('records each change of a role, and dates a missing answer from its question', () => {
+  const first = (atMs: number): Mode => (atMs < 4000 ? 'leader' : 'unreachable');
+  const entries = watch((node, atMs) => (node === 1 ? first(atMs) : 'leader'), [2000, 1, 1], false);
+  expect(entries.map(({ f, value }) => [f, value])).toEqual([
+    ['role', { node: 2, role: 'leader', sinceNs: 1e6 }],
+    ['role', { node: 3, role: 'leader', sinceNs: 1e6 }],
+    ['role', { node: 1, role: 'leader', sinceNs: 2000e6 }],
+    ['role', { node: 1, role: 'not-serving', sinceNs: 4800e6 }],
+  ]);
 });

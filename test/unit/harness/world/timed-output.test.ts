@@ -22,3 +22,11 @@ test('the notes of a shutdown do not hide the error before them', () => {
   for (let line = 0; line < 30; line++) log.add('[Note] shutting down');
   expect(log.describeExit(1, 1, undefined).output?.[0]).toBe('[ERROR] no state transfer');
 });
+
+test('a long JSON line stays JSON, and only its long fields are cut', () => {
+  const output = new TimedOutput();
+  output.add(1, 0, JSON.stringify({ level: 50, stack: 'x'.repeat(9000), msg: 'failed' }));
+  const { level, stack, msg } = JSON.parse(output.lines()[0]?.text ?? '');
+  expect([level, msg]).toEqual([50, 'failed']);
+  expect(stack).toContain('(9000 characters)');
+});
