@@ -82,7 +82,9 @@ describe('many runs', () => {
     const broken = { ...first, verdict: 'violation', sentence: 'A write was lost.' } as const;
     const { verdict, reasons } = judgeMany({ ...many, results: [...many.results, broken] });
     expect(verdict).toBe('violation');
-    expect(reasons[0]).toMatch(/^A write was lost\. \(own-counter under /);
+    expect(reasons[0]).toMatch(
+      /^A write was lost\. \(own-counter, simulation, seed 5eed-00@\w{6}\)$/,
+    );
   });
 });
 

@@ -7,7 +7,6 @@ import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { observationsOf, observingChecker } from '../../src/harness/tolerance/pattern-fault.ts';
-import { checkWhoServed, withCheck } from '../../src/harness/tolerance/who-served.ts';
 import { engine } from '../../src/pipeline/systems/engine.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';
 import { observeTolerance } from '../../src/systems/zookeeper/job/tolerance.ts';
@@ -100,14 +99,12 @@ describe('tolerance in simulation', () => {
       const seed = `${SEED}-${index}`;
       const plan = patternPlan({ pattern, seed, workload: register, world: 'simulation' });
       const settings = { now: () => 0, commit: null };
-      const { result, recording } = runSimulated(plan, register, settings);
-      const { faults, history, workloadNs } = recording;
-      return withCheck(result, checkWhoServed({ plan, faults, history, workloadNs }, wordOf()));
+      return runSimulated(plan, register, settings).result;
     });
     for (const { verdict, reasons, checks } of outcomes) {
       expect(reasons).toEqual([]);
       expect(verdict).toBe('pass');
-      expect(checks.at(-1)).toMatchObject({ checker: 'who-served', looked: 3 });
+      expect(checks).toContainEqual(expect.objectContaining({ checker: 'who-served', looked: 3 }));
     }
   });
 

@@ -9,7 +9,7 @@ const run = (workload: string, goals: Readonly<Record<string, number>>): RunResu
     workload,
     verdict,
     goals: owed,
-    nemesis: [],
+    planHash: '',
     reasons: [],
     sentence: '',
   } as unknown as RunResult;

@@ -13,6 +13,7 @@ function runAt(index: number): PortfolioRun {
     workload: index % 2 === 0 ? 'lock' : 'queue',
     verdict: verdicts[index % 4],
     seed: `5eed-${index}`,
+    checks: [{ checker: index === 37 ? 'rare' : 'usual', verdict: 'violation', anomalies: [] }],
     traceHash: `t${index}`,
     goals: [{ name: `goal ${index % 3}`, isOwed: false, count: index % 5 }],
   } as unknown as RunResult;
@@ -46,7 +47,8 @@ test('the same runs give the same tally in any order', () => {
     ranTwice: 14,
     nondeterministic: ['5eed-9'],
   });
-  expect(expected.kept.map(({ index }) => index)).toEqual([1, 5, 9, 13, 17, 21, 25, 29]);
+  // Eight violations are kept, and so is the first failure of each other property.
+  expect(expected.kept.map(({ index }) => index)).toEqual([1, 3, 5, 9, 13, 17, 21, 25, 29, 37]);
   const orders = fc.shuffledSubarray(runs, { minLength: runs.length });
   fc.assert(
     fc.property(orders, (order) => {

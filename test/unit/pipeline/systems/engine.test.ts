@@ -59,6 +59,8 @@ describe('engine', () => {
     for (const name of ['complaints', 'returned-errors']) seen.add(name);
     // Only stored runs of earlier releases have findings of their clients.
     seen.add('alone');
+    // Only the plans of `tolerance --plans` have a pattern.
+    seen.add('who-served');
     // Wires are tapped in the worlds of real servers, where Apache's servers may run too.
     for (const name of ['wire-conformance', 'tap-clients', 'exceptions']) seen.add(name);
     const listed = checkersIn(workloads.values());

@@ -12,7 +12,7 @@ function observedRun(plan, isFailed) {
   const result = isFailed
     ? { verdict: 'harness-error', sentence: 'the engine is gone', checks: [] }
     : { verdict: 'pass', checks: [{ checker: 'observed-groups', details }] };
-  return { plan, result, recording: { history: [] } };
+  return { plan, result, recording: { history: [], workloadNs: [0, 1] } };
 }
 
 async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn } = {}) {
