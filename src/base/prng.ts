@@ -10,10 +10,15 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 
 /** A seeded source of random numbers. The same seed gives the same draws. */
 export class Prng {
-  readonly #generator: ReturnType<typeof xoroshiro128plus>;
+  #generator: ReturnType<typeof xoroshiro128plus>;
 
   constructor(seed: number) {
     this.#generator = xoroshiro128plus(seed);
+  }
+
+  /** Only `RandomStreams` may do this. It is static, so that it is not a member of the streams that users get. */
+  static reseed(prng: Prng, seed: number): void {
+    prng.#generator = xoroshiro128plus(seed);
   }
 
   /** A uniform integer in [low, high], both included. */
@@ -51,6 +56,34 @@ export class Prng {
 /** Returns the random stream for one purpose, which `label` names. Streams of other labels are independent. `seed`: hex. */
 export function prngStream(seed: string, label: string): Prng {
   return new Prng(hash32(`${seed}/${label}`));
+}
+
+/** Hands out the streams of one run, so that a fork can give all of them another seed. */
+export class RandomStreams {
+  #seed: string;
+  readonly #labels = new Map<Prng, string>();
+
+  constructor(seed: string) {
+    this.#seed = seed;
+  }
+
+  /** The seed since the last fork. */
+  get seed(): string {
+    return this.#seed;
+  }
+
+  /** Until the next fork it equals `prngStream(seed, label)`. */
+  stream(label: string): Prng {
+    const prng = prngStream(this.#seed, label);
+    this.#labels.set(prng, label);
+    return prng;
+  }
+
+  /** Every stream goes on as a new stream of this seed and its own label would begin. */
+  fork(seed: string): void {
+    this.#seed = seed;
+    for (const [prng, label] of this.#labels) Prng.reseed(prng, hash32(`${seed}/${label}`));
+  }
 }
 
 /** FNV-1a over UTF-16 code units with a final avalanche (murmur3's). */

@@ -83,6 +83,7 @@ export interface RunResult {
   readonly measures?: Readonly<Record<string, number>>;
   /** Measured for plans that were shrunk in simulation. */
   readonly likelihood?: Likelihood;
+  /** Absent if the run fails from its start on, or if the budget did not suffice to find the moment. */
   readonly certainty?: Certainty;
   /** The faults that this host cannot inject, with the reason. */
   readonly notInjected: Readonly<Record<string, string>>;
@@ -121,7 +122,7 @@ export interface Likelihood {
   readonly without: Readonly<Record<string, Share>>;
 }
 
-/** When a violation became certain. A fork repeats the run up to a time, and goes on with other randomness. */
+/** When a violation became certain. A fork repeats the run up to a time, and goes on with other randomness and no new fault. */
 export interface Certainty {
   /** Nanoseconds on the run's axis. From this time on, most forks fail in the same way. */
   readonly time: number;

@@ -43,7 +43,7 @@ export async function shrink(
   const { context, world } = await prepareToRun(plan, path, asked, given);
   const shrunk =
     world === 'simulation'
-      ? await shrinkInSimulation({ plan, budgetMs: askedMs ?? DEFAULT_BUDGET_MS }, context)
+      ? await shrinkInSimulation(plan, askedMs ?? DEFAULT_BUDGET_MS, context)
       : await shrinkForReal(stored, world, askedMs ?? DEFAULT_REAL_BUDGET_MS, context);
   context.progress.line(describeShrunk(plan, shrunk, context.signal.aborted));
   const { run } = shrunk;

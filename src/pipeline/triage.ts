@@ -13,8 +13,6 @@ import { isSameRun, type TriagedGroup, type TriagedRuns } from './stored/save-fa
 import type { ShrunkRun } from './stored/shrunk.ts';
 
 const DEFAULT_SHRINK_MS = 15_000;
-/** This share of the budget is for the runs that show which faults are needed. */
-const EXPLAINING_SHARE = 0.4;
 
 export class Triage {
   /** The runs of the job take this context. Its signal also aborts at the first failure, if the user has asked for that. */
@@ -88,12 +86,8 @@ export async function shrinkFailure(
 ): Promise<ShrunkRun | undefined> {
   const isShrinkable = result.verdict === 'violation' && result.world === 'simulation';
   if (!isShrinkable || budgetMs === 0 || context.signal.aborted) return undefined;
-  const likelihoodMs = Math.ceil(EXPLAINING_SHARE * budgetMs);
   try {
-    return await shrinkInSimulation(
-      { plan, budgetMs: budgetMs - likelihoodMs, likelihoodMs },
-      context,
-    );
+    return await shrinkInSimulation(plan, budgetMs, context);
   } catch (error) {
     if (!context.signal.aborted)
       context.progress.line(`The run ${plan.seed} was not shrunk: ${messageOf(error)}`);

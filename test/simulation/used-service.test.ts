@@ -1,5 +1,6 @@
 /** The faults of a used ZooKeeper, through the nemesis, against one client on a simulated network. */
 import { expect, test } from 'vitest';
+import { RandomStreams } from '../../src/base/prng.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { zookeeper } from '../../src/entry/services.ts';
 import { HistoryRecorder } from '../../src/harness/history.ts';
@@ -24,8 +25,9 @@ const cluster = { nodes: 2, tickTimeMs: 100 };
 /** Only node 1 has a client. `isInert`: its link ignores cuts and delays. */
 function strike(kind: string, node = 1, isInert = false) {
   const queue = new EventQueue();
-  const network = new Network({ queue, seed, latencyUs: [200, 3000], splitPerMille: 200 });
-  const stage = { queue, network, seed, hash: new TraceHash(), epochMs: 0 };
+  const streams = new RandomStreams(seed);
+  const network = new Network({ queue, streams, latencyUs: [200, 3000], splitPerMille: 200 });
+  const stage = { queue, network, streams, hash: new TraceHash(), epochMs: 0 };
   const runUntil = (isDone: () => boolean): void => {
     while (!isDone() && queue.nowUs < 100e6) queue.take(Infinity)?.();
   };

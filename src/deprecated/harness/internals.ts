@@ -86,7 +86,6 @@ export {
 export {
   /** @deprecated Not in the documented API. */ type Engine,
   /** @deprecated Not in the documented API. */ makeEngine,
-  /** @deprecated Not in the documented API. */ type ShrinkTask,
   /** @deprecated Not in the documented API. */ type SimulationRun,
   /** @deprecated Not in the documented API. */ type SimulationTask,
 } from '../../harness/runner/engine.ts';
@@ -157,6 +156,9 @@ export {
   /** @deprecated Not in the documented API. */ serveCalls,
   /** @deprecated Not in the documented API. */ WorkerPool,
 } from '../../harness/runner/worker-pool.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ShrinkTask,
+} from '../../harness/shrink/explain.ts';
 export {
   /** @deprecated Not in the documented API. */ describeLikelihood,
 } from '../../harness/shrink/likelihood.ts';

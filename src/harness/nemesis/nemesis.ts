@@ -6,7 +6,7 @@
  * Faults of the network, of servers and of clients may overlap. Two drawn faults of one lane never overlap, because a probe
  * could not distinguish them. The later one waits until the earlier one is healed.
  */
-import { prngStream } from '../../base/prng.ts';
+import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { field } from '../../checker/report.ts';
 import type { HistoryRecorder } from '../history.ts';
@@ -93,6 +93,8 @@ export class Nemesis {
   readonly #triggers: Trigger[] = [];
   readonly #waiting: Due[] = [];
   readonly #due = new Set<PlanFault>();
+  readonly #leftOut = new Set<PlanFault>();
+  readonly #streams: RandomStreams;
   #unstarted: number;
   readonly #nodes: readonly number[];
   /** The nodes that a rule may choose as victims. */
@@ -114,6 +116,7 @@ export class Nemesis {
     this.#plan = plan;
     this.#world = world;
     this.#recorder = recorder;
+    this.#streams = world.streams ?? new RandomStreams(plan.seed);
     this.clock = new PlanClock(world);
     this.bound = new BoundFaults(plan, this.clock);
     this.#reactions = new Reactions(world, recorder);
@@ -151,6 +154,7 @@ export class Nemesis {
     return this.#plan.faults.some(
       (fault) =>
         (fault.failover !== undefined || (fault.isScripted === true && fault.heal !== 'final')) &&
+        !this.#leftOut.has(fault) &&
         !this.#active.some((active) => active.fault === fault && active.state === 'done'),
     );
   }
@@ -167,6 +171,16 @@ export class Nemesis {
   /** A client begins the operation with this id. */
   operationBegins(id: string): void {
     for (const fault of this.bound.during(id)) this.#schedule(fault);
+  }
+
+  /** Leaves out the faults of the plan that have not begun. */
+  leaveOutTheRest(): void {
+    for (const fault of this.#plan.faults) {
+      if (this.#active.some((active) => active.fault === fault)) continue;
+      this.#leftOut.add(fault);
+      this.#due.delete(fault);
+    }
+    this.#unstarted = 0;
   }
 
   #schedule(fault: PlanFault): void {
@@ -199,8 +213,9 @@ export class Nemesis {
     this.clock.schedule(fault.at ?? 0, () => this.#whenServing(fault, begin));
   }
 
-  #whenServing({ servingWithinMs, isScripted }: PlanFault, begin: () => void): void {
-    if (servingWithinMs === undefined || this.#isOver) {
+  #whenServing(fault: PlanFault, begin: () => void): void {
+    const { servingWithinMs, isScripted } = fault;
+    if (servingWithinMs === undefined || this.#isOver || this.#leftOut.has(fault)) {
       begin();
       return;
     }
@@ -324,6 +339,10 @@ export class Nemesis {
   #request(due: Due): void {
     if (this.#isOver) return;
     const { fault } = due;
+    if (this.#leftOut.has(fault)) {
+      due.begun?.();
+      return;
+    }
     this.#due.add(fault);
     if (this.#mustWait(fault)) {
       this.#waiting.push(due);
@@ -408,7 +427,7 @@ export class Nemesis {
       done(target.nodes);
       return;
     }
-    const prng = prngStream(this.#plan.seed, `target/${fault.id}`);
+    const prng = this.#streams.stream(`target/${fault.id}`);
     if (target.pick === 'client' || target.pick === 'clients') {
       const ids = this.#plan.clients.map(({ id }) => id);
       done(ids.length === 0 || target.pick === 'clients' ? ids : [prng.pick(ids)]);
@@ -458,7 +477,7 @@ export class Nemesis {
       );
       return;
     }
-    const prng = prngStream(this.#plan.seed, `fault/${fault.id}`);
+    const prng = this.#streams.stream(`fault/${fault.id}`);
     const { params } = fault;
     const exposed = this.#exposed;
     const nodes = kind.splitsAll === true && 'pick' in fault.target ? exposed : this.#nodes;
@@ -555,7 +574,7 @@ export class Nemesis {
       this.#injectAll(undo, done);
       return;
     }
-    const order = prngStream(this.#plan.seed, `heal/${fault.id}`).shuffle(undo);
+    const order = this.#streams.stream(`heal/${fault.id}`).shuffle(undo);
     const errors: string[] = [];
     const next = (index: number): void => {
       this.#injectAll(order.slice(index, index + 1), (failed) => {

@@ -152,11 +152,12 @@ export class ClientRunner {
     // start now.
     if (progress.isDone) return { type: 'fail', error: 'NotConnected' };
     progress.hasBegun = true;
-    const { plan, workload } = this.#run;
+    const { plan, world, workload } = this.#run;
+    const label = `op/${op.id}`;
     return yield* workload.operation(op, {
       client: this.#options.id,
       memory: this.#memory,
-      prng: prngStream(plan.seed, `op/${op.id}`),
+      prng: world.streams?.stream(label) ?? prngStream(plan.seed, label),
     });
   }
 

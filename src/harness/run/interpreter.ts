@@ -15,6 +15,7 @@ import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { nodesTaking, sparedNodes } from '../node-kinds.ts';
 import { isRefusal } from '../outcome.ts';
+import type { Fork } from '../plan/fork.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording.ts';
 import type { SessionJournal } from '../system.ts';
@@ -62,12 +63,14 @@ export function interpret(
   workload: Workload,
   done: (recording: Recording) => void,
   signal?: AbortSignal,
+  forks: readonly Fork[] = [],
 ): () => RunStatus {
   const interrupt = (): void => interpreter.interrupt();
   const interpreter = new Interpreter(plan, world, workload, (recording) => {
     signal?.removeEventListener('abort', interrupt);
     done(recording);
   });
+  for (const fork of forks) world.schedule(fork.time / 1e6, () => interpreter.fork(fork));
   signal?.addEventListener('abort', interrupt);
   if (signal?.aborted === true) interrupt();
   else interpreter.start();
@@ -203,6 +206,13 @@ class Interpreter {
       }
       this.#awaitServing('start', (modes) => this.#setup(1, modes));
     });
+  }
+
+  fork({ seed, endsFaults }: Fork): void {
+    const { streams } = this.#world;
+    if (streams === undefined) this.#problem('this world has no `streams`, so it cannot fork');
+    else streams.fork(seed);
+    if (endsFaults === true) this.#nemesis.leaveOutTheRest();
   }
 
   interrupt(): void {

@@ -6,9 +6,13 @@
 import { generatePlan } from '../generate/generator.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
-import type { Likelihood, RunResult } from '../result.ts';
-import { likelihoodOf } from '../shrink/likelihood.ts';
-import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from '../shrink/shrink.ts';
+import type { RunResult } from '../result.ts';
+import {
+  type ShrinkProgress,
+  type ShrinkTask,
+  type ShrunkPlan,
+  shrinkAndExplain,
+} from '../shrink/explain.ts';
 import type { Workload } from '../workload.ts';
 import type { World } from '../world/world.ts';
 import { runPlan, runSimulated, type SimulatedSettings, traceHashOf } from './one-run.ts';
@@ -34,27 +38,12 @@ export interface SimulationRun {
   readonly recording?: Recording;
 }
 
-export interface ShrinkTask {
-  readonly plan: Plan;
-  readonly budgetMs: number;
-  /** Time for the runs that show which faults are needed. 0: none. */
-  readonly likelihoodMs?: number;
-}
-
-export interface ShrunkPlan extends ShrinkResult {
-  /** Of the plan as it was. Only a violation is shrunk. */
-  readonly first: RunResult;
-  readonly likelihood?: Likelihood;
-}
-
-const LIKELIHOOD_MS = 4_000;
-
 export interface Engine {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly generatePlan: typeof generatePlan;
   readonly runPlan: typeof runPlan;
   readonly simulate: (task: SimulationTask) => SimulationRun;
-  readonly shrink: (task: ShrinkTask) => ShrunkPlan;
+  readonly shrink: (task: ShrinkTask, report?: ShrinkProgress) => ShrunkPlan;
 }
 
 /**
@@ -75,7 +64,12 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
     generatePlan,
     runPlan,
     simulate: (task) => simulate(task, workloadOf(task.plan), settings),
-    shrink: (task) => shrink(task, workloadOf(task.plan), settings),
+    shrink: (task, report) =>
+      shrinkAndExplain(
+        task,
+        (plan, more) => runSimulated(plan, workloadOf(plan), { ...settings, ...more }),
+        report,
+      ),
   };
 }
 
@@ -110,34 +104,6 @@ export function toSimulationRun(
     simulatedMs: Math.round(recording.durationNs / 1e6),
     ...(isKept ? { recording } : {}),
   };
-}
-
-function shrink(
-  { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS }: ShrinkTask,
-  workload: Workload,
-  settings: SimulatedSettings,
-): ShrunkPlan {
-  const run = (candidate: Plan): FailedRun => {
-    const { result, recording } = runSimulated(candidate, workload, settings);
-    return { result, history: recording.history };
-  };
-  const first = run(plan);
-  if (first.result.verdict !== 'violation')
-    return { plan, tries: 0, isMinimal: false, first: first.result };
-  const signature = signatureOf(first.result);
-  const fails = (candidate: Plan): FailedRun | undefined => {
-    const ended = run(candidate);
-    return signatureOf(ended.result) === signature ? ended : undefined;
-  };
-  const until = (limitMs: number) => {
-    const deadline = Date.now() + limitMs;
-    return (): boolean => Date.now() < deadline;
-  };
-  const shrunk = shrinkPlan(plan, first, fails, until(budgetMs));
-  if (likelihoodMs === 0) return { ...shrunk, first: first.result };
-  const isFailing = (candidate: Plan): boolean => fails(candidate) !== undefined;
-  const likelihood = likelihoodOf(shrunk.plan, isFailing, until(likelihoodMs));
-  return { ...shrunk, first: first.result, likelihood };
 }
 
 /** Acknowledges every fault and does nothing: the harness must notice. */

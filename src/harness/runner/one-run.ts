@@ -10,6 +10,7 @@ import { type Judgement, judge } from '../judge/judge.ts';
 import { namingPlantedBugs } from '../judge/planted-bugs.ts';
 import type { MessageRecorder } from '../message-trace.ts';
 import { faultKinds, whyNotInjectable } from '../nemesis/faults.ts';
+import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hashesOf } from '../plan/printed-seed.ts';
 import type { Recording } from '../recording.ts';
@@ -78,6 +79,8 @@ export interface SimulatedSettings extends RunSettings {
   readonly maxEvents?: number;
   /** One step counts as an endless loop after so much real time. Default: 30 seconds. */
   readonly stepLimitMs?: number;
+  /** At each of these points the run goes on with other randomness. */
+  readonly forks?: readonly Fork[];
   readonly watch?: WireWatcher;
   readonly recorder?: MessageRecorder;
   /** Wraps the world. The self-check uses this to break the harness on purpose. */
@@ -122,6 +125,7 @@ function simulate(
     makeServer,
     maxEvents,
     stepLimitMs = STEP_LIMIT_MS,
+    forks,
     watch,
     recorder,
     wrap,
@@ -139,7 +143,7 @@ function simulate(
   const finish = (recording: Recording): void => {
     end = { recording, traceHash: world.traceHash() };
   };
-  interpret(plan, world, workload, finish, signal);
+  interpret(plan, world, workload, finish, signal, forks);
   const failure = driveWatched(simulation, () => end !== undefined, stepLimitMs);
   return { world, end: end ?? failure ?? 'the run did not end' };
 }

@@ -2,66 +2,74 @@
 import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../result.ts';
+import { describeCertainty } from './certainty.ts';
 
-const RUNS_MAX = 10;
+const ROUNDS_MAX = 10;
+/** A fault makes a clear difference if so many more runs fail with it than without it. */
+export const CLEAR_DIFFERENCE = 3;
 
-/** `fails` runs a plan; `mayGoOn` is the budget. The first round runs in any case. */
-export function likelihoodOf(
+/** Runs one variant of the plan for each value. It yields the counts of all rounds in which every variant has run. */
+export function* likelihoods(
   plan: Plan,
   fails: (candidate: Plan) => boolean,
-  mayGoOn: () => boolean,
-): Likelihood {
+): Generator<Likelihood | undefined, void> {
+  const ids = plan.faults.map(({ id }) => id);
   const failed = new Map<string | undefined, number>();
-  const variants = [undefined, ...plan.faults.map(({ id }) => id)];
-  let runs = 0;
-  while (runs < RUNS_MAX && (runs === 0 || mayGoOn())) {
-    runs++;
-    for (const left of variants) {
+  let known: Likelihood | undefined;
+  for (let runs = 1; runs <= ROUNDS_MAX; runs++) {
+    const share = (left?: string): Share => ({ failed: failed.get(left) ?? 0, runs });
+    for (const left of [...ids, undefined]) {
       const faults = plan.faults.filter(({ id }) => id !== left);
-      const isFailed = fails({ ...plan, seed: `${plan.seed}-${runs}`, faults });
-      failed.set(left, (failed.get(left) ?? 0) + (isFailed ? 1 : 0));
+      if (fails({ ...plan, seed: `${plan.seed}-${runs}`, faults }))
+        failed.set(left, share(left).failed + 1);
+      if (left === undefined)
+        known = { plan: share(), without: Object.fromEntries(ids.map((id) => [id, share(id)])) };
+      yield known;
     }
   }
-  const share = (variant: string | undefined): Share => ({
-    failed: failed.get(variant) ?? 0,
-    runs,
-  });
-  return {
-    plan: share(undefined),
-    without: Object.fromEntries(plan.faults.map(({ id }) => [id, share(id)] as const)),
-  };
 }
 
-/** The faults without which the violation was rarer, or never came. Undefined if that was not measured. */
+/** Undefined if the fault was not measured, or if the plan fails about as often without it. */
+function needOf(id: string, { plan, without }: Likelihood): string | undefined {
+  const share = without[id];
+  if (share === undefined) return undefined;
+  const isClear = plan.failed - share.failed >= CLEAR_DIFFERENCE;
+  if (share.failed === 0) return isClear ? 'is needed' : 'may be needed';
+  return isClear ? 'helps' : undefined;
+}
+
+/** The faults without which the violation was clearly rarer, or never came. Undefined if that was not measured. */
 export function neededFaults({
   likelihood,
   faults,
 }: Pick<RunResult, 'likelihood' | 'faults'>): readonly FaultRecord[] | undefined {
-  if (likelihood === undefined) return undefined;
-  const { plan, without } = likelihood;
-  return faults.filter(({ id }) => (without[id]?.failed ?? Infinity) < Math.max(1, plan.failed));
+  return likelihood && faults.filter(({ id }) => needOf(id, likelihood) !== undefined);
 }
 
-/** Says of each fault when it happened and whether the violation needs it. A run without faults gets one sentence. */
-export function describeLikelihood({
-  likelihood,
-  faults,
-}: Pick<RunResult, 'likelihood' | 'faults'>): readonly string[] {
+/** One sentence for each of the `neededFaults`, one for how often the plan fails, and one for when that became certain. */
+export function describeLikelihood(
+  result: Pick<RunResult, 'likelihood' | 'certainty' | 'faults'>,
+): readonly string[] {
+  const { likelihood, certainty, faults } = result;
   if (likelihood === undefined) return [];
-  const { plan, without } = likelihood;
-  const usual = `${plan.failed} of ${plan.runs} runs with other random seeds fail`;
-  const injected = faults.filter(({ id }) => without[id] !== undefined);
-  if (injected.length === 0) return [`no fault is needed: ${usual}`];
-  return injected.map((fault) => {
-    const { failed, runs } = without[fault.id] as Share;
-    const need = failed === 0 ? 'is needed' : failed < plan.failed ? 'helps' : 'is not needed';
-    return `${nameOf(fault)} ${need}: ${usual}, and ${failed} of ${runs} without it`;
+  const needs = (neededFaults(result) ?? []).map((fault) => {
+    const { failed, runs } = likelihood.without[fault.id] as Share;
+    return `${nameOf(fault)} ${needOf(fault.id, likelihood)}: ${failed} of ${runs} runs fail without it`;
   });
+  const { failed, runs } = likelihood.plan;
+  const usual = `${failed} of ${runs} runs with other seeds fail`;
+  // Each of several faults may stand in for another one. The kill of the final phase is never left out.
+  const isFree = faults.length <= 1 && faults.every(({ id }) => id in likelihood.without);
+  const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
+  return [
+    ...needs,
+    needs.length === 0 ? `${none}: ${usual}` : `with all faults, ${usual}`,
+    ...(certainty === undefined ? [] : [describeCertainty(certainty)]),
+  ];
 }
 
-/** `kill of server 2 from 3.210 s to 3.700 s`; a fault of clients has no servers. */
-function nameOf({ kind, nodes, applied, requested, healed }: FaultRecord): string {
+/** `kill of server 2 at 3.210 s`; a fault of clients has no servers. */
+function nameOf({ kind, nodes, applied, requested }: FaultRecord): string {
   const where = nodes.length === 0 ? '' : ` of ${serversOf(nodes)}`;
-  const until = healed === undefined ? '' : ` to ${formatTime(healed)}`;
-  return `${kind}${where} from ${formatTime(applied ?? requested)}${until}`;
+  return `${kind}${where} at ${formatTime(applied ?? requested)}`;
 }

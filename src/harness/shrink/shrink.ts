@@ -30,21 +30,20 @@ export interface ShrinkResult {
 /** Yields candidates, and is resumed with the run of each that fails in the same way. */
 type Search<Result> = Generator<Plan, Result, FailedRun | undefined>;
 
-/** `first`: a failed run of the plan. `fails` runs a plan; `mayGoOn` is the budget. */
+/** The budget. `isUrgent` is true until the needless faults are left out, which deserves more time than the rest. */
+type MayGoOn = (isUrgent: boolean) => boolean;
+
+/** `first`: a failed run of the plan. `fails` runs a plan. */
 export function shrinkPlan(
   plan: Plan,
   first: FailedRun,
   fails: (candidate: Plan) => FailedRun | undefined,
-  mayGoOn: () => boolean,
+  mayGoOn: MayGoOn,
 ): ShrinkResult {
-  const search = smallerPlans(plan, first);
-  let tries = 0;
-  for (let step = search.next(); ; ) {
-    if (step.done === true) return { plan: step.value, tries, isMinimal: true };
-    if (!mayGoOn()) return { plan: smallestOf(search), tries, isMinimal: false };
-    tries++;
-    step = search.next(fails(step.value));
-  }
+  const search = smallerPlans({ plan, run: first }, mayGoOn);
+  let step = search.next();
+  while (step.done !== true) step = search.next(fails(step.value));
+  return step.value;
 }
 
 /** As `shrinkPlan`, for plans that take their time. */
@@ -52,24 +51,12 @@ export async function shrinkSlowly(
   plan: Plan,
   first: FailedRun,
   fails: (candidate: Plan) => Promise<FailedRun | undefined>,
-  mayGoOn: () => boolean,
+  mayGoOn: MayGoOn,
 ): Promise<ShrinkResult> {
-  const search = smallerPlans(plan, first);
-  let tries = 0;
-  for (let step = search.next(); ; ) {
-    if (step.done === true) return { plan: step.value, tries, isMinimal: true };
-    if (!mayGoOn()) return { plan: smallestOf(search), tries, isMinimal: false };
-    tries++;
-    step = search.next(await fails(step.value));
-  }
-}
-
-/** What is left where every further candidate is refused. */
-function smallestOf(search: Search<Plan>): Plan {
-  for (;;) {
-    const step = search.next(undefined);
-    if (step.done === true) return step.value;
-  }
+  const search = smallerPlans({ plan, run: first }, mayGoOn);
+  let step = search.next();
+  while (step.done !== true) step = search.next(await fails(step.value));
+  return step.value;
 }
 
 interface Smallest {
@@ -85,14 +72,22 @@ function* isStillFailing(smallest: Smallest, candidate: Plan): Search<boolean> {
   return true;
 }
 
-function* smallerPlans(plan: Plan, run: FailedRun): Search<Plan> {
-  const smallest: Smallest = { plan, run };
-  yield* endEarlier(smallest);
-  yield* leaveOutFaults(smallest);
-  yield* leaveOutOperations(smallest);
-  yield* leaveOutFaults(smallest);
-  yield* endEarlier(smallest);
-  return smallest.plan;
+function* smallerPlans(smallest: Smallest, mayGoOn: MayGoOn): Search<ShrinkResult> {
+  const urgent = [endEarlier, leaveOutFaults];
+  let tries = 0;
+  for (const [index, stage] of [
+    ...urgent,
+    leaveOutOperations,
+    leaveOutFaults,
+    endEarlier,
+  ].entries()) {
+    const search = stage(smallest);
+    for (let step = search.next(); step.done !== true; step = search.next(yield step.value)) {
+      if (!mayGoOn(index < urgent.length)) return { plan: smallest.plan, tries, isMinimal: false };
+      tries++;
+    }
+  }
+  return { plan: smallest.plan, tries, isMinimal: true };
 }
 
 /** What is noticed at the end of a run may need a little more than what came before it. */

@@ -4,6 +4,7 @@
  * called re-entrantly from within the method that takes them.
  */
 
+import type { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import type { Host, Program, ProgramOutcome, SessionView } from '../../program/program.ts';
 import type { CrashPoint } from './crash-point.ts';
@@ -135,6 +136,8 @@ export interface World {
   start(done: (error?: string) => void): void;
   /** The nodes as client libraries dial them, once they are started. Absent where async functions cannot run. */
   addresses?(): readonly NodeAddress[];
+  /** The source of all that the world draws. A simulation needs it for forks. */
+  readonly streams?: RandomStreams;
   /** Simulation only. */
   readonly operator?: Operator;
   /** The monotonic clock of every client is `nowNs`, in milliseconds: what they believe can be compared. */

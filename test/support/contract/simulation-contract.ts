@@ -1,5 +1,5 @@
 /** The simulator's parts as a contract world; time passes only while a test waits. */
-import { prngStream } from '../../../src/base/prng.ts';
+import { RandomStreams } from '../../../src/base/prng.ts';
 import { SimulatedDisk } from '../../../src/harness/world/simulation/disk.ts';
 import { EventQueue } from '../../../src/harness/world/simulation/event-queue.ts';
 import type { Stage } from '../../../src/harness/world/simulation/host.ts';
@@ -34,7 +34,7 @@ class SimulatedHost implements ContractHost {
     stage.network.addMachine(this.#machine);
     this.#disk = new SimulatedDisk({
       queue: stage.queue,
-      prng: prngStream(stage.seed, `disk/${sid}`),
+      prng: stage.streams.stream(`disk/${sid}`),
       flushLatencyUs: [500, 5000],
       chances: { tornPerMille: 0, lostPerMille: 1000 },
     });
@@ -79,8 +79,15 @@ class SimulatedHost implements ContractHost {
 
 export async function openSimulationWorld(seed: string): Promise<ContractWorld> {
   const queue = new EventQueue();
-  const network = new Network({ queue, seed, latencyUs: [50, 2000], splitPerMille: 300 });
-  const stage: Stage = { queue, network, hash: new TraceHash(), seed, epochMs: 1_767_225_600_000 };
+  const streams = new RandomStreams(seed);
+  const network = new Network({ queue, streams, latencyUs: [50, 2000], splitPerMille: 300 });
+  const stage: Stage = {
+    queue,
+    network,
+    hash: new TraceHash(),
+    streams,
+    epochMs: 1_767_225_600_000,
+  };
   const hosts = new Map<string, SimulatedHost>();
   let nextPort = 4000;
   const drive = (isDone: () => boolean): boolean => {

@@ -1,5 +1,6 @@
 /** A module as a user of the harness writes it, to run a workload of their own on all cores. */
 
+import type { Evidence } from '../../../src/harness/evidence.ts';
 import { makeEngine } from '../../../src/harness/runner/engine.ts';
 import { serveCalls } from '../../../src/harness/runner/worker-pool.ts';
 import { counter } from '../../../workloads/counter/workload.ts';
@@ -7,12 +8,19 @@ import { counter } from '../../../workloads/counter/workload.ts';
 const endless = (): never => {
   for (;;);
 };
-const checkedBy = (name: string, check: () => never) => ({
+const checkedBy = (name: string, check: (evidence: Evidence) => unknown) => ({
   ...counter,
   name,
   checkers: [{ name, promise: 'it returns', check }],
 });
+const found = (isFound: boolean) => ({
+  checker: 'own',
+  verdict: isFound ? 'violation' : 'pass',
+  anomalies: isFound ? [{ kind: 'own', message: 'it is wrong', entries: [] }] : [],
+});
 const workloads = [
+  checkedBy('hates-pauses', ({ history }) => found(history.some(({ f }) => f === 'pause'))),
+  checkedBy('endless-without-faults', ({ plan }) => found(plan.faults.length > 0 || endless())),
   ...['own-counter', 'counter-2', 'counter-3', 'counter-4'].map((name) => ({ ...counter, name })),
   checkedBy('endless-checker', endless),
   checkedBy('fatal-checker', () => process.exit(7)),

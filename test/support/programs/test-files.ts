@@ -23,15 +23,24 @@ const nodeFaults = ['kill', 'pause', 'partition-one', 'power-loss'];
 const serviceFaults = ['cut', 'delay', 'expire', 'lose-reply', 'lose-renewal', 'kill', 'outage'];
 const allFaults = [...nodeFaults, ...serviceFaults.map((fault) => `zk-${fault}`)];
 
+async function workloadIn(file: string, name?: string): Promise<Workload> {
+  const exports = await import(pathToFileURL(file).href);
+  return exports.workload ?? exports.workloads.find((one: Workload) => one.name === name);
+}
+
+/** For `runSimulated`, which needs a turn of its own for it. */
+export async function simulatedWorkload(file: string, name?: string): Promise<Workload> {
+  const workload = await workloadIn(file, name);
+  return programEngine(file, [workload], aliases).workloads.get(workload.name) as Workload;
+}
+
 /** Nodes, clients and the time limit default to those of `umpire test`. `name` selects among several workloads. */
 export async function simulatorOf(
   file: string,
   nemesis: readonly string[],
   name?: string,
 ): Promise<Simulator> {
-  const exports = await import(pathToFileURL(file).href);
-  const workload: Workload =
-    exports.workload ?? exports.workloads.find((one: Workload) => one.name === name);
+  const workload = await workloadIn(file, name);
   const engine = programEngine(file, [workload], aliases);
   const usual = { workload, nemesis, nodes: 3, concurrency: 5, timeLimitMs: 10_000 };
   return (seed, options) => {

@@ -1,6 +1,6 @@
 /** A simulated machine with an address, a wall clock and a disk, and one Node process on it. Several computers can share a machine. */
 import { posix } from 'node:path';
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
@@ -51,7 +51,7 @@ export class Computer {
       return;
     }
     this.#clock = { offsetMs: 0, ratePerMille: 1000, sinceUs: 0 };
-    this.#losses = prngStream(site.seed, `program-disk/${hostname}`);
+    this.#losses = site.streams.stream(`program-disk/${hostname}`);
     // In the loopback range, so that an address that leaves the simulation names no other host.
     const number = site.hosts.size + 1;
     const address = `127.100.${number >> 8}.${number & 0xff}`;

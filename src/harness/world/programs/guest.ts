@@ -6,7 +6,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { inspect } from 'node:util';
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 import type { FileSystem } from '../disk/file-system.ts';
 import type { Stage } from '../simulation/host.ts';
 import type { Held, Machine } from '../simulation/network.ts';
@@ -151,8 +151,8 @@ export class Guest {
     const { site, name, start } = options;
     this.options = options;
     this.site = site;
-    this.random = prngStream(site.seed, `program-random/${name}/${start}`);
-    this.#turns = prngStream(site.seed, `program-loop/${name}/${start}`);
+    this.random = site.streams.stream(`program-random/${name}/${start}`);
+    this.#turns = site.streams.stream(`program-loop/${name}/${start}`);
     this.startUs = site.queue.nowUs;
   }
 

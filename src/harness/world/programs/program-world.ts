@@ -1,4 +1,5 @@
 /** The simulation world for a test file whose nodes are ordinary Node programs. */
+import type { RandomStreams } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../message-trace.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -77,6 +78,10 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     for (const [index, { machine }] of this.#computers.entries())
       tracer?.follow(machine, index + 1, `node ${index + 1}`);
     this.#test = new TestProcess(clients.startResident(), system, () => this.#addresses);
+  }
+
+  get streams(): RandomStreams {
+    return this.#site.streams;
   }
 
   drive(isDone: () => boolean): string | undefined {

@@ -138,7 +138,8 @@ function runScript<T>(
   script: Script<T>,
   printed: string[],
 ): ScriptRun<T> {
-  const { seed, queue } = site;
+  const { queue } = site;
+  const { seed } = site.streams;
   const ends: ({ readonly value: T } | { readonly error: unknown })[] = [];
   const lines: string[] = [];
   const reporter: Reporter = {
@@ -246,7 +247,8 @@ function simulationOf(
   used: UsedServices,
   programs: SimulatedProgram[],
 ): Simulation {
-  const { seed, hosts } = main.site;
+  const { hosts } = main.site;
+  const { seed } = main.site.streams;
   return {
     seed,
     random: new CheckedPrng(hash32(`${seed}/script`)),

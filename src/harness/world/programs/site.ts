@@ -1,5 +1,6 @@
 /** One run of simulated programs: their clock and network, and the loop that drives them. Pure cores can share the stage. */
 import { performance } from 'node:perf_hooks';
+import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { EventQueue } from '../simulation/event-queue.ts';
 import { Network, type WatchSegment } from '../simulation/network.ts';
@@ -37,7 +38,7 @@ const SLICE_MS = 100;
 const GRACE_MS = 400;
 
 export class Site implements Surroundings {
-  readonly seed: string;
+  readonly streams: RandomStreams;
   readonly epochMs = EPOCH_MS;
   readonly queue = new EventQueue();
   readonly hash = new TraceHash();
@@ -55,12 +56,12 @@ export class Site implements Surroundings {
     const { seed, knobs, aliases = new Map(), audit } = options;
     this.#options = options;
     this.#failure = audit?.failure;
-    this.seed = seed;
+    this.streams = new RandomStreams(seed);
     this.aliases = aliases;
     const { networkLatencyMs, splitPerMille } = knobs;
     this.network = new Network({
       queue: this.queue,
-      seed,
+      streams: this.streams,
       latencyUs: rangeUs(networkLatencyMs),
       splitPerMille,
       watch: options.watch,

@@ -1,7 +1,6 @@
 /** One simulated client process: a client core on a machine of its own, and the programs it runs. */
 
 import type { Prng } from '../../../base/prng.ts';
-import { prngStream } from '../../../base/prng.ts';
 import type {
   ClientEffect,
   ClientInput,
@@ -53,7 +52,7 @@ export class ClientHost extends CoreHost<ClientInput, ClientEffect> implements P
       server: sid,
     }));
     const { sessionTimeoutMs, observed } = spec;
-    const seed = `${stage.seed}/${spec.label}`;
+    const seed = `${stage.streams.seed}/${spec.label}`;
     const client = options.system.client(
       { hosts, sessionTimeoutMs, seed },
       observed,
@@ -64,7 +63,7 @@ export class ClientHost extends CoreHost<ClientInput, ClientEffect> implements P
     this.#options = options;
     this.#client = client;
     this.#hosts = hosts;
-    this.#latency = prngStream(stage.seed, `services/${spec.label}`);
+    this.#latency = stage.streams.stream(`services/${spec.label}`);
     this.enqueue({ type: 'started' });
   }
 

@@ -8,7 +8,7 @@
  * become overdue, and are delivered in order when it goes on.
  */
 import type { ConnectionEffect, ConnectionId, Core, TimerEffect } from '../../../base/core.ts';
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
 import type { Machine, Network, Socket, SocketOwner } from './network.ts';
@@ -18,7 +18,7 @@ export interface Stage {
   readonly queue: EventQueue;
   readonly network: Network;
   readonly hash: TraceHash;
-  readonly seed: string;
+  readonly streams: RandomStreams;
   /** Wall milliseconds at simulated time 0. */
   readonly epochMs: number;
 }
@@ -84,7 +84,7 @@ export abstract class CoreHost<
     this.machine = machine;
     this.core = core;
     this.#id = id;
-    this.#turns = prngStream(stage.seed, `turn/${label}`);
+    this.#turns = stage.streams.stream(`turn/${label}`);
   }
 
   abstract monotonicMs(): number;

@@ -10,7 +10,7 @@
  *   - `drained` reports bytes that the window took, so that credit returns only as the receiver reads.
  *   - Chunks are cut at random boundaries, and latencies are drawn from the stream of their link.
  */
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
 import type { Narration } from '../narrator.ts';
 import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
@@ -57,7 +57,7 @@ export interface Machine {
 
 export interface NetworkOptions {
   readonly queue: EventQueue;
-  readonly seed: string;
+  readonly streams: RandomStreams;
   readonly latencyUs: readonly [number, number];
   readonly splitPerMille: number;
   readonly windowBytes?: number | undefined;
@@ -117,7 +117,7 @@ export class Network {
   constructor(options: NetworkOptions) {
     this.windowBytes = options.windowBytes ?? WINDOW_BYTES;
     this.#options = options;
-    this.#breaks = prngStream(options.seed, 'breaks');
+    this.#breaks = options.streams.stream('breaks');
     this.queue = options.queue;
     this.watch = options.watch;
   }
@@ -342,7 +342,7 @@ export class Network {
     }
     let stream = ofMachine.get(to.name);
     if (stream === undefined) {
-      stream = prngStream(this.#options.seed, `link/${linkName(from.name, to.name)}`);
+      stream = this.#options.streams.stream(`link/${linkName(from.name, to.name)}`);
       ofMachine.set(to.name, stream);
     }
     return stream;

@@ -7,7 +7,7 @@
  * completions and the connections to other servers, then the rest, and ends with `turn-ended` if the core waits for that.
  */
 import type { ConnectionId, Core } from '../../../base/core.ts';
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 import type {
   CommandAnswer,
   ServerEffect,
@@ -73,9 +73,9 @@ export class ServerHost extends CoreHost<ServerInput, ServerEffect> {
     const { stage, machine, sid, incarnation, core } = options;
     super(stage, machine, sid, `server/${sid}/${incarnation}`, core);
     this.#options = options;
-    this.#kills = prngStream(stage.seed, `kill/${sid}/${incarnation}`);
-    this.#load = prngStream(stage.seed, `load/${sid}/${incarnation}`);
-    this.enqueue({ type: 'started', incarnation, seed: stage.seed });
+    this.#kills = stage.streams.stream(`kill/${sid}/${incarnation}`);
+    this.#load = stage.streams.stream(`load/${sid}/${incarnation}`);
+    this.enqueue({ type: 'started', incarnation, seed: stage.streams.seed });
   }
 
   /** Ends the process between two effects soon; `done` is called when it is gone. */

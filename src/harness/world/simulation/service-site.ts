@@ -1,5 +1,4 @@
 /** Gives the services that a system uses their machines, disks and processes on a simulated network. */
-import { prngStream } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import type { Narration } from '../narrator.ts';
 import type { ServiceMachine, ServiceSite } from '../used-services.ts';
@@ -41,7 +40,7 @@ export class SimulatedServiceSite implements ServiceSite {
     const sid = FIRST_ID + this.#count;
     const disk = new SimulatedDisk({
       queue: stage.queue,
-      prng: prngStream(stage.seed, `disk/${sid}`),
+      prng: stage.streams.stream(`disk/${sid}`),
       flushLatencyUs: FLUSH_US,
       chances: NO_DAMAGE,
     });

@@ -4,7 +4,7 @@
  * so that the plan alone decides it; the trace hash is the proof.
  */
 
-import { prngStream } from '../../../base/prng.ts';
+import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { HarnessError } from '../../harness-error.ts';
 import { clientEndpoint, type MessageRecorder } from '../../message-trace.ts';
@@ -116,6 +116,7 @@ export const EPOCH_MS = 1_767_225_600_000;
 export class SimulationWorld extends ListingWorld implements DrivenWorld {
   readonly isResumable = true;
   readonly name = 'simulation';
+  readonly streams: RandomStreams;
   readonly #plan: Plan;
   readonly #system: System;
   readonly #makeServer: MakeServer;
@@ -168,7 +169,8 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#clientPort = Object.values(system.ports)[0] ?? 0;
     this.#addresses = addressesOf(system, plan.cluster.nodes);
     this.#maxEvents = maxEvents;
-    const { seed } = plan;
+    const streams = new RandomStreams(plan.seed);
+    this.streams = streams;
     const queue = new EventQueue();
     if (options.hasTrialStarts === true) this.#crashPoints = new CrashPoints(queue, DATA_DIR);
     const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
@@ -180,14 +182,14 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#tracer = options.recorder && new SocketTracer(options.recorder, system);
     const network = new Network({
       queue,
-      seed,
+      streams,
       latencyUs: rangeUs(networkLatencyMs),
       splitPerMille,
       windowBytes,
       tap: (...ends) => this.#tapped(...ends),
       watch: this.#tracer?.watch ?? watch?.segment,
     });
-    this.#stage = { queue, network, hash: new TraceHash(), seed, epochMs: EPOCH_MS };
+    this.#stage = { queue, network, hash: new TraceHash(), streams, epochMs: EPOCH_MS };
     this.#observer = this.#addMachine('observer', '10.0.255.1');
     for (let sid = 1; sid <= plan.cluster.nodes; sid++) {
       this.#addNode(sid);
@@ -202,10 +204,10 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   }
 
   #addNode(sid: number): void {
-    const { seed, knobs } = this.#plan;
+    const { knobs } = this.#plan;
     const disk = new SimulatedDisk({
       queue: this.#stage.queue,
-      prng: prngStream(seed, `disk/${sid}`),
+      prng: this.streams.stream(`disk/${sid}`),
       flushLatencyUs: rangeUs(knobs.simulation.diskLatencyMs),
       chances: knobs.simulation,
       onChange: this.#crashPoints?.watch(sid, () => this.#trialOf(sid)),
@@ -216,7 +218,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       disk,
       trouble: this.#troubleOf(sid, disk),
       clock: {
-        uptimeMs: prngStream(seed, `clock/${sid}`).int(0, 100_000_000),
+        uptimeMs: this.streams.stream(`clock/${sid}`).int(0, 100_000_000),
         wall: { offsetMs: 0, ratePerMille: 1000, sinceUs: 0 },
       },
       incarnation: 0,
@@ -368,7 +370,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#unplug(client);
     if (everyMs === 0) return;
     const { queue } = this.#stage;
-    const prng = prngStream(this.#plan.seed, `losses/${client}`);
+    const prng = this.streams.stream(`losses/${client}`);
     const loss: Loss = { isOver: false };
     this.#losses.set(client, loss);
     const goOn = (): void => {

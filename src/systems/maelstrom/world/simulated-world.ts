@@ -1,7 +1,7 @@
 /** Nodes as pure cores in simulated time. The plan alone decides what happens, and the trace hash proves it. */
 
 import { exactText } from '../../../base/exact-text.ts';
-import { type Prng, prngStream } from '../../../base/prng.ts';
+import type { Prng } from '../../../base/prng.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { DrivenWorld, ServerFiles } from '../../../harness/world/world.ts';
@@ -64,7 +64,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
   }
 
   protected override makeNode(_node: number, name: string, reports: NodeReports): NodeHost {
-    const { definition, seed } = this.#options;
+    const { definition } = this.#options;
     const observed: NodeReports = {
       ...reports,
       sent: (message) => {
@@ -77,7 +77,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
       timeline: this,
       reports: observed,
       received: (message) => this.#note(message),
-      prngOf: (life) => prngStream(seed, `node/${name}/${life}`),
+      prngOf: (life) => this.streams.stream(`node/${name}/${life}`),
     });
   }
 

@@ -2,7 +2,7 @@
  * A world whose nodes speak Maelstrom's protocol. The harness carries all messages, so links need no addresses. How a
  * node runs is up to the subclass: as a child process, or as a pure core in a simulation.
  */
-import { prngStream } from '../../../base/prng.ts';
+import { RandomStreams } from '../../../base/prng.ts';
 import type { Service } from '../../../harness/index.ts';
 import type { MessageRecorder } from '../../../harness/message-trace.ts';
 import { lastWordOf } from '../../../harness/world/last-words.ts';
@@ -83,6 +83,7 @@ const STARTER = 'c0';
 
 export abstract class MaelstromWorld extends ListingWorld implements World {
   abstract readonly name: WorldName;
+  readonly streams: RandomStreams;
   protected readonly router: Router;
   readonly #options: MaelstromOptions;
   readonly #nodes = new Map<number, Node>();
@@ -101,12 +102,13 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     this.#options = options;
     const { seed, latency, jitterMs, nodes } = options;
     this.#names = Array.from({ length: nodes }, (_, index) => this.#options.nodeName(index + 1));
+    this.streams = new RandomStreams(seed);
     this.router = new Router({
       timeline: this,
       latency,
       onMessage: options.onMessage,
       recorder: options.recorder,
-      prng: prngStream(seed, 'network'),
+      prng: this.streams.stream('network'),
       ...(jitterMs === undefined ? {} : { jitterMs }),
     });
   }
@@ -151,7 +153,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
   }
 
   #startServices(): void {
-    const services = makeServices((label) => prngStream(this.#options.seed, label));
+    const services = makeServices((label) => this.streams.stream(label));
     for (const [name, service] of services) {
       const receive = ({ src, body }: Message): void => {
         const reply =
@@ -278,7 +280,7 @@ export abstract class MaelstromWorld extends ListingWorld implements World {
     return new NodeClient({
       name: `c${++this.#clients}`,
       spec,
-      seed: this.#options.seed,
+      seed: this.streams.seed,
       timeline: this,
       router: this.router,
       nodeName: this.#options.nodeName,

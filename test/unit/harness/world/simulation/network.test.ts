@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import { RandomStreams } from '../../../../../src/base/prng.ts';
 import { EventQueue } from '../../../../../src/harness/world/simulation/event-queue.ts';
 import {
   type Machine,
@@ -21,7 +22,12 @@ function machine(name: string): Machine {
 
 beforeEach(() => {
   queue = new EventQueue();
-  network = new Network({ queue, seed: '5eed', latencyUs: [100, 900], splitPerMille: 300 });
+  network = new Network({
+    queue,
+    streams: new RandomStreams('5eed'),
+    latencyUs: [100, 900],
+    splitPerMille: 300,
+  });
   a = machine('1');
   b = machine('2');
 });

@@ -1,0 +1,107 @@
+/**
+ * Shrinks a simulated violation, and explains the smallest plan: which faults it needs, and when it became certain. The steps
+ * share one budget, and each passes on the time that it does not use.
+ */
+import type { Fork } from '../plan/fork.ts';
+import type { Plan } from '../plan/plan.ts';
+import { planHash } from '../plan/plan-hash.ts';
+import type { Recording } from '../recording.ts';
+import type { Certainty, Likelihood, RunResult } from '../result.ts';
+import { certainties } from './certainty.ts';
+import { CLEAR_DIFFERENCE, likelihoods } from './likelihood.ts';
+import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from './shrink.ts';
+
+export interface ShrinkTask {
+  readonly plan: Plan;
+  readonly budgetMs: number;
+  /** More time, which is kept for the explanation as far as that needs it. 0: no explanation. */
+  readonly likelihoodMs?: number;
+}
+
+export interface ShrunkPlan extends ShrinkResult {
+  /** Of the plan as it was. Only a violation is shrunk. */
+  readonly first: RunResult;
+  readonly likelihood?: Likelihood | undefined;
+  readonly certainty?: Certainty | undefined;
+}
+
+/** Gets the members that have changed, at first all of them. A caller that has to end the work keeps what it has got. */
+export type ShrinkProgress = (news: Partial<ShrunkPlan>) => void;
+
+type Simulate = (
+  plan: Plan,
+  settings?: { readonly forks: readonly Fork[]; readonly stepLimitMs: number },
+) => { readonly result: RunResult; readonly recording: Recording };
+
+const LIKELIHOOD_MS = 4_000;
+/** An explanation takes about so many runs. */
+const EXPLAINING_RUNS = 60;
+/** The time of so many runs is left to the caller, which records the smallest plan with its messages. */
+const RECORDING_RUNS = 4;
+/** A step of a candidate is an endless loop if it takes so much longer than the whole first run. */
+const STEP_SPARE_MS = 1_000;
+
+export function shrinkAndExplain(
+  { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS }: ShrinkTask,
+  simulate: Simulate,
+  report?: ShrinkProgress,
+): ShrunkPlan {
+  const endMs = Date.now() + budgetMs + likelihoodMs;
+  let smallest = simulate(plan);
+  const first = smallest.result;
+  let known: ShrunkPlan = { plan, tries: 0, isMinimal: false, first };
+  if (first.verdict !== 'violation') return known;
+  const note: ShrinkProgress = (news) => {
+    known = { ...known, ...news };
+    report?.(news);
+  };
+  note(known);
+
+  const stepLimitMs = first.durationMs + STEP_SPARE_MS;
+  const failedRun = (candidate: Plan, ...forks: Fork[]): typeof smallest | undefined => {
+    const run = simulate(candidate, { forks, stepLimitMs });
+    return signatureOf(run.result) === signatureOf(first) ? run : undefined;
+  };
+  // The search proposes some plans several times, and a simulation would answer the same.
+  const refused = new Set<string>();
+  const failsToo = (candidate: Plan): FailedRun | undefined => {
+    const hash = planHash(candidate);
+    if (refused.has(hash)) return undefined;
+    const run = failedRun(candidate);
+    if (run === undefined) refused.add(hash);
+    note({ tries: known.tries + 1, ...(run && { plan: candidate }) });
+    smallest = run ?? smallest;
+    return run && { result: run.result, history: run.recording.history };
+  };
+  const mayShrink = (isUrgent: boolean): boolean => {
+    const keptMs = Math.min(likelihoodMs, EXPLAINING_RUNS * smallest.result.durationMs);
+    return Date.now() < endMs - (isUrgent ? keptMs / 2 : keptMs);
+  };
+  const firstRun = { result: first, history: smallest.recording.history };
+  note({ isMinimal: shrinkPlan(plan, firstRun, failsToo, mayShrink).isMinimal });
+  if (likelihoodMs === 0) return known;
+
+  const { result, recording } = smallest;
+  const follow = <Value>(
+    search: Iterator<Value, void>,
+    newsOf: (value: Value) => Partial<ShrunkPlan>,
+    isEnough?: () => boolean,
+  ): void => {
+    while (Date.now() < endMs - RECORDING_RUNS * result.durationMs && isEnough?.() !== true) {
+      const step = search.next();
+      if (step.done === true) return;
+      note(newsOf(step.value));
+    }
+  };
+  const rounds = likelihoods(known.plan, (candidate) => failedRun(candidate) !== undefined);
+  const isFailing = (fork: Fork): boolean => failedRun(known.plan, fork) !== undefined;
+  // The first rounds can show that a fault is needed. The others only refine the counts, so they come last.
+  follow(
+    rounds,
+    (likelihood) => ({ likelihood }),
+    () => known.likelihood?.plan.runs === CLEAR_DIFFERENCE,
+  );
+  follow(certainties(result, recording.durationNs, isFailing), (certainty) => ({ certainty }));
+  follow(rounds, (likelihood) => ({ likelihood }));
+  return known;
+}

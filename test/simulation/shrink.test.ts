@@ -1,0 +1,54 @@
+/** Shrinking in a worker: its explanation, and its budget. */
+import { beforeAll, expect, test } from 'vitest';
+import { bundleServer } from '../../src/build/bundle.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { contextFor, type RunContext } from '../../src/harness/runner/context.ts';
+import { simulationTestbed } from '../../src/harness/runner/testbed.ts';
+import { describeLikelihood } from '../../src/harness/shrink/likelihood.ts';
+import { shrinkInSimulation } from '../../src/pipeline/shrink-plan.ts';
+import { counter } from '../../workloads/counter/workload.ts';
+
+let context: RunContext;
+
+beforeAll(async () => {
+  const file = await bundleServer({ entryPoint: 'test/support/harness/own-engine.ts' });
+  context = contextFor(simulationTestbed(file));
+});
+
+function planOf(workload: string): Plan {
+  const size = { nodes: 1, concurrency: 1, timeLimitMs: 1000 };
+  const drawn = generatePlan({
+    seed: '5eed',
+    workload: counter,
+    nemesis: ['none'],
+    world: 'simulation',
+    ...size,
+  });
+  const faults = ['kill', 'pause'].map((kind, index) => ({
+    ...{ id: kind, kind, at: 100 + 500 * index },
+    ...{ target: { nodes: [1] }, params: {}, heal: { after: 100 } },
+  }));
+  return { ...drawn, workload, faults };
+}
+
+test('a shrunk run names the fault that it needs, and became certain at it', async () => {
+  const { run, isMinimal } = await shrinkInSimulation(planOf('hates-pauses'), 600_000, context);
+  const { faults, certainty } = run.result;
+  expect([isMinimal, faults.map(({ id }) => id)]).toEqual([true, ['pause']]);
+  expect(certainty?.time).toBe((faults[0]?.applied as number) + 1000);
+  expect(describeLikelihood(run.result)).toEqual([
+    expect.stringMatching(/^pause of server 1 at \S+ s is needed: 0 of 10 runs fail without it$/),
+    'with all faults, 10 of 10 runs with other seeds fail',
+    expect.stringMatching(/^it became certain at \S+ s: 10 of 10 reruns from then on fail$/),
+  ]);
+});
+
+test('a candidate that never ends is given up with the budget', async () => {
+  const { run, isMinimal } = await shrinkInSimulation(
+    planOf('endless-without-faults'),
+    2000,
+    context,
+  );
+  expect([isMinimal, run.result.verdict]).toEqual([false, 'violation']);
+});

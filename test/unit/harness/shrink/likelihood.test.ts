@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../../src/harness/plan/plan.ts';
+import type { FaultRecord } from '../../../../src/harness/result.ts';
+import {
+  describeLikelihood,
+  likelihoods,
+  neededFaults,
+} from '../../../../src/harness/shrink/likelihood.ts';
+
+const kill = { id: 'f1', kind: 'kill', nodes: [2], requested: 3.21e9 } as unknown as FaultRecord;
+
+const resultOf = (withIt: number, without: number, faults = [kill]) => ({
+  faults,
+  likelihood: {
+    plan: { failed: withIt, runs: 10 },
+    without: { f1: { failed: without, runs: 10 } },
+  },
+});
+
+test.each([
+  [9, 0, 'is needed'],
+  [9, 2, 'helps'],
+  [2, 0, 'may be needed'],
+  [0, 0, 'may be needed'],
+])('with %d failures, and %d without it, a fault %s', (withIt, without, need) => {
+  expect(neededFaults(resultOf(withIt, without))).toEqual([kill]);
+  expect(describeLikelihood(resultOf(withIt, without))).toEqual([
+    `kill of server 2 at 3.210 s ${need}: ${without} of 10 runs fail without it`,
+    `with all faults, ${withIt} of 10 runs with other seeds fail`,
+  ]);
+});
+
+test('a fault that makes no clear difference is not listed', () => {
+  expect(neededFaults(resultOf(10, 9))).toEqual([]);
+  expect(describeLikelihood(resultOf(10, 9))).toEqual([
+    'no fault is needed: 10 of 10 runs with other seeds fail',
+  ]);
+});
+
+test('a fault that was never left out is not called needless', () => {
+  const [sentence] = describeLikelihood(resultOf(10, 9, [{ ...kill, id: 'last' }]));
+  expect(sentence).toMatch(/^no single fault was found to be needed/);
+});
+
+test('only whole rounds are counted', () => {
+  const plan = { seed: '1', faults: [{ id: 'f1' }, { id: 'f2' }] } as unknown as Plan;
+  const known = [...likelihoods(plan, ({ faults }) => faults.some(({ id }) => id === 'f2'))];
+  const [all, none] = [
+    { failed: 1, runs: 1 },
+    { failed: 0, runs: 1 },
+  ];
+  const first = { plan: all, without: { f1: all, f2: none } };
+  expect(known.slice(0, 5)).toEqual([undefined, undefined, first, first, first]);
+  expect(known.at(-1)?.plan).toEqual({ failed: 10, runs: 10 });
+});
