@@ -22,11 +22,13 @@ try {
 } catch (thrown) {
   const known = commandErrorOf(thrown);
   exitCode = known?.exitCode ?? ExitCode['harness-error'];
-  const text =
-    known === undefined
-      ? `umpire: internal error, please report it [internal]\n${thrown instanceof Error ? thrown.stack : thrown}`
-      : describeError(known);
-  process.stderr.write(`${plainLines(text)}\n`);
+  if (known === undefined) {
+    const text = `umpire: internal error, please report it [internal]\n${thrown instanceof Error ? thrown.stack : thrown}`;
+    process.stderr.write(`${plainLines(text)}\n`);
+  } else {
+    const { Screen } = await import('./shared/output/screen.ts');
+    process.stderr.write(`${new Screen(process.stderr).format(describeError(known))}\n`);
+  }
 }
 // Exit explicitly, once everything is written: Node 20 can hang at shutdown on handles that worker threads left.
 process.stdout.write('', () => process.stderr.write('', () => process.exit(exitCode)));

@@ -11,6 +11,7 @@ import { codeVersion } from '../harness/runner/code-version.ts';
 import type { FinishedRun } from '../harness/runner/context.ts';
 import { judgeSeries, runSeries } from '../harness/runner/jobs.ts';
 import type { ManyRuns } from '../harness/runner/many-runs.ts';
+import { Meter } from '../harness/runner/meter.ts';
 import { checkFaults, isSingleRun, planRun, type RunRequest } from '../harness/runner/plan-run.ts';
 import { runAll } from '../harness/runner/run-all.ts';
 import { seriesOf, tasksOf, workloadsOf } from '../harness/runner/series.ts';
@@ -45,6 +46,8 @@ export interface Job extends JobCommands {
   readonly stopsAtFailure?: boolean;
   /** Lines to print after many runs. */
   remarksOn?(many: ManyRuns): readonly string[];
+  /** Further lines, for `--verbose`. */
+  detailsOn?(many: ManyRuns): readonly string[];
 }
 
 export async function runJob(job: Job, given: PipelineContext): Promise<Summary> {
@@ -111,7 +114,10 @@ async function runUntilFailure(job: Job, context: PipelineContext): Promise<Summ
   const { progress, signal, out } = context;
   const series = await seriesOf(request, world, context);
   const tasks = tasksOf({ ...series, isShown: () => true, isTwice: () => false }, request);
-  for await (const { task, ...run } of runAll(tasks, { world }, context)) {
+  const meter = new Meter(context, series.total);
+  meter.step();
+  for await (const { task, ...run } of runAll(tasks, { world }, meter.context)) {
+    meter.step();
     progress.line(`test ${task.index + 1} of ${series.total}, seed ${run.plan.seed}`);
     const directory = createRunDirectory(out, `${name}-${run.plan.workload}`, Date.now());
     const summary = await summarizeOne(job, directory, run as FinishedRun, context);
@@ -123,12 +129,13 @@ async function runUntilFailure(job: Job, context: PipelineContext): Promise<Summ
 
 /** Stores the runs of a job, wherever they took place. */
 export function summarizeJob(
-  job: Pick<Job, 'name' | 'world' | 'again' | 'options' | 'remarksOn'> & JobCommands,
+  job: Pick<Job, 'name' | 'world' | 'again' | 'options' | 'remarksOn' | 'detailsOn'> & JobCommands,
   many: TriagedRuns,
   directory: RunDirectory,
   about: Pick<ManyRunsAsked, 'commit' | 'startedMs'> & Partial<ManyRunsAsked>,
   { progress }: PipelineContext,
 ): Summary {
+  for (const line of job.detailsOn?.(many) ?? []) progress.detail?.(line);
   for (const line of job.remarksOn?.(many) ?? []) progress.line(line);
   const { name, again, options } = job;
   const asked = { name: `${name} portfolio`, seed: options.seed ?? '', again, ...about };

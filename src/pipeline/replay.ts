@@ -11,6 +11,7 @@ import type { ArgumentsFor } from '../harness/plan/printed-seed.ts';
 import { ExitCode } from '../harness/result.ts';
 import { carryOut } from '../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../harness/runner/context.ts';
+import { Meter } from '../harness/runner/meter.ts';
 import { worldOfProcesses } from '../harness/runner/other-world.ts';
 import { runAll } from '../harness/runner/run-all.ts';
 import type { RealWorldName } from '../harness/runner/testbed.ts';
@@ -138,7 +139,10 @@ async function replayOnRealServers(
   const times =
     askedTimes ?? (stopsAtFailure || earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1);
   const tasks = Array.from({ length: times }, () => ({ plan }));
-  for await (const run of runAll(tasks, { world }, context)) {
+  const meter = new Meter(context, times);
+  meter.step();
+  for await (const run of runAll(tasks, { world }, meter.context)) {
+    meter.step();
     runs.push(run);
     progress.line(`run ${runs.length} of ${times}: ${run.result.verdict}. ${run.result.sentence}`);
     if (stopsAtFailure && isFailure(run.result)) break;

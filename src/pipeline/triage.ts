@@ -1,4 +1,5 @@
 /** Prints the failures of a job as they occur, and at its end groups them and shrinks the first of each group. */
+
 import { messageOf } from '../base/thrown.ts';
 import { commandLine } from '../build/installation.ts';
 import { groupByProperty, isFailure, propertyOf } from '../harness/judge/failure-groups.ts';
@@ -7,6 +8,7 @@ import type { RunResult } from '../harness/result.ts';
 import { cores, type FinishedRun } from '../harness/runner/context.ts';
 import { inOrder } from '../harness/runner/in-order.ts';
 import { judgeMany, type ManyRuns } from '../harness/runner/many-runs.ts';
+import { withUpdate } from '../harness/runner/meter.ts';
 import { type PipelineContext, withTestbed } from './context.ts';
 import { shrinkInSimulation } from './shrink-plan.ts';
 import { isSameRun, type TriagedGroup, type TriagedRuns } from './stored/save-failures.ts';
@@ -21,6 +23,7 @@ export class Triage {
   readonly #argumentsFor: ArgumentsFor;
   readonly #stop = new AbortController();
   readonly #properties = new Set<string>();
+  #failures = 0;
 
   constructor(argumentsFor: ArgumentsFor, given: PipelineContext) {
     this.#given = given;
@@ -28,6 +31,9 @@ export class Triage {
     this.context = {
       ...withTestbed(given, given.testbed),
       signal: AbortSignal.any([given.signal, this.#stop.signal]),
+      progress: withUpdate(given.progress, (text, status) =>
+        given.progress.update(text, { ...status, failures: this.#failures }),
+      ),
       onResult: (result) => this.#print(result),
     };
   }
@@ -63,6 +69,7 @@ export class Triage {
     progress.line(`✕ ${commandLine('replay', this.#argumentsFor(result))}  # ${property}`);
     if (!this.#properties.has(property)) progress.line(`  ${result.sentence}`);
     this.#properties.add(property);
+    this.#failures++;
     if (triage.failsFast === true) this.#stop.abort();
   }
 }

@@ -12,7 +12,7 @@ const LEAK = 'applied-changes-stay-pending';
 
 test('a search that is cut short says so', async () => {
   const { output, exitCode } = await umpire('zoo breadcrumb-overwritten --runs 1');
-  expect(output).toMatch(/nothing found \(1 run, .* cut short: the job has \d+ plans/);
+  expect(output).toMatch(/MISSED .* nothing found \(1 run, .* cut short: the job has \d+ plans/);
   expect(exitCode).toBe(5);
 });
 
@@ -31,8 +31,8 @@ test('--resume searches again only if the patch has changed', async () => {
     (await umpire(`zoo ${LEAK} --resume --workload counter --nemesis kill --nodes 3 --runs 2`))
       .output;
   await resume();
-  expect(await resume()).not.toContain('1/1');
+  expect(await resume()).not.toContain('FOUND');
   const file = join(folder, 'store/kill-matrix.json');
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"patchHash": "', '"patchHash": "0'));
-  expect(await resume()).toContain(`1/1 ✓ ${LEAK}`);
+  expect(await resume()).toContain(`✓ FOUND  ${LEAK}`);
 });

@@ -11,7 +11,7 @@ const JOB = sized('--from-model --runs 1', '--job');
 test('half as a quorum refutes all three claims', async () => {
   const job = await runMainJob('--from-model --runs 1 --zoo half-is-enough --world simulation');
   expect(Object.values(job.verdicts), job.output).toEqual(Array(3).fill('violation'));
-  expect(job.output).toMatch(/VIOLATION {2}CP: .*\n.*No split brain: .*\n.*2n−1 ≡ 2n: /);
+  expect(job.output).toContain('CP: violation · No split brain: violation · 2n−1 ≡ 2n: violation');
   expect(job.result.coverage).toContainEqual(
     expect.objectContaining({ world: 'simulation', family: 'partition' }),
   );

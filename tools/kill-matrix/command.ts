@@ -33,6 +33,7 @@ import { type FoundBug, searchBug } from '../../src/harness/runner/bug-search.ts
 import { carryOut } from '../../src/harness/runner/carry-out.ts';
 import { cores } from '../../src/harness/runner/context.ts';
 import { inOrder } from '../../src/harness/runner/in-order.ts';
+import { Meter } from '../../src/harness/runner/meter.ts';
 import { createRunDirectory, keepEarlier, RunDirectory } from '../../src/harness/store/store.ts';
 import { requireWorld } from '../../src/harness/world/platform.ts';
 import { shownPath } from '../../src/pipeline/host.ts';
@@ -106,17 +107,19 @@ export async function killMatrixCommand(
   const count = waiting.length;
   const next: string[] = [];
   let done = 0;
+  const meter = new Meter(shell, count);
+  meter.step();
   let { cost = { cpuSeconds: 0, runs: 0 } } = stored;
   let used = process.cpuUsage();
   const measure = async (id: string): Promise<readonly string[]> => {
-    shell.progress.update(`zoo  ${done} of ${count} bugs done · ${id}`);
+    meter.context.progress.update(`${done} of ${count} bugs done · ${id}`);
     // A campaign has other plans, which do not continue the earlier ones.
     const earlier = isResumed && !isCampaign ? rows[id] : undefined;
     const bug = id === CONTROL ? undefined : id;
     const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
     const { plan, ...search }: FoundBug = isReal(id)
-      ? await searchForReal([id], await realPlans(request, shell), shell)
-      : await searchBug(bug, request, shell, earlier, plans);
+      ? await searchForReal([id], await realPlans(request, shell), meter.context)
+      : await searchBug(bug, request, meter.context, earlier, plans);
     const isNews = !isCampaign || search.outcome === 'violation';
     if (isNews || !(id in rows)) {
       const date = new Date().toISOString();
@@ -124,6 +127,7 @@ export async function killMatrixCommand(
       rows[id] = { ...search, ...facts, commit: shell.commit, patchHash: patchHashOf(id) };
     }
     done++;
+    meter.step();
     const { user, system } = process.cpuUsage(used);
     used = process.cpuUsage();
     cost = {
@@ -134,7 +138,7 @@ export async function killMatrixCommand(
     const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
     new RunDirectory(dirname(file)).write(basename(file), text);
     const ofJob = isCampaign || isReal(id) ? undefined : jobRuns;
-    shell.progress.line(`${done}/${count} ${describeSearch(id, search, ofJob)}`);
+    shell.progress.line(describeSearch(id, search, ofJob));
     if (ids.length > 0 && search.outcome !== 'missed') shell.progress.line(`  ${search.sentence}`);
     const isShown = ids.length > 0 && bug !== undefined && plan !== undefined;
     return isShown ? await storeFinding(bug, plan, shell) : [];
@@ -180,7 +184,6 @@ function report({ rows, cost }: Stored, { known, ids, jobRuns }: Asked, shell: S
   const found = bugs.filter((id) => rows[id]?.outcome === 'violation');
   const missing = known.filter((id) => !(id in rows));
   const control = rows[CONTROL];
-  shell.progress.done();
   const countAsked = (list: readonly string[]): number =>
     list.filter((id) => ids.length === 0 || ids.includes(id)).length;
   shell.print(`\n${countAsked(found)} of ${countAsked(bugs)} bugs found`);

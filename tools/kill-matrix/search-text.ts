@@ -1,5 +1,7 @@
 /** The line that reports the search for one planted bug. */
+
 import { counted } from '../../src/base/counted.ts';
+import { FOUND, MISSED } from '../../src/cli/shared/output/summary-text.ts';
 import { CONTROL } from '../../src/cli/shared/stored/kill-matrix.ts';
 import type { BugSearch } from '../../src/harness/runner/bug-search.ts';
 
@@ -7,9 +9,11 @@ import type { BugSearch } from '../../src/harness/runner/bug-search.ts';
 export function describeSearch(id: string, search: BugSearch, jobRuns?: number): string {
   const { outcome, runs, seconds, checkers } = search;
   const after = `${counted(runs, 'run')}, ${seconds} s`;
-  if (outcome === 'violation') return `✓ ${id}: ${checkers.join(', ')} (${after})`;
-  if (outcome === 'harness-error') return `○ ${id}: only harness errors (${after})`;
-  const line = `${id === CONTROL ? '✓' : '✕'} ${id}: nothing found (${after})`;
+  if (outcome === 'violation')
+    return `${id === CONTROL ? '✕' : `${FOUND} `} ${id}: ${checkers.join(', ')} (${after})`;
+  if (outcome === 'harness-error')
+    return `${id === CONTROL ? '○' : `${MISSED} `} ${id}: only harness errors (${after})`;
+  const line = `${id === CONTROL ? '✓' : `${MISSED} `} ${id}: nothing found (${after})`;
   if (jobRuns === undefined || runs >= jobRuns) return line;
   return `${line}. The search was cut short: the job has ${jobRuns} plans. Leave out --runs and --budget to try all.`;
 }

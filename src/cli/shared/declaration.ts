@@ -8,6 +8,7 @@ export interface OutputOptions extends TriageFlags {
   readonly out?: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
 }
 
 /** Runs the work of a command in a shell, and keeps its exit code. */
@@ -29,15 +30,24 @@ export const shrinkBudgetOption = [
   'time for shrinking the first simulated failure of each property, or 0; default: 15s, and 0 for a single run',
 ] as const;
 
-/** Adds the options that say what a command with many runs does about failures. */
+const verboseOption = [
+  '--verbose',
+  'also print the details that are otherwise left to the report',
+] as const;
+
+/** Adds the options that say what a command with many runs does about failures, and how much it prints. */
 export function triage(command: Command): Command {
-  return command.option('--fail-fast', 'stop at the first failure').option(...shrinkBudgetOption);
+  return command
+    .option('--fail-fast', 'stop at the first failure')
+    .option(...shrinkBudgetOption)
+    .option(...verboseOption);
 }
 
 /** Adds the arguments of a command that takes a stored run or a seed. `stored` describes the other forms of the first one. */
 export function takingSeed(command: Command, stored: string): Command {
   addOnUse(command, async () => (await import('./stored/seed-options.ts')).addSeedOptions(command));
   return command
+    .option(...verboseOption)
     .argument(
       '[run]',
       `the seed of a run, with the options that its failure printed; ${stored}`,

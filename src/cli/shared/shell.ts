@@ -1,7 +1,7 @@
 /** Shared by all commands: output, progress, the directory for results, Ctrl-C, and facts about this host. */
 
 import { spawnSync } from 'node:child_process';
-import { plainLines, printable } from '../../base/plain-text.ts';
+import { printable } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { ExitCode } from '../../harness/result.ts';
@@ -10,7 +10,8 @@ import type { PipelineContext, TriageOptions } from '../../pipeline/context.ts';
 import type { CommandEngine } from '../../pipeline/systems/engine.ts';
 import { testbed } from '../../pipeline/systems/testbed.ts';
 import { parseDuration } from './arguments.ts';
-import { makeProgress, type Progress } from './output/progress.ts';
+import { ProgressDisplay } from './output/progress.ts';
+import { Screen } from './output/screen.ts';
 
 /** The terminal sends Ctrl-C to all processes, and on a busy machine `tsx` passes it on once more. */
 const REPEATED_SIGNAL_MS = 500;
@@ -25,12 +26,13 @@ export interface GlobalOptions extends TriageFlags {
   readonly out: string;
   readonly json: boolean;
   readonly quiet: boolean;
+  readonly verbose?: boolean;
 }
 
 export class Shell implements RunContext<CommandEngine>, PipelineContext {
   readonly testbed = testbed;
   readonly options: GlobalOptions;
-  readonly progress: Progress;
+  readonly progress: ProgressDisplay;
   readonly triage: TriageOptions;
   /** Aborted by the first Ctrl-C; the second one ends the process at once. */
   readonly signal: AbortSignal;
@@ -50,7 +52,7 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
   constructor(options: GlobalOptions) {
     this.options = options;
     this.triage = triageOf(options);
-    this.progress = makeProgress(options.quiet);
+    this.progress = new ProgressDisplay(options);
     this.signal = this.#controller.signal;
     process.on('SIGINT', this.#onInterrupt);
     process.on('SIGTERM', this.#onInterrupt);
@@ -68,14 +70,23 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
 
   /** For people: to standard output, or to standard error where that belongs to `--json`. */
   print(text: string): void {
-    this.printWhole(plainLines(text));
+    this.#write(new Screen(this.#stream).format(text));
   }
 
-  /** Prints data that the user asked for, without shortening long lines. */
+  /** Prints data that the user asked for, without shortening or breaking long lines. */
   printWhole(text: string): void {
+    this.#write(printable(text));
+  }
+
+  get #stream(): NodeJS.WriteStream {
+    return this.options.json ? process.stderr : process.stdout;
+  }
+
+  /** The bar is removed first, because both streams may share one terminal. */
+  #write(text: string): void {
     if (this.options.quiet) return;
-    const stream = this.options.json ? process.stderr : process.stdout;
-    stream.write(`${printable(text)}\n`);
+    this.progress.done();
+    this.#stream.write(`${text}\n`);
   }
 
   /** The one last line of `--json`. */

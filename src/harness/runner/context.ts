@@ -16,10 +16,15 @@ export interface RunContext<E extends Engine = Engine> {
   /** Stops all running work early. The results so far are kept. */
   readonly signal: AbortSignal;
   readonly progress: {
-    /** Shows a progress text in place of the last one. */
-    update(text: string): void;
+    /**
+     * Shows a progress text in place of the last one. `share` is the part of the whole job that is done, from 0 to 1.
+     * `failures` counts the runs that have failed so far.
+     */
+    update(text: string, status?: { readonly share?: number; readonly failures?: number }): void;
     /** Prints a line that stays. */
     line(text: string): void;
+    /** Prints a line that only `--verbose` shows. */
+    detail?(text: string): void;
   };
   /** Gets the result of each run of a job when that run has ended. */
   readonly onResult?: ((result: RunResult) => void) | undefined;
@@ -65,13 +70,4 @@ export function describeWorld(world: RealWorldName): string {
     running: 'a running cluster',
   };
   return places[world];
-}
-
-/** `1 min 20 s left`; rounded, because it is an estimate. */
-export function describeLeft(leftMs: number): string {
-  const seconds = Math.ceil(leftMs / 5_000) * 5;
-  if (seconds === 0) return 'nearly done';
-  if (seconds < 60) return `${seconds} s left`;
-  const rest = seconds % 60;
-  return `${Math.floor(seconds / 60)} min${rest === 0 ? '' : ` ${rest} s`} left`;
 }

@@ -1,11 +1,13 @@
 /** Jobs of many runs: as many as a number or a budget asks for, in one world. */
-import { counted } from '../../base/counted.ts';
+
+import { counted, formatCount } from '../../base/counted.ts';
 import { faultKindsOf, usualFaults } from '../nemesis/faults.ts';
 import { judgeNamedFaults } from '../nemesis/named-faults.ts';
 import type { Verdict } from '../result.ts';
 import type { WorldName } from '../world/world.ts';
-import { describeLeft, type RunContext } from './context.ts';
+import type { RunContext } from './context.ts';
 import type { ManyRuns } from './many-runs.ts';
+import { Meter } from './meter.ts';
 import { checkFaults, type RunRequest } from './plan-run.ts';
 import { type RunAllOptions, runAll } from './run-all.ts';
 import { type Series, seriesOf, tasksOf } from './series.ts';
@@ -47,25 +49,19 @@ export async function runSeries(
   // A run on real servers cannot be repeated, so all of them are kept.
   const tally = new Tally(request.workloads, isSimulated ? undefined : Infinity);
   const planned = (budgetMs === undefined ? series.total : series.required) / (shard?.count ?? 1);
-  const startedMs = performance.now();
-  for await (const run of runAll(tasksOf(series, request), options, context)) {
+  const meter = new Meter(context, planned, budgetMs);
+  meter.step();
+  for await (const run of runAll(tasksOf(series, request), options, meter.context)) {
     const { task, plan, result, recording } = run;
     tally.add(portfolioRun(task.index, run));
     if (recording !== undefined) tally.keep({ ...run, index: task.index, recording });
     context.onResult?.(result);
+    meter.step();
     if (!isSimulated) continue;
     // The simulation would refuse the user's program in every other run too.
     if (result.verdict === 'harness-error' && !series.isPortfolio) break;
-    const spentMs = performance.now() - startedMs;
-    const leftMs = Math.max(
-      (spentMs / tally.runs) * (planned - tally.runs),
-      (budgetMs ?? 0) - spentMs,
-      0,
-    );
-    const faults = [...new Set(plan.faults.map(({ kind }) => kind))].join(', ') || 'no faults';
-    context.progress.update(
-      `${describeLeft(leftMs)} · ${tally.operations} operations · ${faults} · ` +
-        `${plan.workload} in simulation, ${counted(tally.runs, 'run')}, ${counted(tally.violations, 'violation')}`,
+    meter.context.progress.update(
+      `${counted(tally.runs, 'run')} · ${counted(tally.operations, 'operation')} · ${plan.workload} in simulation`,
     );
   }
   return tally.close({ coverage: series.coverage, planned: tally.runs * (shard?.count ?? 1) });
@@ -108,9 +104,13 @@ export function withoutResult(
     .sort(([a], [b]) => a - b)
     .map(([index, why]) => [
       'harness-error',
-      `Run ${index + 1} of ${total} has no result: ${why}.`,
+      `Run ${formatCount(index + 1)} of ${formatCount(total)} has no result: ${why}.`,
     ]);
-  if (missing > 0) reasons.push(['unknown', `${missing} of the ${total} runs are missing.`]);
+  if (missing > 0)
+    reasons.push([
+      'unknown',
+      `${formatCount(missing)} of the ${formatCount(total)} runs are missing.`,
+    ]);
   return reasons;
 }
 

@@ -1,15 +1,10 @@
 /** Runs one plan on real servers, and shows how far it is. An interrupt ends the run early. */
+import { counted } from '../../base/counted.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunStatus } from '../run/interpreter.ts';
 import { discardNodeFiles, holdNodeFiles } from '../store/node-files.ts';
 import type { Workload } from '../workload.ts';
-import {
-  describeLeft,
-  describeNodes,
-  describeWorld,
-  type FinishedRun,
-  type RunContext,
-} from './context.ts';
+import { describeNodes, describeWorld, type FinishedRun, type RunContext } from './context.ts';
 import type { RealWorldName } from './testbed.ts';
 
 export async function runForReal(
@@ -19,7 +14,8 @@ export async function runForReal(
 ): Promise<FinishedRun> {
   const { testbed, signal, progress, commit } = context;
   const title = `${plan.workload}, ${describeNodes(plan.cluster)} in ${describeWorld(name)}`;
-  progress.update(`starting ${title}`);
+  progress.update(`starting ${title}`, { share: 0 });
+  const startedMs = performance.now();
   let timer: NodeJS.Timeout | undefined;
   try {
     const engine = await testbed.importEngine(plan.zoo ?? []);
@@ -30,7 +26,12 @@ export async function runForReal(
     const run = await new Promise<FinishedRun>((resolve) => {
       const settings = { now: () => Date.now(), commit, signal };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
-      timer = setInterval(() => progress.update(`${describeStatus(status())} · ${title}`), 1_000);
+      timer = setInterval(() => {
+        const now = status();
+        const spentMs = performance.now() - startedMs;
+        const share = spentMs / (spentMs + now.leftMs);
+        progress.update(`${describeStatus(now)} · ${title}`, { share });
+      }, 1_000);
     });
     if (nodeFiles === undefined) return run;
     if (run.result.verdict !== 'pass') return { ...run, nodeFiles };
@@ -41,10 +42,9 @@ export async function runForReal(
   }
 }
 
-/** The time left comes first, because a narrow terminal cuts the line. */
-function describeStatus({ waitingFor, operations, faults, leftMs }: RunStatus): string {
-  const next = waitingFor === undefined ? describeLeft(leftMs) : `waiting for ${waitingFor}`;
-  if (waitingFor !== undefined && operations === 0) return next;
+function describeStatus({ waitingFor, operations, faults }: RunStatus): string {
+  const waiting = waitingFor === undefined ? [] : [`waiting for ${waitingFor}`];
+  if (waitingFor !== undefined && operations === 0) return waiting.join('');
   const fault = [...new Set(faults)].join(', ') || 'no fault now';
-  return `${next} · ${operations} operations · ${fault}`;
+  return [...waiting, counted(operations, 'operation'), fault].join(' · ');
 }

@@ -42,9 +42,10 @@ export async function selfCheck(
   pool: WorkerPool<Engine>,
   context: RunContext,
 ): Promise<SelfCheck> {
-  const say = (text: string) => context.progress.update(`self-check  ${text}`);
-  say(bugs.map(({ id }) => id).join(', '));
   const items: CheckedItem[] = [];
+  const say = (text: string): void =>
+    context.progress.update(`self-check: ${text}`, { share: items.length / (bugs.length + 1) });
+  say(bugs.map(({ id }) => id).join(', '));
   const check = async (bug: KnownBug): Promise<CheckedItem> => {
     const { isCaught, text, run } = await catchBug(bug, 'simulation', context);
     say(`${bug.id}: ${isCaught ? 'caught' : 'NOT caught'}`);

@@ -58,7 +58,6 @@ export class Tally {
   readonly #portfolio = new Map<number, PortfolioRun>();
   #kept: KeptRun[] = [];
   #operations = 0;
-  #violations = 0;
 
   /** `keptMax`: so many recordings are kept. */
   constructor(workloads: readonly string[], keptMax = KEPT_MAX) {
@@ -74,16 +73,11 @@ export class Tally {
     return this.#operations;
   }
 
-  get violations(): number {
-    return this.#violations;
-  }
-
   /** A run that was added before is ignored: the same plan gives the same result. */
   add(run: PortfolioRun): void {
     if (this.#portfolio.has(run.index)) return;
     this.#portfolio.set(run.index, run);
     this.#operations += run.operations;
-    if (run.result.verdict === 'violation') this.#violations++;
   }
 
   /** Keeps a recording as long as there are not enough others that are more important. */

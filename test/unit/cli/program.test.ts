@@ -131,7 +131,7 @@ describe('command line', () => {
 
   it('does not count a bug as missed if its search was interrupted', async () => {
     const spy = vi.spyOn(process.stderr, 'write').mockImplementation((chunk) => {
-      if (String(chunk).includes('zoo  ')) process.emit('SIGINT');
+      if (String(chunk).includes('lock-ignores-predecessor: ')) process.emit('SIGINT');
       return true;
     });
     try {

@@ -4,6 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import { counted, formatCount } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
 import type { Campaign } from '../../../harness/campaign/campaign.ts';
 import {
@@ -42,7 +43,7 @@ import {
   campaignRuns,
   onlyCampaignRunOptions,
 } from './campaign-runs.ts';
-import { conductWalks, walkPlan } from './walk-campaign.ts';
+import { conductWalks, describeWorkers, walkPlan } from './walk-campaign.ts';
 
 export interface QueueOptions {
   readonly redis?: string;
@@ -176,16 +177,15 @@ function refuseOtherCode(campaign: Campaign, code: string): void {
   });
 }
 
-/** One line with the state of the campaign. The context gets each result. */
+/** Shows the state of the campaign. The context gets each result. */
 class LiveProgress implements CampaignWatcher {
   readonly #context: RunContext;
   readonly #worker: string;
-  readonly #startedMs = performance.now();
-  #before: number | undefined;
+  #hasBegun = false;
+  #hasNamedWorker = false;
   #total = 0;
   #runs = 0;
   #operations = 0;
-  #violations = 0;
 
   /** `worker`: the command that starts a worker for this campaign. */
   constructor(context: RunContext, worker: string) {
@@ -194,31 +194,30 @@ class LiveProgress implements CampaignWatcher {
   }
 
   add(runs: readonly PortfolioRun[], total: number): void {
-    if (this.#before === undefined && runs.length > 0) {
+    if (!this.#hasBegun && runs.length > 0) {
       const what = runs.length === total ? 'complete' : 'continued';
       this.#context.progress.line(
-        `The campaign is ${what}: ${runs.length} of ${total} runs were stored`,
+        `The campaign is ${what}: ${formatCount(runs.length)} of ${formatCount(total)} runs were stored`,
       );
     }
     this.#total = total;
     this.#runs += runs.length;
-    this.#before ??= runs.length;
+    this.#hasBegun = true;
     for (const { operations, result } of runs) {
       this.#operations += operations;
-      if (result.verdict === 'violation') this.#violations++;
       this.#context.onResult?.(result);
     }
   }
 
   show(workers: number | undefined): void {
-    const done = this.#runs - (this.#before ?? 0);
-    const leftMs = ((performance.now() - this.#startedMs) / done) * (this.#total - this.#runs);
-    const left = done === 0 ? '' : `${Math.ceil(leftMs / 60_000)} min left · `;
-    const helpers =
-      workers === 0 ? `no worker yet: ${this.#worker}` : `${workers ?? 'uncounted'} workers`;
-    this.#context.progress.update(
-      `${left}${this.#runs} of ${this.#total} runs · ${this.#violations} violations · ` +
-        `${this.#operations} operations · ${helpers}`,
+    const { progress } = this.#context;
+    if (workers === 0 && !this.#hasNamedWorker) {
+      progress.line(`No worker has joined yet. Start one: ${this.#worker}`);
+      this.#hasNamedWorker = true;
+    }
+    progress.update(
+      `${formatCount(this.#runs)} of ${counted(this.#total, 'run')} · ${counted(this.#operations, 'operation')} · ${describeWorkers(workers)}`,
+      { share: this.#runs / this.#total },
     );
   }
 }

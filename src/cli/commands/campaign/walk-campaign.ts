@@ -6,6 +6,7 @@
 import type { Spec } from '../../../../spec/index.ts';
 import type { RunResult } from '../../../../spec/kernel/check.ts';
 import type { Model, Run } from '../../../../spec/kernel/model.ts';
+import { counted, formatCount } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
 import { mergeVerdicts, type Verdict } from '../../../checker/verdict.ts';
 import type { Numbered } from '../../../harness/campaign/campaign.ts';
@@ -119,6 +120,10 @@ export async function openWalks(plan: WalkPlan, signal: AbortSignal): Promise<Ru
   };
 }
 
+export function describeWorkers(count: number | undefined): string {
+  return count === undefined ? 'uncounted workers' : counted(count, 'worker');
+}
+
 /** Has all missing runs done by workers, prints what they found, and returns the exit code. */
 export async function conductWalks(
   { campaign, directory }: CampaignFiles,
@@ -148,11 +153,11 @@ export async function conductWalks(
     progress: ({ workers }) => {
       const broken = runs.filter(({ violations }) => violations.length > 0).length;
       progress.update(
-        `${runs.length} of ${total} runs · ${broken} with a violation · ${workers ?? 'uncounted'} workers`,
+        `${formatCount(runs.length)} of ${counted(total, 'run')} · ${describeWorkers(workers)}`,
+        { share: runs.length / total, failures: broken },
       );
     },
   });
-  progress.done();
   const lost = withoutResult(total, runs.length, failed);
   const first = runs
     .filter(({ violations }) => violations.length > 0)
@@ -167,7 +172,9 @@ export async function conductWalks(
     'summary.json',
     `${JSON.stringify({ v: RESULT_VERSION, ...result, first }, undefined, 1)}\n`,
   );
-  shell.print(`${model.name}  ${walks} walks, ${steps} steps, ${depth} in the longest: ${verdict}`);
+  shell.print(
+    `${model.name}  ${counted(walks, 'walk')}, ${counted(steps, 'step')}, ${formatCount(depth)} in the longest: ${verdict}`,
+  );
   for (const text of first?.violations ?? []) shell.print(text);
   for (const [, why] of lost) shell.print(why);
   if (first !== undefined) shell.print(`next  ${plan.commandFor(first.index)}`);

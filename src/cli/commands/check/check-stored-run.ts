@@ -1,5 +1,6 @@
 /** `umpire check` on the directory of a run. */
 
+import { formatCount } from '../../../base/counted.ts';
 import { checkRun } from '../../../pipeline/check/check-run.ts';
 import { loadRun } from '../../../pipeline/stored/stored-run.ts';
 import { systemOf } from '../../../pipeline/systems/plan-system.ts';
@@ -27,7 +28,7 @@ export async function checkStoredRun(
   const change = result.verdict === earlier.verdict ? 'still' : `${earlier.verdict} →`;
   shell.progress.line(`checked again: ${change} ${result.verdict}`);
   for (const { verdict, checker, looked, items, anomalies } of result.checks) {
-    shell.print(`${verdict.padEnd(14)} ${checker.padEnd(24)} ${looked} ${items}`);
+    shell.print(`${verdict.padEnd(14)} ${checker.padEnd(24)} ${formatCount(looked)} ${items}`);
     for (const { message, story } of anomalies) {
       if (story !== undefined) for (const line of [message, ...story]) shell.print(`    ${line}`);
     }

@@ -18,6 +18,7 @@ import {
   ModelRunner,
 } from '../../../../spec/claims/index.ts';
 import { models, mutantsOf } from '../../../../spec/index.ts';
+import { formatCount } from '../../../base/counted.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
@@ -55,7 +56,6 @@ export async function claimsCommand(
   const chosen = chooseClaims(ids);
   const replaced = parseMutant(options.mutant);
   const judged = await judgeAll(chosen, replaced, options, shell);
-  shell.progress.done();
   const judgements = judged.map(({ judgement }) => judgement);
   printTable(judgements, options.verbose === true || ids.length > 0, shell);
   const computed = judged.filter((one) => one.computed !== undefined);
@@ -156,7 +156,9 @@ async function judgeAll(
     monitor: {
       nowMs: () => performance.now(),
       progress: ({ states, depth, statesPerSecond }) =>
-        shell.progress.update(`${label}  ${states} states, depth ${depth}, ${statesPerSecond}/s`),
+        shell.progress.update(
+          `${label}  ${formatCount(states)} states, depth ${depth}, ${formatCount(statesPerSecond)}/s`,
+        ),
       isAborted: () => shell.signal.aborted,
     },
   });

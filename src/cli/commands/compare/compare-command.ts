@@ -44,7 +44,6 @@ const REAL_MS = 30_000;
 export async function compareCommand(options: CompareOptions, shell: Shell): Promise<number> {
   const asked = await parseCompareOptions(options, shell);
   const { systems, summary } = await compare(asked, shell);
-  shell.progress.done();
   shell.print(`\n${comparisonText(systems)}`);
   return printSummary(shell, summary);
 }

@@ -70,7 +70,6 @@ export async function evidenceCommand(
     written.push(recorded);
     shell.progress.update(`evidence  ${shownPath(writeEvidence(evidence, recorded))}`);
   });
-  shell.progress.done();
   const rest = request.claims.filter((id) => !written.some(({ claim }) => claim === id));
   shell.print(`\nwrote evidence for ${written.length} claims; none in ${world} for ${rest.length}`);
   shell.print(`next    ${commandLine('claims', `--evidence ${shellWord(shownPath(evidence))}`)}`);

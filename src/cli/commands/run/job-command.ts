@@ -22,11 +22,8 @@ export async function jobCommand(
   const request = jobRequest(options, asked);
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
-  const where =
-    world === undefined
-      ? 'in simulation and on real servers, two to four minutes on two cores'
-      : `in the world ${world}`;
-  shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()} ${where}; seed ${seed}`);
+  const where = world === undefined ? '' : ` in the world ${world}`;
+  shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed}`);
   const command = isFromModel ? 'run --from-model' : options.job === true ? 'run --job' : 'run';
   // A larger budget adds no plans from models.
   const again = againCommands(options, seed, command).slice(0, isFromModel ? 1 : undefined);
@@ -36,8 +33,9 @@ export async function jobCommand(
     shell,
   );
   const details = describeJob(many.job, durationMs);
-  for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.line(line);
-  return printSummary(shell, summary);
+  for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.detail(line);
+  // A note may say that a fault which the user has named did not take place.
+  return printSummary(shell, summary, { hidesNotes: options.nemesis === undefined });
 }
 
 function describeJob({ models, times, notes }: JobDetails, totalMs: number): string[] {

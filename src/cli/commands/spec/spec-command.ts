@@ -10,6 +10,7 @@ import {
 } from '../../../../spec/kernel/check.ts';
 import type { Progress } from '../../../../spec/kernel/explore.ts';
 import type { Model } from '../../../../spec/kernel/model.ts';
+import { formatCount } from '../../../base/counted.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
 import { ExitCode } from '../../../harness/result.ts';
@@ -179,7 +180,7 @@ function describe(task: SpecTask): string {
 }
 
 function showProgress({ states, depth, queue, statesPerSecond }: Progress): string {
-  return `${states} states, depth ${depth}, queue ${queue}, ${statesPerSecond}/s`;
+  return `${formatCount(states)} states, depth ${depth}, queue ${formatCount(queue)}, ${formatCount(statesPerSecond)}/s`;
 }
 
 function brokenModel(task: SpecTask, reason: string): EnvironmentError {

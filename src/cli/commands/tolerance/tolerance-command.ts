@@ -58,7 +58,8 @@ export async function toleranceCommand(options: ToleranceOptions, shell: Shell):
   const { summary, tables } = await runTolerance({ ...request, sizes }, commands, shell);
   shell.print(toleranceText(tables));
   shell.print(`\n${scopeOf(request, isAll)}`);
-  return printSummary(shell, summary);
+  const { zoo } = request;
+  return printSummary(shell, { ...summary, ...(zoo.length > 0 && { plantedBugs: zoo }) });
 }
 
 const observedWorlds = ['simulation', 'process', 'container'] as const satisfies WorldName[];

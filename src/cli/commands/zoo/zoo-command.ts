@@ -1,8 +1,11 @@
 /** `umpire zoo run`: plants known bugs in a copy of the sources, and finds each with a run that was chosen for it. */
 
+import { indented } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
+import { withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { type Catch, catchBug } from '../../../harness/runner/known-bug.ts';
+import { Meter } from '../../../harness/runner/meter.ts';
 import { worldNames } from '../../../harness/runner/testbed.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
@@ -21,6 +24,7 @@ import {
 } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
+import { FOUND, headingOf, MISSED } from '../../shared/output/summary-text.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ZooOptions {
@@ -61,21 +65,39 @@ export async function zooCommand(
   if (entries.some(needsRealServers)) requireWorld('process');
   const root = createRunDirectory(shell.options.out, `zoo-${world}`, Date.now());
   const catches: EntryCatch[] = [];
+  const meter = new Meter(shell, entries.length);
   for (const entry of entries) {
     if (shell.signal.aborted) break;
-    shell.progress.update(`zoo  ${entry.id}: ${entry.title}`);
+    meter.step();
+    meter.context.progress.update(`${entry.id}: ${entry.title}`);
     const own: WorldName = world === 'simulation' && needsRealServers(entry) ? 'process' : world;
     if (own !== world)
       shell.progress.line(`${entry.id} is in the runtime, so it runs on processes.`);
     // Real servers interleave as they like: the bug gets several chances.
     const tries = own === 'simulation' ? entry.run.tries : times;
-    const caught = await catchBug(entry, own, shell, tries);
+    const caught = await catchBug(entry, own, meter.context, tries);
     // A search that was interrupted has missed nothing.
     if (!caught.isCaught && shell.signal.aborted) break;
     catches.push({ ...caught, entry });
-    shell.progress.line(`${caught.isCaught ? '✓' : '✕'} ${entry.id}: ${caught.text}`);
+    if (entries.length > 1) shell.progress.line(catchLine(entry.id, caught));
   }
-  return printSummary(shell, summarize(root, catches, entries.length));
+  const summary = summarize(root, catches, entries.length);
+  const found = entries.length === 1 && catches[0]?.isCaught === true ? catches[0].run : undefined;
+  return printSummary(shell, summary, {
+    heading: found ? headingOf(found.result) : headingOfSearch(summary),
+  });
+}
+
+function catchLine(id: string, { isCaught, run, text }: Catch): string {
+  return isCaught && run !== undefined
+    ? `${FOUND}  ${id}: ${indented(withoutPlantedBugs(run.result, [id]))}`
+    : `${MISSED}  ${id}: ${text}`;
+}
+
+/** An interrupted search that has missed nothing keeps its verdict. */
+function headingOfSearch({ verdict, sentence }: Summary): string[] | undefined {
+  if (verdict === 'unknown') return undefined;
+  return [`${verdict === 'pass' ? FOUND : MISSED}  ${sentence}`];
 }
 
 function summarize(root: RunDirectory, catches: readonly EntryCatch[], wanted: number): Summary {

@@ -57,7 +57,9 @@ export async function zooShrinkCommand(
   const { workloads } = await shell.testbed.importEngine([]);
   const rows: Row[] = [];
   for (const [index, id] of chosen.entries()) {
-    shell.progress.update(`zoo shrink  ${index} of ${chosen.length} bugs done · ${id}`);
+    shell.progress.update(`${index} of ${chosen.length} bugs done · ${id}`, {
+      share: index / chosen.length,
+    });
     if (isReal(id)) {
       shell.progress.line(`○ ${id}: not shrunk, because only real servers execute the runtime`);
       continue;
@@ -100,7 +102,6 @@ async function shrink(id: string, plan: Plan, budgetMs: number, shell: Shell): P
 const columns = ['faults', 'operations', 'runs', 'seconds'] as const;
 
 function report(rows: readonly Row[], shell: Shell): number {
-  shell.progress.done();
   const medians = Object.fromEntries(
     columns.map((name) => [name, median(rows.map((row) => row[name]))] as const),
   );

@@ -32,8 +32,8 @@ export function builtInJob(options: RunOptions, request: AskedRun): Job {
       const own = { ...options, ...notOfPlans, runs, workload, world: realWorldOf(run) };
       return seedArguments(run, ...optionWords(own));
     },
+    detailsOn: ({ results }) => conformanceSummary(results),
     remarksOn: ({ results }) => [
-      ...conformanceSummary(results),
       ...knownBugsSummary(results),
       ...(hasRareSettings === true ? featuresSummary(results) : []),
     ],

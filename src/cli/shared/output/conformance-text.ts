@@ -1,4 +1,5 @@
 /** The conformance line of `run`: how much was explained, and at what cost. */
+import { formatCount } from '../../../base/counted.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import { partlyFollowed } from '../../../systems/zookeeper/checkers/modelled-events.ts';
 
@@ -24,10 +25,11 @@ export function conformanceSummary(results: readonly RunResult[]): readonly stri
   ).length;
   // Of many runs, the later ones are stored without their checks if all of them passed.
   const others = results.filter(({ checks, verdict }) => checks.length === 0 && verdict === 'pass');
-  const more = others.length === 0 ? '' : `; ${others.length} more runs passed all checks`;
+  const more =
+    others.length === 0 ? '' : `; ${formatCount(others.length)} more runs passed all checks`;
   const mark = explained === followed.length ? '✓' : '✕';
   return [
-    `${mark} conformance: ${explained} of ${followed.length} runs are behaviours of the model of ZAB, ` +
-      `${events} events and messages${share}${partlyFollowed(results)}${more}`,
+    `${mark} conformance: ${formatCount(explained)} of ${formatCount(followed.length)} runs are behaviours of the model of ZAB, ` +
+      `${formatCount(events)} events and messages${share}${partlyFollowed(results)}${more}`,
   ];
 }

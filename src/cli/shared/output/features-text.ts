@@ -1,4 +1,5 @@
 /** What `run --settings rare` prints about the features that few ensembles use: a pass without them would say nothing. */
+import { formatCount } from '../../../base/counted.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import { featureGoals } from '../../../systems/zookeeper/checkers/goals.ts';
 
@@ -10,6 +11,6 @@ export function featuresSummary(results: readonly RunResult[]): readonly string[
     );
     const used = counts.filter((count) => count > 0);
     const times = used.reduce((all, count) => all + count, 0);
-    return `${times > 0 ? '✓' : '○'} ${name}: ${times} times, in ${used.length} of ${counts.length} runs`;
+    return `${times > 0 ? '✓' : '○'} ${name}: ${formatCount(times)} times, in ${formatCount(used.length)} of ${formatCount(counts.length)} runs`;
   });
 }

@@ -1,4 +1,5 @@
 /** The line of `run` about bugs that the developers of the tested servers know: see `systems/zookeeper/known-bugs.ts`. */
+import { formatCount } from '../../../base/counted.ts';
 import type { RunResult } from '../../../harness/index.ts';
 
 const ISSUE = /\((ZOOKEEPER-\d+)\b/g;
@@ -12,6 +13,8 @@ export function knownBugsSummary(results: readonly RunResult[]): readonly string
     for (const issue of new Set(issues as string[])) runs.set(issue, (runs.get(issue) ?? 0) + 1);
   }
   if (runs.size === 0) return [];
-  const named = [...runs].sort().map(([issue, count]) => `${issue} in ${count}`);
-  return [`✕ known bugs of the servers: ${named.join(', ')} of ${results.length} runs`];
+  const named = [...runs].sort().map(([issue, count]) => `${issue} in ${formatCount(count)}`);
+  return [
+    `✕ known bugs of the servers: ${named.join(', ')} of ${formatCount(results.length)} runs`,
+  ];
 }

@@ -91,6 +91,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
       modelRuns,
       times: parts.times,
       notes: [...(real?.notes ?? []), ...missingModelFaults(request)],
+      whyNoContainers: real?.whyNoContainers,
     },
   };
 }

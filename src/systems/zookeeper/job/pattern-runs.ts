@@ -12,6 +12,7 @@ import type { Plan, Workload } from '../../../harness/index.ts';
 import type { RunContext } from '../../../harness/runner/context.ts';
 import { withoutResult } from '../../../harness/runner/jobs.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
+import { Meter, weightIn } from '../../../harness/runner/meter.ts';
 import { runAll } from '../../../harness/runner/run-all.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
@@ -35,18 +36,27 @@ export async function runPatternPlans(
   context: RunContext,
 ): Promise<ManyRuns> {
   const tally = new Tally([]);
-  for (const world of request.worlds) {
-    const plans = patternPlansOf(request, world);
-    const tasks = plans.map((plan) => ({ plan }));
-    for await (const run of runAll(tasks, { world }, context)) {
+  const lists = request.worlds.map((world) => ({ world, plans: patternPlansOf(request, world) }));
+  const total = lists.reduce((sum, { world, plans }) => sum + weightIn(world) * plans.length, 0);
+  const meter = new Meter(context, total);
+  function* tasks(world: WorldName, plans: readonly Plan[]): Generator<{ plan: Plan }> {
+    for (const [index, plan] of plans.entries()) {
+      meter.step(weightIn(world));
+      meter.context.progress.update(`${world}: run ${index + 1} of ${plans.length}`);
+      yield { plan };
+    }
+  }
+  for (const { world, plans } of lists) {
+    for await (const run of runAll(tasks(world, plans), { world }, meter.context)) {
       const { plan, result } = run;
       const index = tally.runs;
       tally.add(portfolioRun(index, run));
       if (result.verdict !== 'pass' || plan === plans.at(-1)) tally.keep({ ...run, index });
       context.onResult?.(result);
-      if (world === 'simulation')
-        context.progress.update(`simulation  ${tally.runs} of ${tasks.length} plans`);
-      else context.progress.line(`${result.verdict}  ${counted(result.nodes, 'server')}, ${world}`);
+      if (world !== 'simulation')
+        context.progress.detail?.(
+          `${result.verdict}  ${counted(result.nodes, 'server')}, ${world}`,
+        );
     }
   }
   const { results, kept } = tally.close({ coverage: 0, planned: tally.runs });

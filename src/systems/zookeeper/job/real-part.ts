@@ -5,6 +5,7 @@ import { isFailure } from '../../../harness/judge/failure-groups.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { carryOut } from '../../../harness/runner/carry-out.ts';
 import { describeWorld, type FinishedRun } from '../../../harness/runner/context.ts';
+import { Meter } from '../../../harness/runner/meter.ts';
 import type { RealWorldName } from '../../../harness/runner/testbed.ts';
 import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
@@ -24,6 +25,7 @@ export interface RealPart {
   /** The reasons why patterns were not observed. */
   readonly errors: string[];
   readonly notes: string[];
+  whyNoContainers?: string;
 }
 
 export interface RealWork {
@@ -40,9 +42,11 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
   const { lane } = work;
   const { testbed, progress, signal } = lane.context;
   progress.update('looking for a Docker engine');
-  let why = await lane.timed('Docker engine', () =>
-    testbed.whyNoContainers((text) => progress.line(text)),
-  );
+  const say = (text: string): void => {
+    progress.update(text);
+    progress.detail?.(text);
+  };
+  const why = await lane.timed('Docker engine', () => testbed.whyNoContainers(say));
   const fallback = emptyPart('process');
   if (why === undefined) {
     progress.line('Real servers run in containers.');
@@ -50,11 +54,14 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
     await runIn(part, work).catch((error) => part.errors.push(messageOf(error)));
     const failure = worldFailure(part);
     if (failure === undefined || signal.aborted) return part;
-    why = `containers failed: ${failure}`;
+    note(fallback, lane, `Real servers run as processes, because containers failed: ${failure}`);
     lane.leftOut.length = 0;
     fallback.setAside.push(...part.setAside, ...part.runs);
+  } else {
+    note(fallback, lane, 'Real servers run as processes, because Docker cannot be used here.');
+    fallback.whyNoContainers = why;
+    progress.detail?.(`  ${why}`);
   }
-  note(fallback, lane, `Real servers run as processes: ${why}`);
   return await runIn(fallback, work);
 }
 
@@ -85,10 +92,13 @@ function worldFailure(part: RealPart): string | undefined {
 /** Runs follow each other, because judging one holds up the thread that drives the clients of all. */
 async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const { lane, listed, request } = work;
-  const { context } = lane;
   const { world } = part;
+  const ensembles = jobEnsembles(request, world);
+  const meter = new Meter(lane.context, listed.length + ensembles.length);
+  const { context } = meter;
   for (const { scenario, plan } of listed) {
     if (scenario.note !== undefined) note(part, lane, scenario.note);
+    meter.step();
     const attempts: FinishedRun[] = [];
     const run = await attempt(scenario.name, part, work, async () => {
       const finished = await carryOut(plan, world, context);
@@ -102,8 +112,8 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
     if (world === 'container' && worldFailure(part) !== undefined) return part;
     context.onResult?.(run.result);
   }
-  const ensembles = jobEnsembles(request, world);
   if (ensembles.length === 0) return part;
+  meter.step(ensembles.length);
   const seen = await attempt('tolerance', part, work, async () => {
     const errors: string[] = [];
     const failed: FinishedRun[] = [];
@@ -147,17 +157,18 @@ async function attempt<T>(
     lane.leftOut.push(name);
     return undefined;
   }
+  const { progress } = lane.context;
   const title = `${name} in ${describeWorld(part.world)}`;
   let [value, judged] = await lane.timed(name, act);
   if (judged.verdict === 'unknown' && !lane.isOver) {
-    note(part, lane, `Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
+    part.notes.push(`Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
+    progress.line(`A real run was undecided, and is repeated: ${name}`);
+    progress.detail?.(`  ${judged.sentence}`);
     await simulated;
     [value, judged] = await lane.timed(name, act);
   }
   // The triage prints a failure, with its command.
   if (!isFailure(judged))
-    lane.context.progress.line(
-      `${judged.verdict === 'pass' ? '✓' : '○'} ${title}: ${judged.sentence}`,
-    );
+    progress.detail?.(`${judged.verdict === 'pass' ? '✓' : '○'} ${title}: ${judged.sentence}`);
   return value;
 }

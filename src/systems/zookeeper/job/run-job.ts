@@ -1,6 +1,7 @@
 /** The main job. Real servers mostly wait, so the simulation runs beside them. */
 
 import type { RunContext } from '../../../harness/runner/context.ts';
+import { withUpdate } from '../../../harness/runner/meter.ts';
 import { checkFaults } from '../../../harness/runner/plan-run.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
@@ -64,13 +65,15 @@ export async function runJob(
   });
 }
 
-/** Lanes share one line of progress. An error in one stops the others, so that no server is left running. */
+/** Lanes share one bar, which follows the slower one. An error in one stops the others, so that no server is left running. */
 class Lanes {
   readonly all: Lane[] = [];
   readonly #context: RunContext<ZooKeeperEngine>;
   readonly #deadlineMs: number;
   readonly #failure = new AbortController();
-  readonly #texts = new Map<string, string>();
+  readonly #startedMs = performance.now();
+  /** The last update of each lane that is at work. */
+  readonly #states = new Map<string, { readonly text: string; readonly share: number }>();
 
   constructor(context: RunContext<ZooKeeperEngine>, deadlineMs: number) {
     this.#context = context;
@@ -80,10 +83,11 @@ class Lanes {
   async run<T>(name: string, work: (lane: Lane) => Promise<T>): Promise<T | undefined> {
     const { testbed, commit, onResult, progress: shared } = this.#context;
     const signal = AbortSignal.any([this.#context.signal, this.#failure.signal]);
-    const progress: RunContext['progress'] = {
-      line: (text) => shared.line(text),
-      update: (text) => shared.update([...this.#texts.set(name, text).values()].join(' │ ')),
-    };
+    const progress = withUpdate(shared, (text, status) => {
+      this.#states.set(name, { text: `${name}: ${text}`, share: status?.share ?? 0 });
+      this.#show();
+    });
+    progress.update('starting');
     const lane = new Lane(name, { testbed, commit, signal, progress, onResult }, this.#deadlineMs);
     this.all.push(lane);
     try {
@@ -92,8 +96,18 @@ class Lanes {
       this.#failure.abort(error);
       return undefined;
     } finally {
-      this.#texts.delete(name);
+      this.#states.delete(name);
     }
+  }
+
+  #show(): void {
+    const states = [...this.#states.values()];
+    const ofWork = Math.min(...states.map(({ share }) => share));
+    const spentMs = performance.now() - this.#startedMs;
+    const ofBudget = spentMs / Math.max(spentMs, this.#deadlineMs - this.#startedMs, 1);
+    this.#context.progress.update(states.map(({ text }) => text).join('\n'), {
+      share: Math.max(ofWork, ofBudget),
+    });
   }
 
   throwIfFailed(): void {

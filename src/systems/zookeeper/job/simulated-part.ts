@@ -1,7 +1,9 @@
 /** The simulated part of the main job, on all cores: self-check, plans and patterns of the models, the grid, the portfolio. */
 
+import { formatCount } from '../../../base/counted.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import { openPool } from '../../../harness/runner/context.ts';
+import { Meter } from '../../../harness/runner/meter.ts';
 import { runAll } from '../../../harness/runner/run-all.ts';
 import {
   type CheckedItem,
@@ -27,6 +29,9 @@ export interface SimulatedPart {
   readonly observations: readonly Observation[];
 }
 
+/** The self-check takes as long as this many runs. */
+const SELF_CHECK_WEIGHT = 30;
+
 /** `checks` is undefined if the job has no self-check. */
 export async function runSimulatedPart(
   request: JobRequest,
@@ -34,7 +39,12 @@ export async function runSimulatedPart(
   checks: SelfCheckRuns | undefined,
   lane: Lane,
 ): Promise<SimulatedPart> {
-  const { context } = lane;
+  const ensembles = jobEnsembles(request, 'simulation');
+  const isWhole = request.isFromModel !== true;
+  const listedRuns = aimed.length + ensembles.length + (isWhole ? grid.length + PORTFOLIO_RUNS : 0);
+  const weight = listedRuns + (checks === undefined ? 0 : SELF_CHECK_WEIGHT);
+  const meter = new Meter(lane.context, weight, isWhole ? request.budgetMs : 0);
+  const { context } = meter;
   const { progress } = context;
   const { isTwice } = await portfolioPlansOf(request, context);
   const pool = await openPool(context, request.zoo);
@@ -49,7 +59,8 @@ export async function runSimulatedPart(
     const total = Number.isFinite(count) ? ` of ${count}` : '';
     let next = 0;
     for (; next < count && !lane.isOver; next++) {
-      progress.update(`simulation: ${part}, ${next + 1}${total}, ${tally.violations} violations`);
+      meter.step();
+      progress.update(`${part}, ${formatCount(next + 1)}${total}`);
       yield next;
     }
     if (next < count && total !== '') lane.leftOut.push(`${part} (${count - next}${total})`);
@@ -79,14 +90,15 @@ export async function runSimulatedPart(
 
   try {
     if (checks !== undefined) {
+      meter.step(SELF_CHECK_WEIGHT);
       checked = (await lane.timed('self-check', () => selfCheck(checks, pool, context))).items;
       for (const { name, passed, text } of checked) {
-        progress.line(`${passed ? '✓' : '✕'} self-check ${name}: ${text}`);
+        if (passed) progress.detail?.(`✓ self-check ${name}: ${text}`);
+        else progress.line(`✕ self-check ${name}: ${text}`);
       }
     }
-    const first = request.isFromModel === true ? 'model plans' : 'mixed and model plans';
+    const first = isWhole ? 'mixed and model plans' : 'model plans';
     await simulate(first, aimed.length, (index) => aimed[index] as Listed);
-    const ensembles = jobEnsembles(request, 'simulation');
     function* inTime(): Generator<Ensemble> {
       for (const place of numbers('tolerance', ensembles.length))
         yield ensembles[place] as Ensemble;
@@ -100,7 +112,7 @@ export async function runSimulatedPart(
         context.onResult?.(run.result);
       }),
     );
-    if (request.isFromModel !== true) {
+    if (isWhole) {
       await simulate('workloads × faults', grid.length, (index) => ({
         plan: (grid[index] as SimulatedList['grid'][number])(),
       }));

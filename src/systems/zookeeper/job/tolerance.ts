@@ -1,10 +1,10 @@
 /** Runs the plans that observe which servers serve under patterns of failures, and compares them with the quorum model. */
 
-import { counted } from '../../../base/counted.ts';
 import { isFailure } from '../../../harness/judge/failure-groups.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import type { FinishedRun, RunContext } from '../../../harness/runner/context.ts';
 import type { SimulationRun } from '../../../harness/runner/engine.ts';
+import { Meter, weightIn } from '../../../harness/runner/meter.ts';
 import { type RunAllOptions, runAll } from '../../../harness/runner/run-all.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
 import {
@@ -87,16 +87,18 @@ export async function observeTolerance(
   request: ToleranceRequest,
   context: RunContext,
 ): Promise<ObservedTolerance> {
-  function* ensemblesIn(world: WorldName): Generator<Ensemble> {
+  const lists = request.worlds.map((world) => {
     const { sizes = world === 'container' ? CONTAINER_SIZES : sidsOf(LARGEST_SIZE) } = request;
-    for (const size of sizes) {
-      const all = ensemblesFor(tolerancePatterns(world, size), world);
-      for (const ensemble of all) {
-        context.progress.update(
-          `${world}  ${counted(size, 'server')}: run ${ensemble.index + 1} of ${all.length}`,
-        );
-        yield ensemble;
-      }
+    const ensembles = sizes.flatMap((size) => ensemblesFor(tolerancePatterns(world, size), world));
+    return { world, ensembles };
+  });
+  const total = lists.reduce((sum, list) => sum + weightIn(list.world) * list.ensembles.length, 0);
+  const meter = new Meter(context, total);
+  function* shown(world: WorldName, ensembles: readonly Ensemble[]): Generator<Ensemble> {
+    for (const [index, ensemble] of ensembles.entries()) {
+      meter.step(weightIn(world));
+      meter.context.progress.update(`${world}: run ${index + 1} of ${ensembles.length}`);
+      yield ensemble;
     }
   }
   const seen: WorldObservations[] = [];
@@ -105,8 +107,9 @@ export async function observeTolerance(
     failed.push(run);
     context.onResult?.(run.result);
   };
-  for (const world of request.worlds) {
-    const observations = await observe(ensemblesIn(world), request, { world }, context, onFailure);
+  for (const { world, ensembles } of lists) {
+    const runs = shown(world, ensembles);
+    const observations = await observe(runs, request, { world }, meter.context, onFailure);
     seen.push({ world, observations });
   }
   return { seen, failed, judged: judgeTolerance(seen, wordOf(), [], context.signal.aborted) };

@@ -19,7 +19,7 @@ test('counts the runs whose details were not kept', () => {
     portfolioRun(index, { result: checked } as SimulationRun).result;
   const results = Array.from({ length: 1_500 }, (_, index) => runAt(index));
   expect(conformanceSummary(results)).toEqual([
-    '✓ conformance: 1000 of 1000 runs are behaviours of the model of ZAB, 7000 events and messages, ' +
+    '✓ conformance: 1,000 of 1,000 runs are behaviours of the model of ZAB, 7,000 events and messages, ' +
       '10.0 % of their time; 500 more runs passed all checks',
   ]);
 });

@@ -37,7 +37,9 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     makeWorld: async (name) => name,
     whyNoContainers: async () => why,
   };
-  const lane = new Lane('real servers', contextFor(testbed), deadlineMs);
+  const lines = [];
+  const progress = { update() {}, line: (text) => lines.push(text) };
+  const lane = new Lane('real servers', contextFor(testbed, { progress }), deadlineMs);
   const listed = [
     {
       scenario: { name: 'locks, counters, registration' },
@@ -57,13 +59,20 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     setAside: part.setAside.length,
     notes: part.notes.join(' '),
     leftOut: lane.leftOut,
+    lines,
+    whyNoContainers: part.whyNoContainers,
   };
 }
 
 test('uses containers if they work, and processes with the reason if there are none', async () => {
   expect(await run([])).toMatchObject({ worlds: ['container'], notes: '' });
-  const notes = 'Real servers run as processes: no engine';
-  expect(await run([], { why: 'no engine' })).toMatchObject({ worlds: ['process'], notes });
+  const notes = 'Real servers run as processes, because Docker cannot be used here.';
+  expect(await run([], { why: 'no engine' })).toMatchObject({
+    worlds: ['process'],
+    notes,
+    lines: [notes],
+    whyNoContainers: 'no engine',
+  });
 });
 
 test.each(['throws', 'no start', 'harness-error'])(
@@ -80,10 +89,10 @@ test.each(['throws', 'no start', 'harness-error'])(
 
 test('an engine that fails late leads to processes, unless a violation was found', async () => {
   const late = { toleranceFailsIn: 'container' };
-  expect(await run([], late)).toMatchObject({ worlds: ['container', 'process'], setAside: 1 });
+  expect(await run([], late)).toMatchObject({ worlds: ['container', 'process'], setAside: 3 });
   expect(await run(['violation'], late)).toMatchObject({
     worlds: ['container'],
-    verdicts: ['violation'],
+    verdicts: ['violation', 'harness-error', 'harness-error'],
   });
 });
 
@@ -99,6 +108,7 @@ test('repeats only an unknown run, once, and says so', async () => {
     verdicts: ['pass'],
     setAside: 1,
     notes: expect.stringContaining('Repeated'),
+    lines: expect.arrayContaining([expect.stringContaining('is repeated')]),
   });
   expect((await run(['unknown', 'unknown'])).verdicts).toEqual(['unknown']);
   expect((await run(['not-exercised'])).verdicts).toEqual(['not-exercised']);

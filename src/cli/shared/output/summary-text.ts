@@ -1,0 +1,121 @@
+/** The last screen of a command: the verdicts, the failures by property, and the paths and commands that lead on. */
+import { join } from 'node:path';
+import { counted, formatCount } from '../../../base/counted.ts';
+import { indented } from '../../../base/plain-text.ts';
+import type { FailureGroup } from '../../../harness/judge/failure-groups.ts';
+import { namingPlantedBugs, withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
+import { type Summary, verdictWords } from '../../../pipeline/summary.ts';
+
+export const FOUND = '✓ FOUND';
+export const MISSED = '✕ MISSED';
+
+export interface SummaryStyle {
+  /** Nothing is left to the report. */
+  readonly isVerbose?: boolean | undefined;
+  /** The first failure ends the job. */
+  readonly failsFast?: boolean | undefined;
+  /** These lines replace the verdict and its sentence. */
+  readonly heading?: readonly string[] | undefined;
+  /** The notes on a pass are left to the report. */
+  readonly hidesNotes?: boolean | undefined;
+}
+
+export function summaryText(summary: Summary, style: SummaryStyle = {}): string {
+  const { failures = [], plantedBugs = [] } = summary;
+  // The sentences of the claims would repeat a failure, or praise a server that has a planted bug.
+  const areClaimsShort = style.isVerbose !== true && failures.length + plantedBugs.length > 0;
+  const heading = style.heading ?? headingOf(summary, summary.counts.runs);
+  const groups = failures.flatMap((group, index) =>
+    groupLines(group, plantedBugs, index === 0 || style.isVerbose === true),
+  );
+  const paragraphs = [
+    areClaimsShort ? [] : claimLines(summary),
+    [...heading, ...reasonLines(summary, style)],
+    groups,
+    [...(areClaimsShort ? shortClaims(summary, style) : []), ...closingLines(summary, style)],
+  ];
+  return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).join('\n');
+}
+
+type Judged = Pick<Summary, 'verdict' | 'sentence' | 'plantedBugs' | 'failures'>;
+
+/** With planted bugs a violation means that they were found, and a pass that they were missed. */
+export function headingOf(judged: Judged, runs?: number): string[] {
+  const { verdict, plantedBugs = [], failures = [] } = judged;
+  const bare = withoutPlantedBugs(judged, plantedBugs);
+  if (verdict === 'pass' && plantedBugs.length > 0)
+    return [`${MISSED}  ${indented(namingPlantedBugs({ verdict, sentence: bare }, plantedBugs))}`];
+  const isFound = verdict === 'violation' && plantedBugs.length > 0;
+  const failed = failures.reduce((sum, { count }) => sum + count, 0);
+  const share =
+    runs === undefined
+      ? counted(failed, 'run')
+      : `${formatCount(failed)} of ${counted(runs, 'run')}`;
+  const own = isFound ? bare : judged.sentence;
+  const sentence = failures.some((group) => group.verdict === verdict)
+    ? `${share} did not pass.`
+    : own;
+  const bugs = `The planted bug${plantedBugs.length === 1 ? '' : 's'} ${plantedBugs.join(', ')}`;
+  return [
+    ...(isFound ? [`${FOUND}  ${bugs}`] : []),
+    `${verdictWords[verdict]}  ${indented(sentence)}`,
+  ];
+}
+
+function groupLines(group: FailureGroup, bugs: readonly string[], hasNeeds: boolean): string[] {
+  const { verdict, count, command, shrunk } = group;
+  const [mark] = verdictWords[verdict];
+  return [
+    `${mark} ${counted(count, 'run')}  ${indented(withoutPlantedBugs(group, bugs))}`,
+    `  ${command}`,
+    ...(hasNeeds ? (shrunk?.needs ?? []) : []).map((need) => `  · ${need}`),
+  ];
+}
+
+function reasonLines(summary: Summary, { isVerbose, hidesNotes }: SummaryStyle): string[] {
+  const { verdict, sentence, reasons, remarks = reasons } = summary;
+  const lines = remarks
+    .filter((reason) => !sentence.includes(reason))
+    .map((reason) => `  · ${indented(reason)}`);
+  if (isVerbose === true) return lines;
+  if (verdict === 'pass' && hidesNotes === true) return [];
+  // The later findings of a violation mostly follow from the first ones.
+  const shown = verdict === 'violation' ? 3 : 5;
+  if (lines.length <= shown) return lines;
+  return [
+    ...lines.slice(0, shown),
+    `  · … and ${formatCount(lines.length - shown)} more, in the report`,
+  ];
+}
+
+function claimLines({ claims = [] }: Summary): string[] {
+  return claims.map(
+    ({ verdict, title, sentence }) => `${verdictWords[verdict]}  ${title}: ${indented(sentence)}`,
+  );
+}
+
+/** A job that has stopped at its first failure has not tried the claims that still stand. */
+function shortClaims({ claims = [], failures = [] }: Summary, style: SummaryStyle): string[] {
+  const hasStopped = style.failsFast === true && failures.length > 0;
+  const shown = claims
+    .filter(({ verdict }) => !hasStopped || verdict === 'violation')
+    .map(({ title, verdict }) => `${title}: ${verdict.replace('-', ' ')}`);
+  return shown.length === 0 ? [] : [`claims  ${shown.join(' · ')}`];
+}
+
+function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): string[] {
+  const { verdict, reached = {}, needs = [], failures = [], paths } = summary;
+  const goals = Object.entries(verdict !== 'violation' || isVerbose ? reached : {});
+  const next = summary.next.filter((one) => failures.every(({ command }) => command !== one));
+  const logs = paths.logs && join(paths.logs, '*', 'server.log');
+  const rows = {
+    reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),
+    needs,
+    ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },
+    test: paths.regression,
+    next: isVerbose ? next : next.slice(0, failures.length > 0 ? 1 : 3),
+  };
+  return Object.entries(rows).flatMap(([label, values = []]) =>
+    [values].flat().map((value, index) => `${(index === 0 ? label : '').padEnd(7)} ${value}`),
+  );
+}

@@ -1,0 +1,94 @@
+/** The last screen of a command, as a terminal of 80 columns shows it. */
+import { expect, test } from 'vitest';
+import { Screen } from '../../../../../src/cli/shared/output/screen.ts';
+import { summaryText } from '../../../../../src/cli/shared/output/summary-text.ts';
+import { namingPlantedBugs } from '../../../../../src/harness/judge/planted-bugs.ts';
+import { recordingStream } from '../../../../support/cli/terminal.ts';
+
+const rowsOf = (text) =>
+  new Screen(recordingStream(80), { NO_COLOR: '1' }).format(text).split('\n');
+
+const group = (count, sentence, seed) => ({
+  ...{ verdict: 'violation', count, sentence, command: `npm run replay -- ${seed}` },
+  shrunk: { needs: [`a kill is needed for ${seed}`] },
+});
+
+const red = {
+  verdict: 'violation',
+  sentence: 'Split brain: two led. (lock, simulation, seed 1-01)',
+  reasons: ['Split brain: two others led. (lock, simulation, seed 1-03)'],
+  remarks: ['A remark.'],
+  failures: [group(1_200, 'Split brain: two led.', '1-01'), group(1, 'Write lost: x.', '1-02')],
+  claims: [
+    { title: 'CP', verdict: 'not-exercised', sentence: 'No write was sent.' },
+    { title: 'No split brain', verdict: 'violation', sentence: 'Two led.' },
+  ],
+  counts: { runs: 2_000 },
+  paths: { report: 'store/report.html' },
+  next: ['npm run replay -- 1-01', 'npm run shrink -- 1-01', 'npm run jepsen -- --seed 1'],
+};
+
+const single = (verdict, sentence, plantedBugs) => ({
+  ...{ verdict, plantedBugs, reasons: [], counts: { runs: 1 }, paths: {}, next: [] },
+  sentence: namingPlantedBugs({ verdict, sentence }, plantedBugs),
+});
+
+test('a red job names each sentence and each command once', () => {
+  expect(rowsOf(summaryText(red))).toEqual([
+    '',
+    '✕ VIOLATION  1,201 of 2,000 runs did not pass.',
+    '  · A remark.',
+    '',
+    '✕ 1,200 runs  Split brain: two led.',
+    '  npm run replay -- 1-01',
+    '  · a kill is needed for 1-01',
+    '✕ 1 run  Write lost: x.',
+    '  npm run replay -- 1-02',
+    '',
+    'claims  CP: not exercised · No split brain: violation',
+    'report  store/report.html',
+    'next    npm run shrink -- 1-01',
+  ]);
+});
+
+test('--verbose adds the sentences of the claims, all needs and all commands', () => {
+  const text = summaryText(red, { isVerbose: true });
+  for (const part of ['CP: No write was sent.', 'needed for 1-02', 'jepsen -- --seed 1'])
+    expect(text).toContain(part);
+});
+
+test('after --fail-fast only refuted claims are shown', () => {
+  expect(rowsOf(summaryText(red, { failsFast: true }))).toContain(
+    'claims  No split brain: violation',
+  );
+});
+
+test('a violation that is in no group has its own sentence', () => {
+  const failures = [{ ...red.failures[0], verdict: 'unknown' }];
+  const text = summaryText({ ...red, sentence: 'Four servers served.', failures });
+  expect(text).toContain('✕ VIOLATION  Four servers served.');
+  expect(text).toContain('? 1,200 runs');
+});
+
+test('one failed run shows three reasons, and its complete command first', () => {
+  const reasons = ['Lost.', ...Array.from({ length: 200 }, (_, index) => `reason ${index}`)];
+  const run = { ...single('violation', 'Lost.'), reasons, next: red.next };
+  expect(rowsOf(summaryText(run)).slice(1, 8)).toEqual([
+    '✕ VIOLATION  Lost.',
+    '  · reason 0',
+    '  · reason 1',
+    '  · reason 2',
+    '  · … and 197 more, in the report',
+    '',
+    'next    npm run replay -- 1-01',
+  ]);
+});
+
+test('a planted bug is found or missed, and never passes', () => {
+  const textOf = (verdict) => summaryText(single(verdict, 'Seen.', ['bug'])).trim();
+  expect(textOf('violation')).toBe('✓ FOUND  The planted bug bug\n✕ VIOLATION  Seen.');
+  expect(textOf('pass')).toMatch(/^✕ MISSED {2}The planted bug bug was not found: Seen\.$/);
+  expect(textOf('unknown')).toMatch(/^\? UNKNOWN .*planted bug bug/);
+  const claims = [{ title: 'CP', verdict: 'pass', sentence: 'Good.' }];
+  expect(summaryText({ ...single('pass', 'Good.', ['bug']), claims })).not.toContain('PASS');
+});
