@@ -22,6 +22,11 @@ process.env.UMPIRE_BASE_IMAGE = 'host';
 // Node.js reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
+// Tests make runs that fail on purpose. These must not become annotations, or reach the page of a job.
+const isOnGitHub = Boolean(process.env.GITHUB_ACTIONS);
+delete process.env.GITHUB_ACTIONS;
+delete process.env.GITHUB_STEP_SUMMARY;
+
 /** The time limits only end a test that hangs. They leave room for a busy host. */
 const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) => ({
   test: {
@@ -49,10 +54,7 @@ export default defineConfig({
   test: {
     // Vitest would leave one of two cores idle.
     maxWorkers: '100%',
-    reporters: [
-      new BriefReporter(),
-      ...(process.env.GITHUB_ACTIONS ? (['github-actions'] as const) : []),
-    ],
+    reporters: [new BriefReporter(), ...(isOnGitHub ? (['github-actions'] as const) : [])],
     projects: [
       project('unit'),
       project('property'),

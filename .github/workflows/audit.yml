@@ -10,6 +10,10 @@ on:
   schedule:
     - cron: '43 4 * * 1'
   workflow_dispatch:
+# A push to a pull request ends its earlier run. Each other run has a group of its own.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 permissions:
   contents: read
 jobs:
@@ -28,6 +32,7 @@ jobs:
         with:
           name: sbom
           path: dist/sbom.cdx.json
+          retention-days: 30
       - name: Audit the libraries of the SBOM
         run: |
           # npm exits with 1 for any finding. If it got no report, jq fails.

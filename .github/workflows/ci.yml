@@ -7,6 +7,16 @@ on:
   pull_request:
   schedule:
     - cron: '17 3 * * *'
+  workflow_dispatch:
+    inputs:
+      nightly:
+        description: Also run the jobs of the night
+        type: boolean
+        default: false
+# A push to a pull request ends its earlier run. Each other run has a group of its own.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 permissions:
   contents: read
 jobs:
@@ -28,9 +38,14 @@ jobs:
         if: always()
         with:
           name: umpire-node-${{ matrix.node }}
-          path: store/ci
+          # The upload would follow the link `latest`, and so take its job twice.
+          path: |
+            store/ci
+            !store/ci/**/latest
+          include-hidden-files: true # `check` reads the folders `.removed` of the servers.
+          retention-days: 14
   nightly:
-    if: github.event_name == 'schedule'
+    if: github.event_name == 'schedule' || inputs.nightly
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -47,9 +62,14 @@ jobs:
         if: always()
         with:
           name: umpire-nightly
-          path: store
+          # The upload would follow the link `latest`, and so take its job twice.
+          path: |
+            store
+            !store/**/latest
+          include-hidden-files: true # `check` reads the folders `.removed` of the servers.
+          retention-days: 30
   long:
-    if: github.event_name == 'schedule'
+    if: github.event_name == 'schedule' || inputs.nightly
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     strategy:

@@ -1,2 +1,0 @@
-/** The report of `umpire tolerance`. */
-export { writeToleranceReport } from './render-tolerance.ts';
