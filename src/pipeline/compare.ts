@@ -17,11 +17,12 @@ import { shellWord } from '../harness/shell-word.ts';
 import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
 import { enterWorld } from '../harness/world/namespace/enter.ts';
 import type { WorldName } from '../harness/world/world.ts';
-import { type ComparedSystem, writeComparison } from '../report/comparison/index.ts';
+import type { ComparedSystem } from '../report/comparison/index.ts';
 import type { PipelineContext } from './context.ts';
 import { exitCodeOf } from './exit-code.ts';
-import { describeEnvironment, shownPath } from './host.ts';
-import { countsOf, saveFinished } from './stored/save-run.ts';
+import { describeEnvironment } from './host.ts';
+import { countsOf, pathsOf, saveFinished } from './stored/save-run.ts';
+import { writeStoredReports } from './stored/stored-reports.ts';
 import type { Summary } from './summary.ts';
 
 export interface Contestant {
@@ -91,20 +92,16 @@ export async function compare(
       ? 'Each system kept what it promises.'
       : `${worst?.title}: ${worst?.result.sentence}`;
   const command = commandOf(asked);
-  const input = {
-    ...{ verdict, sentence, systems, world, fault, seed },
+  const stored = {
+    v: RESULT_VERSION,
+    umpireVersion: umpireVersion(),
+    name: `comparison of ${names}`,
+    ...{ verdict, sentence, world, fault, seed },
     commit: context.commit,
     date: new Date(startedMs).toISOString(),
     durationMs: Date.now() - startedMs,
     environment: describeEnvironment(),
     replay: [command],
-  };
-  writeComparison(directory.path, input);
-  const stored = {
-    v: RESULT_VERSION,
-    umpireVersion: umpireVersion(),
-    name: `comparison of ${names}`,
-    ...input,
     ...{
       system: systems.map(({ title }) => title),
       workload: 'discovery',
@@ -116,7 +113,7 @@ export async function compare(
     focus: dirname(worst?.link ?? ''),
   };
   directory.write('result.json', `${toJson(stored, 1)}\n`);
-  const shown = (file: string): string => shownPath(directory.file(file));
+  writeStoredReports(directory);
   const summary: Summary = {
     verdict,
     sentence,
@@ -130,12 +127,7 @@ export async function compare(
     traceHash: null,
     counts: countsOf(results),
     exitCode: context.signal.aborted ? ExitCode.interrupted : exitCodeOf(verdict),
-    paths: {
-      directory: shownPath(directory.path),
-      report: shown('report.html'),
-      result: shown('result.json'),
-      junit: shown('junit.xml'),
-    },
+    paths: pathsOf(directory, {}),
     next: [command],
   };
   return { systems, summary };

@@ -1,14 +1,13 @@
 /** Runs the main job, and stores its result with its report. */
 
 import type { RunContext } from '../harness/runner/context.ts';
-import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
+import { createRunDirectory } from '../harness/store/store.ts';
 import type { ZooKeeperEngine } from '../systems/zookeeper/engine.ts';
 import { runJob } from '../systems/zookeeper/job/run-job.ts';
 import type { JobRequest } from '../systems/zookeeper/scenarios/job-scenario.ts';
 import type { PipelineContext } from './context.ts';
 import type { Job } from './job.ts';
 import { summarizeMany } from './stored/save-many.ts';
-import { saveFinished } from './stored/save-run.ts';
 import type { Summary } from './summary.ts';
 import { selfCheckRuns } from './systems/testbed.ts';
 import { saveObservations } from './tolerance.ts';
@@ -38,10 +37,8 @@ export async function runMainJob(
   });
   const durationMs = Date.now() - startedMs;
   const about = { name, seed, commit: context.commit, startedMs, again };
-  const summary = summarizeMany(directory, about, await triage.finish(many));
+  const triaged = { ...(await triage.finish(many)), setAside: many.setAside };
+  const summary = summarizeMany(directory, about, triaged);
   saveObservations(directory, many.seen);
-  for (const [index, run] of many.setAside.entries()) {
-    saveFinished(new RunDirectory(directory.file(`set-aside/${index + 1}`)), run);
-  }
   return { summary, many, durationMs };
 }

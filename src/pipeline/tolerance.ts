@@ -9,7 +9,6 @@ import type { WorldObservations } from '../harness/tolerance/compare.ts';
 import type { ToleranceTable } from '../harness/tolerance/judge-tolerance.ts';
 import type { Outcome } from '../harness/tolerance/observation.ts';
 import { sidsOf } from '../harness/tolerance/pattern.ts';
-import { writeToleranceReport } from '../report/tolerance/index.ts';
 import {
   NO_SELF_CHECK,
   type PatternPlansRequest,
@@ -22,14 +21,14 @@ import {
 } from '../systems/zookeeper/job/tolerance.ts';
 import type { PipelineContext } from './context.ts';
 import { exitCodeOf } from './exit-code.ts';
-import { describeEnvironment, shownPath } from './host.ts';
+import { describeEnvironment } from './host.ts';
 import type { JobCommands } from './stored/portfolio-summary.ts';
 import { saveFailures } from './stored/save-failures.ts';
 import { summarizeMany } from './stored/save-many.ts';
+import { pathsOf } from './stored/save-run.ts';
+import { writeStoredReports } from './stored/stored-reports.ts';
 import type { Summary } from './summary.ts';
 import { Triage } from './triage.ts';
-
-const FILES = { directory: '.', report: 'report.html', result: 'result.json', junit: 'junit.xml' };
 
 export async function runTolerance(
   request: ToleranceRequest,
@@ -57,9 +56,9 @@ export async function runTolerance(
     replay: next,
     failures,
   };
-  directory.write(FILES.result, `${toJson(result, 1)}\n`);
+  directory.write('result.json', `${toJson(result, 1)}\n`);
   saveObservations(directory, seen);
-  writeToleranceReport(directory.path, result);
+  writeStoredReports(directory);
   const { verdict, sentence, reasons, tables } = judged;
   const observations = seen.flatMap((world) => world.observations);
   const count = (wanted: Outcome): number =>
@@ -73,9 +72,7 @@ export async function runTolerance(
       unclear: count('unclear'),
     },
     exitCode: context.signal.aborted ? ExitCode.interrupted : exitCodeOf(verdict),
-    paths: Object.fromEntries(
-      Object.entries(FILES).map(([name, file]) => [name, shownPath(directory.file(file))]),
-    ),
+    paths: pathsOf(directory, {}),
     ...(failures.length > 0 && { failures, remarks: [] }),
     next,
   };

@@ -1,7 +1,19 @@
 /** Results → HTML, JUnit XML, Markdown and JSON. */
-export type { PortfolioReportInput, PortfolioRow, ReportInput, TimedEvent } from './input.ts';
+export type {
+  PortfolioReportInput,
+  PortfolioRow,
+  ReportInput,
+  TimedEvent,
+  ToleranceReportInput,
+} from './input.ts';
 export { renderJunit } from './junit.ts';
 export { renderMarkdown, renderPortfolioMarkdown } from './markdown.ts';
 export { renderReport } from './render.ts';
 export { renderPortfolioReport } from './render-portfolio.ts';
-export { writePortfolioReports, writeRunReports } from './write-reports.ts';
+export {
+  REPORT_FILES,
+  writeComparisonReports,
+  writePortfolioReports,
+  writeRunReports,
+  writeToleranceReports,
+} from './write-reports.ts';

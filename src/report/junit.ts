@@ -1,28 +1,34 @@
 /**
- * JUnit XML for CI: one suite per run, one test case per checker, per fault and per owed goal. Only a pass is
- * green. Unknown and not exercised are failures, and a harness error is an error.
+ * JUnit XML for CI. A run has one test case per checker, per fault and per required goal. A job has one per property. Only a pass
+ * is green. Unknown and not exercised are failures, and a harness error is an error.
  */
-import junitReportBuilder, { type Builder, type TestCase } from 'junit-report-builder';
+import junitReportBuilder, {
+  type Builder,
+  type TestCase,
+  type TestSuite,
+} from 'junit-report-builder';
+import { counted } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import type { CheckResult } from '../checker/verdict.ts';
 import type { FaultRecord, RunResult, Verdict } from '../harness/result.ts';
 import type { PortfolioReportInput, ToleranceReportInput } from './input.ts';
+import { type PropertyVerdict, propertyVerdicts } from './property-verdicts.ts';
 
 /** The package is CommonJS and exports the builder itself, where its types speak of a `default`. */
 const rootBuilder = junitReportBuilder as unknown as Builder;
 
 export function renderJunit(results: readonly RunResult[]): string {
   const builder = rootBuilder.newBuilder();
-  addRuns(builder, results, mark);
+  for (const result of results) addRun(builder, result);
   return builder.build();
 }
 
 /**
- * The verdict of the whole and its claims, then the runs. In a pass, a case that was not exercised is skipped: other runs
- * made up for it, or it was not owed.
+ * The verdict of the whole and its claims, then the properties. In a pass, a claim that was not exercised is skipped, because it
+ * was not required.
  */
 export function renderPortfolioJunit(input: PortfolioReportInput): string {
-  const { verdict, sentence, reasons, rows, claims = [] } = input;
+  const { verdict, sentence, reasons, rows, claims = [], failures = [] } = input;
   const name = plainLines(input.name);
   const markPart: typeof mark = (testCase, found, text) => {
     if (verdict === 'pass' && found === 'not-exercised')
@@ -40,11 +46,8 @@ export function renderPortfolioJunit(input: PortfolioReportInput): string {
   for (const claim of claims) {
     markPart(suite.testCase().className('claims').name(claim.id), claim.verdict, claim.sentence);
   }
-  addRuns(
-    builder,
-    rows.map(({ result }) => result),
-    markPart,
-  );
+  const results = rows.map(({ result }) => result);
+  addProperties(suite, propertyVerdicts(results, failures), markPart);
   return builder.build();
 }
 
@@ -54,48 +57,57 @@ function mark(testCase: TestCase, verdict: Verdict, text: string): void {
   else testCase.failure(plainLines(text), verdict);
 }
 
-function addRuns(builder: Builder, results: readonly RunResult[], markCase: typeof mark): void {
-  for (const result of results) {
-    const suite = builder.testSuite().name(plainLines(`${result.world}: ${result.name}`));
-    suite.timestamp(new Date(result.date));
-    suite.time(result.durationMs / 1000);
-    for (const [name, value] of Object.entries(propertiesOf(result)))
-      suite.property(name, plainLines(value));
-    const className = plainLines(`${result.world}.${result.workload}`);
-    const verdict = suite.testCase().className(className).name('verdict');
-    verdict.time(result.durationMs / 1000);
-    markCase(verdict, result.verdict, [result.sentence, ...result.reasons].join('\n'));
-    for (const check of result.checks) {
-      const testCase = suite
-        .testCase()
-        .className(className)
-        .name(plainLines(`checker ${check.checker}`));
-      const ms = result.checkMs?.[check.checker];
-      if (ms !== undefined) testCase.time(ms / 1000);
-      markCase(testCase, check.verdict, checkText(check));
-    }
-    for (const fault of result.faults) {
-      const testCase = suite
-        .testCase()
-        .className(className)
-        .name(plainLines(`fault ${fault.id} ${fault.kind}`));
-      const missing = missingStep(fault);
-      if (missing === undefined) continue;
-      const text = `${missing}: ${fault.evidence}`;
-      if (fault.applied === undefined) markCase(testCase, 'not-exercised', text);
-      else testCase.error(plainLines(text), 'fault');
-    }
-    for (const goal of result.goals.filter(({ isOwed }) => isOwed)) {
-      const testCase = suite
-        .testCase()
-        .className(className)
-        .name(plainLines(`goal ${goal.name}`));
-      if (goal.count === 0) markCase(testCase, 'not-exercised', 'never reached');
-    }
+function addProperties(
+  suite: TestSuite,
+  properties: readonly PropertyVerdict[],
+  markCase: typeof mark,
+): void {
+  for (const { property, verdict, count, sentence, command } of properties) {
+    const text = [`${counted(count, 'run')}: ${sentence}`, command ?? []].flat().join('\n');
+    markCase(suite.testCase().className('properties').name(plainLines(property)), verdict, text);
   }
 }
 
-/** For a comparison with a model: one test case per world. */
+function addRun(builder: Builder, result: RunResult): void {
+  const suite = builder.testSuite().name(plainLines(`${result.world}: ${result.name}`));
+  suite.timestamp(new Date(result.date));
+  suite.time(result.durationMs / 1000);
+  for (const [name, value] of Object.entries(propertiesOf(result)))
+    suite.property(name, plainLines(value));
+  const className = plainLines(`${result.world}.${result.workload}`);
+  const verdict = suite.testCase().className(className).name('verdict');
+  verdict.time(result.durationMs / 1000);
+  mark(verdict, result.verdict, [result.sentence, ...result.reasons].join('\n'));
+  for (const check of result.checks) {
+    const testCase = suite
+      .testCase()
+      .className(className)
+      .name(plainLines(`checker ${check.checker}`));
+    const ms = result.checkMs?.[check.checker];
+    if (ms !== undefined) testCase.time(ms / 1000);
+    mark(testCase, check.verdict, checkText(check));
+  }
+  for (const fault of result.faults) {
+    const testCase = suite
+      .testCase()
+      .className(className)
+      .name(plainLines(`fault ${fault.id} ${fault.kind}`));
+    const missing = missingStep(fault);
+    if (missing === undefined) continue;
+    const text = `${missing}: ${fault.evidence}`;
+    if (fault.applied === undefined) mark(testCase, 'not-exercised', text);
+    else testCase.error(plainLines(text), 'fault');
+  }
+  for (const goal of result.goals.filter(({ isOwed }) => isOwed)) {
+    const testCase = suite
+      .testCase()
+      .className(className)
+      .name(plainLines(`goal ${goal.name}`));
+    if (goal.count === 0) mark(testCase, 'not-exercised', 'never reached');
+  }
+}
+
+/** For a comparison with a model: one test case per world, and one for each group of failed runs. */
 export function renderToleranceJunit(input: ToleranceReportInput): string {
   const { name, date, durationMs, verdict, sentence, reasons, checks, seed, sizes } = input;
   const builder = rootBuilder.newBuilder();
@@ -114,6 +126,7 @@ export function renderToleranceJunit(input: ToleranceReportInput): string {
   for (const check of checks) {
     mark(suite.testCase().className(name).name(check.checker), check.verdict, checkText(check));
   }
+  addProperties(suite, input.failures ?? [], mark);
   return builder.build();
 }
 

@@ -2,6 +2,8 @@
 
 import { counted } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
+import { verdicts } from '../checker/verdict.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { RunResult, Verdict } from '../harness/result.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import { formatCount } from './format.ts';
@@ -108,42 +110,75 @@ export function renderMarkdown(result: RunResult): string {
   return bounded(`${parts.join('\n')}\n`);
 }
 
+/** Each list of a job is cut after this many items. */
+const LISTED_MAX = 10;
+
+function listed(items: readonly string[]): string[] {
+  const rest = items.length - LISTED_MAX;
+  const more = rest > 0 ? [`… and ${formatCount(rest)} more, in the report.`] : [];
+  return [...items.slice(0, LISTED_MAX), ...more];
+}
+
+const bullets = (texts: readonly string[]): string =>
+  listed(texts)
+    .map((text) => `* ${escape(text)}`)
+    .join('\n');
+
+function groupSection({
+  verdict,
+  property,
+  count,
+  sentence,
+  command,
+  shrunk,
+}: FailureGroup): string {
+  const heading = `### ${signs[verdict]} ${escape(property)}: ${counted(count, 'run')}`;
+  const needs = shrunk && bullets([`Shrunk to ${shrunk.size}.`, ...shrunk.needs]);
+  return paragraphs([heading, commands([command]), escape(sentence), needs ?? '']);
+}
+
+function paragraphs(parts: readonly string[]): string {
+  return `${parts
+    .map((part) => part.trim())
+    .filter((part) => part !== '')
+    .join('\n\n')}\n`;
+}
+
+type Outcome = Pick<PortfolioReportInput, 'verdict' | 'sentence' | 'failures' | 'replay'>;
+
+/** The groups of failed runs come first, each with its command. `details` are paragraphs of Markdown. */
+export function renderVerdictMarkdown(
+  { verdict, sentence, failures = [], replay }: Outcome,
+  details: readonly string[] = [],
+): string {
+  const isSaid = failures.some((group) => sentence.startsWith(group.sentence));
+  const others = replay.filter((one) => !failures.some(({ command }) => command === one));
+  const head = title(verdict, isSaid ? '' : sentence);
+  return bounded(
+    paragraphs([head, ...listed(failures.map(groupSection)), ...details, commands(others)]),
+  );
+}
+
 export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
-  const parts = [title(input.verdict, input.sentence)];
-  const { claims = [], job } = input;
-  if (claims.length > 0) {
-    const rows = claims.map(({ title: name, verdict, sentence }) => [
-      escape(name),
-      `${signs[verdict]} ${verdictWord[verdict]}`,
-      escape(sentence),
-    ]);
-    parts.push(table(['Claim', 'Verdict', 'Evidence'], rows), '');
-  }
-  const remarks = [...(job?.notes ?? []), ...input.reasons];
-  parts.push(...remarks.map((remark) => `* ${escape(remark)}`), '');
-  parts.push(
-    ...input.selfCheck.map(
-      ({ name, passed, text }) =>
-        `* ${passed ? '✅' : '❌'} self-check ${escape(name)}: ${escape(text)}`,
-    ),
-    '',
-  );
-  const groups = new Map<string, Map<Verdict, number>>();
-  for (const { result } of input.rows) {
-    const name = `${result.world} · ${result.workload}`;
-    const tally = groups.get(name) ?? new Map<Verdict, number>();
-    tally.set(result.verdict, (tally.get(result.verdict) ?? 0) + 1);
-    groups.set(name, tally);
-  }
-  parts.push(
-    table(
-      ['World · workload', 'Runs'],
-      [...groups].map(([name, tally]) => [
-        escape(name),
-        [...tally].map(([verdict, count]) => `${signs[verdict]} ${count} ${verdict}`).join(', '),
-      ]),
-    ),
-    commands(input.replay),
-  );
-  return bounded(`${parts.join('\n')}\n`);
+  const { claims = [], job, reasons, rows, selfCheck } = input;
+  const claimRows = claims.map(({ title: name, verdict, sentence }) => [
+    escape(name),
+    `${signs[verdict]} ${verdictWord[verdict]}`,
+    escape(sentence),
+  ]);
+  const worlds = [...new Set(rows.map(({ result }) => result.world))].map((world) => {
+    const own = rows.filter(({ result }) => result.world === world);
+    const counts = verdicts
+      .map((verdict) => [verdict, own.filter(({ result }) => result.verdict === verdict)] as const)
+      .filter(([, some]) => some.length > 0)
+      .map(([verdict, some]) => `${signs[verdict]} ${formatCount(some.length)} ${verdict}`);
+    return `Runs in the world ${world}: ${counts.join(', ')}`;
+  });
+  const passed = selfCheck.filter((item) => item.passed).length;
+  const checked =
+    selfCheck.length > 0 ? [`Self-check: ${passed} of ${selfCheck.length} passed`] : [];
+  return renderVerdictMarkdown(input, [
+    claims.length > 0 ? table(['Claim', 'Verdict', 'Evidence'], claimRows) : '',
+    bullets([...worlds, ...checked, ...reasons, ...(job?.notes ?? [])]),
+  ]);
 }

@@ -1,25 +1,41 @@
-/** Puts the rendered files of a run or of a portfolio beside its data. */
+/** Puts rendered reports beside their data. Each function returns the path of the HTML file. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PortfolioReportInput, ReportInput } from './input.ts';
-import { renderJunit, renderPortfolioJunit } from './junit.ts';
-import { renderMarkdown, renderPortfolioMarkdown } from './markdown.ts';
+import { type ComparisonInput, renderComparison } from './comparison/index.ts';
+import type { PortfolioReportInput, ReportInput, ToleranceReportInput } from './input.ts';
+import { renderJunit, renderPortfolioJunit, renderToleranceJunit } from './junit.ts';
+import { renderMarkdown, renderPortfolioMarkdown, renderVerdictMarkdown } from './markdown.ts';
 import { renderReport } from './render.ts';
 import { renderPortfolioReport } from './render-portfolio.ts';
+import { renderToleranceReport } from './tolerance/render-tolerance.ts';
 
-/** Returns the path of the HTML file. */
+export const REPORT_FILES = ['report.html', 'junit.xml', 'summary.md'] as const;
+
+function write(
+  directory: string,
+  ...texts: [page: string, junit: string, summary: string]
+): string {
+  for (const [index, name] of REPORT_FILES.entries())
+    writeFileSync(join(directory, name), texts[index] as string);
+  return join(directory, REPORT_FILES[0]);
+}
+
 export function writeRunReports(directory: string, input: ReportInput): string {
-  const report = join(directory, 'report.html');
-  writeFileSync(report, renderReport(input));
-  writeFileSync(join(directory, 'junit.xml'), renderJunit([input.result]));
-  writeFileSync(join(directory, 'summary.md'), renderMarkdown(input.result));
-  return report;
+  const { result } = input;
+  return write(directory, renderReport(input), renderJunit([result]), renderMarkdown(result));
 }
 
 export function writePortfolioReports(directory: string, input: PortfolioReportInput): string {
-  const report = join(directory, 'report.html');
-  writeFileSync(report, renderPortfolioReport(input));
-  writeFileSync(join(directory, 'junit.xml'), renderPortfolioJunit(input));
-  writeFileSync(join(directory, 'summary.md'), renderPortfolioMarkdown(input));
-  return report;
+  const page = renderPortfolioReport(input);
+  return write(directory, page, renderPortfolioJunit(input), renderPortfolioMarkdown(input));
+}
+
+export function writeToleranceReports(directory: string, input: ToleranceReportInput): string {
+  const page = renderToleranceReport(input);
+  return write(directory, page, renderToleranceJunit(input), renderVerdictMarkdown(input));
+}
+
+export function writeComparisonReports(directory: string, input: ComparisonInput): string {
+  const junit = renderJunit(input.systems.map(({ result }) => result));
+  return write(directory, renderComparison(input), junit, renderVerdictMarkdown(input));
 }

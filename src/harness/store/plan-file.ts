@@ -1,5 +1,6 @@
 /** Writes plans as files and reads them back: checked completely, refused with one clear sentence. */
 import { readFileSync, statSync } from 'node:fs';
+import { z } from 'zod';
 import { decodeText, EncodingError } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { isThisVersion } from '../../build/umpire-version.ts';
@@ -9,11 +10,27 @@ import { parseNumber } from '../../checker/history/numbers.ts';
 import { HarnessError } from '../harness-error.ts';
 import { checkPlan, PLAN_VERSION, type Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
-import { checkVersion, isObject, parseJson, type StoredFormat } from '../stored-format.ts';
+import {
+  checkVersion,
+  isObject,
+  parseJson,
+  parseStored,
+  type StoredFormat,
+} from '../stored-format.ts';
 import { followLatest } from './latest-run.ts';
 
 /** Version 2 of the file adds `umpireVersion`. The plan in it keeps `PLAN_VERSION`, and so its hash. */
 const FORMAT: StoredFormat = { name: 'a plan', version: 2, errorCode: 'plan-version' };
+
+const part = z.object({});
+const SHOWN: StoredFormat = {
+  ...FORMAT,
+  shape: z.object({
+    ...{ cluster: part, knobs: part, final: part, workloadParams: part },
+    clients: z.array(z.object({ ops: z.array(part) })),
+    faults: z.array(z.object({ kind: z.string(), target: part, params: part })),
+  }),
+};
 
 /** Node.js cannot hold a much longer text. */
 const MAX_BYTES = 500_000_000;
@@ -82,13 +99,22 @@ export function readPlan(path: string): Plan {
   return readPlanFile(path).plan;
 }
 
+/** Checks only what a report needs. A user's generator may draw a plan that `readPlan` refuses, and its run has a report too. */
+export function readShownPlan(path: string): Plan {
+  const { umpireVersion: _, ...plan } = parseStored<Plan & PlanFile>(readText(path), path, SHOWN);
+  return { ...plan, v: PLAN_VERSION };
+}
+
 export function readPlanFile(path: string): PlanFile {
-  let text: string;
+  return parsePlanFile(readText(path), path);
+}
+
+function readText(path: string): string {
   try {
     const file = followLatest(path);
     if (statSync(file).size > MAX_BYTES)
       throw notAPlan(path, `it is larger than the limit of ${MAX_BYTES / 1e6} MB`);
-    text = decodeText(readFileSync(file));
+    return decodeText(readFileSync(file));
   } catch (error) {
     if (error instanceof HarnessError) throw error;
     if (error instanceof EncodingError) throw notAPlan(path, error.message);
@@ -99,5 +125,4 @@ export function readPlanFile(path: string): PlanFile {
       'name a plan.json, or a directory that holds one',
     );
   }
-  return parsePlanFile(text, path);
 }

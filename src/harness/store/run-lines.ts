@@ -6,7 +6,8 @@ import type { StoredFormat } from '../stored-format.ts';
 const count = z.int().nonnegative();
 const list = z.array(z.object({}));
 
-const result = z.object({
+/** The members of a result that the verdict and the reports of a job rely on. */
+export const RUN_RESULT = z.object({
   verdict: z.enum(verdicts),
   sentence: z.string(),
   reasons: z.array(z.string()),
@@ -21,7 +22,7 @@ const result = z.object({
 export const RUN_LINE: StoredFormat = {
   name: 'a run',
   version: 1,
-  shape: z.object({ index: count, operations: count.optional(), result: result.optional() }),
+  shape: z.object({ index: count, operations: count.optional(), result: RUN_RESULT.optional() }),
 };
 
 /** The file beside it names the job by the options of its command. */

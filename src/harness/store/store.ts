@@ -16,6 +16,7 @@ import { toJson } from '../plan/plan-hash.ts';
 import { RESULT_FORMAT, type RunResult } from '../result.ts';
 import { parseStored, parseStoredLines, type StoredFormat } from '../stored-format.ts';
 import type { WireEvent } from '../world/wire-tap/wire-tap.ts';
+import { readArchived } from './evidence-archive.ts';
 import { followLatest, pointLatest } from './latest-run.ts';
 import { formatPlan, readPlan } from './plan-file.ts';
 import { identityOf, ORIGIN_FILE, reachesOutside } from './plan-origin.ts';
@@ -98,8 +99,8 @@ export class RunDirectory {
 
   /** Undefined if the run kept no journal of its sessions. */
   readSessions(): readonly string[] | undefined {
-    if (!existsSync(this.file('sessions.ndjson'))) return undefined;
-    return this.#read('sessions.ndjson').split('\n');
+    const name = 'sessions.ndjson';
+    return (existsSync(this.file(name)) ? this.#read(name) : this.#unpack(name))?.split('\n');
   }
 
   /** `format`: of the system's events, to check their version. */
@@ -111,10 +112,17 @@ export class RunDirectory {
     return parseStoredLines(this.#read(name), this.file(name), format);
   }
 
+  #unpack(name: string): string | undefined {
+    const bytes = readArchived(this.path, name);
+    return bytes && new TextDecoder().decode(bytes);
+  }
+
   #read(name: string): string {
     try {
       return readFileSync(this.file(name), 'utf8');
     } catch (error) {
+      const archived = this.#unpack(name);
+      if (archived !== undefined) return archived;
       const code = (error as NodeJS.ErrnoException).code ?? String(error);
       throw new HarnessError(
         'run-missing',

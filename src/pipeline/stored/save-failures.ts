@@ -1,13 +1,17 @@
 /** Saves the runs of a job that are kept in full, and describes each group of its failures. */
 import { commandLine } from '../../build/installation.ts';
-import type { FailureGroup } from '../../harness/judge/failure-groups.ts';
+import {
+  type FailureGroup,
+  isFailure,
+  type ShrunkFailure,
+} from '../../harness/judge/failure-groups.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import type { RunResult } from '../../harness/result.ts';
 import type { FinishedRun } from '../../harness/runner/context.ts';
 import type { ManyRuns } from '../../harness/runner/many-runs.ts';
 import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
-import { RunDirectory } from '../../harness/store/store.ts';
-import { saveFinished } from './save-run.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import { JobRuns, type SavedRun } from './job-runs.ts';
 import { type ShrunkRun, sizeOf } from './shrunk.ts';
 
 export interface TriagedGroup {
@@ -19,17 +23,12 @@ export interface TriagedGroup {
 export interface TriagedRuns extends ManyRuns {
   readonly groups: readonly TriagedGroup[];
   readonly argumentsFor: ArgumentsFor;
-}
-
-/** A run with its result as it was saved. */
-export interface SavedRun extends FinishedRun {
-  /** Below the directory of the job. */
-  readonly path: string;
+  /** Runs that give no evidence, because their world failed or because they were repeated. */
+  readonly setAside?: readonly FinishedRun[];
 }
 
 export interface SavedFailures {
   readonly kept: readonly SavedRun[];
-  readonly shrunk: readonly SavedRun[];
   readonly failures: readonly FailureGroup[];
 }
 
@@ -38,39 +37,53 @@ export function isSameRun(one: RunResult, other: RunResult | undefined): boolean
   return one.planHash === other?.planHash && one.world === other.world;
 }
 
-export function saveFailures(directory: RunDirectory, many: TriagedRuns): SavedFailures {
-  const save = (folder: string, run: FinishedRun, argumentsFor?: ArgumentsFor): SavedRun => {
-    const path = `${folder}/${run.result.world}-${run.result.name.replace(/[^\w.-]/g, '_')}`;
-    return {
-      ...run,
-      path,
-      result: saveFinished(new RunDirectory(directory.file(path)), run, argumentsFor),
-    };
+/**
+ * The first run of each group, its shrunk run and `shown` are stored at any size, and so is the run of a self-check that failed.
+ * The others are stored as far as they fit, the failed ones first.
+ */
+export function saveFailures(
+  directory: RunDirectory,
+  many: TriagedRuns,
+  shown?: FinishedRun,
+): SavedFailures {
+  const { groups, argumentsFor, selfCheck, setAside = [] } = many;
+  const store = new JobRuns(directory);
+  const saved = new Map<FinishedRun, SavedRun | undefined>();
+  const save = (run: FinishedRun): string => {
+    const one = saved.get(run) ?? store.save(pathOf('runs', run), run, argumentsFor);
+    saved.set(run, one);
+    return one.path;
   };
-  const kept = many.kept.map((run) => save('runs', run, many.argumentsFor));
-  const shrunk: SavedRun[] = [];
-  const saveShrunk = ({ run, plan, isMinimal }: ShrunkRun): Pick<FailureGroup, 'shrunk'> => {
-    const saved = save('shrunk', run);
-    shrunk.push(saved);
-    return {
-      shrunk: {
-        run: saved.path,
-        size: sizeOf(plan),
-        isMinimal,
-        needs: describeLikelihood(run.result),
-      },
-    };
+  const offer = (runs: readonly FinishedRun[]): void => {
+    for (const run of runs.filter((one) => !saved.has(one)))
+      saved.set(run, store.offer(pathOf('runs', run), run, isFailure(run.result), argumentsFor));
   };
-  const failures = many.groups.map(({ property, results, shrunk: smaller }): FailureGroup => {
+  const saveShrunk = ({ run, plan, isMinimal }: ShrunkRun): ShrunkFailure => ({
+    run: store.save(pathOf('shrunk', run), run).path,
+    size: sizeOf(plan),
+    isMinimal,
+    needs: describeLikelihood(run.result),
+  });
+  const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;
     const { verdict, sentence, seed } = first;
-    const run = kept.find(({ result }) => isSameRun(result, first))?.path;
+    const run = many.kept.find(({ result }) => isSameRun(result, first));
     return {
       ...{ verdict, property, count: results.length, sentence, seed },
-      command: commandLine('replay', many.argumentsFor(first)),
-      ...(run && { run }),
-      ...(smaller && saveShrunk(smaller)),
+      command: commandLine('replay', argumentsFor(first)),
+      ...(shrunk && { shrunk: saveShrunk(shrunk) }),
+      ...(run && { run: save(run) }),
     };
   });
-  return { kept, shrunk, failures };
+  if (shown !== undefined) save(shown);
+  for (const { name, passed, run } of selfCheck)
+    if (!passed && run !== undefined) store.save(`canaries/${name}`, run);
+  offer(many.kept.filter(({ result }) => isFailure(result)));
+  for (const [index, run] of setAside.entries()) store.offer(`set-aside/${index + 1}`, run, false);
+  offer(many.kept);
+  return { kept: [...saved.values()].filter((run) => run !== undefined), failures };
+}
+
+function pathOf(folder: string, { result }: FinishedRun): string {
+  return `${folder}/${result.world}-${result.name.replace(/[^\w.-]/g, '_')}`;
 }

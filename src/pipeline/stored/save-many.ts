@@ -10,16 +10,17 @@ import { operationsText } from '../../harness/judge/judge.ts';
 import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
 import { ExitCode, type Goal, RESULT_VERSION } from '../../harness/result.ts';
 import { judgeMany } from '../../harness/runner/many-runs.ts';
-import { RunDirectory } from '../../harness/store/store.ts';
-import { type PortfolioReportInput, writePortfolioReports } from '../../report/index.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
 import { judgeClaims } from '../../systems/zookeeper/job/claims.ts';
 import { exitCodeOf } from '../exit-code.ts';
 import { describeEnvironment } from '../host.ts';
 import type { Summary } from '../summary.ts';
 import { limitsOf } from '../unjudged.ts';
+import { writeRows } from './job-rows.ts';
 import { isSameRun, saveFailures, type TriagedRuns } from './save-failures.ts';
-import { countsOf, nodePathsOf, pathsOf, saveFinished, saveOrSay } from './save-run.ts';
-import { reportInput } from './stored-run.ts';
+import { countsOf, nodePathsOf, pathsOf, saveOrSay } from './save-run.ts';
+import type { StoredJob } from './stored-jobs.ts';
+import { writeStoredReports } from './stored-reports.ts';
 
 export interface ManyRunsAsked {
   readonly name: string;
@@ -60,23 +61,27 @@ function saveMany(
     verdict === 'pass'
       ? namingPlantedBugs({ verdict, sentence: good }, plantedBugs)
       : (reasons[0] ?? '');
-  for (const { name, run } of selfCheck)
-    if (run !== undefined) saveFinished(new RunDirectory(directory.file(`canaries/${name}`)), run);
-  const { kept, shrunk, failures } = saveFailures(directory, many);
+  const first = many.groups.find(({ results: [one] }) => one.verdict === verdict)?.results[0];
+  // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
+  const shown =
+    many.kept.find(({ result }) => isSameRun(result, first)) ??
+    many.kept.find(({ result }) => result.world !== 'simulation') ??
+    many.kept.at(-1);
+  const { kept, failures } = saveFailures(directory, many, shown);
   const worst = failures.find((group) => group.verdict === verdict);
   const decisive = kept.find(({ path }) => path === worst?.run);
-  // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
-  const focus = decisive ?? kept.find(({ result }) => result.world !== 'simulation') ?? kept.at(-1);
-  const shown = shrunk.find(({ path }) => path === worst?.shrunk?.run) ?? focus;
+  const focus = kept.find(({ result }) => isSameRun(result, shown?.result));
   const next = [...(decisive?.result.replay ?? (worst ? [worst.command] : [])), ...asked.again];
   const isNew = (reason: string): boolean =>
     reason !== sentence && !claims.some((claim) => reason.endsWith(claim.sentence));
-  const input: PortfolioReportInput = {
-    name: asked.name,
-    verdict,
-    sentence,
-    reasons: remarks.filter(isNew),
-    failures,
+  const allReasons = [...reasons.slice(1), ...others].filter(isNew);
+  const ownRemarks = remarks.filter(isNew);
+  const rows = results.map((result) => {
+    return { ...result, replay: [commandLine('replay', many.argumentsFor(result))] };
+  });
+  const stored: StoredJob = {
+    ...{ v: RESULT_VERSION, umpireVersion: umpireVersion() },
+    ...{ name: asked.name, verdict, sentence, reasons: allReasons, remarks: ownRemarks, failures },
     ...(plantedBugs.length > 0 ? { plantedBugs } : {}),
     date: new Date(asked.startedMs).toISOString(),
     durationMs: Date.now() - asked.startedMs,
@@ -84,34 +89,21 @@ function saveMany(
     seed: asked.seed,
     ...claimed,
     ...(job === undefined ? {} : { job }),
-    selfCheck,
-    rows: results.map((result) => {
-      const path = kept.find((run) => isSameRun(run.result, result))?.path;
-      const replay = [commandLine('replay', many.argumentsFor(result))];
-      return { result: { ...result, replay }, ...(path && { link: `${path}/report.html` }) };
-    }),
+    selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
     goals,
     notInjected: Object.assign({}, ...realResults.map(({ notInjected }) => notInjected)),
     replay: next,
     environment: describeEnvironment(),
-    ...(shown && { focus: reportInput(shown.plan, shown.result, shown.recording) }),
-  };
-  writePortfolioReports(directory.path, input);
-  const allReasons = [...reasons.slice(1), ...others].filter(isNew);
-  const { focus: _, rows, ...rest } = input;
-  const listed = rows.map(({ result, link }) => ({ ...shortResult(result), link: link ?? null }));
-  const stored = {
-    v: RESULT_VERSION,
-    umpireVersion: umpireVersion(),
-    ...rest,
-    reasons: allReasons,
-    counts,
-    coverage: coverageOf(results),
-    selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
+    ...{ counts, coverage: coverageOf(results) },
     focus: focus?.path ?? null,
-    runs: listed,
+    runs: rows.map((row) => {
+      const path = kept.find(({ result }) => isSameRun(result, row))?.path;
+      return { ...shortResult(row), link: path === undefined ? null : `${path}/report.html` };
+    }),
   };
+  writeRows(directory, rows);
   directory.write('result.json', `${JSON.stringify(stored, null, 1)}\n`);
+  writeStoredReports(directory);
   const exitCode =
     many.isInterrupted && many.isStoppedAtFailure !== true
       ? ExitCode.interrupted
@@ -120,8 +112,8 @@ function saveMany(
     verdict,
     sentence,
     reasons: allReasons,
-    ...(failures.length > 0 && { failures, remarks: input.reasons }),
     ...(plantedBugs.length > 0 && { plantedBugs }),
+    ...(failures.length > 0 && { failures, remarks: ownRemarks }),
     seed: asked.seed,
     planHash: null,
     traceHash: null,

@@ -7,12 +7,13 @@ import { commandLine } from '../../build/installation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { faultKinds } from '../../harness/nemesis/faults.ts';
-import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
 import { ExitCode } from '../../harness/result.ts';
 import type { FinishedRun, RunContext } from '../../harness/runner/context.ts';
 import { mayRunAsProcesses } from '../../harness/runner/other-world.ts';
 import { shellWord } from '../../harness/shell-word.ts';
 import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import type { RunFiles } from '../../harness/store/evidence-archive.ts';
 import { storeNodeFiles } from '../../harness/store/node-files.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
 import { isDiskFull } from '../../harness/world/temporary-folder.ts';
@@ -69,11 +70,25 @@ export function replayCommands(
   return commands;
 }
 
+/** The stored commands of a run name the place where it was stored. After a move, this returns them for its present place. */
+export function withPresentPaths<Run extends Pick<FinishedRun, 'plan' | 'result'>>(
+  { path }: RunDirectory,
+  run: Run,
+): Run {
+  const { plan, result } = run;
+  const here = ` ${shellWord(shownPath(path))}`;
+  if (result.replay.length === 0 || result.replay.some((one) => one.endsWith(here))) return run;
+  const [, given, first = ''] = / replay (?:-- )?((\S+).*)/s.exec(result.replay[0] ?? '') ?? [];
+  const seed = parsePrintedSeed(first) === undefined ? undefined : given;
+  return { ...run, result: { ...result, replay: replayCommands(path, plan, result, seed) } };
+}
+
 /** Saves one run with its commands and environment in it; returns the result as saved. */
 export function saveFinished(
   directory: RunDirectory,
   run: FinishedRun,
   argumentsFor?: ArgumentsFor,
+  evidence?: RunFiles,
 ): RunResult {
   const result: RunResult = {
     ...run.result,
@@ -81,7 +96,7 @@ export function saveFinished(
     replay: replayCommands(directory.path, run.plan, run.result, argumentsFor?.(run.result)),
     environment: { ...describeEnvironment(), ...run.result.environment },
   };
-  saveRun(directory, run.plan, result, run.recording);
+  saveRun(directory, run.plan, result, run.recording, evidence);
   return result;
 }
 

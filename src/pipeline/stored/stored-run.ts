@@ -1,20 +1,28 @@
 /** Writes everything that a run recorded to its directory, and reads it back. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
 import { commandLine } from '../../build/installation.ts';
+import type { TimedEvent } from '../../harness/evidence.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { Recording } from '../../harness/recording.ts';
 import { RESULT_FORMAT } from '../../harness/result.ts';
+import {
+  ARCHIVE,
+  archiveHash,
+  checkArchive,
+  filesBelow,
+  type RunFiles,
+} from '../../harness/store/evidence-archive.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { readMessageTrace, saveMessageTrace } from '../../harness/store/message-trace-file.ts';
-import { readPlan } from '../../harness/store/plan-file.ts';
+import { readPlan, readShownPlan } from '../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import type { StoredFormat } from '../../harness/stored-format.ts';
-import { damaged, parseStored } from '../../harness/stored-format.ts';
+import { damaged, parseStored, parseStoredLines } from '../../harness/stored-format.ts';
 import type { WireRecording } from '../../harness/world/wire-tap/wire-tap.ts';
 import { type ReportInput, writeRunReports } from '../../report/index.ts';
 import type { JournalRecord } from '../../systems/zookeeper/contract/journal/journal.ts';
@@ -25,7 +33,9 @@ import {
 } from '../../systems/zookeeper/contract/journal/journal-format.ts';
 
 /** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
-const RECORDING: StoredFormat = { name: 'a recording', version: 2 };
+const RECORDING: StoredFormat = { name: 'a recording', version: 3 };
+/** Version 3 differs only by its archive. A run without one is stored as version 2, which earlier releases open. */
+const PLAIN_VERSION = 2;
 const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
 
 /** The rest of a recording, besides history, events and the servers' files. */
@@ -37,6 +47,9 @@ type RecordingMetadata = Omit<
   readonly wires?: Omit<WireRecording, 'events'>;
 };
 
+/** Reports do not show the rest, which takes longest to read. */
+type ShownRecording = Omit<Recording, 'sessions' | 'files' | 'wires'>;
+
 export interface StoredRun {
   readonly directory: RunDirectory;
   readonly plan: Plan;
@@ -44,26 +57,43 @@ export interface StoredRun {
   readonly recording: Recording;
 }
 
-export function reportInput(plan: Plan, result: RunResult, recording: Recording): ReportInput {
+export function reportInput(plan: Plan, result: RunResult, recording: ShownRecording): ReportInput {
   const { history, events, messageTrace, output, logRecords } = recording;
   return { plan, result, history, events, messageTrace, output, logRecords };
 }
 
-/** Returns the path of the report. */
+/** Collects files in memory. */
+class Unwritten extends RunDirectory {
+  readonly files = new Map<string, Uint8Array>();
+
+  override write(name: string, content: string | Uint8Array): string {
+    this.files.set(name, typeof content === 'string' ? Buffer.from(content) : content);
+    return name;
+  }
+}
+
+/** The large files of a recording: its history, events, sessions and tap, and the files of the servers. */
+export function evidenceOf(recording: Recording): RunFiles {
+  const run = new Unwritten('.');
+  run.writeEvidence(recording);
+  run.writeSessions((recording.sessions ?? []).map((one) => formatRecord(one as JournalRecord)));
+  if (recording.wires !== undefined) run.writeTap(recording.wires.events);
+  for (const [sid, files] of recording.files) {
+    for (const [name, bytes] of files) run.write(`servers/${sid}/${name}`, bytes);
+  }
+  return run.files;
+}
+
+/** Returns the path of the report, which shows the run as it was stored. `evidence` may be packed. */
 export function saveRun(
   directory: RunDirectory,
   plan: Plan,
   result: RunResult,
   recording: Recording,
+  evidence: RunFiles = evidenceOf(recording),
 ): string {
   directory.writePlan(plan, result.umpireVersion);
-  directory.writeEvidence(recording);
-  directory.writeSessions(
-    (recording.sessions ?? []).map((record) => formatRecord(record as JournalRecord)),
-  );
-  for (const [sid, files] of recording.files) {
-    for (const [name, bytes] of files) directory.write(`servers/${sid}/${name}`, bytes);
-  }
+  for (const [name, bytes] of evidence) directory.write(name, bytes);
   const {
     history: _,
     sessions: __,
@@ -73,20 +103,16 @@ export function saveRun(
     wires,
     ...rest
   } = saveMessageTrace(directory, recording);
-  const stored: RecordingMetadata = { ...rest, logs: [...logs], ...saveTap(directory, wires) };
-  directory.write('recording.json', `${toJson({ v: RECORDING.version, ...stored }, 1)}\n`);
+  const archive = evidence.get(ARCHIVE);
+  const stored = {
+    ...(archive ? { v: RECORDING.version, archive: archiveHash(archive) } : { v: PLAIN_VERSION }),
+    ...rest,
+    logs: [...logs],
+    wires: wires && { ...wires, events: undefined },
+  };
+  directory.write('recording.json', `${toJson(stored, 1)}\n`);
   directory.writeResult(result);
-  return writeRunReports(directory.path, reportInput(plan, result, recording));
-}
-
-function saveTap(
-  directory: RunDirectory,
-  wires: WireRecording | undefined,
-): Pick<RecordingMetadata, 'wires'> {
-  if (wires === undefined) return {};
-  const { events, ...about } = wires;
-  directory.writeTap(events);
-  return { wires: about };
+  return writeRunReports(directory.path, readReportInput(directory));
 }
 
 /**
@@ -159,26 +185,44 @@ export function loadRun(path: string): StoredRun {
   const directory = new RunDirectory(located.directory);
   const result = directory.readResult();
   const plan = readPlan(located.plan);
-  const { wires, ...rest } = readMetadata(directory);
+  const { wires, ...metadata } = readMetadata(directory);
   const sessions = readJournal(directory);
-  // The system of a user numbers the versions of its events itself.
-  const format = plan.file === undefined ? EVENTS : undefined;
-  const events = new Map(
-    sidsIn(directory, 'events').map((sid) => [sid, directory.readEvents(sid, format)] as const),
-  );
   const recording: Recording = {
-    ...rest,
-    logs: new Map(rest.logs),
-    messageTrace: readMessageTrace(directory, rest, result.nodes),
-    history: directory.readHistory(),
+    ...readShown(directory, plan, result, metadata),
     ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires: { ...wires, events: directory.readTap() } }),
-    events,
-    files: new Map(
-      sidsIn(directory, 'servers').map((sid) => [sid, readFiles(directory, sid)] as const),
-    ),
+    files: bySid(filesBelow(directory.path, 'servers')),
   };
   return { directory, plan, result, recording };
+}
+
+/** `judged` has the result. It is another directory if the run was checked again. */
+export function readReportInput(run: RunDirectory, judged: RunDirectory = run): ReportInput {
+  const [result, plan] = [judged.readResult(), readShownPlan(run.file('plan.json'))];
+  return reportInput(plan, result, readShown(run, plan, result, readMetadata(run)));
+}
+
+function readShown(
+  directory: RunDirectory,
+  plan: Plan,
+  { nodes }: RunResult,
+  metadata: Omit<RecordingMetadata, 'wires'>,
+): ShownRecording {
+  // The system of a user numbers the versions of its events itself.
+  const format = plan.file === undefined ? EVENTS : undefined;
+  const events = [...filesBelow(directory.path, 'events')]
+    .filter(([name]) => /^\d+\.ndjson$/.test(name))
+    .map(([name, bytes]): [number, TimedEvent[]] => [
+      Number.parseInt(name, 10),
+      parseStoredLines(new TextDecoder().decode(bytes), directory.file(`events/${name}`), format),
+    ]);
+  return {
+    ...metadata,
+    logs: new Map(metadata.logs),
+    messageTrace: readMessageTrace(directory, metadata, nodes),
+    history: directory.readHistory(),
+    events: new Map(events.sort(([one], [other]) => one - other)),
+  };
 }
 
 function readJournal(directory: RunDirectory): JournalRecord[] | undefined {
@@ -204,32 +248,19 @@ export function readMetadata(directory: RunDirectory): RecordingMetadata {
     );
   }
   const text = readFileSync(file, 'utf8');
-  const { v: _, ...metadata } = parseStored<RecordingMetadata & { v?: number }>(
-    text,
-    file,
-    RECORDING,
-  );
+  type Stored = RecordingMetadata & { readonly v?: number; readonly archive?: string };
+  const { v, archive = '', ...metadata } = parseStored<Stored>(text, file, RECORDING);
+  if (v === RECORDING.version) checkArchive(directory.path, archive);
   return metadata;
 }
 
-function sidsIn(directory: RunDirectory, folder: string): number[] {
-  const path = directory.file(folder);
-  if (!existsSync(path)) return [];
-  return readdirSync(path)
-    .map((name) => Number.parseInt(name, 10))
-    .filter((sid) => Number.isInteger(sid))
-    .sort((a, b) => a - b);
-}
-
-function readFiles(directory: RunDirectory, sid: number): Map<string, Uint8Array> {
-  const root = directory.file(`servers/${sid}`);
-  const files = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) =>
-    entry.isFile(),
-  );
-  return new Map(
-    files
-      .map((entry) => join(entry.parentPath, entry.name))
-      .sort()
-      .map((path) => [relative(root, path).split(sep).join('/'), readFileSync(path)] as const),
-  );
+/** Splits paths such as `2/version-2/log.1` at their first folder. */
+function bySid(files: RunFiles): Map<number, Map<string, Uint8Array>> {
+  const servers = new Map<number, Map<string, Uint8Array>>();
+  for (const [path, bytes] of files) {
+    const [, sid, name] = /^(\d+)\/(.+)$/s.exec(path) ?? [];
+    if (name === undefined) continue;
+    servers.set(Number(sid), (servers.get(Number(sid)) ?? new Map()).set(name, bytes));
+  }
+  return new Map([...servers].sort(([one], [other]) => one - other));
 }

@@ -1,3 +1,3 @@
 /** The report of `umpire compare`. */
-export { writeComparison } from './page.ts';
+export { type ComparisonInput, renderComparison } from './page.ts';
 export { type ComparedSystem, columnTitle, comparisonRows } from './rows.ts';

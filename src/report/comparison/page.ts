@@ -1,11 +1,8 @@
 /** The page of a comparison: the same table as in the terminal, and all systems on one time axis. It needs no script. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { DeadProvider, DiscoveryNumbers, Strip } from '../../checker/discovery/measure.ts';
 import type { Verdict } from '../../harness/result.ts';
 import { formatDuration } from '../format.ts';
 import { type Html, html } from '../html.ts';
-import { renderJunit } from '../junit.ts';
 import { headline, renderPage } from '../page.ts';
 import { verdictBadge, verdictWord } from '../verdict-badge.ts';
 import { type ComparedSystem, columnTitle, comparisonRows, describeFault } from './rows.ts';
@@ -22,17 +19,6 @@ export interface ComparisonInput {
   readonly durationMs: number;
   readonly environment: Readonly<Record<string, string>>;
   readonly replay: readonly string[];
-}
-
-/** The report and its JUnit XML; returns the path of the report. */
-export function writeComparison(directory: string, input: ComparisonInput): string {
-  const report = join(directory, 'report.html');
-  writeFileSync(report, renderComparison(input));
-  writeFileSync(
-    join(directory, 'junit.xml'),
-    renderJunit(input.systems.map(({ result }) => result)),
-  );
-  return report;
 }
 
 export function renderComparison(input: ComparisonInput): string {

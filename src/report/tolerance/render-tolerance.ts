@@ -1,22 +1,11 @@
 /** Tolerance results → one self-contained HTML file that needs no script. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { formatDuration } from '../format.ts';
 import { html } from '../html.ts';
 import type { ToleranceReportInput } from '../input.ts';
-import { renderToleranceJunit } from '../junit.ts';
 import { type Headline, headline, renderPage } from '../page.ts';
 import { triageList } from '../triage-list.ts';
 import { verdictBadge, verdictWord } from '../verdict-badge.ts';
 import { cutPictures, pictureStyle, staircases } from './picture.ts';
-
-/** The report and its JUnit XML; returns the path of the report. */
-export function writeToleranceReport(directory: string, input: ToleranceReportInput): string {
-  const report = join(directory, 'report.html');
-  writeFileSync(report, renderToleranceReport(input));
-  writeFileSync(join(directory, 'junit.xml'), renderToleranceJunit(input));
-  return report;
-}
 
 export function renderToleranceReport(input: ToleranceReportInput): string {
   const { verdict, sentence, tables, checks, reasons, failures = [] } = input;

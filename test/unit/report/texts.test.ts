@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
 import type { Verdict } from '../../../src/harness/result.ts';
 import { formatCount, formatDuration, formatShare } from '../../../src/report/format.ts';
-import { renderJunit, renderMarkdown } from '../../../src/report/index.ts';
-import { renderToleranceJunit } from '../../../src/report/junit.ts';
+import { renderJunit, renderMarkdown, renderPortfolioMarkdown } from '../../../src/report/index.ts';
+import { renderPortfolioJunit, renderToleranceJunit } from '../../../src/report/junit.ts';
 import { valueWords } from '../../../src/report/operations.ts';
-import { sampleRun } from './sample-run.ts';
+import { samplePortfolio, sampleRun } from './sample-run.ts';
 
 describe('JUnit', () => {
   it('is green for a pass only', () => {
@@ -38,6 +38,65 @@ describe('JUnit', () => {
     const { result } = sampleRun({ operations: 40 });
     const xml = renderJunit([{ ...result, sentence: 'a\u0000b\u001bc <&>' }]);
     expect(xml).toContain('a\\u0000b\\u001bc &lt;&amp;>');
+  });
+});
+
+describe('a job', () => {
+  const run = sampleRun({ operations: 4, verdict: 'pass' });
+  const check = (checker: string, verdict: string, property?: string) => ({
+    ...{ checker, verdict, looked: 1, items: 'operations', summary: `${checker} is ${verdict}` },
+    anomalies:
+      verdict === 'violation' ? [{ kind: 'k', message: 'it broke', entries: [], property }] : [],
+  });
+  const row = (...checks) => ({ result: { ...run.result, checks, replay: ['replay 2'] } });
+  const good = row(
+    check('leaders', 'pass'),
+    check('reads', 'pass'),
+    check('lock', 'not-exercised'),
+  );
+  const green = {
+    ...samplePortfolio(run),
+    rows: [row(check('reads', 'not-exercised')), good, good],
+  };
+  const bad = row(check('leaders', 'violation', 'Split brain'), check('reads', 'violation'));
+  const group = {
+    ...{ verdict: 'violation', property: 'Split brain', count: 7, sentence: 'Two <led>.' },
+    ...{ seed: '1', command: 'replay 1' },
+  } as const;
+  const red = { ...green, verdict: group.verdict, rows: [good, bad, good], failures: [group] };
+  const casesOf = (xml: string) =>
+    xml
+      .split('<testcase ')
+      .slice(1)
+      .map((one) => [/ name="([^"]*)"/.exec(one)?.[1], /<(failure|error|skipped)/.exec(one)?.[1]]);
+
+  it('has one case for each property, which is skipped if no run exercised it', () => {
+    expect(Object.fromEntries(casesOf(renderPortfolioJunit(green)))).toStrictEqual({
+      ...{ verdict: undefined, leaders: undefined, reads: undefined, lock: 'skipped' },
+    });
+    expect(casesOf(renderPortfolioJunit(green))).toHaveLength(4);
+  });
+
+  it('fails the case of a group, and that of a property which broke after the cause', () => {
+    const xml = renderPortfolioJunit(red);
+    expect(xml).toMatch(/"Split brain">\s*<failure message="7 runs: Two &lt;led>\.\S+replay 1"/);
+    expect(xml).toMatch(/"reads">\s*<failure message="1 run: it broke\S+replay 2"/);
+  });
+
+  it.each(['violation', 'unknown', 'not-exercised', 'harness-error'] as const)(
+    'is red with the verdict %s, even if each run passed',
+    (verdict) => {
+      expect(casesOf(renderPortfolioJunit({ ...green, verdict }))[0]?.[1]).toMatch(/failure|error/);
+    },
+  );
+
+  it('begins its summary with the groups and their commands, and cuts long lists', () => {
+    const reasons = Array.from({ length: 500 }, (_, index) => `note ${index}`);
+    const text = renderPortfolioMarkdown({ ...red, sentence: group.sentence, reasons });
+    expect(text).toMatch(
+      /^## ❌ Violation\n\n### ❌ Split brain: 7 runs\n\n```sh\nreplay 1\n```\n\nTwo \\<led/,
+    );
+    expect(text.split('\n').length).toBeLessThan(40);
   });
 });
 

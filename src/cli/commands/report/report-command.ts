@@ -1,17 +1,18 @@
 /** `umpire report`. */
 
+import { mergeVerdicts } from '../../../checker/verdict.ts';
 import { shownPath } from '../../../pipeline/host.ts';
-import { loadRun, reportInput } from '../../../pipeline/stored/stored-run.ts';
-import { writeRunReports } from '../../../report/index.ts';
+import { writeAllReports } from '../../../pipeline/stored/stored-reports.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { noteOneOfMany } from '../../shared/stored/one-of-many.ts';
 
-/** Renders the report of a stored run again. */
 export function reportCommand(path: string, shell: Shell): number {
-  const { directory, plan, result, recording } = loadRun(path);
-  noteOneOfMany(path, shell);
-  const report = shownPath(writeRunReports(directory.path, reportInput(plan, result, recording)));
-  shell.print(`report  ${report}`);
-  shell.printJson({ verdict: result.verdict, paths: { report } });
+  const written = writeAllReports(path);
+  for (const { report, gap } of written) {
+    if (gap !== undefined) shell.progress.line(gap);
+    shell.print(`report  ${shownPath(report)}`);
+  }
+  const verdict = mergeVerdicts(written.map((one) => one.verdict));
+  const worst = written.find((one) => one.verdict === verdict);
+  shell.printJson({ verdict, paths: { report: shownPath(worst?.report ?? '') } });
   return 0;
 }

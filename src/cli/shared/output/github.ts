@@ -1,17 +1,33 @@
 /**
- * Reports a run to GitHub Actions: a failure becomes an annotation with the commands that repeat it, and the
- * Markdown summary goes to the job's page. Does nothing elsewhere.
+ * Reports to GitHub Actions. Each group of failures becomes an annotation with the command that repeats it, and the Markdown
+ * summary goes to the job's page. It does nothing elsewhere.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { counted } from '../../../base/counted.ts';
 import { plainLines } from '../../../base/plain-text.ts';
 import type { Summary } from '../../../pipeline/summary.ts';
 
-/** `::error title=…::…`, as workflow commands want it: one line, percent-encoded. */
-export function annotationOf({ verdict, sentence, next }: Summary): string {
+/** A workflow command is one line, with percent-encoding. */
+function annotation(title: string, lines: readonly string[]): string {
   const escape = (text: string): string =>
     plainLines(text.replaceAll('%', '%25').replaceAll('\r', '%0D')).replaceAll('\n', '%0A');
-  return `::error title=umpire ${verdict}::${escape([sentence, ...next].join('\n'))}`;
+  const property = escape(title).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  return `::error title=${property}::${escape(lines.join('\n'))}`;
+}
+
+/** The verdict itself gets an annotation if no group of failures explains it. */
+export function annotationsOf({ verdict, sentence, next, failures = [] }: Summary): string[] {
+  if (verdict === 'pass') return [];
+  const groups = failures.map((group) =>
+    annotation(`${group.property} (${counted(group.count, 'run')})`, [
+      group.command,
+      group.sentence,
+    ]),
+  );
+  if (failures.some((group) => group.verdict === verdict)) return groups;
+  const command = next.find((one) => !failures.some((group) => group.command === one));
+  return [annotation(`umpire ${verdict}`, [command ?? [], sentence].flat()), ...groups];
 }
 
 export function reportToGitHub(
@@ -19,8 +35,10 @@ export function reportToGitHub(
   environment: NodeJS.ProcessEnv = process.env,
 ): void {
   if (environment.GITHUB_ACTIONS !== 'true') return;
-  if (summary.verdict !== 'pass') process.stderr.write(`${annotationOf(summary)}\n`);
-  const markdown = join(summary.paths.directory ?? '', 'summary.md');
+  for (const line of annotationsOf(summary)) process.stderr.write(`${line}\n`);
+  // The result of `check` lies below the directory of its run.
+  const { result, directory = '' } = summary.paths;
+  const markdown = join(result === undefined ? directory : dirname(result), 'summary.md');
   const page = environment.GITHUB_STEP_SUMMARY;
-  if (page !== undefined && existsSync(markdown)) appendFileSync(page, readFileSync(markdown));
+  if (page && existsSync(markdown)) appendFileSync(page, readFileSync(markdown));
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { annotationOf, reportToGitHub } from '../../../../../src/cli/shared/output/github.ts';
+import { annotationsOf, reportToGitHub } from '../../../../../src/cli/shared/output/github.ts';
 import type { Summary } from '../../../../../src/pipeline/summary.ts';
 
 const summary: Summary = {
@@ -15,13 +15,30 @@ const summary: Summary = {
   counts: {},
   exitCode: 1,
   paths: {},
-  next: ['npm run replay -- store/x'],
+  next: ['npm run replay -- 5eed@abcdef', 'npm run check -- store/x'],
 };
 
 test('a failure is one line that says how to run it again', () => {
-  expect(annotationOf(summary)).toBe(
-    '::error title=umpire violation::100%25 lost%0Anpm run replay -- store/x',
-  );
+  expect(annotationsOf(summary)).toEqual([
+    '::error title=umpire violation::npm run replay -- 5eed@abcdef%0A100%25 lost',
+  ]);
+  expect(annotationsOf({ ...summary, verdict: 'pass' })).toEqual([]);
+});
+
+test('each group of failures has an annotation, and so has a verdict that no group explains', () => {
+  const group = { count: 2, sentence: 'two\nleaders', seed: '1', command: 'replay 1' };
+  const split = { ...group, verdict: 'violation', property: 'Split: a, b' } as const;
+  const undecided = { ...group, verdict: 'unknown', property: 'Undecided', count: 1 } as const;
+  expect(annotationsOf({ ...summary, failures: [split, undecided] })).toEqual([
+    '::error title=Split%3A a%2C b (2 runs)::replay 1%0Atwo%0Aleaders',
+    '::error title=Undecided (1 run)::replay 1%0Atwo%0Aleaders',
+  ]);
+  const [whole] = annotationsOf({ ...summary, failures: [undecided], next: ['replay 1', 'job'] });
+  expect(whole).toBe('::error title=umpire violation::job%0A100%25 lost');
+});
+
+test('tests do not inherit the variables of GitHub', () => {
+  expect(process.env.GITHUB_ACTIONS ?? process.env.GITHUB_STEP_SUMMARY).toBeUndefined();
 });
 
 test('the summary of the run goes to the page of the job, on GitHub only', () => {
