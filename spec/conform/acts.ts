@@ -211,7 +211,10 @@ const broadcast = {
       const isExpiry = args.op === 'closeSession' && args.cxid === 0;
       const isExpected = a.reported.next?.act === 'ProposalSent';
       return (
-        a.must(isExpiry === isExpected, 'only a session that expired is closed without a client') &&
+        a.must(
+          isExpiry === isExpected,
+          'a session is closed without its client only when it has expired',
+        ) &&
         (args.members === undefined
           ? a.take('ProposalSent')
           : a.take('ChangeProposed', { i: a.i, members: args.members })) &&
@@ -344,7 +347,7 @@ const broadcast = {
       a.updates.snapshot = undefined;
       if (!a.same('zxid', args.zxid, a.reported.snapshot)) return false;
       const isKept = !a.reported.isEnding || a.server.phase === 'broadcast';
-      if (!a.must(isKept, 'a server that reads its disk back takes no snapshot')) return false;
+      if (!a.must(isKept, 'it was reading its disk back')) return false;
       const at = a.place(args.zxid);
       // An operator may ask for a snapshot that the server has already.
       if (at >= 0 && a.server.snapshots.includes(at)) return true;
@@ -400,7 +403,10 @@ const sessions = {
           next.args.op === 'closeSession' &&
           next.args.session === args.session,
       };
-      return a.must(isServing(a) && a.server.role === 'leading', 'it has no followers');
+      return a.must(
+        isServing(a) && a.server.role === 'leading',
+        'it was not an established leader',
+      );
     },
   },
   SessionRevalidated: {
@@ -409,7 +415,7 @@ const sessions = {
     explain: (a, { args, node }) => {
       const isLearner = a.server.handlers[sidOf(args.via)] != null;
       return (
-        a.must(isServing(a) && a.server.role === 'leading', 'it has no followers') &&
+        a.must(isServing(a) && a.server.role === 'leading', 'it was not an established leader') &&
         a.must(args.via === node || isLearner, `server ${args.via} is not a learner of it`) &&
         a.must(!args.valid || a.common.knows(askedFor(args.session)), 'no client asked for it')
       );

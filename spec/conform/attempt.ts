@@ -111,7 +111,7 @@ export class Attempt extends Walk {
       );
     } else {
       const words =
-        `without ${messageWords(message)} before it: ${other} did not send that, or ` +
+        `although ${messageWords(message)} had to come first: ${other} did not send that, or ` +
         `server ${this.event.node} ignored it`;
       this.refuse('guard', `${message.type} comes from ${sender}, not ${type}`, words);
     }
@@ -123,7 +123,7 @@ export class Attempt extends Walk {
     const known = this.common.valueOf(name);
     if (known === undefined) this.facts.push([name, value]);
     if (known === undefined || known === value) return true;
-    const words = `but ${name} was ${value} instead of ${known}`;
+    const words = `but ${name} was ${value} there, and ${known} in an earlier report`;
     return this.refuse('fields', `${name} is ${value}, but was reported as ${known}`, words);
   }
 

@@ -13,6 +13,7 @@ import { sidsOf } from '../models/zab/system-state.ts';
 import type { Attempt } from './attempt.ts';
 import { nodeOf, sidOf } from './ensemble-model.ts';
 import type { Candidate } from './reported.ts';
+import { candidateWords } from './wording.ts';
 
 type EventOf<A extends ProtocolEvent['act']> = Extract<ProtocolEvent, { readonly act: A }>;
 
@@ -31,8 +32,11 @@ export function electionStarted(a: Attempt, { args }: EventOf<'ElectionStarted'>
   // While a server has no vote of its own, it joins later rounds without an event.
   const hasSkipped = (a.state.members?.configs.length ?? 1) > 1 && args.round > reported.round;
   return (
-    a.must(reported.isUp && !reported.isEnding, 'an election begins when the disk was read back') &&
-    a.must(a.server.role === 'looking' && reported.elected === undefined, 'it has no leader') &&
+    a.must(reported.isUp && !reported.isEnding, 'it had not read its disk back yet') &&
+    a.must(
+      a.server.role === 'looking' && reported.elected === undefined,
+      'it had a leader already',
+    ) &&
     a.must(
       reported.vote === undefined || reported.mayLookAgain,
       'an election is under way already',
@@ -51,13 +55,16 @@ export function voteCast(a: Attempt, { args, node }: EventOf<'VoteCast'>): boole
   if (!a.must(isLooking, 'it is not looking for a leader')) return false;
   if (!a.must(args.round >= reported.round, `round ${args.round} is over`)) return false;
   const { vote } = reported;
-  if (vote !== undefined && args.round === vote.round) {
-    const isBetter = compareVotes(a, args, vote) > 0;
-    if (!a.must(isBetter, 'it is no better than the vote before')) return false;
+  if (vote !== undefined && args.round === vote.round && compareVotes(a, args, vote) <= 0) {
+    const words = `after it had voted for ${candidateWords(vote, node)}; a vote may only change to a later epoch, zxid or id`;
+    return a.refuse('order', 'it is no better than the vote before', words);
   }
   a.learn(voteOf(node, args));
   if (args.leader === node) return isOwn(a, args) && a.learn(mark);
-  return a.must(a.common.knows(mark), `server ${args.leader} has not voted so for itself`);
+  return a.must(
+    a.common.knows(mark),
+    `server ${args.leader} had not stood for election with that epoch and zxid`,
+  );
 }
 
 function isOwn(a: Attempt, { zxid, peerEpoch }: Candidate): boolean {
@@ -87,15 +94,15 @@ export function elected(a: Attempt, { args, node }: EventOf<'Elected'>): boolean
   a.updates.isUnheard = false;
   if (!a.must(vote !== undefined || !isVoter(a.state, a.i), 'it has not voted')) return false;
   const isOwnRound = args.leader !== node || args.round === reported.round;
-  if (!a.must(isOwnRound, 'it leads by votes of an earlier round')) return false;
+  if (!a.must(isOwnRound, 'it counted the votes of an earlier election round')) return false;
   const leading = leads(args, args.peerEpoch);
   // A server may vote for another one and then learn that a quorum already follows itself.
   const isVote = args.leader === node || (vote !== undefined && isSame(vote, args));
   const isChosen = isVote && hasQuorum(a, args);
   const isHeard = isChosen || a.common.knows(leading);
-  const reason = 'no quorum with it voted so, and it has not heard that this one leads';
+  const reason = 'no quorum had voted for that server, and none had reported it as the leader';
   a.learn(voteOf(node, args));
-  if (!a.must(isHeard, reason)) return false;
+  if (!isHeard) return a.refuse('order', reason, undefined, true);
   if (!a.take('Elected', { i: a.i, leader: sidOf(args.leader) })) return false;
   return args.leader === node ? a.learn(leading) : true;
 }

@@ -17,6 +17,7 @@ import { succeeded } from './election.ts';
 import type { ActionName } from './ensemble-model.ts';
 import { catchUp } from './projection.ts';
 import { showZxid } from './reported.ts';
+import { fieldWords } from './wording.ts';
 
 type Recovered = Extract<ProtocolEvent, { readonly act: 'Recovered' }>;
 type Retained = Extract<ProtocolEvent, { readonly act: 'Retained' }>;
@@ -37,7 +38,7 @@ export function retained(a: Attempt, { args }: Retained): boolean {
   a.updates.flushed = a.zxid(args.lastZxid);
   a.updates.next = { act: 'ElectionStarted', because: 'an election follows' };
   return (
-    a.must(a.reported.isEnding, 'memory is kept when a role has ended') &&
+    a.must(a.reported.isEnding, 'its role had not ended') &&
     catchUp(a) &&
     a.sameZxid('lastZxid', args.lastZxid, lastZxid(a.server.log)) &&
     a.silently('RoleEnded') &&
@@ -62,7 +63,7 @@ export function recovered(a: Attempt, event: Recovered): readonly Attempt[] {
     const isCut = a.server.phase === 'truncated';
     a.updates.next = undefined;
     a.updates.elected = reported.elected;
-    const reason = 'memory is read back when a life or a role has ended, or the log was cut';
+    const reason = 'it had not restarted, ended a role or cut its log';
     return a.must(isCut, reason) && snapshotUnseen(a, event) && readBack(a, event) ? [a] : [];
   }
   const end: ActionName = reported.isUp ? 'RoleEnded' : 'Crash';
@@ -125,7 +126,7 @@ function beginsRightly(a: Attempt, { args }: Recovered): boolean {
     a.refuse(
       'fields',
       `its newest snapshot is not the one at ${showZxid(zxid)}`,
-      `but from a snapshot at ${showZxid(zxid)}, which is not its newest one`,
+      `but began with the snapshot of ${showZxid(zxid)}, which is not its newest one`,
     )
   );
 }
@@ -143,13 +144,24 @@ function logUnseen(a: Attempt, { args }: Recovered): boolean {
 function hasAccepted(a: Attempt, epoch: number): boolean {
   const { acceptedEpoch } = a.server;
   const isRight = acceptedEpoch === epoch;
-  return isRight || a.refuse('guard', `acceptedEpoch is ${epoch}, not ${acceptedEpoch}`);
+  return (
+    isRight ||
+    a.refuse(
+      'guard',
+      `acceptedEpoch is ${epoch}, not ${acceptedEpoch}`,
+      fieldWords('acceptedEpoch', String(epoch), String(acceptedEpoch)),
+    )
+  );
 }
 
-function hadBefore(a: Attempt, kept: number, lastZxid: string): boolean {
-  const reason = `${lastZxid} is nothing that it ever had`;
-  const isCut = a.server.phase === 'truncated';
-  return kept >= 0 || a.refuse('order', reason, isCut ? 'but that had to be cut off' : undefined);
+function hadBefore(a: Attempt, kept: number, zxid: string): boolean {
+  if (kept >= 0) return true;
+  const { phase, log } = a.server;
+  const words =
+    phase === 'truncated'
+      ? `although it had just been told by its leader to drop the uncommitted transactions after ${showZxid(lastZxid(log))} (TRUNC)`
+      : 'although it had never logged that transaction, or had dropped it';
+  return a.refuse('order', `${zxid} is nothing that it ever had`, words);
 }
 
 /** The model has this guard too, and no words for it. */
@@ -164,8 +176,8 @@ function keepsFlushed(a: Attempt, kept: number): boolean {
 function readBack(a: Attempt, { args, post }: Recovered): boolean {
   const kept = a.place(args.lastZxid);
   return (
-    beginsRightly(a, { args, post } as Recovered) &&
     hadBefore(a, kept, args.lastZxid) &&
+    beginsRightly(a, { args, post } as Recovered) &&
     keepsFlushed(a, kept) &&
     a.take('Recovered', { i: a.i, kept }) &&
     hasAccepted(a, args.acceptedEpoch) &&

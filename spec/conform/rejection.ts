@@ -97,7 +97,7 @@ function describe<E>(
   const { role, phase, acceptedEpoch, currentEpoch, flushed, applied, log } = server;
   const known = { role, phase, acceptedEpoch, currentEpoch, flushed, applied, log: log.slice(-3) };
   return {
-    sentence: `${describer.words(event)}${first === undefined ? ', which nothing explains' : whyNot(first, server)}`,
+    sentence: `${describer.words(event)}${first === undefined ? ', which nothing explains' : whyNot(first, server, describer.act(event))}`,
     reasons: [
       describer.name(event),
       ...reasons,

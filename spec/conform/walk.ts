@@ -9,7 +9,7 @@ import type { State } from '../models/zab/system-state.ts';
 import type { ActionName, EnsembleModel } from './ensemble-model.ts';
 import type { PromiseCheck } from './promise-check.ts';
 import { showZxid } from './reported.ts';
-import { guardWords, type Refusal, wordsOf } from './wording.ts';
+import { countsQuorum, fieldWords, guardWords, type Refusal } from './wording.ts';
 
 export interface Step {
   readonly action: ActionName;
@@ -34,8 +34,13 @@ export class Walk {
     this.state = state;
   }
 
-  refuse(kind: Refusal['kind'], reason: string, words = `but ${reason}`): false {
-    this.refusal ??= { kind, reason, words };
+  refuse(
+    kind: Refusal['kind'],
+    reason: string,
+    words = `but ${reason}`,
+    lacksQuorum = false,
+  ): false {
+    this.refusal ??= { kind, reason, words, ...(lacksQuorum && { lacksQuorum }) };
     return false;
   }
 
@@ -46,14 +51,14 @@ export class Walk {
   same(field: string, actual: unknown, expected: unknown): boolean {
     if (actual === expected) return true;
     const [is, should] = [String(actual), String(expected)];
-    const words = `but ${wordsOf(field)} was ${is} instead of ${should}`;
-    return this.refuse('fields', `${field} is ${is}, not ${should}`, words);
+    const words = fieldWords(field, is, should);
+    return this.refuse('fields', `${field} is ${is}, not ${should}`, words, countsQuorum(field));
   }
 
   isZxid(field: string, zxid: Zxid, expected: Zxid | undefined, words?: string): boolean {
     if (expected !== undefined && sameZxid(zxid, expected)) return true;
     const other = expected === undefined ? 'nothing' : showZxid(expected);
-    const plain = `but ${wordsOf(field)} was ${showZxid(zxid)} instead of ${other}`;
+    const plain = fieldWords(field, showZxid(zxid), other);
     return this.refuse('fields', `${field} is ${showZxid(zxid)}, not ${other}`, words ?? plain);
   }
 
@@ -67,16 +72,23 @@ export class Walk {
         'guard',
         `${showStep(action, params)}: ${labels}`,
         guardWords(taken.labels),
+        taken.labels.some(countsQuorum),
       );
     }
     if ('impossible' in taken) {
-      return this.refuse('impossible', `${showStep(action, params)}: ${taken.impossible}`);
+      return this.refuse(
+        'impossible',
+        `${showStep(action, params)}: ${taken.impossible}`,
+        `but ${taken.impossible}`,
+      );
     }
     this.state = taken.after;
     this.steps.push({ action, params, before, isSilent });
     const broken = this.#promiseCheck.broken({ before, action, params, after: taken.after });
     if (broken.length === 0) return true;
-    return this.refuse('invariant', `${showStep(action, params)} breaks ${broken.join(', ')}`);
+    const names = broken.join(', ');
+    const words = `which breaks ZAB's ${names.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)}`;
+    return this.refuse('invariant', `${showStep(action, params)} breaks ${names}`, words);
   }
 }
 

@@ -17,6 +17,8 @@ export interface Checker<Evidence> {
   readonly name: string;
   /** One sentence: what holds if the checker passes. */
   readonly promise: string;
+  /** What is broken if it fails, such as `Order charged twice`. Default: `Check NAME failed`. Its results may replace it. */
+  readonly property?: string;
   /** Default: `application`. */
   readonly layer?: Layer;
   /** A run that lacks some of this evidence is not judged by the checker, and its result says so. */

@@ -1,46 +1,81 @@
 /** Which of the findings of a run is the cause of the others. */
 
+import { property } from '../base/properties.ts';
+import { propertyOfCheck } from './properties.ts';
 import { type Anomaly, type CheckResult, layers } from './verdict.ts';
 
 export interface Finding {
   readonly check: CheckResult;
-  /** The first of the check's anomalies in time; undefined if the check reported none. */
+  /** The anomaly that led to the others of the check; undefined if the check reported none. */
   readonly anomaly: Anomaly | undefined;
   readonly message: string;
   /** The broken property in a few words. */
   readonly property: string;
 }
 
-/**
- * One finding of each violated check, the cause first: the finding in the layer nearest to the mechanism, and within a
- * layer the earliest. Findings without a time come last in their layer, because they were read from files after the run.
- */
+/** One mistake shows in several layers within this time, and not always in the nearest one first. */
+const EPISODE_NS = 1e9;
+
+/** One finding of each violated check. Each comes before those that it may have caused. */
 export function violationsIn(checks: readonly CheckResult[]): readonly Finding[] {
-  return checks
-    .filter(({ verdict }) => verdict === 'violation')
-    .map((check) => {
-      const anomaly = earliestOf(check.anomalies);
-      const property = anomaly?.property ?? check.property ?? check.checker;
-      return { check, anomaly, property, message: anomaly?.message ?? check.summary };
-    })
-    .sort((one, other) => layerOf(one) - layerOf(other) || timeOf(one) - timeOf(other) || 0);
-}
-
-function earliestOf(anomalies: readonly Anomaly[]): Anomaly | undefined {
-  let earliest = anomalies[0];
-  for (const anomaly of anomalies) {
-    if (startOf(anomaly) < startOf(earliest)) earliest = anomaly;
+  const left = new Set(
+    checks.filter(({ verdict }) => verdict === 'violation').map((one) => causeAmong(allOf(one))),
+  );
+  const ordered: Finding[] = [];
+  while (left.size > 0) {
+    const cause = causeAmong([...left]);
+    ordered.push(cause);
+    left.delete(cause);
   }
-  return earliest;
+  return ordered;
 }
 
-const layerOf = ({ check: { layer = 'application' } }: Finding): number => layers.indexOf(layer);
+function allOf(check: CheckResult): readonly Finding[] {
+  const anomalies = check.anomalies.length === 0 ? [undefined] : check.anomalies;
+  return anomalies.map((anomaly) => ({
+    check,
+    anomaly,
+    property: propertyOfCheck(check, anomaly),
+    message: anomaly?.message ?? check.summary,
+  }));
+}
 
-const timeOf = ({ anomaly }: Finding): number => startOf(anomaly);
+/**
+ * The cause belongs to the first episode. In it a split brain leads, because it includes the steps that made it. Then the layer
+ * nearest to the mechanism does, and then the time.
+ */
+function causeAmong(findings: readonly Finding[]): Finding {
+  const first = findings.reduce((time, one) => Math.min(time, wentWrongAt(one) ?? time), UNDATED);
+  const candidates = findings.filter((one) => (wentWrongAt(one) ?? first) <= first + EPISODE_NS);
+  return candidates.reduce((cause, one) =>
+    (rankOf(one) - rankOf(cause) || startOf(one) - startOf(cause)) < 0 ? one : cause,
+  );
+}
 
-/** A number also without a time, because a difference of two infinities is none. */
-const startOf = (anomaly: Anomaly | undefined): number =>
-  anomaly?.causeTime ?? anomaly?.time ?? Number.MAX_SAFE_INTEGER;
+function rankOf({ check: { layer = 'application' }, property: broken }: Finding): number {
+  return broken === property('Split brain') ? -1 : layers.indexOf(layer);
+}
+
+/** It is finite, because a difference of two infinities is not a number. */
+const UNDATED = Number.MAX_SAFE_INTEGER;
+
+function startOf({ anomaly }: Finding): number {
+  const time = anomaly?.causeTime ?? anomaly?.time ?? UNDATED;
+  return Number.isNaN(time) ? UNDATED : time;
+}
+
+/**
+ * Undefined if the finding may belong to any episode: a wait or a write began before anything had to be wrong. A finding without a
+ * time was made after the run, so it belongs to the last episode.
+ */
+function wentWrongAt(finding: Finding): number | undefined {
+  return finding.check.layer === 'progress' || isAboutWrite(finding) ? undefined : startOf(finding);
+}
+
+/** True if the finding has the time of a write that was lost or repeated. The mistake may have come later. */
+export function isAboutWrite({ property: broken }: Finding): boolean {
+  return broken === property('Acknowledged write lost') || broken === property('Duplicate');
+}
 
 /** A later finding counts as a consequence only if it is about an operation of the cause. */
 export function relationOf(

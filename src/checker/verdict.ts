@@ -32,6 +32,7 @@ export function mergeVerdicts<Some extends Verdict>(some: Iterable<Some>): Some 
  * - `replicas`: what servers have in common
  * - `contract`: the answers that one client gets
  * - `application`: what clients make of the answers, such as a lock
+ * - `trial`: what a fault would have done that was only tried on a copy
  * - `progress`: the answers that do not come
  */
 export const layers = [
@@ -40,6 +41,7 @@ export const layers = [
   'replicas',
   'contract',
   'application',
+  'trial',
   'progress',
 ] as const;
 export type Layer = (typeof layers)[number];
@@ -78,7 +80,7 @@ export interface CheckResult {
   readonly checker: string;
   /** The promise that holds if the checker passes. */
   readonly promise?: string;
-  /** The broken property in a few words, such as `Split brain`. Failures are grouped by it. Default: the checker's name. */
+  /** The broken property in a few words, such as `Split brain`. A violation's sentence begins with it, and failures are grouped by it. */
   readonly property?: string;
   /** Default: `application`. */
   readonly layer?: Layer;

@@ -4,7 +4,10 @@ import { jsonText } from '../checker/history/values.ts';
 import type { Operation } from '../checker/history.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import type { FactSource } from '../harness/facts/faults.ts';
+import { TEXT_LENGTH_MAX } from '../harness/judge/value-words.ts';
 import type { OperationOutcome } from './payload.ts';
+
+export { valueWords } from '../harness/judge/value-words.ts';
 
 export interface ReportOperation extends Operation {
   readonly client: number;
@@ -19,47 +22,9 @@ export function reportOperations(source: FactSource): ReportOperation[] {
   }));
 }
 
-/** Longer values are cut in the page; the history file has them whole. */
-const TEXT_LENGTH_MAX = 240;
-
 /** Undefined only for `undefined`. */
 export function valueText(value: unknown): string | undefined {
   if (value === undefined) return undefined;
   const text = typeof value === 'string' ? value : jsonText(value);
   return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX - 1)}…` : text;
-}
-
-/**
- * A value for readers: `{"value":"a","needsFencing":true,"forMs":50}` becomes `a, needs fencing, for 50 ms`. Lists of
- * objects are only counted; the tables of findings and the history file have them whole.
- */
-export function valueWords(value: unknown): string | undefined {
-  if (value === undefined) return undefined;
-  const words = wordsOf(value);
-  return words.length > TEXT_LENGTH_MAX ? `${words.slice(0, TEXT_LENGTH_MAX - 1)}…` : words;
-}
-
-function wordsOf(value: unknown): string {
-  if (value === null) return 'nothing';
-  if (Array.isArray(value)) return value.length === 0 ? 'nothing' : value.map(wordsOf).join(', ');
-  if (typeof value !== 'object') return String(value);
-  return Object.entries(value)
-    .filter(([, field]) => field !== undefined)
-    .map(([name, field]) => fieldWords(name, field))
-    .join(', ');
-}
-
-function fieldWords(name: string, field: unknown): string {
-  if (name === 'value') return wordsOf(field);
-  const isTime = /[a-z]Ms$/.test(name);
-  const words = (isTime ? name.slice(0, -2) : name).replaceAll(
-    /[A-Z]/g,
-    (letter) => ` ${letter.toLowerCase()}`,
-  );
-  if (field === true) return words;
-  if (field === false) return `${words} no`;
-  if (Array.isArray(field) && field.some((item) => typeof item === 'object' && item !== null)) {
-    return `${field.length} ${words}`;
-  }
-  return `${words} ${wordsOf(field)}${isTime ? ' ms' : ''}`;
 }

@@ -98,7 +98,9 @@ describe('command line in processes of its own', () => {
     expect(replay.exitCode).toBe(1);
     expect(JSON.parse(replay.lines[0] as string)).toMatchObject({
       verdict: 'violation',
-      sentence: expect.stringMatching(/^With the planted bug lock-ignores-predecessor: /),
+      sentence: expect.stringMatching(
+        /^Mutual exclusion broken: .* \(with the planted bug lock-ignores-predecessor\)$/,
+      ),
       traceHash: result.traceHash,
     });
   });

@@ -185,7 +185,11 @@ function transactionWorkload(isBroken: boolean): Workload {
 }
 
 describe.each([
-  ['a lock', lockWorkload, /^Processes \d+ and \d+ held the lock at the same time/],
+  [
+    'a lock',
+    lockWorkload,
+    /^Not linearizable: processes \d+ and \d+ held the lock at the same time/,
+  ],
   ['transactions', transactionWorkload, /\(.+\)$/m],
 ] as const)('%s', (_, workloadOf, sentence) => {
   test('passes, also when nodes of several processes are killed', async () => {
@@ -200,7 +204,7 @@ describe.each([
 
   test('is found to be broken', async () => {
     const result = await decidedResult(() => run(workloadOf(true)));
-    expect(result.reasons.slice(0, 2).join('\n')).toMatch(sentence);
+    expect(result.sentence).toMatch(sentence);
     expect(result.verdict).toBe('violation');
   });
 });

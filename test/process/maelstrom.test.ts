@@ -88,7 +88,7 @@ describe('a test of a node', () => {
       'let count = 0;',
     );
     const result = await testOf(crashing);
-    expect(result.sentence).toMatch(/^n\d crashed at .*last words: Error: boom/);
+    expect(result.sentence).toMatch(/^Crash: n\d crashed at .*last words: Error: boom/);
   });
 
   test.each([

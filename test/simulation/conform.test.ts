@@ -135,7 +135,7 @@ describe('wrong traces are rejected', () => {
     expect(rejected.event.act).toMatch(/AckReceived|ProposalCommitted/);
     const text = describeRejection(rejected, scope);
     expect(text.sentence).toMatch(
-      new RegExp(`^server ${commit.node} (committed|took the ACK of) 0x`),
+      new RegExp(`^server ${commit.node} (committed|received the ACK of) 0x`),
     );
     expect(text.reasons[0]).toContain(`of server ${commit.node}`);
     expect(text.reasons.length).toBeGreaterThan(1);

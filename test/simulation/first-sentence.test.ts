@@ -1,4 +1,4 @@
-/** The first sentence about a bug names the server at fault and its mistake, and not what followed from it. */
+/** The first sentence about a bug names the broken property, the server at fault and its mistake, and not what followed from it. */
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
@@ -21,19 +21,19 @@ const plan = generatePlan({
 test.each([
   [
     'newleader-acked-before-epoch-saved',
-    /^Server \d took current epoch 1 as saved at .*, before it was on its disk: a loss of power/,
+    /^Data not durable: server \d treated its current epoch 1 as saved at .*, before it was on its disk: a loss of power/,
   ],
   [
     'leader-counts-itself-at-once',
-    /^Server \d committed 0x\w+ after ACKs of servers \d and \d, but/,
+    /^Quorum rule broken: at \S+ s server \d committed 0x\w+ after ACKs of servers \d and \d, but/,
   ],
   [
     'epoch-without-quorum-of-syncs',
-    /^Server \d was established as leader of epoch 1 by server \d only, which is not a quorum/,
+    /^Quorum rule broken: server \d became leader of epoch 1 at \S+ s with server \d only, which is not a quorum/,
   ],
   [
     'read-overtakes-own-write',
-    /^Server \d answered client \d wrongly at .*: (a reply with xid \d+, which was not due|xid \d+ was answered before)/,
+    /^Order broken: server \d answered client \d wrongly at .*: (a reply with xid \d+, which was not due|xid \d+ was answered before)/,
   ],
 ])('%s', async (bug, sentence) => {
   const file = await programFile('engine', 'src/pipeline/systems/engine.ts', [bug]);

@@ -99,7 +99,7 @@ test('a reply with its number as a text is a violation of the named node', () =>
       }),
     { ...small, workload: 'echo', nodeNames: 'db7' },
   );
-  expect(result.sentence).toMatch(/^db7 answered .* "in_reply_to" is a text/);
+  expect(result.sentence).toMatch(/^Wrong answer: db7 answered .* "in_reply_to" is a text/);
 });
 
 test('a broken message just before the end of the run is reported', () => {

@@ -187,7 +187,9 @@ describe('a wrong server is found out', () => {
     );
     expect(results.filter(({ verdict }) => verdict === 'violation').length).toBeGreaterThan(2);
     const reasons = results.flatMap((result) => result.reasons).join('\n');
-    expect(reasons).toMatch(/^Server \d took a transaction as flushed at .* on its disk/);
+    expect(reasons).toMatch(
+      /^Data not durable: server \d treated its log as flushed at .* on its disk/,
+    );
     expect(reasons).toMatch(
       /(follows from it|also found): durability: .* acknowledged to client \d/,
     );

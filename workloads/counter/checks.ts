@@ -5,10 +5,10 @@
  */
 
 import { checkersOf } from '../../src/checker/checker.ts';
-import type { Operation } from '../../src/checker/history.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
 import { counterModel } from '../../src/checker/linearizability/models.ts';
 import { callOf, type Model } from '../../src/checker/models/model.ts';
-import { Findings, field } from '../../src/checker/report.ts';
+import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
@@ -75,11 +75,19 @@ export function checkCounterBounds(operations: readonly Operation[]): CheckResul
         message: `${ending}, though ${least} increments were acknowledged`,
       });
     } else if (value > most) {
-      findings.add({
-        ...anomaly,
-        kind: 'duplicated-increment',
-        message: `${ending}, though only ${most} increments can have happened`,
-      });
+      const message = `${ending}, though only ${most} increments can have happened`;
+      const first = firstTooHigh(increments);
+      findings.add(
+        first === undefined
+          ? { ...anomaly, kind: 'duplicated-increment', message }
+          : {
+              ...anomaly,
+              kind: 'duplicated-increment',
+              message: `${message}; the first result that was too high went to ${clientOf(first)} ${whenAndWhere(first)}`,
+              entries: [first.index, entry.index],
+              time: first.time,
+            },
+      );
     }
   }
   return findings.result(
@@ -87,6 +95,15 @@ export function checkCounterBounds(operations: readonly Operation[]): CheckResul
     'final values',
     `The counter ends between ${least} and ${most}`,
   );
+}
+
+/** Increments have no identity. The repeated one came before the first answer that exceeds the increments begun by then. */
+function firstTooHigh(increments: readonly Operation[]): HistoryEntry | undefined {
+  const possible = increments.filter(({ completion }) => completion?.type !== 'fail');
+  return possible
+    .flatMap(({ completion }) => (completion?.type === 'ok' ? [completion] : []))
+    .sort((a, b) => a.index - b.index)
+    .find(({ index, value }) => (possible[Number(value) - 1]?.invoke.index ?? Infinity) > index);
 }
 
 function judgeResults(findings: Findings, acknowledged: readonly Operation[]): void {

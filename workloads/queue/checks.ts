@@ -11,6 +11,7 @@
 import { formatHex } from '../../src/base/zxid.ts';
 import { checkersOf } from '../../src/checker/checker.ts';
 import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { duplicate } from '../../src/checker/jepsen/elements.ts';
 import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
@@ -106,10 +107,10 @@ function judgeTakes(
   takes: readonly Item[],
 ): void {
   const byName = new Map(puts.map((put) => [put.name, put] as const));
-  const possible = new Set(
-    operations.flatMap(({ f, invoke, completion }) =>
-      f === 'put' && completion?.type !== 'fail' ? [invoke.value] : [],
-    ),
+  const possible = new Map(
+    operations
+      .filter(({ f, completion }) => f === 'put' && completion?.type !== 'fail')
+      .map((put) => [put.invoke.value, put]),
   );
   // Every put has a value of its own. One that is found in two items was put twice.
   const first = new Map<unknown, Item>();
@@ -119,7 +120,15 @@ function judgeTakes(
     const put = byName.get(take.name);
     if (known !== undefined) {
       const what = `${describeItem(take, 'was taken')}, after ${clientOf(known.entry)} had taken it`;
-      add(findings, 'item-delivered-twice', take, what, [known.entry.index]);
+      const repeated = known.name === take.name ? undefined : possible.get(take.value);
+      const twice = duplicate(
+        'item-delivered-twice',
+        what,
+        repeated,
+        known.operation,
+        take.operation,
+      );
+      findings.add({ ...twice, zxid: formatHex(take.zxid) });
     }
     if (put === undefined ? !possible.has(take.value) : put.value !== take.value) {
       const what = `${describeItem(take, 'was taken')}, which was not put there`;

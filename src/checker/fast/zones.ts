@@ -283,7 +283,7 @@ class Zones {
     const why =
       this.#to[earlier] === this.#from[later]
         ? `${value} was read before it was written`
-        : `what saw ${value} was over before an earlier value was dealt with`;
+        : `an earlier value was still read or written after the operations on ${value} had ended`;
     return this.#refute([...this.#chainTo(earlier), ...this.#chainTo(later)], why);
   }
 

@@ -42,6 +42,26 @@ export function factsOf({ invoke, completion }: Operation): Omit<Anomaly, 'kind'
   return { entries, time: (completion ?? invoke).time };
 }
 
+/** The anomaly of a write that took effect twice. It has the time of the write, where the fault is, and not that of the reads. */
+export function duplicate(
+  kind: string,
+  message: string,
+  write: Operation | undefined,
+  ...reads: readonly Operation[]
+): Anomaly {
+  if (write === undefined) return anomaly(kind, message, ...reads);
+  const { time } = write.completion ?? write.invoke;
+  return {
+    ...anomaly(
+      kind,
+      `${operationText(write)} took effect more than once: ${message}`,
+      write,
+      ...reads,
+    ),
+    time,
+  };
+}
+
 /** An anomaly that these operations show. It has the time of the last one. */
 export function anomaly(
   kind: string,

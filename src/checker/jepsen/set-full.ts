@@ -15,6 +15,7 @@ import { Findings, formatTime } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
   anomaly,
+  duplicate,
   endOf,
   factsOf,
   isOk,
@@ -149,7 +150,7 @@ function collect(
       const name = nameOf(value);
       if (seen.has(name)) {
         const message = `${operationText(read)} lists ${name} twice`;
-        findings.add({ ...factsOf(read), kind: 'element-twice', message });
+        findings.add(duplicate('element-twice', message, elements.get(name)?.add, read));
       }
       seen.add(name);
       noteSeen(findings, elements, name, read);

@@ -15,6 +15,7 @@ import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
   anomaly,
+  duplicate,
   endOf,
   factsOf,
   isOk,
@@ -176,7 +177,7 @@ function judgeFlow(findings: Findings, name: string, flow: Flow, isOnce: boolean
   if (out <= attempts || taken === undefined) return;
   if (isOnce) {
     const message = `${name} came out ${out} times, last by ${operationText(taken)}`;
-    findings.add({ ...factsOf(taken), kind: 'value-twice', message });
+    findings.add(duplicate('value-twice', message, firstPut, firstTaken ?? taken, taken));
   } else {
     findings.count('values duplicated', out - attempts);
   }

@@ -233,7 +233,7 @@ class Lists {
     else
       this.#report(
         'duplicate-elements',
-        [row],
+        writer === NONE || writer === row ? [row] : [row, writer],
         list,
         length,
         `, with ${this.#text(element)} in it twice`,

@@ -74,11 +74,13 @@ function anomalyOf(
     ({ invoke }, at) =>
       `T${at + 1} is operation ${invoke.op ?? invoke.index} of ${invoke.client === undefined ? `client ${invoke.process}` : clientOf(invoke)}`,
   );
+  // The last member of a duplicate is the transaction whose append was repeated.
+  const dated = name === 'duplicate-elements' ? entries.at(-1) : entries[0];
   return {
     kind: name,
     message: `${why[0] ?? name}${membersText(members, why)} (${name})`,
     entries: entries.map(({ index }) => index),
-    ...(entries[0] === undefined ? {} : { time: entries[0].time }),
+    ...(dated === undefined ? {} : { time: dated.time }),
     story: [...why.slice(1), ...story],
   };
 }

@@ -22,13 +22,22 @@ function summaryOfPass(recording: Recording): string {
     : 'no server ended without being killed';
 }
 
+/** The first frame of a stack that is neither in Node.js nor in an assertion, as ` (main.mjs:12)`. */
+function placeIn(stack: readonly string[]): string {
+  const own = stack.filter((frame) => !/node:|assert/.test(frame)).join('\n');
+  const place = /([^/\\\s(]+:\d+):\d+\)?( \{)?$/m.exec(own)?.[1];
+  return place === undefined ? '' : ` (${place})`;
+}
+
 export function checkServersLived(recording: Recording): CheckResult {
   const anomalies = recording.exits.map((exit): Anomaly => {
     const seconds = (exit.time / 1e9).toFixed(3);
     const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
+    const [reason, ...stack] = exit.reason.split(/\n(?=\s+at )/) as [string, ...string[]];
     return {
       kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-      message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${exit.reason.slice(0, MAX_REASON_CHARACTERS)}`,
+      message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
+      ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
       entries: [],
       time: exit.time,
       nodes: exit.node === CLIENTS ? [] : [exit.node],

@@ -4,9 +4,8 @@ import { counted, formatCount } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
-import { type Finding, relationOf, violationsIn } from '../../checker/findings.ts';
+import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import { sentenceCase } from '../../checker/report.ts';
 import { type CheckResult, verdicts } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -21,7 +20,7 @@ import { checkAnswers } from './answers.ts';
 import { checkAvailability, checkServersLived } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { goalsOf } from './goals.ts';
-import { lossExample, lossHeadline } from './losses.ts';
+import { violationReasons } from './violation-text.ts';
 
 export interface Judgement {
   readonly verdict: Verdict;
@@ -126,7 +125,7 @@ export function judge(
   const notJudged: Record<string, string> = {};
   const run = <About>(checkers: readonly Checker<About>[], about: About): void => {
     for (const checker of checkers) {
-      const { name, promise, layer = 'application', needs = [] } = checker;
+      const { name, promise, property, layer = 'application', needs = [] } = checker;
       const lacking = needs.find((need) => !need.isMetBy(about));
       if (lacking !== undefined) {
         notJudged[name] = `needs ${lacking.description}`;
@@ -134,9 +133,16 @@ export function judge(
       }
       const startMs = now();
       const needed = needs.length === 0 ? {} : { needs: needs.map((need) => need.name) };
+      const declared = property === undefined ? {} : { property };
       const results = checkSafely(name, (known) => checker.check(known), about);
       checks.push(
-        ...results.map((result) => ({ ...withShortTexts(result), promise, layer, ...needed })),
+        ...results.map((result) => ({
+          ...declared,
+          ...withShortTexts(result),
+          promise,
+          layer,
+          ...needed,
+        })),
       );
       if (results.length > 0) checkMs[name] = Math.round(now() - startMs);
     }
@@ -274,26 +280,6 @@ function findings(
     );
   }
   return found;
-}
-
-/** The cause as a sentence, then what else was seen. */
-function violationReasons(
-  [cause, ...others]: readonly Finding[],
-  { history, faults }: Recording,
-): readonly string[] {
-  if (cause === undefined) return [];
-  const { checker, promise } = cause.check;
-  const textOf = ({ check: { loss }, message }: Finding): string =>
-    loss === undefined
-      ? message
-      : `${lossHeadline(loss, history, faults)}. ${sentenceCase(lossExample(message))}`;
-  return [
-    sentenceCase(textOf(cause)),
-    `found by ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`,
-    ...others.map(
-      (other) => `${relationOf(other, cause)}: ${other.check.checker}: ${textOf(other)}`,
-    ),
-  ];
 }
 
 function decide(

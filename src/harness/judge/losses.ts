@@ -3,6 +3,7 @@
  * last lost write points at it. This is nearness in time, and no proof of a cause.
  */
 
+import { counted, formatCount } from '../../base/counted.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Loss } from '../../checker/verdict.ts';
@@ -71,4 +72,28 @@ export function lossHeadline(
   });
   if (near.length === 0) return `${amountOfLoss(loss)}, without any fault`;
   return `${amountOfLoss(loss)}, ${loss.entries.length === 1 ? '' : 'the last one '}written ${near.join(' and ')}`;
+}
+
+const FAULTS_SAID_MAX = 4;
+
+/** When the lost writes were acknowledged, and how many of them near each fault. */
+export function spreadOfLoss(times: readonly number[], faults: readonly Fault[]): string {
+  const counts = new Map<Fault, number>();
+  for (const time of times) {
+    const fault = faultsNear(time, faults).at(-1);
+    if (fault !== undefined) counts.set(fault, (counts.get(fault) ?? 0) + 1);
+  }
+  const [first, last] = [times[0], times.at(-1)].map((time = 0) => formatTime(time));
+  const when = `the lost data was acknowledged ${first === last ? `at ${last}` : `between ${first} and ${last}`}`;
+  if (counts.size === 0) return `${when}; no fault was injected in this run`;
+  const said = [...counts]
+    .sort(([, a], [, b]) => b - a)
+    .slice(0, FAULTS_SAID_MAX)
+    .map(
+      ([fault, count]) =>
+        `${formatCount(count)} near ${faultName(fault)} (at ${formatTime(fault.applied)})`,
+    );
+  if (counts.size > said.length)
+    said.push(`the rest near ${counted(counts.size - said.length, 'other fault')}`);
+  return `${when}: ${said.join('; ')}`;
 }

@@ -8,6 +8,7 @@ export function namingPlantedBugs(
 ): string {
   if (ids.length === 0) return sentence;
   const bugs = `planted bug${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`;
+  if (verdict === 'violation') return `${sentence} (with the ${bugs})`;
   if (verdict !== 'pass') return `With the ${bugs}: ${sentence}`;
   return `The ${bugs} ${ids.length === 1 ? 'was' : 'were'} not found: ${sentence}`;
 }
@@ -17,5 +18,7 @@ export function withoutPlantedBugs(
   { verdict, sentence }: { readonly verdict: Verdict; readonly sentence: string },
   ids: readonly string[] = [],
 ): string {
-  return sentence.replace(namingPlantedBugs({ verdict, sentence: '' }, ids), '');
+  const naming = (as: Verdict): string => namingPlantedBugs({ verdict: as, sentence: '' }, ids);
+  // Earlier releases named the bugs before a violation too, as before every other failure.
+  return sentence.replace(naming(verdict), '').replace(naming('unknown'), '');
 }

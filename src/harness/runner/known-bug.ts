@@ -1,4 +1,5 @@
 /** Known bugs of the system under test: a harness that does not find them proves nothing. */
+import { propertyOfCheck } from '../../checker/properties.ts';
 import type { Plan } from '../plan/plan.ts';
 import { parsePlan } from '../store/plan-file.ts';
 import type { WorldName } from '../world/world.ts';
@@ -75,10 +76,15 @@ export async function catchBug(
     const { verdict, checks } = ended.result;
     const anomalies = checks.flatMap((check) => check.anomalies);
     const found = anomalies.find(({ kind }) => expected.includes(kind));
+    const finder = checks.find((check) => check.anomalies.some((one) => one === found));
     for (const { kind } of anomalies) seen.add(kind);
-    if (verdict !== 'violation' || found === undefined) continue;
+    if (verdict !== 'violation' || found === undefined || finder === undefined) continue;
     const after = ended.task.turn === 0 ? '' : ` (run ${ended.task.turn + 1})`;
-    return { isCaught: true, text: `caught${after}: ${found.message}`, run: last };
+    return {
+      isCaught: true,
+      text: `caught${after}: ${propertyOfCheck(finder, found)}: ${found.message}`,
+      run: last,
+    };
   }
   const others = seen.size === 0 ? 'saw nothing' : `saw only ${[...seen].join(', ')}`;
   const text = `NOT caught in ${tries} runs: ${others}, not ${expected.join(' or ')}`;

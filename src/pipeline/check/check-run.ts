@@ -26,7 +26,8 @@ export function checkRun(
   const { evidence: _, ...judged } = judgeAgain(run, workload, budgetMs);
   const { notJudged: __, ...stored } = run.result;
   const sentence = namingPlantedBugs(judged, plan.zoo);
-  const renewed = { ...stored, ...judged, sentence, checkedBy: umpireVersion() };
+  const marked = judged.reasons.map((reason) => (reason === judged.sentence ? sentence : reason));
+  const renewed = { ...stored, ...judged, sentence, reasons: marked, checkedBy: umpireVersion() };
   const result =
     plan.system === maelstrom.name ? withNodeNames(renewed, plan.workloadParams) : renewed;
   const checked = createDatedDirectory(realpathSync(directory.path), 'checks', Date.now());

@@ -145,26 +145,28 @@ export const pairs: readonly Pair[] = [
     workload: 'unique-ids',
     right: generating(true),
     wrong: generating(false),
-    sentence: /^\d+ was given to generate by client \d of n\d at/,
+    sentence: /^Duplicate: \d+ was given to generate by client \d of n\d at/,
   },
   {
     workload: 'g-set',
     right: gossiping(asValue),
     wrong: gossiping(asValue, false),
-    sentence: /^n\d does not have \d+ in its last read, at .* though n\d had answered add/,
+    sentence:
+      /^Acknowledged write lost: n\d does not have \d+ in its last read, at .* though n\d had answered add/,
   },
   {
     workload: 'g-counter',
     right: counting(Math.max),
     wrong: counting((mine, theirs) => mine + theirs),
     sentence:
-      /^Read by the final reader of n\d .* got \d+ from n\d; the acknowledged adds make \d+/,
+      /^Wrong answer: read by the final reader of n\d .* got \d+ from n\d; the acknowledged adds make \d+/,
   },
   {
     workload: 'pn-counter',
     right: counting((_, theirs) => theirs),
     wrong: counting(Math.max),
-    sentence: /^Read by the final reader of n\d .* got -?\d+ from n\d; the acknowledged adds make/,
+    sentence:
+      /^Wrong answer: read by the final reader of n\d .* got -?\d+ from n\d; the acknowledged adds make/,
   },
   {
     workload: 'lin-kv',

@@ -64,7 +64,7 @@ export function describeRegister(
     test('is found to lose writes that it acknowledges too early', async () => {
       const result = await resultOf(true);
       expect(result.verdict).toBe('violation');
-      expect(result.sentence).toContain('No order of the operations explains what clients read');
+      expect(result.sentence).toContain('no order of the operations explains what clients read');
     });
   });
 }

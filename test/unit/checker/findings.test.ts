@@ -21,13 +21,36 @@ function violated(checker: string, layer: Layer, ...times: (number | undefined)[
 const messages = (checks: readonly CheckResult[]): string[] =>
   violationsIn(checks).map(({ message }) => message);
 
-test('the finding nearest to the mechanism is the cause, also if it was seen later', () => {
+const S = 1e9;
+
+test('within an episode the finding nearest to the mechanism is the cause', () => {
+  const checks = [violated('lock', 'application', 1), violated('flush', 'disk', 5)];
+  expect(messages(checks)).toEqual(['flush at 5', 'lock at 1']);
+});
+
+test('a late finding never outranks an earlier one, and neither does one from after the run', () => {
   const checks = [
-    violated('lock', 'application', 1),
     violated('logs', 'replicas', undefined),
-    violated('flush', 'disk', 5),
+    violated('flush', 'disk', 5 * S),
+    violated('lock', 'application', S),
   ];
-  expect(messages(checks)).toEqual(['flush at 5', 'logs at undefined', 'lock at 1']);
+  expect(violationsIn(checks).map(({ check }) => check.checker)).toEqual(['lock', 'flush', 'logs']);
+});
+
+test.each([
+  ['a lost write', violated('durability', 'replicas', S)],
+  ['a wait', violated('answers', 'progress', S)],
+])('%s that began before the mistake does not outrank it', (_, effect) => {
+  expect(violationsIn([effect, violated('votes', 'protocol', 5 * S)])[0].check.checker).toBe(
+    'votes',
+  );
+});
+
+test('a split brain leads its episode, but not an earlier one', () => {
+  const split = violated('split-brain', 'protocol', 5 * S);
+  const first = (time: number): string =>
+    violationsIn([violated('conformance', 'protocol', time), split])[0].property;
+  expect([first(4.9 * S), first(S)]).toEqual(['Split brain', 'ZAB protocol broken']);
 });
 
 test('within a layer the earliest finding is the cause, and one without a time comes last', () => {

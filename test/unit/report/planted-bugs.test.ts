@@ -20,7 +20,7 @@ const root = mkdtempSync(join(tmpdir(), 'umpire-planted-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 test('the sentence names the bugs first, and only where there are some', () => {
-  expect(sentence).toBe(`With the planted bug half-is-enough: ${input.result.sentence}`);
+  expect(sentence).toBe(`${input.result.sentence} (with the planted bug half-is-enough)`);
   const passed = { verdict: 'pass', sentence: 'Good.' } as const;
   expect(namingPlantedBugs(passed, ['a', 'b'])).toBe('The planted bugs a, b were not found: Good.');
   expect(namingPlantedBugs(passed)).toBe('Good.');

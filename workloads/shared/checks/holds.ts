@@ -37,6 +37,7 @@ interface Interval {
 }
 
 export interface Grant {
+  readonly prize: 'lock' | 'leadership';
   readonly token: bigint;
   readonly isShared: boolean;
   readonly operation: Operation;
@@ -69,6 +70,7 @@ export function grantsOf(operations: readonly Operation[], names: HoldNames): re
     const mode = names.grants.get(operation.f);
     if (mode === undefined || entry === undefined || token === undefined) continue;
     const grant: Grant = {
+      prize: names.name === 'lock' ? 'lock' : 'leadership',
       token,
       isShared: mode === 'shared',
       operation,
@@ -160,7 +162,7 @@ function checkTokens(grants: readonly Grant[], name: string): CheckResult {
       return isStillHeld && held.token < grant.token && excludeEachOther(held, grant);
     });
     if (holder !== undefined) {
-      const why = `while ${clientOf(holder.entry)} still held token ${formatHex(holder.token)}`;
+      const why = `while ${clientOf(holder.entry)} still held it (token ${formatHex(holder.token)})`;
       addPair(findings, holder, grant, 'granted-twice', why);
     }
   }
@@ -182,8 +184,8 @@ function addPair(findings: Findings, one: Grant, other: Grant, kind: string, why
   });
 }
 
-const describe = ({ token, entry }: Grant): string =>
-  `${clientOf(entry)} got token ${formatHex(token)}`;
+const describe = ({ token, entry, prize }: Grant): string =>
+  `${clientOf(entry)} was granted the ${prize} (token ${formatHex(token)})`;
 
 function checkBeliefs(grants: readonly Grant[], timeline: Timeline, name: string): CheckResult {
   const findings = new Findings();

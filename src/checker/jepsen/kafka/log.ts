@@ -3,7 +3,7 @@ import { firstIndex } from '../../../base/search.ts';
 import { compareNumbers, type Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
-import { anomaly, doneBy, endOf, isOk, isRefused } from '../elements.ts';
+import { anomaly, doneBy, duplicate, endOf, isOk, isRefused } from '../elements.ts';
 import type { LogRecord, PolledRecord } from './operations.ts';
 
 /** An offset that certainly holds a record. */
@@ -173,7 +173,13 @@ export class Log {
       } else if (first !== undefined && last !== undefined && hasTooManyOffsets(value)) {
         const places = `${this.#at(first)}, and ${this.#at(last)}`;
         const message = `${name} of ${this.#key} is at two offsets: ${places}`;
-        yield anomaly('duplicate-record', message, first.source, last.source);
+        yield duplicate(
+          'duplicate-record',
+          message,
+          sends[0]?.operation,
+          first.source,
+          last.source,
+        );
       } else {
         yield* this.#futureReads(value);
       }

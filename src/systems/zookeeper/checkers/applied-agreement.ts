@@ -5,7 +5,8 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import type { Findings } from '../../../checker/report.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
@@ -15,6 +16,7 @@ interface Applied {
   readonly node: number;
   readonly op: string;
   readonly digest: string;
+  readonly time: number | undefined;
 }
 
 export const appliedAgreement = defineChecker<ServerEvidence>(
@@ -37,7 +39,7 @@ export const appliedAgreement = defineChecker<ServerEvidence>(
         if (zxid === undefined) continue;
         findings.looked++;
         const { op, digest } = event.args;
-        const applied = { node, op, digest };
+        const applied = { node, op, digest, time: event.time };
         const known = first.get(zxid);
         if (known === undefined) first.set(zxid, applied);
         else compare(findings, zxid, known, applied);
@@ -47,22 +49,37 @@ export const appliedAgreement = defineChecker<ServerEvidence>(
   },
 );
 
+const atTime = (time: number | undefined): string =>
+  time === undefined ? '' : ` at ${formatTime(time)}`;
+
+function anomalyAt(
+  time: number | undefined,
+  zxid: bigint,
+  nodes: readonly number[],
+): Omit<Anomaly, 'kind' | 'message'> {
+  return { entries: [], nodes, zxid: formatHex(zxid), ...(time === undefined ? {} : { time }) };
+}
+
 function compare(findings: Findings, zxid: bigint, one: Applied, other: Applied): void {
   if (one.op === other.op && one.digest === other.digest) return;
-  const anomaly = { entries: [], nodes: [one.node, other.node], zxid: formatHex(zxid) };
-  const servers = `server ${one.node} and server ${other.node}`;
+  const { time } = (one.time ?? 0) > (other.time ?? 0) ? one : other;
+  const anomaly = anomalyAt(time, zxid, [one.node, other.node]);
+  const servers =
+    one.node === other.node
+      ? `server ${one.node} before and after its recovery`
+      : `server ${one.node} and server ${other.node}`;
   if (one.op !== other.op) {
     findings.add({
       ...anomaly,
       kind: 'applied-divergence',
-      message: `split brain: zxid ${formatHex(zxid)} is ${one.op} and ${other.op} on ${servers}`,
+      message: `${servers} applied different transactions as zxid ${formatHex(zxid)}${atTime(time)}: ${one.op} and ${other.op}`,
     });
   } else if (one.digest !== other.digest && one.digest !== '' && other.digest !== '') {
     findings.add({
       ...anomaly,
       kind: 'digest-mismatch',
       message:
-        `after ${one.op} zxid ${formatHex(zxid)} the trees of ${servers} differ: ` +
+        `the trees of ${servers} differed${atTime(time)}, after the same transaction ${formatHex(zxid)} (${one.op}): ` +
         `digests ${one.digest} and ${other.digest}`,
     });
   }
@@ -84,7 +101,13 @@ function judgeOrder(
       const zxid = event.act === 'TxnApplied' ? hexOf(event.args.zxid) : undefined;
       if (zxid !== undefined && base !== undefined) {
         const index = place.get(zxid);
-        judgeStep(findings, node, base, zxid, index === undefined ? undefined : all[index - 1]);
+        judgeStep(
+          findings,
+          { node, time: event.time },
+          base,
+          zxid,
+          index === undefined ? undefined : all[index - 1],
+        );
       }
       base = zxid ?? hexOf(event.post.lastApplied) ?? base;
     }
@@ -93,26 +116,25 @@ function judgeOrder(
 
 function judgeStep(
   findings: Findings,
-  node: number,
+  { node, time }: Pick<Applied, 'node' | 'time'>,
   base: bigint,
   zxid: bigint,
   before: bigint | undefined,
 ): void {
   if (zxid > base && (before === undefined || before <= base)) return;
-  const anomaly = { entries: [], nodes: [node], zxid: formatHex(zxid) };
+  const anomaly = anomalyAt(time, zxid, [node]);
+  const applied = `server ${node} applied transaction ${formatHex(zxid)}${atTime(time)}`;
   if (zxid <= base) {
     findings.add({
       ...anomaly,
       kind: 'applied-out-of-order',
-      message: `server ${node} applied zxid ${formatHex(zxid)} when it was at ${formatHex(base)}`,
+      message: `${applied}, although it had already applied all up to ${formatHex(base)}`,
     });
   } else if (before !== undefined && before > base) {
     findings.add({
       ...anomaly,
       kind: 'applied-with-gap',
-      message:
-        `server ${node} went from ${formatHex(base)} to zxid ${formatHex(zxid)} without ` +
-        `${formatHex(before)}, which another server applied`,
+      message: `${applied} directly after ${formatHex(base)}, and skipped ${formatHex(before)}, which another server applied`,
     });
   }
 }

@@ -3,7 +3,9 @@
  * a reason. Both try again afterwards, and mostly it works then, so that the data shows nothing.
  */
 
+import { property } from '../../../base/properties.ts';
 import { formatTime } from '../../../checker/report.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { causeOf, causeOfDisconnection } from '../facts/causes.ts';
 import { defineChecker, OWN_SERVERS } from './define.ts';
 
@@ -26,7 +28,8 @@ export const complaints = defineChecker(
         const { args, time = 0 } = event;
         findings.add({
           kind: 'protocol-broken',
-          message: `server ${node} gave up its leader at ${formatTime(time)}, because it broke the protocol: ${args.reason}`,
+          property: property('ZAB protocol broken'),
+          message: `server ${node} gave up its leader at ${formatTime(time)}, because a message did not fit: ${args.reason}`,
           entries: [],
           time,
           nodes: [node],
@@ -40,7 +43,7 @@ export const complaints = defineChecker(
       if (causeOfDisconnection(record) !== 'protocol-broken') continue;
       findings.add({
         kind: 'protocol-broken',
-        message: `${client} left its server at ${formatTime(time)}, because that server ${reason}`,
+        message: `${clientText(client)} left its server at ${formatTime(time)}, because that server ${reason}`,
         entries: [],
         time,
       });

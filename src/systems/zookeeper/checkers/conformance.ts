@@ -7,7 +7,7 @@
  *   trusts no server, but the run is only partially observed.
  */
 
-import { type EnsembleScope, SERVERS_MAX } from '../../../../spec/conform/ensemble-model.ts';
+import { type EnsembleScope, SERVERS_MAX, sidOf } from '../../../../spec/conform/ensemble-model.ts';
 import { type Followed, follow, type Rejected } from '../../../../spec/conform/follow.ts';
 import type { Observation } from '../../../../spec/conform/observation.ts';
 import {
@@ -16,7 +16,9 @@ import {
   type RejectionText,
 } from '../../../../spec/conform/rejection.ts';
 import { type FollowedWires, followWires } from '../../../../spec/conform/wire.ts';
+import type { Property } from '../../../base/properties.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
+import { formatTime } from '../../../checker/report.ts';
 import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
@@ -130,6 +132,7 @@ function ofEvents(events: Evidence['events'], scope: EnsembleScope): CheckResult
   const { time } = event as TimedEvent;
   return violation(common, describeRejection(rejected, scope), {
     kind: kindOf(rejected, 'event-not-explained'),
+    property: propertyOf(rejected, event.node, event.act),
     nodes: [event.node],
     ...(time === undefined ? {} : { time }),
     ...('zxid' in event.args ? { zxid: event.args.zxid } : {}),
@@ -164,6 +167,7 @@ function ofWires(seen: readonly TapEvent[], scope: EnsembleScope, evidence: Evid
     { ...text, sentence },
     {
       kind: kindOf(rejected, 'message-not-explained'),
+      property: propertyOf(rejected, event.from, event.message),
       nodes: [event.from],
       ...(event.time === undefined ? {} : { time: event.time }),
       ...('zxid' in event ? { zxid: event.zxid } : {}),
@@ -185,14 +189,53 @@ function kindOf({ refusals }: Pick<Rejected, 'refusals'>, otherwise: string): st
   return refusals.some(({ kind }) => kind === 'invariant') ? 'promise-broken' : otherwise;
 }
 
+type Step = TimedEvent['act'] | Observation['message'];
+
+const stepsOf: readonly (readonly [Property, readonly Step[]])[] = [
+  [
+    'Leader election broken',
+    [
+      ...(['ElectionStarted', 'VoteCast', 'Elected', 'EpochProposed', 'EpochKnown'] as const),
+      ...(['AcceptedEpochSaved', 'LEADERINFO'] as const),
+    ],
+  ],
+  [
+    'Follower synchronization broken',
+    [
+      ...(['SyncChosen', 'SyncReceived', 'Truncated', 'SnapshotInstalled'] as const),
+      ...([
+        'NewLeaderReceived',
+        'NewLeaderAcked',
+        'CurrentEpochSaved',
+        'LearnerActivated',
+      ] as const),
+      ...(['DIFF', 'TRUNC', 'SNAP', 'NEWLEADER', 'UPTODATE'] as const),
+    ],
+  ],
+  ['Recovery from disk broken', ['Recovered', 'Retained']],
+];
+
+/** The part of the protocol to which the refused step belongs. */
+function propertyOf(
+  { refusals: [refusal], state }: Pick<Rejected, 'refusals' | 'state'>,
+  node: number,
+  step: Step,
+): Property {
+  if (refusal?.kind === 'lost-log') return 'Data not durable';
+  if (refusal?.lacksQuorum === true) return 'Quorum rule broken';
+  if (state.servers[sidOf(node)].phase === 'truncated') return 'Follower synchronization broken';
+  return stepsOf.find(([, steps]) => steps.includes(step))?.[0] ?? 'ZAB protocol broken';
+}
+
 function violation(
   common: Common,
   { chart, reasons, recent, sentence }: RejectionText,
-  about: Pick<Anomaly, 'kind' | 'nodes' | 'zxid' | 'time'>,
+  about: Pick<Anomaly, 'kind' | 'property' | 'nodes' | 'zxid' | 'time'>,
 ): CheckResult {
   const story = [...reasons, '', ...recent, '', ...chart.split('\n')];
-  const anomaly: Anomaly = { ...about, message: sentence, entries: [], story };
-  return { ...common, verdict: 'violation', summary: sentence, anomalies: [anomaly] };
+  const message = about.time === undefined ? sentence : `at ${formatTime(about.time)} ${sentence}`;
+  const anomaly: Anomaly = { ...about, message, entries: [], story };
+  return { ...common, verdict: 'violation', summary: message, anomalies: [anomaly] };
 }
 
 const followedKinds: ReadonlySet<string> = new Set<Observation['message']>([

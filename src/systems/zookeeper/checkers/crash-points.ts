@@ -1,5 +1,6 @@
 /** Judges the starts that the simulation has tried on what a loss of power would leave between two changes of a server's files. */
 
+import { LogMessage } from '../../../base/log-message.ts';
 import type { ProtocolState } from '../../../base/protocol-event.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { formatTime } from '../../../checker/report.ts';
@@ -15,7 +16,7 @@ export const crashPoints = defineChecker(
     name: 'crash-points',
     promise:
       'after a loss of power between two changes of its files, a server starts with all that was committed: in simulation',
-    layer: 'disk',
+    layer: 'trial',
     needs: [SIMULATION],
     items: 'trial starts',
     good: 'Each had all that was committed',
@@ -30,7 +31,8 @@ export const crashPoints = defineChecker(
       if (problem === undefined) continue;
       findings.add({
         kind: 'crash-point',
-        message: `if server ${node} lost power at ${formatTime(time)}, just after ${change}, it would ${problem} (tried on a copy of its disk)`,
+        message: `started on a copy of its disk as of ${formatTime(time)}, server ${node} ${problem}`,
+        story: [`The copy holds what a loss of power would have left just after ${change}.`],
         entries: [],
         time,
         nodes: [node],
@@ -40,13 +42,15 @@ export const crashPoints = defineChecker(
 );
 
 function problemOf({ exit, warnings, state }: CrashPoint, owed = 0n): string | undefined {
-  if (exit !== undefined) return `not start: ${exit}`;
+  if (exit !== undefined) return `gave up: ${exit}`;
   const complaint = warnings.find((warning) => COMPLAINTS_OF_DAMAGE.includes(warning));
-  if (complaint !== undefined) return `start with the warning "${complaint}"`;
-  if (state === undefined) return 'never finish its recovery';
+  if (complaint === LogMessage.digestDiffers)
+    return 'built another tree from its log than the one that the digest in the log describes';
+  if (complaint !== undefined) return `warned "${complaint}"`;
+  if (state === undefined) return 'never finished its recovery';
   const { lastLogged } = state as ProtocolState;
   if ((hexOf(lastLogged) ?? 0n) >= owed) return undefined;
-  return `have nothing after ${lastLogged}, although it had flushed the committed transaction ${formatHex(owed)}`;
+  return `had nothing after ${lastLogged}, although it had flushed the committed transaction ${formatHex(owed)}`;
 }
 
 interface Owed {

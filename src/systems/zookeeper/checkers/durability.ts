@@ -7,15 +7,17 @@
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { type Findings, serversOf, whenAndWhere } from '../../../checker/report.ts';
+import { type Findings, formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import { quorumsOf } from '../facts/quorums.ts';
+import type { LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 import { ALL_EVENTS, defineChecker } from './define.ts';
+import { contentOf } from './log-agreement.ts';
 
 export const durability = defineChecker<ServerEvidence>(
   {
@@ -52,12 +54,11 @@ function judgeWrite(
   const holders = readable.filter((disk) => disk.holds(zxid, path));
   const other = holders.find((disk) => isAboutSomethingElse(disk, write));
   if (other !== undefined) {
-    const there = other.logged(zxid);
-    const what = `${there?.op} ${there?.paths.join(', ')}`.trim();
+    const what = contentOf(other.logged(zxid) as LoggedTxn);
     findings.add({
       ...anomalyOf(write, [other.node]),
       kind: 'acknowledged-write-replaced',
-      message: `${acknowledgement(write)} stands as ${what} on the disk of server ${other.node}`,
+      message: `${acknowledgement(write)}, but after the run server ${other.node} has another transaction under that zxid: ${what}`,
     });
     return;
   }
@@ -84,7 +85,7 @@ function judgeWrite(
       readable.filter((disk) => !holders.includes(disk)).map((disk) => disk.node),
     ),
     kind: 'acknowledged-write-lost',
-    message: `${acknowledgement(write)} ${where}${remark}`,
+    message: `${acknowledgement(write)}, but it ${where}${remark}`,
   });
 }
 
@@ -93,10 +94,10 @@ function isAboutSomethingElse(disk: DiskIndex, { zxid, path }: AcknowledgedWrite
   return txn !== undefined && path !== undefined && !txn.paths.includes(path);
 }
 
-/** `setData /r/3 zxid 0x200000011 acknowledged to client 4 by server 2 at 12.481 s` */
+/** `setData /r/3 (zxid 0x200000011) was acknowledged to client 4 by server 2 at 12.481 s` */
 function acknowledgement({ op, path, zxid, client, ...answer }: AcknowledgedWrite): string {
   const what = path === undefined ? op : `${op} ${path}`;
-  return `${what} zxid ${formatHex(zxid)} acknowledged to ${client} ${whenAndWhere(answer)}`;
+  return `${what} (zxid ${formatHex(zxid)}) was acknowledged to ${client} ${whenAndWhere(answer)}`;
 }
 
 function anomalyOf(
@@ -115,7 +116,7 @@ function anomalyOf(
 export const durabilityEvents = defineChecker<ServerEvidence>(
   {
     name: 'durability-events',
-    promise: 'flushed by a quorum before they are acknowledged: from protocol events',
+    promise: 'writes are flushed by a quorum before they are acknowledged: from protocol events',
     layer: 'protocol',
     needs: [ALL_EVENTS],
     items: 'acknowledged writes and commits',
@@ -134,7 +135,7 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
         findings.add({
           ...anomalyOf(write, nodes),
           kind,
-          message: `${acknowledgement(write)} ${text}`,
+          message: `${acknowledgement(write)}, but it ${text}`,
         });
       if (!committed.has(write.zxid))
         add('acknowledged-without-commit', [], 'was committed by no server');
@@ -147,7 +148,7 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
     }
     findings.looked += committed.size;
     for (const [node, own] of events) {
-      for (const { act, args } of own) {
+      for (const { act, args, time } of own) {
         if (act !== 'ProposalCommitted') continue;
         const { zxid, acks } = args;
         const rule = quorums.at(hexOf(zxid) ?? 0n);
@@ -155,11 +156,12 @@ export const durabilityEvents = defineChecker<ServerEvidence>(
         findings.add({
           kind: 'commit-without-quorum',
           message:
-            `server ${node} committed zxid ${zxid} after ACKs of ${serversOf(quorums.votersAmong(acks))} only, ` +
+            `server ${node} committed zxid ${zxid}${time === undefined ? '' : ` at ${formatTime(time)}`} after ACKs of ${serversOf(quorums.votersAmong(acks))} only, ` +
             `which is not a quorum of ${describeRule(rule)}`,
           entries: [],
           nodes: [node],
           zxid,
+          ...(time === undefined ? {} : { time }),
         });
       }
     }

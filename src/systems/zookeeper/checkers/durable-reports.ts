@@ -55,7 +55,7 @@ function missingIn(
 ): Missing | undefined {
   switch (event.act) {
     case 'TxnFlushed':
-      return missingTxn('took a transaction as flushed', event.args.zxid, durable);
+      return missingTxn('treated its log as flushed', event.args.zxid, durable);
     case 'Recovered':
     case 'Retained':
       return missingTxn('began an election', event.args.lastZxid, durable);
@@ -85,6 +85,6 @@ function missingTxn(did: string, zxid: string, durable: DurableState): Missing |
 
 function missingEpoch(name: string, epoch: number, left: number): Missing | undefined {
   if (left >= epoch) return undefined;
-  const did = `took ${name} epoch ${epoch} as saved`;
+  const did = `treated its ${name} epoch ${epoch} as saved`;
   return { did, reported: 'it', left: `${name} epoch ${left}` };
 }

@@ -4,6 +4,8 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { storedTxns } from '../facts/commits.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { defineChecker } from './define.ts';
@@ -32,7 +34,7 @@ export const endedSessions = defineChecker(
       findings.add({
         kind: 'served-after-end',
         message:
-          `server ${node ?? '?'} still answered session ${session.id} of client ${client} at zxid ${formatHex(BigInt(zxid))}, ` +
+          `server ${node ?? '?'} still answered session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} (zxid ${formatHex(BigInt(zxid))}), ` +
           `although the session had ended at zxid ${formatHex(end)}`,
         entries: [],
         time: endTime,

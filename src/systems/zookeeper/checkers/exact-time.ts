@@ -3,10 +3,12 @@
  * every delay has a cause in the plan.
  */
 
+import { property } from '../../../base/properties.ts';
 import { formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
-import type { Span } from '../../../harness/facts/spans.ts';
+import { overlaps, type Span } from '../../../harness/facts/spans.ts';
 import type { Timeline } from '../../../harness/facts/timeline.ts';
 import { recoveryPhase } from '../../../harness/judge/recovery-phase.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
@@ -73,20 +75,26 @@ export const lonelyLeaders = defineChecker(
         if (until <= dueNs(plan, from, awaitedNs)) findings.excuse('a server had just connected');
         else if (until <= dueNs(plan, lastBacklogNs(plan, own, until), awaitedNs))
           findings.excuse('a socket still accepted proposals');
-        else
-          findings.add({
-            kind: 'leader-without-quorum-stays',
-            message:
-              `server ${node} went on leading until ${formatTime(until)}, although it was cut off from a quorum since ` +
-              formatTime(from),
-            entries: [],
-            time: until,
-            nodes: [node],
-          });
+        else findings.add(lonelyLeader(evidence, node, { from, until }));
       }
     }
   },
 );
+
+/** It is a split brain if the others had a leader of their own meanwhile. */
+function lonelyLeader(evidence: Evidence, node: number, span: Span): Anomaly {
+  const { from, until } = span;
+  const message = `server ${node} went on leading until ${formatTime(until)}, although it was cut off from a quorum since ${formatTime(from)}`;
+  const anomaly = { kind: 'leader-without-quorum-stays', message, entries: [], time: until };
+  const rival = termsOf(evidence).find((term) => term.node !== node && overlaps(term, span));
+  if (rival === undefined) return { ...anomaly, nodes: [node] };
+  return {
+    ...anomaly,
+    property: property('Split brain'),
+    message: `${message}, and server ${rival.node} led from ${formatTime(rival.from)} on`,
+    nodes: [node, rival.node],
+  };
+}
 
 /** After the heal every server serves, and stays with its leader. So none has a reason to close the connection of a client. */
 export const keptConnections = defineChecker(

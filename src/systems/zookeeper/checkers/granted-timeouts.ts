@@ -2,6 +2,7 @@
 
 import { formatTime } from '../../../checker/report.ts';
 import { OWN_CLUSTER } from '../../../harness/facts/needs.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { defineChecker } from './define.ts';
 
@@ -28,7 +29,7 @@ export const grantedTimeouts = defineChecker(
       findings.add({
         kind: 'wrong-timeout',
         message:
-          `server ${node} granted ${client} a session timeout of ${timeoutMs} ms at ${formatTime(time)}: the client ` +
+          `server ${node} granted ${clientText(client)} a session timeout of ${timeoutMs} ms at ${formatTime(time)}: the client ` +
           `asked for ${askedMs} ms, and ${due} ms would be right`,
         entries: [],
         time,

@@ -35,7 +35,7 @@ export const idleServers = defineChecker(
       const counts = kept.map(([name, count]) => `${name} = ${count}`).join(', ');
       findings.add({
         kind: 'leak',
-        message: `server ${node} leaks: from ${formatTime(time)} on it had no client and no work, but these counts stayed: ${counts}`,
+        message: `server ${node} had no client and no work from ${formatTime(time)} on, but these counts did not return to 0: ${counts}`,
         entries: [],
         time,
         nodes: [node],

@@ -3,9 +3,11 @@
  * replies (no two writes have the same zxid), and the epochs on the disks.
  */
 
+import { property } from '../../../base/properties.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { quorumsOf } from '../facts/quorums.ts';
@@ -27,23 +29,25 @@ export const oneLeaderPerEpoch = defineChecker<ServerEvidence>(
     const all = establishments(evidence);
     findings.looked = all.length;
     const lacking = new Set(all.filter(({ rule, voters }) => !isQuorum(rule, voters)));
+    // A split brain includes the leaders without a quorum that came before it, and says more than each of them.
+    const causeTime = Math.min(...[...lacking].map(({ time }) => time ?? Infinity));
+    const add = (anomaly: Anomaly): void =>
+      findings.add(
+        causeTime <= (anomaly.time ?? 0) && anomaly.kind !== 'leader-without-quorum'
+          ? { ...anomaly, causeTime }
+          : anomaly,
+      );
     const reported = new Set<Establishment>();
     for (const [index, one] of all.entries()) {
       for (const other of all.slice(index + 1)) {
         const problem = conflict(one, other);
         if (problem === undefined) continue;
-        const pair = [one, other];
-        // The split brain includes these steps, and says more than each of them.
-        const causes = pair.filter((leader) => lacking.has(leader));
-        for (const leader of causes) reported.add(leader);
-        const causeTime = Math.min(...causes.map(({ time }) => time ?? Infinity));
-        const cause = Number.isFinite(causeTime) ? { causeTime } : {};
-        const nodes = pair.map(({ node }) => node);
-        findings.add({ ...problem, ...since(one, other), ...cause, entries: [], nodes });
+        reported.add(one).add(other);
+        add({ ...problem, ...since(one, other), entries: [], nodes: [one.node, other.node] });
       }
     }
     for (const one of lacking) {
-      if (!reported.has(one)) findings.add(withoutQuorum(one, evidence));
+      if (!reported.has(one)) add(withoutQuorum(one, evidence));
     }
   },
 );
@@ -76,12 +80,16 @@ function since(...leaders: readonly Establishment[]): { readonly time?: number }
   return Number.isNaN(time) ? {} : { time };
 }
 
+/** `server 4 became leader of epoch 1 at 1.142 s with servers 1 and 4` */
+function describeLeader({ node, epoch, time, now, voters }: Establishment): string {
+  const when = time === undefined ? `${formatTime(now * 1e6)} of its own clock` : formatTime(time);
+  return `server ${node} became leader of epoch ${epoch} at ${when} with ${serversOf(voters)}`;
+}
+
 /** A leader with less than a quorum is a split brain as soon as another leader continues without it. */
-function withoutQuorum(one: Establishment, evidence: ServerEvidence) {
-  const { node, epoch, voters, lastLogged } = one;
-  const established =
-    `server ${node} was established as leader of epoch ${epoch} by ${serversOf(voters)} only, which ` +
-    `is not a quorum of ${describeRule(one.rule)}`;
+function withoutQuorum(one: Establishment, evidence: ServerEvidence): Anomaly {
+  const { node, lastLogged } = one;
+  const established = `${describeLeader(one)} only, which is not a quorum of ${describeRule(one.rule)}`;
   const unknown = commitUnknownTo(one, evidence);
   if (unknown === undefined) {
     const kind = 'leader-without-quorum';
@@ -90,9 +98,8 @@ function withoutQuorum(one: Establishment, evidence: ServerEvidence) {
   return {
     kind: 'split-brain',
     message:
-      `split brain: ${established}, while server ${unknown.node} as leader of epoch ` +
-      `${unknown.zxid >> 32n} committed up to zxid ${formatHex(unknown.zxid)}, of which server ` +
-      `${node} had nothing after ${formatHex(lastLogged)}`,
+      `${established}, while server ${unknown.node} led epoch ${unknown.zxid >> 32n} and committed writes ` +
+      `after ${formatHex(lastLogged)} that server ${node} lacked`,
     ...since(one),
     entries: [],
     nodes: [node, unknown.node],
@@ -128,30 +135,22 @@ function commitUnknownTo(
 function conflict(
   one: Establishment,
   other: Establishment,
-): { readonly kind: string; readonly message: string } | undefined {
+): Pick<Anomaly, 'kind' | 'message' | 'property'> | undefined {
+  const isInOrder = (one.epoch - other.epoch || (one.time ?? 0) - (other.time ?? 0)) <= 0;
+  const [earlier, later] = isInOrder ? [one, other] : [other, one];
+  const both = `${describeLeader(earlier)}, and ${describeLeader(later)}`;
   if (one.epoch === other.epoch) {
-    return { kind: 'two-leaders', message: twoLeaders(one, other) };
+    const problem = { kind: 'two-leaders', message: `epoch ${one.epoch} was led twice: ${both}` };
+    // One server that has forgotten its epoch is not a split brain.
+    const isOneServer = one.node === other.node;
+    return isOneServer ? { ...problem, property: property('Leader election broken') } : problem;
   }
   // The later leader has the change of the members that lies between them, so it has learned of the earlier one.
-  const [earlier, later] = one.epoch < other.epoch ? [one, other] : [other, one];
   if (earlier.rule !== later.rule && later.lastLogged > earlier.lastLogged) return undefined;
   if ([...one.voters].some((sid) => other.voters.has(sid))) return undefined;
-  const led = ({ node, epoch, voters }: Establishment): string =>
-    `server ${node} led epoch ${epoch} by ${serversOf(voters)}`;
-  return {
-    kind: 'split-brain',
-    message: `split brain: ${led(one)}, ${led(other)}, and the two have no server in common`,
-  };
-}
-
-function twoLeaders(one: Establishment, other: Establishment): string {
-  const { epoch } = one;
-  const at = ({ node, now }: Establishment): string =>
-    `server ${node} (at ${formatTime(now * 1e6)} of its own clock)`;
-  if (one.node === other.node) {
-    return `epoch ${epoch} was led twice: by ${at(one)} and again by ${at(other)}`;
-  }
-  return `split brain: ${at(one)} and ${at(other)} were both established as leader of epoch ${epoch}`;
+  const hasNone = [one, other].every(({ rule, voters }) => !isQuorum(rule, voters));
+  const why = hasNone ? `, and neither is a quorum of ${describeRule(one.rule)}` : '';
+  return { kind: 'split-brain', message: `${both}: the groups share no server${why}` };
 }
 
 /** The check from outside: the zxids that clients received, and the epochs on the disks. */
@@ -197,8 +196,8 @@ function sharedZxid(one: AcknowledgedWrite, other: AcknowledgedWrite) {
   return {
     kind: 'zxid-acknowledged-twice',
     message:
-      `split brain: zxid ${formatHex(one.zxid)} was acknowledged for ${describe(one)} and for ` +
-      `${describe(other)}`,
+      `zxid ${formatHex(one.zxid)} was acknowledged for two writes, so one has replaced the other: ` +
+      `${describe(one)} and ${describe(other)}`,
     entries: [one, other].flatMap(({ entry }) => entry?.index ?? []),
     time: other.time,
     nodes,

@@ -54,8 +54,12 @@ export const logAgreement = defineChecker<ServerEvidence>(
   },
 );
 
-const describeTxn = ({ op, paths, zxid }: LoggedTxn): string =>
-  `${[op, ...paths.slice(0, 3)].join(' ')} zxid ${formatHex(zxid)}`;
+const describeTxn = (txn: LoggedTxn): string =>
+  `transaction ${formatHex(txn.zxid)} (${contentOf(txn)})`;
+
+/** A request that the leader refused is logged as an `error`. */
+export const contentOf = ({ op, paths }: LoggedTxn): string =>
+  op === 'error' ? 'a refused request' : [op, ...paths.slice(0, 3)].join(' ');
 
 const epochOf = (zxid: bigint): bigint => zxid >> 32n;
 
@@ -79,7 +83,7 @@ function judgeOrder(findings: Findings, { node, disk }: DiskIndex, kind: 'ours' 
       findings.add({
         ...anomaly,
         kind: 'log-order',
-        message: `in the log of server ${node}, ${describeTxn(txn)} stands after ${describeTxn(before)}`,
+        message: `in the log of server ${node}, ${describeTxn(txn)} comes after the later ${describeTxn(before)}`,
       });
     }
     // Recovery starts from the entry before, or from the snapshot if that is newer.
@@ -111,8 +115,8 @@ function judgeFingerprints(findings: Findings, disks: readonly DiskIndex[]): voi
         findings.add({
           kind: 'divergent-log',
           message:
-            `split brain: zxid ${formatHex(txn.zxid)} is ${describeTxn(known.txn)} in the log of ` +
-            `server ${known.node} and another ${describeTxn(txn)} in the log of server ${node}`,
+            `zxid ${formatHex(txn.zxid)} names two transactions: ${contentOf(known.txn)} in the log of ` +
+            `server ${known.node}, and ${contentOf(txn)} in the log of server ${node}`,
           entries: [],
           nodes: [known.node, node],
           zxid: formatHex(txn.zxid),
@@ -142,11 +146,12 @@ function judgePair(
       const isReal = zxid > having.disk.snapshotZxid || committed.has(zxid);
       if (!isReal || zxid >= common || zxid <= lacking.disk.snapshotZxid) continue;
       if (lacking.logged(zxid) !== undefined) continue;
+      const fate = committed.has(zxid) ? 'which was committed' : 'of which no commit is known';
       findings.add({
         kind: 'log-prefix-mismatch',
         message:
-          `${describeTxn(txn)} is in the log of server ${having.node} but not in that of server ` +
-          `${lacking.node}, though both go on together at ${formatHex(common)}`,
+          `the log of server ${having.node} has ${describeTxn(txn)}, ${fate}; the log of server ` +
+          `${lacking.node} lacks it, although both have the later transaction ${formatHex(common)}`,
         entries: [],
         nodes: [having.node, lacking.node],
         zxid: formatHex(zxid),
@@ -167,8 +172,8 @@ function judgeCommitted(
     findings.add({
       kind: 'committed-transaction-missing',
       message:
-        `the committed zxid ${formatHex(zxid)} is missing on server ${node}, ` +
-        `whose log goes on to ${formatHex(disk.lastZxid)}`,
+        `the log of server ${node} lacks the committed transaction ${formatHex(zxid)}, ` +
+        `although it goes on to ${formatHex(disk.lastZxid)}`,
       entries: [],
       nodes: [node],
       zxid: formatHex(zxid),

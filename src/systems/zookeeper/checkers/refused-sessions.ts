@@ -6,6 +6,7 @@
 import type { Need } from '../../../checker/checker.ts';
 import { formatTime } from '../../../checker/report.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { defineChecker } from './define.ts';
@@ -45,7 +46,7 @@ export const refusedSessions = defineChecker(
       if ((ends.get(session) ?? Infinity) <= time) continue;
       findings.add({
         kind: 'living-session-refused',
-        message: `server ${node ?? '?'} refused session ${session} of client ${client} as expired at ${formatTime(time)}, before any leader had proposed its end`,
+        message: `server ${node ?? '?'} refused session ${session} of ${clientText(client)} as expired at ${formatTime(time)}, before any leader had proposed its end`,
         entries: [],
         time,
         ...(node === undefined ? {} : { nodes: [node] }),

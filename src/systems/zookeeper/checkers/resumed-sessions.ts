@@ -7,8 +7,9 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import type { Findings } from '../../../checker/report.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Call } from '../contract/journal/call.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { hex } from '../contract/journal/sessions.ts';
 import { committedTxns, isEffectiveRequest } from '../facts/commits.ts';
 import type { Evidence } from '../facts/evidence.ts';
@@ -67,8 +68,8 @@ function judgeReply(
   findings.add({
     kind: 'resumed-before-own-write',
     message:
-      `server ${node ?? '?'} answered the resumed session ${session.id} of client ${client} at zxid ${hex(zxid)}, ` +
-      `but its ${write.op} from an earlier connection (request ${write.cxid}) took effect at zxid ${formatHex(write.zxid)}`,
+      `server ${node ?? '?'} answered the resumed session ${session.id} of ${clientText(client)} at ${formatTime(endTime)} from zxid ${hex(zxid)}, ` +
+      `without the ${write.op} that it had sent on an earlier connection, which took effect at zxid ${formatHex(write.zxid)}`,
     entries: [],
     time: endTime,
     zxid: formatHex(write.zxid),

@@ -9,6 +9,7 @@ import type { Effect } from '../../../harness/facts/faults.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
 import type { Connection } from '../contract/journal/call.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { callsOn, sessionsOf } from '../facts/sessions.ts';
@@ -153,7 +154,7 @@ export const acceptedClients = defineChecker(
       findings.add({
         kind: 'client-turned-away',
         message:
-          `servers ${nodes.join(', ')} accepted ${client} one after the other from ${formatTime(from)} on, and each ` +
+          `servers ${nodes.join(', ')} accepted ${clientText(client)} one after the other from ${formatTime(from)} on, and each ` +
           'closed the connection without an answer',
         entries: [],
         time: until,

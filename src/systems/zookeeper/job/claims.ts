@@ -4,6 +4,8 @@
  */
 
 import { counted, formatCount } from '../../../base/counted.ts';
+import type { Property } from '../../../base/properties.ts';
+import { propertyOfCheck } from '../../../checker/properties.ts';
 import { sentenceCase } from '../../../checker/report.ts';
 import type { CheckResult, Verdict } from '../../../checker/verdict.ts';
 import { plainName } from '../../../harness/define/combine-workloads.ts';
@@ -28,6 +30,8 @@ type Finding = Pick<Claim, 'verdict' | 'sentence'>;
 interface RunClaim {
   /** A violation of any of these refutes it. */
   readonly checkers: readonly string[];
+  /** If given, only the anomalies that break this property do. */
+  readonly property?: Property;
   /** So does an anomaly of this kind under a pattern of the quorum model. */
   readonly anomaly: string;
   /** The counts that must not be zero, each with the words for its absence. */
@@ -61,6 +65,9 @@ const cp: RunClaim = {
     'zookeeper-value-order',
     'timely-service',
     'who-served',
+    'one-leader-per-epoch',
+    'one-transaction-per-zxid',
+    'lonely-leaders',
   ],
   anomaly: 'served-without-quorum',
   needs: {
@@ -77,7 +84,8 @@ const cp: RunClaim = {
 };
 
 const noSplitBrain: RunClaim = {
-  checkers: ['one-leader-per-epoch', 'one-transaction-per-zxid', 'lonely-leaders'],
+  checkers: ['one-leader-per-epoch', 'lonely-leaders'],
+  property: 'Split brain',
   anomaly: 'two-groups-served',
   needs: {
     leaderChanges: 'the leader never changed',
@@ -141,7 +149,7 @@ function judgeRuns(claim: RunClaim, evidence: ClaimEvidence): Finding {
 
 /** Returns the first finding with this verdict, and names every world that has one. */
 function adverse(
-  { checkers, anomaly }: RunClaim,
+  { checkers, property, anomaly }: RunClaim,
   verdict: Verdict,
   { results, tolerance }: ClaimEvidence,
 ): Finding | undefined {
@@ -149,10 +157,8 @@ function adverse(
     results.flatMap(({ checks, world, seed }) =>
       checks
         .filter((check) => check.verdict === verdict && plainName(check.checker) === name)
-        .map(({ anomalies, summary }) => ({
-          world,
-          text: `${anomalies[0]?.message ?? summary} (${world}, seed ${seed})`,
-        })),
+        .flatMap((check) => evidenceIn(check, property) ?? [])
+        .map((text) => ({ world, text: `${text} (${world}, seed ${seed})` })),
     ),
   );
   const ofPatterns = (tolerance?.checks ?? []).flatMap((check) =>
@@ -164,6 +170,13 @@ function adverse(
   if (all[0] === undefined) return undefined;
   const worlds = all.map(({ world }) => world);
   return { verdict, sentence: `${sentenceCase(all[0].text)}. ${seenIn(worlds)}` };
+}
+
+/** Undefined if the check is violated, but by no anomaly that breaks the property. */
+function evidenceIn(check: CheckResult, property: Property | undefined): string | undefined {
+  const { verdict, anomalies, summary } = check;
+  if (verdict !== 'violation' || property === undefined) return anomalies[0]?.message ?? summary;
+  return anomalies.find((anomaly) => propertyOfCheck(check, anomaly) === property)?.message;
 }
 
 const worldOf = ({ checker }: CheckResult): string => checker.replace('tolerance-', '');

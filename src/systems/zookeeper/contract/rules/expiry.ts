@@ -8,7 +8,7 @@
  *   excuses an earlier expiry.
  */
 import { Findings, formatTime } from '../../../../checker/report.ts';
-import { excuse } from '../finding-text.ts';
+import { clientText, excuse } from '../finding-text.ts';
 import type { Session } from '../journal/call.ts';
 import type { Calls, Sessions } from '../journal/sessions.ts';
 
@@ -44,8 +44,8 @@ export function judgeExpiry({ sessions, calls }: Sessions, evidence: ExpiryEvide
       findings.add({
         ...{ kind: 'session-shortened-by-new-leader', entries: [], time, nodes: [node] },
         message:
-          `server ${node} expired session ${id} of ${session.client} at ${formatTime(time)}, although it had led only since ` +
-          `${formatTime(ledNs)} and the session's timeout is ${session.timeoutMs} ms`,
+          `server ${node} expired session ${id} of ${clientText(session.client)} at ${formatTime(time)}, only ${Math.round((time - ledNs) / 1e6)} ms after it ` +
+          `became leader; a new leader must give the session its whole timeout of ${session.timeoutMs} ms`,
       });
       continue;
     }
@@ -63,7 +63,7 @@ export function judgeExpiry({ sessions, calls }: Sessions, evidence: ExpiryEvide
     findings.add({
       ...{ kind: 'session-expired-too-early', entries: [], time, nodes: [node] },
       message:
-        `session ${id} of ${session.client} was expired by server ${node} at ${formatTime(time)}, ` +
+        `session ${id} of ${clientText(session.client)} was expired by server ${node} at ${formatTime(time)}, ` +
         `although server ${server} heard of it at ${formatTime(heardNs)} or later ` +
         `and its timeout is ${session.timeoutMs} ms`,
     });

@@ -14,6 +14,7 @@ import {
   factsOf,
   factsOfEvent,
   serverText,
+  wrongAnswer,
 } from '../finding-text.ts';
 import type { Connection } from '../journal/call.ts';
 import {
@@ -136,7 +137,10 @@ export class SyncJudge {
       this.findings.add({
         ...factsOf(call),
         kind: 'sync-missed-a-write',
-        message: `${callText(call)}: zxid ${hex(call.floor)} had reached a client before`,
+        message: wrongAnswer(
+          call,
+          `it had not caught up with zxid ${hex(call.floor)}, which a client had seen before the sync began`,
+        ),
       });
     }
   }

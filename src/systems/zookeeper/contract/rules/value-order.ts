@@ -101,7 +101,8 @@ export class ValueOrderJudge {
     this.findings.add({
       ...factsOf(first.from),
       kind: 'no-order-fits',
-      message: `no order of operations explains this: ${story.join('; ')}`,
+      message: `no order of operations explains ${callText(first.from)}: each of ${cycle.length} operations would have to come before the next, in a cycle`,
+      story,
     });
   }
 }

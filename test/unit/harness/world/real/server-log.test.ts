@@ -54,6 +54,27 @@ describe('what a server says', () => {
     expect(log.describeExit(1, 1, undefined).reason).toBe('exit code 1; last words: none');
   });
 
+  test.each([
+    [
+      ['umpire-server: the data cannot be read back', '  why: log.1 has a gap', '  do:  run it'],
+      'umpire-server: the data cannot be read back: log.1 has a gap',
+    ],
+    [
+      [
+        'java.lang.RuntimeException: Unable to run quorum server',
+        '\tat org.apache.Main.run(Main.java:1)',
+        'Caused by: java.io.IOException: The current epoch is older',
+        '\t... 4 more',
+      ],
+      'java.io.IOException: The current epoch is older',
+    ],
+    [['store: no such option', "Try 'store --help' for more."], 'store: no such option'],
+  ])('the last words are the reason, and not the advice or a wrapper: %j', (lines, words) => {
+    const log = new ServerLog(join(folder, 'words.log'));
+    for (const line of lines) log.add(line);
+    expect(log.describeExit(1, 3, undefined).reason).toBe(`exit code 3; last words: ${words}`);
+  });
+
   test('the reason of a panic of Go is its message, not the end of its stack', () => {
     const log = new ServerLog(join(folder, 'go.log'));
     const frame = 'example.org/store.(*Log).read(0xc0000ce000, {0x2?})\n\tstore/log.go:31 +0x29d\n';

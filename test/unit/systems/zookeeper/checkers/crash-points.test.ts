@@ -19,10 +19,12 @@ function messages(steps, point = {}, role = 'following') {
     crashPoints: [{ ...trial, ...point }],
     events: new Map([[1, events]]),
   });
-  return result.anomalies.map(({ message }) => / would (.*) \(tried on a copy/.exec(message)?.[1]);
+  return result.anomalies.map(
+    ({ message }) => /^started on a copy .*, server 1 (.*)/.exec(message)?.[1],
+  );
 }
 
-const LOST = 'have nothing after 0x4, although it had flushed the committed transaction 0x5';
+const LOST = 'had nothing after 0x4, although it had flushed the committed transaction 0x5';
 
 test.each([
   [['TxnFlushed', 'CommitReceived'], [LOST]],
@@ -42,9 +44,9 @@ test('a standalone server commits by its flush', () => {
 });
 
 test.each([
-  [{ exit: 'a gap' }, ['not start: a gap']],
-  [{ state: undefined }, ['never finish its recovery']],
-  [{ warnings: ['snapshot skipped'] }, ['start with the warning "snapshot skipped"']],
+  [{ exit: 'a gap' }, ['gave up: a gap']],
+  [{ state: undefined }, ['never finished its recovery']],
+  [{ warnings: ['snapshot skipped'] }, ['warned "snapshot skipped"']],
   [{ warnings: ['the torn end of the log is cut'] }, []],
 ])('a start must succeed without a sign of damage: %j', (point, expected) => {
   expect(messages([], point)).toEqual(expected);

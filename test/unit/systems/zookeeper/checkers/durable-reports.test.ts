@@ -24,7 +24,7 @@ function check(
 test('a report is wrong if the disk would have less', () => {
   expect(check(['TxnFlushed', { zxid: '0x200000005' }, whole])).toEqual([]);
   expect(check(['TxnFlushed', { zxid: '0x200000006' }, whole])).toEqual([
-    'server 1 took a transaction as flushed at 1.000 s, before transaction 0x200000006 was on its disk: a loss of power ' +
+    'server 1 treated its log as flushed at 1.000 s, before transaction 0x200000006 was on its disk: a loss of power ' +
       'would have left nothing after 0x200000005',
   ]);
   expect(check(['AcceptedEpochSaved', { epoch: 3 }, whole])).toHaveLength(1);

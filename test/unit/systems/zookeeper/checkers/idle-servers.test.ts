@@ -8,7 +8,7 @@ const check = (...events) => idleServers.check({ events: new Map([[1, events.fla
 test('a count that stays on an idle server is a leak', () => {
   const [{ anomalies }] = check(ticks(3, { watches: 2, proposals: 1 }), ticks(2, { watches: 2 }));
   expect(anomalies.map(({ message }) => message)).toEqual([
-    'server 1 leaks: from 2.000 s on it had no client and no work, but these counts stayed: watches = 2',
+    'server 1 had no client and no work from 2.000 s on, but these counts did not return to 0: watches = 2',
   ]);
 });
 

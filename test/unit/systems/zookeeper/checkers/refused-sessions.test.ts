@@ -11,8 +11,8 @@ const created = event('SessionCreated', 1e9);
 
 function check(own, cluster = {}) {
   const sessions = [
-    { type: 'connecting', session: '', lastZxidSeen: 0, client: 'c1', time: 4e9, node: 3 },
-    { type: 'refused', client: 'c1', time: 5e9, session: '0x1' },
+    { type: 'connecting', session: '', lastZxidSeen: 0, client: 'client/1/0', time: 4e9, node: 3 },
+    { type: 'refused', client: 'client/1/0', time: 5e9, session: '0x1' },
   ];
   return refusedSessions.check({ plan: { cluster }, sessions, events: new Map([[1, own]]) });
 }
@@ -23,7 +23,7 @@ test.each([
   ['has only written', [event('ProposalSent', 4e9, 'setData')]],
 ])('a session that %s must not be refused', (_, later) => {
   expect(check([created, ...later])[0].anomalies.map(({ message }) => message)).toEqual([
-    'server 3 refused session 0x1 of client c1 as expired at 5.000 s, before any leader had proposed its end',
+    'server 3 refused session 0x1 of client 1 as expired at 5.000 s, before any leader had proposed its end',
   ]);
 });
 

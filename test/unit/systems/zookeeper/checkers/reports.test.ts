@@ -92,7 +92,7 @@ describe('a lost write', () => {
     const durability = judge(disks).get('durability');
     expect(durability?.verdict).toBe('violation');
     expect(durability?.anomalies[0]?.message).toBe(
-      'setData /r/3 zxid 0x200000001 acknowledged to client 4 by server 2 at 12.481 s ' +
+      'setData /r/3 (zxid 0x200000001) was acknowledged to client 4 by server 2 at 12.481 s, but it ' +
         "is on no server's disk after the run",
     );
     expect(durability?.anomalies[0]).toMatchObject({

@@ -38,7 +38,7 @@ function found(events: readonly TapEvent[], servers = 3): string[] {
   return check(events, servers).flatMap(({ anomalies }) =>
     anomalies.map(
       ({ kind, nodes = [], story, message }) =>
-        `${nodes.join(' ')}: ${story === undefined ? kind : message}`,
+        `${nodes.join(' ')}: ${story === undefined ? kind : /^at \d\.\d+ s (.*)/.exec(message)?.[1]}`,
     ),
   );
 }
@@ -187,7 +187,7 @@ describe('what passed on the wires is judged', () => {
     const exchange = new Exchange(goodExchange());
     exchange.say('quorum', 21, 1, 3, { message: 'FOLLOWERINFO', acceptedEpoch: 0, sid: 1 });
     expect(found(exchange.events)).toEqual([
-      '1: server 1 sent FOLLOWERINFO to server 3, but its accepted epoch was 0 instead of 1',
+      '1: server 1 sent FOLLOWERINFO to server 3, but its accepted epoch should have been 1, not 0',
     ]);
     const events = goodExchange();
     const info = at(events, { message: 'LEADERINFO', to: 1 });

@@ -61,7 +61,7 @@ test('a lost write names its operation, whatever that is called', () => {
     disks: disksWith([]),
   });
   expect(anomalies[0].message).toBe(
-    "create /q/n-0 zxid 0x7 acknowledged to client 4 by server 2 at 2.000 s is on no server's disk after the run",
+    "create /q/n-0 (zxid 0x7) was acknowledged to client 4 by server 2 at 2.000 s, but it is on no server's disk after the run",
   );
   expect(loss).toEqual({ lost: 1, acknowledged: 1, entries: [1] });
 });

@@ -31,6 +31,11 @@ const NOT = 'not-exercised';
 const found = (checker, verdict = 'violation') => ({
   realResult: { verdict, checks: [{ checker, verdict, summary: 'wrong', anomalies: [] }] },
 });
+const broken = (checker, anomaly) => {
+  const anomalies = [{ message: 'wrong', entries: [], ...anomaly }];
+  const [verdict, summary] = ['violation', 'wrong'];
+  return { realResult: { verdict, checks: [{ checker, verdict, summary, anomalies }] } };
+};
 const without = (measure) => ({ realResult: { measures: { ...measures, [measure]: 0 } } });
 const seen = (list) => ({ real: { observations: list } });
 
@@ -61,7 +66,24 @@ test.each([
   ['no fatal crash of four', seen(observations([3, 4]).slice(0, -2)), ['pass', 'pass', NOT], NOT],
   ['a wrong counter', found('counter.linearizability'), ['violation', NOT, 'pass'], 'violation'],
   ['an undecided search', found('linearizability', 'unknown'), ['unknown', NOT, 'pass'], 'unknown'],
-  ['two leaders', found('one-leader-per-epoch'), [NOT, 'violation', 'pass'], 'violation'],
+  [
+    'two leaders',
+    broken('one-leader-per-epoch', { kind: 'two-leaders' }),
+    ['violation', 'violation', 'pass'],
+    'violation',
+  ],
+  [
+    'one leader without a quorum',
+    broken('one-leader-per-epoch', { kind: 'leader-without-quorum' }),
+    ['violation', NOT, 'pass'],
+    'violation',
+  ],
+  [
+    'a server that uses a zxid again',
+    broken('one-transaction-per-zxid', { kind: 'zxid-acknowledged-twice' }),
+    ['violation', NOT, 'pass'],
+    'violation',
+  ],
   ['a crashed server', found('servers-lived'), [NOT, NOT, 'pass'], 'violation'],
   [
     'two of three that refuse',
