@@ -1,13 +1,15 @@
 /**
- * `npx tsx scripts/picture.ts`: records the animated picture at the top of README.md from the playground in Chromium
- * (CHROMIUM_PATH, or /usr/bin/chromium). The clock of the page stands still between two frames, so that every host records
- * the same film.
+ * Records the manual's pictures in Chromium (CHROMIUM_PATH, or /usr/bin/chromium).
+ *
+ * - `npx tsx scripts/picture.ts`: the animated picture of README.md, from the playground. The clock of the page stands still
+ *   between two frames, so that every host records the same film.
+ * - `npx tsx scripts/picture.ts REPORT`: the picture of docs/guides/reading-a-failure.md, from the report of a shrunk split brain.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromium } from 'playwright-core';
+import { type Browser, chromium } from 'playwright-core';
 import { projectRoot } from '../src/build/installation.ts';
 import { buildPlayground } from '../src/playground/page.ts';
 
@@ -23,45 +25,40 @@ interface Frame {
   readonly durationMs: number;
 }
 
-async function record(page: string): Promise<{ frames: Frame[]; width: number; height: number }> {
-  const browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM_PATH ?? '/usr/bin/chromium',
-    args: ['--headless', '--no-sandbox', '--disable-gpu'],
-  });
-  try {
-    const viewport = { width: 1230, height: 600 };
-    const view = await browser.newPage({ viewport, locale: 'en', colorScheme: 'light' });
-    await view.clock.install({ time: 0 });
-    await view.goto(`${pathToFileURL(page).href}#half-is-enough`);
-    await view.clock.pauseAt(60_000);
-    await view.selectOption('#pace', '1');
-    const top = await view.locator('#call').boundingBox();
-    const bottom = await view.locator('#time').boundingBox();
-    if (top === null || bottom === null) throw new Error('the playground shows no match');
-    const [x, y] = [Math.floor(top.x) - 8, Math.floor(top.y) - 6];
-    // WebP wants even sizes.
-    const width = 2 * Math.ceil((top.width + 16) / 2);
-    const height = 2 * Math.ceil((bottom.y + bottom.height - y + 4) / 2);
-    const session = await view.context().newCDPSession(view);
-    const shoot = async (durationMs: number): Promise<Frame> => {
-      const { data } = await session.send('Page.captureScreenshot', {
-        ...{ format: 'webp', quality: QUALITY },
-        clip: { x, y, width, height, scale: 1 },
-      });
-      return { file: Buffer.from(data, 'base64'), durationMs };
-    };
-    const frames = [await shoot(HOLD_MS[0])];
-    await view.click('#guesses button >> nth=1');
-    while (frames.length < FRAMES_MAX) {
-      await view.clock.runFor(FRAME_MS);
-      const call = await view.locator('#call strong').textContent();
-      if (call === 'OUT') return { frames: [...frames, await shoot(HOLD_MS[1])], width, height };
-      frames.push(await shoot(FRAME_MS));
-    }
-    throw new Error(`the umpire did not call OUT within ${FRAMES_MAX} frames`);
-  } finally {
-    await browser.close();
+async function record(
+  browser: Browser,
+  page: string,
+): Promise<{ frames: Frame[]; width: number; height: number }> {
+  const viewport = { width: 1230, height: 600 };
+  const view = await browser.newPage({ viewport, locale: 'en', colorScheme: 'light' });
+  await view.clock.install({ time: 0 });
+  await view.goto(`${pathToFileURL(page).href}#half-is-enough`);
+  await view.clock.pauseAt(60_000);
+  await view.selectOption('#pace', '1');
+  const top = await view.locator('#call').boundingBox();
+  const bottom = await view.locator('#time').boundingBox();
+  if (top === null || bottom === null) throw new Error('the playground shows no match');
+  const [x, y] = [Math.floor(top.x) - 8, Math.floor(top.y) - 6];
+  // WebP wants even sizes.
+  const width = 2 * Math.ceil((top.width + 16) / 2);
+  const height = 2 * Math.ceil((bottom.y + bottom.height - y + 4) / 2);
+  const session = await view.context().newCDPSession(view);
+  const shoot = async (durationMs: number): Promise<Frame> => {
+    const { data } = await session.send('Page.captureScreenshot', {
+      ...{ format: 'webp', quality: QUALITY },
+      clip: { x, y, width, height, scale: 1 },
+    });
+    return { file: Buffer.from(data, 'base64'), durationMs };
+  };
+  const frames = [await shoot(HOLD_MS[0])];
+  await view.click('#guesses button >> nth=1');
+  while (frames.length < FRAMES_MAX) {
+    await view.clock.runFor(FRAME_MS);
+    const call = await view.locator('#call strong').textContent();
+    if (call === 'OUT') return { frames: [...frames, await shoot(HOLD_MS[1])], width, height };
+    frames.push(await shoot(FRAME_MS));
   }
+  throw new Error(`the umpire did not call OUT within ${FRAMES_MAX} frames`);
 }
 
 function chunk(name: string, ...parts: readonly Buffer[]): Buffer {
@@ -105,18 +102,49 @@ function animate(frames: readonly Frame[], width: number, height: number): Buffe
   );
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'umpire-picture-'));
+async function recordPlayground(browser: Browser): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'umpire-picture-'));
+  try {
+    const page = join(folder, 'index.html');
+    writeFileSync(page, await buildPlayground());
+    const { frames, width, height } = await record(browser, page);
+    const picture = animate(frames, width, height);
+    const target = join(projectRoot, 'docs/images/playground.webp');
+    writeFileSync(target, picture);
+    const kilobytes = Math.round(picture.length / 1000);
+    process.stdout.write(
+      `${target}: ${frames.length} frames of ${width} × ${height}, ${kilobytes} kB\n`,
+    );
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** From the headline to the end of the logs. */
+async function recordReport(browser: Browser, report: string): Promise<void> {
+  const view = await browser.newPage({
+    viewport: { width: 1200, height: 1600 },
+    colorScheme: 'light',
+  });
+  await view.goto(pathToFileURL(resolve(report)).href);
+  await view.waitForSelector('.involved');
+  const logs = await view.locator('#logs').boundingBox();
+  if (logs === null) throw new Error(`${report} shows no logs`);
+  const path = join(projectRoot, 'docs/images/split-brain.png');
+  await view.screenshot({
+    path,
+    clip: { x: 0, y: 0, width: 1200, height: logs.y + logs.height + 8 },
+  });
+  process.stdout.write(`${path}\n`);
+}
+
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM_PATH ?? '/usr/bin/chromium',
+  args: ['--headless', '--no-sandbox', '--disable-gpu'],
+});
 try {
-  const page = join(folder, 'index.html');
-  writeFileSync(page, await buildPlayground());
-  const { frames, width, height } = await record(page);
-  const picture = animate(frames, width, height);
-  const target = join(projectRoot, 'docs/images/playground.webp');
-  writeFileSync(target, picture);
-  const kilobytes = Math.round(picture.length / 1000);
-  process.stdout.write(
-    `${target}: ${frames.length} frames of ${width} × ${height}, ${kilobytes} kB\n`,
-  );
+  const report = process.argv[2];
+  await (report === undefined ? recordPlayground(browser) : recordReport(browser, report));
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  await browser.close();
 }

@@ -55,9 +55,13 @@ export interface PayloadFault {
   readonly isNeeded: boolean;
 }
 
-/** The role of a server between two moments. `down` is inferred from the gap between incarnations. */
+/**
+ * The role of a server between two moments. `down` is inferred from the gap between incarnations. An `elected` server does not lead
+ * until a quorum has accepted its epoch.
+ */
 export type ServerRole =
   | 'looking'
+  | 'elected'
   | 'leading'
   | 'following'
   | 'observing'

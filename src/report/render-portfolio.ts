@@ -63,12 +63,11 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
   if (verdict !== 'violation' || focus === undefined || failureOf(focus) === undefined)
     return undefined;
   const shrunk = decisiveGroup(input)?.shrunk;
-  const which =
-    shrunk === undefined
-      ? 'The first failure'
-      : `The first failure, shrunk to ${shrunk.size}. Its times and servers may differ from those above`;
   const { workload, nodes, world } = focus.result;
-  const note = html`<span>${which} · ${workload} · ${plural(nodes, 'server')} · ${world}</span>`;
+  const which = `The first failure (${workload}, ${plural(nodes, 'server')}, ${world})`;
+  const how =
+    shrunk && `, shrunk to ${shrunk.size}. Its times and servers may differ from those above.`;
+  const note = html`<span>${which}${how}</span>`;
   return html`${runBody(focus, note)}<h2 class="focus-title">All runs together</h2>`;
 }
 

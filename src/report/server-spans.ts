@@ -5,7 +5,7 @@
  * Events carry the server's own clocks. If the harness recorded when it received an event, that time is used.
  * Otherwise the server's monotonic clock is shifted, so that the earliest event of the run is at its start.
  */
-import type { ProtocolEvent, RoleName } from '../base/protocol-event.ts';
+import type { ProtocolEvent } from '../base/protocol-event.ts';
 import type { TimedEvent } from './input.ts';
 import type { ServerMark, ServerRole, ServerSpan } from './payload.ts';
 
@@ -51,7 +51,8 @@ export function timeReader(
   return (event) => event.time ?? Math.max(0, (event.now - originMs) * NS_PER_MS);
 }
 
-function roleOf(role: RoleName): ServerRole {
+function roleAfter({ act, post: { role } }: PeerEvent, before: ServerRole): ServerRole {
+  if (role === 'leading' && before !== 'leading' && act !== 'LeaderEstablished') return 'elected';
   return role === 'stopped' ? 'down' : role;
 }
 
@@ -82,7 +83,7 @@ function spansOf(
       incarnation = line.incarnation;
     }
     last = time;
-    const next = roleOf(line.post.role);
+    const next = roleAfter(line, role);
     if (next === role && (role === 'down' || line.post.currentEpoch === epoch)) continue;
     close(time);
     role = next;

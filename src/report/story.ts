@@ -8,7 +8,7 @@ import type { ReportInput } from './input.ts';
 import type { Payload } from './payload.ts';
 import { anomalyTimes } from './times.ts';
 
-const MARGIN_MIN_NS = 100e6;
+const MARGIN_MIN_NS = 300e6;
 const MARGIN_SHARE = 0.12;
 
 export function openingOf(failure: Failure, input: ReportInput): Payload['opening'] {

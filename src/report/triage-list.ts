@@ -1,7 +1,8 @@
 /** The failures of many runs, with one entry for each broken property. */
+
+import { counted } from '../base/counted.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import { withoutPlantedBugs } from '../harness/judge/planted-bugs.ts';
-import { plural } from './format.ts';
 import { type Html, html } from './html.ts';
 import { commandBox } from './page.ts';
 
@@ -18,7 +19,7 @@ function groupItem(group: FailureGroup, sentence: string): Html {
   const link = (path: string, text: string): Html =>
     html`<a href="${path}/report.html">${text}</a>`;
   const limit = shrunk?.isMinimal === false ? ', as far as the budget allowed' : '';
-  return html`<li class="${verdict}"><b>${plural(count, 'run')}</b><p>${propertySentence(property, sentence)}</p>
+  return html`<li class="${verdict}"><b>${counted(count, 'run')}</b><p>${propertySentence(property, sentence)}</p>
 <div class="next">${commandBox(command)}${run === undefined ? '' : link(run, 'report of this run')}
 ${shrunk === undefined ? '' : link(shrunk.run, `shrunk to ${shrunk.size}${limit}`)}</div></li>`;
 }

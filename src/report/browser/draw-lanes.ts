@@ -17,13 +17,13 @@ import {
   TITLE_HEIGHT,
 } from './scene.ts';
 
-/** A tint over every panel while a fault was verified to hold. */
+/** A tint over every panel while a verified fault held. */
 export function drawFaultTints(scene: Scene): void {
   const { pen, theme, layout } = scene;
   pen.fillStyle = theme.fault;
   for (const fault of scene.payload.faults) {
     if (fault.verified === null) continue;
-    const held = extent(scene, fault.verified, fault.healed ?? scene.payload.end);
+    const held = extent(scene, fault.applied ?? fault.verified, fault.healed ?? scene.payload.end);
     if (held === undefined) continue;
     pen.globalAlpha = 0.07;
     pen.fillRect(held.x, layout.faults.top, held.width, layout.height - layout.faults.top - 20);
@@ -38,7 +38,7 @@ export function drawFaults(scene: Scene): void {
     scene,
     layout.faults,
     'Faults',
-    'dashed: requested · hatched: verified on the victim’s side · outline: healed, being verified',
+    'dashed: requested · hatched: in effect · outline: healed, being verified',
   );
   const { from, to } = scene.view;
   const isVisible = (fault: PayloadFault): boolean =>
@@ -81,7 +81,7 @@ function drawFault(
   pen.strokeRect(whole.x + 0.5, y + 0.5, Math.max(2, whole.width - 1), height - 1);
   pen.setLineDash([]);
   if (fault.verified !== null) {
-    const held = extent(scene, fault.verified, fault.healed ?? scene.payload.end);
+    const held = extent(scene, fault.applied ?? fault.verified, fault.healed ?? scene.payload.end);
     if (held !== undefined) {
       pen.fillStyle = theme.hatch.fault;
       pen.fillRect(held.x, y, Math.max(2, held.width), height);
@@ -130,7 +130,7 @@ function drawFault(
 }
 
 const reportedLegend =
-  'block: leading (★ epoch) · line: following or observing · dots: looking · ✕: down';
+  'block: leading (★ epoch) · outline: elected · line: following or observing · dots: looking · ✕: down';
 const askedLegend = 'block: leading · line: serving · dots: not serving · asked every 0.4 s';
 
 export function drawServers(scene: Scene): void {
@@ -198,6 +198,12 @@ function drawServerSpan(scene: Scene, span: ServerSpan, y: number): void {
       span.epoch === 0 ? [title, '★'] : [`${title}, epoch ${span.epoch}`, `★ ${span.epoch}`];
     const text = names.find((word) => pen.measureText(word).width < width - 10);
     if (text !== undefined) pen.fillText(text, box.x + 5, middle - 0.5);
+    return;
+  }
+  if (span.role === 'elected') {
+    pen.strokeStyle = theme.quiet;
+    pen.lineWidth = 1;
+    pen.strokeRect(box.x + 0.5, y + 2.5, Math.max(1, width - 1), SERVER_HEIGHT - 7);
     return;
   }
   if (['following', 'observing', 'serving'].includes(span.role)) {

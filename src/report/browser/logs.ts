@@ -1,6 +1,8 @@
 /** One list of what all nodes logged around a moment. The lines are the user's text, so they never become markup. */
+
+import { counted } from '../../base/counted.ts';
 import { firstIndex } from '../../base/search.ts';
-import { formatTime, plural } from '../format.ts';
+import { formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { faultText } from './scene.ts';
 
@@ -82,7 +84,7 @@ function nearest(rows: readonly Row[], side: 'earlier' | 'later', count: number)
       : [rows.slice(-count), rows.slice(0, -count)];
   const elements = shown.flatMap((row) => lineElements(row, nameOf(row.node)));
   if (rest.length === 0) return elements;
-  const more = make('button', plural(rest.length, `${side} line`));
+  const more = make('button', counted(rest.length, `${side} line`));
   more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES)));
   return side === 'later' ? [...elements, more] : [more, ...elements];
 }
@@ -97,7 +99,7 @@ export function lineElements(row: Row, name: string): HTMLElement[] {
   line.dataset.kind = kind ?? '';
   line.dataset.level = level ?? '';
   if (omitted === undefined) return [line];
-  return [make('p', make('i', `… ${plural(omitted, 'line')} of ${name} left out`)), line];
+  return [make('p', make('i', `… ${counted(omitted, 'line')} of ${name} left out`)), line];
 }
 
 /** Scrolls each box so that this share of it shows the past. */

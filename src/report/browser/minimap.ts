@@ -49,7 +49,7 @@ export class Minimap {
     pen.fillStyle = theme.fault;
     for (const fault of payload.faults) {
       if (fault.verified === null) continue;
-      const from = x(fault.verified);
+      const from = x(fault.applied ?? fault.verified);
       pen.globalAlpha = 0.22;
       pen.fillRect(from, 0, Math.max(1, x(fault.healed ?? payload.end) - from), HEIGHT);
     }

@@ -86,6 +86,7 @@ describe('server timeline', () => {
       [2, 3],
       [3, 2],
     ]);
+    expect(spans.filter(({ role }) => role === 'elected')).toHaveLength(leading.length);
     expect(spans.filter(({ role }) => role === 'down').map(({ node }) => node)).toEqual([1, 2, 3]);
     expect(marks.some(({ text }) => text === 'leader of epoch 2, quorum 2 3')).toBe(true);
     for (const node of [1, 2, 3]) {

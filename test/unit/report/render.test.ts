@@ -96,7 +96,7 @@ describe('report page', () => {
       expect(banner).toContain(text);
     expect(banner).not.toContain('repeated');
     expect(page).toMatch(/<details class="folded"><summary><h2>Notes<.*A run was repeated/s);
-    expect(page).toContain('The first failure, shrunk to 1 fault and 2 operations');
+    expect(page).toContain('simulation), shrunk to 1 fault and 2 operations');
     const runs = page.slice(page.indexOf('id="runs"'));
     expect(runs).toMatch(/5eed5eed5eed5eed@9f3c1a<.*npm run replay -- store\/latest/s);
   });
