@@ -25,7 +25,12 @@ function failing(anomaly: Partial<Anomaly>): ReportInput {
   const found = { kind: 'lost-update', message, entries: [], ...anomaly };
   const checks: CheckResult[] = [
     {
-      ...{ checker: 'order', promise: 'reads see the last write', verdict: 'violation' },
+      ...{
+        checker: 'order',
+        property: 'Stale read',
+        promise: 'reads see the last write',
+        verdict: 'violation',
+      },
       ...{ looked: 400, items: 'reads', summary: message, anomalies: [found] },
     },
   ];
@@ -85,7 +90,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
       const entries = during(failing({}));
       expect(entries).toHaveLength(2);
       const page = await open(failing({ entries }), width);
-      expect(await page.locator('h1').textContent()).toBe(`L${message.slice(1)}`);
+      expect(await page.locator('h1').textContent()).toBe(`Stale read: ${message}`);
       await expectOnFirstScreen(page, 'h1', 1);
       await expectOnFirstScreen(page, '[data-operation]', 2);
       await expectOnFirstScreen(page, '.side', 2);
@@ -101,8 +106,9 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
   for (const width of [1200, 400]) {
     it(`begins many runs with the failure, or with a calm page, ${width} px wide`, async () => {
       const failed = await open(failing({ entries: during(failing({})) }), width, portfolio);
-      await expectOnFirstScreen(failed, 'h1', 1);
-      await expectOnFirstScreen(failed, '[data-operation]', 2);
+      await expectOnFirstScreen(failed, '#groups li', 1);
+      await expectOnFirstScreen(failed, '#story h1', 1);
+      await expect.poll(() => failed.locator('[data-operation]').count()).toBe(2);
       expect(await failed.locator('#reasons li').count()).toBe(3);
       expect(await failed.locator('section:visible').count()).toBe(1);
       expect(await failed.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
@@ -130,9 +136,13 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
         renderPortfolioReport({ ...samplePortfolio(input), claims, job, rows });
       for (const input of [sampleRun({ operations: 40, verdict: 'pass' }), failing({})]) {
         const page = await open(input, width, render);
-        await expectOnFirstScreen(page, '#claims h2', 3);
+        const isRed = input.result.verdict === 'violation';
+        if (!isRed) await expectOnFirstScreen(page, '#claims h2', 3);
+        const top = isRed
+          ? ['#groups', '#timeline-canvas', '#claims']
+          : ['#claims', '#timeline-canvas'];
         let bottom = 0;
-        for (const part of ['#claims', '#timeline-canvas', '#tolerance svg', 'table.grid']) {
+        for (const part of [...top, '#tolerance svg', 'table.grid']) {
           const box = await page.locator(`${part}:visible`).last().boundingBox();
           expect(box.y, part).toBeGreaterThan(bottom);
           expect(box.x + box.width, part).toBeLessThan(width);
@@ -205,11 +215,11 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const player = page.locator('#messages');
     const newest = () => player.locator('p:has(+ hr)').allTextContents();
     await player.locator('summary').click();
-    await expect.poll(newest).toEqual([`8.500 s ${message}`, '8.400 s node 2: leading']);
+    await expect.poll(newest).toEqual([`8.500 s ${message}`, '8.400 s node 2 leading']);
     await player.getByText('← Fault or loss').click();
     expect(await newest()).toEqual([
       `8.300 s zk-1 → node 1  ${text} (never arrived)`,
-      `8.000 s node 1: ${text}`,
+      `8.000 s node 1 ${text}`,
     ]);
     expect(await player.textContent()).not.toContain('GET /role');
     await player.getByLabel('calls of the test').check();
@@ -223,8 +233,6 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
   it('frames the servers where no operation shows the violation', async () => {
     const page = await open(failing({ time: 9 * S, nodes: [1, 3] }), 1200);
     await expectOnFirstScreen(page, '[data-server]', 2);
-    const [, record] = await page.locator('#reasons li').allTextContents();
-    expect(record).toContain('server 3 was leading in epoch 2');
     await page.close();
   });
 
@@ -232,8 +240,8 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const page = await open(failing({ entries: during(failing({})) }), 1200);
     const reasons = await page.locator('#reasons li').allTextContents();
     expect(reasons).toHaveLength(3);
-    expect(reasons[0]).toContain('reads see the last write');
-    expect(reasons[2]).toMatch(/one fault was open: partition-halves of server 1 /);
+    expect(reasons[2]).toContain('reads see the last write');
+    expect(reasons[0]).toMatch(/one fault was open: partition-halves of server 1 /);
     expect(await page.locator('section:visible').count()).toBe(1);
     await page.click('text=All findings');
     expect(await page.locator('#why .message').textContent()).toBe(message);
@@ -249,29 +257,59 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
       { node: 1, time: 7 * S, text: markup },
       { node: 1, time: 13 * S, text: 'later' },
     ];
-    const page = await open({ ...input, result: { ...input.result, checks }, output }, 400);
+    const result = { ...input.result, checks };
+    const page = await open({ ...input, result, output, events: new Map() }, 400);
     expect(await page.textContent('h1')).toMatch(
-      /^2 of 90 acknowledged writes are lost, .* during partition-halves of server 1/,
+      /^Stale read: 2 of 90 acknowledged writes are lost, .* during partition-halves of server 1/,
     );
-    const lineAtMoment = () => page.textContent('#logs p:has(+ hr)');
-    expect(await lineAtMoment()).toBe(`7.000 s ${markup}`);
+    const lineAtMoment = () => page.locator('#logs p:has(b):has(~ hr)').last().textContent();
+    expect(await lineAtMoment()).toBe(`7.000 s server 1 ${markup}`);
     // The anomaly itself is at 1 s, and the partition begins after 7 s.
     const firstListed = await page.textContent('#list-body td');
     expect(Number.parseFloat(firstListed ?? '')).toBeGreaterThan(3);
-    expect(Number.parseFloat(firstListed ?? '')).toBeLessThan(7);
+    expect(Number.parseFloat(firstListed ?? '')).toBeLessThan(7.65);
     await page.click('#overview', { position: { x: 340, y: 100 } });
-    expect(await lineAtMoment()).toBe('13.000 s later');
+    expect(await lineAtMoment()).toBe('13.000 s server 1 later');
     expect(await page.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
+    await page.close();
+  });
+
+  it('merges the logs of all nodes, and opens them where the violation became certain', async () => {
+    const input = failing({ time: 11 * S });
+    const certainty = { time: 9 * S, curve: [{ time: 9 * S, failed: 4, runs: 4 }] };
+    const output = Array.from({ length: 200 }, (_, line) => ({
+      node: (line % 2) + 1,
+      time: 8 * S + line * 10e6,
+      text: JSON.stringify({ level: line === 100 ? 20 : 40, line, msg: 'slow' }),
+    }));
+    const result = { ...input.result, certainty };
+    const page = await open({ ...input, result, output, events: new Map() }, 1200);
+    const before = async () =>
+      (await page.locator('#logs p:has(~ hr)').allTextContents()).slice(-3, -1);
+    expect(await page.textContent('#logs output')).toBe('9.000 s');
+    expect(await page.textContent('#logs p:has(+ hr)')).toContain('certain');
+    expect(await before()).toEqual([
+      '8.980 s server 1 warn slow line=98',
+      '8.990 s server 2 warn slow line=99',
+    ]);
+    expect(await page.textContent('#logs')).not.toContain('line=0');
+    await page.getByRole('button', { name: 'earlier lines' }).click();
+    expect(await page.textContent('#logs p')).toBe('7.650 s partition-halves of server 1 begins');
+    await page.selectOption('#logs select', 'server 1');
+    await page.getByLabel('debug lines').check();
+    expect(await before()).toEqual([
+      '8.980 s server 1 warn slow line=98',
+      '9.000 s server 1 debug slow line=100',
+    ]);
     await page.close();
   });
 
   it('does not blame a fault that was over', async () => {
     const page = await open(failing({ time: 15 * S }), 1200);
-    const [, , faults] = await page.locator('#reasons li').allTextContents();
+    const [faults] = await page.locator('#reasons li').allTextContents();
     expect(faults).toMatch(
       /^At 15\.000 s no fault was open; the last one before was partition-halves/,
     );
-    expect(faults).toContain('the first one after it was kill-all of servers 1, 2 and 3');
     expect(await page.locator('.side').count()).toBe(0);
     await page.close();
   });

@@ -132,8 +132,8 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
     await page.goto(pathToFileURL(path).href);
     await page.waitForSelector('html[data-ready]');
     const texts = await page.evaluate<readonly [string, DrawnText][]>('[...window.texts]');
-    const [kill, partition] = ['kill  1', 'partition-datacenters  1'].map(
-      (name) => texts.find(([text]) => text === name)?.[1],
+    const [kill, partition] = ['kill', 'partition-datacenters'].map(
+      (name) => texts.find(([text]) => text.startsWith(name))?.[1],
     );
     expect(partition?.y).toBe(kill?.y);
     expect(partition?.from).toBeGreaterThan(kill?.to ?? Infinity);
