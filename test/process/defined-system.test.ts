@@ -266,7 +266,7 @@ describe('a mistake is a harness error that names it:', () => {
           write: () => Promise.reject(new Error('E2')),
         },
       ),
-      /none of \d+ operations succeeded, so that nothing was tested: \d+ × read: E1/,
+      /none of [\d,]+ operations succeeded, so that nothing was tested: \d+ × read: E1/,
     ],
     'servers that end before any operation succeeds': [
       registerOn(

@@ -10,7 +10,7 @@ test('availability asks for a share of the requests', () => {
   const right = pairs.find((pair) => pair.workload === workload)?.right ?? (() => {});
   const nemesis = ['kill'];
   const total = simulateNode(right, { ...common, workload, nemesis, availability: 1 });
-  expect(total.result.sentence).toMatch(/^Unavailable: \d+ of \d+ requests succeeded/);
+  expect(total.result.sentence).toMatch(/^Unavailable: [\d,]+ of [\d,]+ requests succeeded/);
   const half = simulateNode(right, { ...common, workload, nemesis, availability: 0.5 });
   expect(half.result.verdict).toBe('pass');
 });

@@ -155,7 +155,7 @@ describe('a harness that cannot be trusted says so', () => {
   test('a run that never ends is cut off with a reason', () => {
     const outcome = run(planOf('counter', ['none']), { makeServer: spinning, maxEvents: 50_000 });
     expect(outcome.result.verdict).toBe('harness-error');
-    expect(outcome.result.sentence).toMatch(/more than 50000 events/);
+    expect(outcome.result.sentence).toMatch(/more than 50,000 events/);
   });
 
   test('a fault that no server was left for was not exercised', () => {

@@ -1,5 +1,5 @@
 /** `umpire coverage`: the lines of the cores that no simulated plan of the main job executes. */
-import { counted } from '../../src/base/counted.ts';
+import { counted, formatCount } from '../../src/base/counted.ts';
 import { commandLine } from '../../src/build/installation.ts';
 import { parseCount } from '../../src/cli/shared/arguments.ts';
 import {
@@ -56,7 +56,7 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
   const runs = coverage.runs.length;
   const { missed } = sumOf(files);
   shell.print(
-    `\nThese ${missed} lines were never executed in ${counted(runs, 'run')} of seed ${request.seed}.`,
+    `\nThese ${formatCount(missed)} lines were never executed in ${counted(runs, 'run')} of seed ${request.seed}.`,
   );
   const folders = CORES.map((folder) => ({
     folder,
@@ -64,7 +64,7 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
   }));
   for (const { folder, lines, missed: own } of folders) {
     const percent = Math.floor((1000 * (lines - own)) / lines) / 10;
-    shell.print(`${folder}  ${percent} % of ${lines} lines were executed`);
+    shell.print(`${folder}  ${percent} % of ${formatCount(lines)} lines were executed`);
   }
   shell.printJson({ seed: request.seed, runs, missed, folders, files });
   const exitCode = reportFailedRuns(coverage, shell);

@@ -1,4 +1,5 @@
 /** The linearizability of paired operations as one check of a run: every violation in one sentence. */
+import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/model.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
@@ -46,7 +47,7 @@ export function checkModel(
         return { ...base, verdict: 'not-exercised', summary };
       }
       const keys = result.partitions.length;
-      const summary = `All ${looked} operations are linearizable, in ${keys} keys`;
+      const summary = `All ${formatCount(looked)} operations are linearizable, in ${keys} keys`;
       return { ...base, verdict: 'pass', summary };
     }
   }
@@ -60,7 +61,7 @@ function unknownSummary(partitions: readonly PartitionResult[]): string {
     const { key, cause, message, progress } = part;
     if (cause === 'model-error' && message !== undefined) return `${message}${on(key)}`;
     const { passed, total } = progress;
-    return `the budget (${cause}) ran out${on(key)}, after ${passed} of ${total} operations`;
+    return `the budget (${cause}) ran out${on(key)}, after ${formatCount(passed)} of ${formatCount(total)} operations`;
   }
   return 'the budget ran out';
 }
@@ -77,7 +78,8 @@ function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
   const why = reasons[0] === undefined ? '' : `${reasons[0]}: `;
   // The operations before the blocked one say most.
   const others = together.length - MAX_NAMED;
-  const named = others > 1 ? [`${others} other operations`, ...together.slice(others)] : together;
+  const named =
+    others > 1 ? [`${formatCount(others)} other operations`, ...together.slice(others)] : together;
   const against = named.length === 0 ? '' : `; it contradicts ${named.join(', ')}`;
   return {
     kind: 'non-linearizable',

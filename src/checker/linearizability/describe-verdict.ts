@@ -1,4 +1,5 @@
 /** Writes verdicts as text and as JSON. */
+import { formatCount } from '../../base/counted.ts';
 import { type History, NEVER } from '../history/columns.ts';
 import type { Model } from '../models/model.ts';
 import type { HistoryVerdict, PartVerdict, Violation } from './decide.ts';
@@ -13,7 +14,7 @@ export function describeVerdict<State>(
 ): string {
   if (verdict.notExercised !== undefined) return `not-exercised: ${verdict.notExercised}`;
   const erased = model as Model;
-  const count = `${verdict.operations} operations`;
+  const count = `${formatCount(verdict.operations)} operations`;
   if (verdict.verdict === 'linearizable') {
     const engines = [...new Set(verdict.parts.map(({ engine }) => engine))].join(', ');
     const parts = verdict.parts.length === 1 ? '' : ` in ${verdict.parts.length} parts`;
@@ -30,8 +31,8 @@ function describePart(part: PartVerdict, history: History, model: Model): string
   if (part.verdict === 'unknown') {
     const { cause, message, progress } = part;
     const why = message === undefined ? cause : `${cause}: ${message}`;
-    const far = `${progress.passed} of ${progress.total} answers`;
-    return `${where}unknown (${why}) after ${part.steps} steps, ${far} passed`;
+    const far = `${formatCount(progress.passed)} of ${formatCount(progress.total)} answers`;
+    return `${where}unknown (${why}) after ${formatCount(part.steps)} steps, ${far} passed`;
   }
   if (part.verdict === 'linearizable') return `${where}linearizable`;
   const { reasons, explanation } = part.violation;
@@ -58,7 +59,7 @@ function describeCore(
   const lines = [
     core.length === 1
       ? `This operation is impossible, ${others}:`
-      : `These ${core.length} operations contradict one another, ${others}:`,
+      : `These ${formatCount(core.length)} operations contradict one another, ${others}:`,
     ...drawOperations(model, history, core).map((line) => `  ${line}`),
   ];
   if (waysOut.length > 0) lines.push('', 'No order of them is legal:');

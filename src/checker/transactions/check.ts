@@ -3,7 +3,9 @@
  * updates, and then searches for an order that explains everything. A valid verdict contains that order. An
  * invalid one contains a few transactions that contradict each other.
  */
+
 import { assert } from '../../base/assert.ts';
+import { formatCount } from '../../base/counted.ts';
 import type { History } from '../history/columns.ts';
 import { type Budget, DEFAULT_BUDGET, Meter, SearchStopped } from '../linearizability/budget.ts';
 import { coreOf, hasOrder } from './core.ts';
@@ -124,7 +126,7 @@ function judge(
     return { ...about, verdict: 'valid', anomalies: [], events };
   } catch (thrown) {
     if (!(thrown instanceof SearchStopped)) throw thrown;
-    const why = `the search was stopped (${thrown.cause}) after ${meter.steps} steps`;
+    const why = `the search was stopped (${thrown.cause}) after ${formatCount(meter.steps)} steps`;
     return { ...about, verdict: 'unknown', anomalies: [], why };
   }
 }

@@ -1,4 +1,5 @@
 /** Writes a verdict on transactions as lines of text. */
+import { formatCount } from '../../base/counted.ts';
 import type { History } from '../history/columns.ts';
 import { MOST_SHOWN } from '../report.ts';
 import type { TransactionAnomaly, TransactionVerdict } from './check.ts';
@@ -8,7 +9,7 @@ export function describeTransactions(found: TransactionVerdict, history: History
   const { verdict, level, order, transactions, anomalies, why } = found;
   const asked =
     order === 'any' || level === 'strict-serializable' ? level : `${level} (${order} order)`;
-  const count = `${transactions} transactions`;
+  const count = `${formatCount(transactions)} transactions`;
   if (verdict === 'unknown') return [`unknown whether ${asked}: ${why}`];
   if (verdict === 'valid') return [`${asked}: ${count}, an order that explains them was found`];
   const [first, ...others] = anomalies as readonly [TransactionAnomaly, ...TransactionAnomaly[]];

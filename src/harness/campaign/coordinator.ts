@@ -1,5 +1,7 @@
 /** Queues the runs of a campaign, and collects their results until none is missing. */
+
 import type { Job, Queue } from 'bullmq';
+import { formatCount } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from '../harness-error.ts';
 import { toJson } from '../plan/plan-hash.ts';
@@ -93,7 +95,7 @@ async function supervise<R extends Numbered>(
       say(
         '✕ Redis has lost batches, by eviction or a restart without persistence. Saved results are safe.',
       );
-      say(`  ${missing.size} runs are queued again`);
+      say(`  ${formatCount(missing.size)} runs are queued again`);
       await forgetJobs(redis, queue);
       await enqueue(queue, batchesOf(missing, batchSize));
     }
@@ -104,7 +106,7 @@ async function supervise<R extends Numbered>(
 function keepsLosing({ shown }: CampaignRedis): HarnessError {
   return new HarnessError(
     'redis-evicts',
-    `Redis at ${shown} lost the queue more than ${LOSSES_MAX} times without a result in between.`,
+    `Redis at ${shown} lost the queue more than ${formatCount(LOSSES_MAX)} times without a result in between.`,
     'Give it more memory and maxmemory-policy noeviction. Saved results are safe: campaign --id ID goes on with them.',
   );
 }

@@ -1,5 +1,6 @@
 /** Campaigns of simulated runs: what the coordinator does, and what each worker does. */
 
+import { formatCount } from '../../base/counted.ts';
 import { codeVersion } from '../runner/code-version.ts';
 import type { RunContext } from '../runner/context.ts';
 import { judgePortfolio } from '../runner/jobs.ts';
@@ -129,6 +130,7 @@ export async function assist(
   await work(redis, {
     ...{ code: await codeVersion(context), commit, signal, ...options },
     say: (line) => progress.line(line),
-    progress: ({ id }, runs) => progress.update(`campaign ${id} · ${runs} runs done here`),
+    progress: ({ id }, runs) =>
+      progress.update(`campaign ${id} · ${formatCount(runs)} runs done here`),
   });
 }

@@ -3,6 +3,7 @@
  * system.
  */
 
+import { formatCount } from '../../base/counted.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Model } from '../../checker/models/model.ts';
 import { isReadStep } from '../../checker/models/transaction-forms.ts';
@@ -31,7 +32,9 @@ function nothingSucceeded(entries: readonly HistoryEntry[]): readonly string[] {
   if (ended.length === 0 || ended.some(({ type }) => type === 'ok')) return [];
   const errors = errorsIn(ended);
   if (errors === '') return [];
-  return [`none of ${ended.length} operations succeeded, so that nothing was tested: ${errors}`];
+  return [
+    `none of ${formatCount(ended.length)} operations succeeded, so that nothing was tested: ${errors}`,
+  ];
 }
 
 type Failed = HistoryEntry & { readonly reason?: string };

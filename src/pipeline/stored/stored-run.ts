@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatCount } from '../../base/counted.ts';
 import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { TimedEvent } from '../../harness/evidence.ts';
@@ -157,7 +158,7 @@ export function locateRun(given: string): {
   if (runs.length === 1) return locateRun(join(path, first));
   throw new HarnessError(
     'run-missing',
-    `${path} holds ${runs.length} runs`,
+    `${path} holds ${formatCount(runs.length)} runs`,
     `name one of them, such as ${join(path, first)}`,
   );
 }

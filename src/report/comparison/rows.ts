@@ -1,5 +1,6 @@
 /** The table of a comparison: what each system did under the same fault. The terminal and the page show the same rows. */
 
+import { formatCount } from '../../base/counted.ts';
 import type {
   DeadProvider,
   DiscoveryNumbers,
@@ -55,7 +56,7 @@ export function comparisonRows(systems: readonly ComparedSystem[]): readonly Com
         asked === 0 ? 'none' : `${accepted} of ${asked} registered`,
       ),
       sideRow('consumers knew a provider', ({ callable, lookUps: { asked } }) =>
-        callable === asked ? 'always' : `${callable} of ${asked} times`,
+        callable === asked ? 'always' : `${formatCount(callable)} of ${formatCount(asked)} times`,
       ),
     ];
   });

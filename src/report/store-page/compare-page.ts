@@ -126,7 +126,7 @@ function faults(a: RunResult, b: RunResult): Html {
         ? ''
         : `, held ${formatDuration(fault.healed - fault.applied)}`;
     return html`<b>${fault.kind}</b> of ${fault.nodes.join(', ') || '—'} at ${formatTime(fault.requested)}${held};
-${fault.overlappedOperations} operations; ${missing ?? 'verified, healed'}`;
+${formatCount(fault.overlappedOperations)} operations; ${missing ?? 'verified, healed'}`;
   };
   const key = (fault: FaultRecord | undefined): string =>
     fault === undefined ? '' : `${fault.kind} ${fault.nodes.join(' ')} ${missingStep(fault) ?? ''}`;

@@ -1,5 +1,6 @@
 /** What a run cost: messages for each operation, and how long a value took to every node. */
 
+import { formatCount } from '../../base/counted.ts';
 import { canonicalText } from '../../checker/history/values.ts';
 import type { Operation } from '../../checker/index.ts';
 import { listOf } from '../../checker/jepsen/elements.ts';
@@ -13,7 +14,9 @@ export function statisticsOf(recording: Recording): readonly string[] {
   const sent = (recording.wires?.events ?? []).filter(({ link }) => link !== 'clients').length;
   if (operations.length === 0) return [];
   const each = (sent / operations.length).toFixed(2);
-  const lines = [`${each} messages between nodes and services for each operation (${sent} in all)`];
+  const lines = [
+    `${each} messages between nodes and services for each operation (${formatCount(sent)} in all)`,
+  ];
   const delays = delaysOf(operations);
   if (delays.length === 0) return lines;
   const at = (share: number): string => {

@@ -7,6 +7,7 @@
  * missing that a poll without an answer may have returned.
  */
 
+import { formatCount } from '../../../base/counted.ts';
 import type { Operation } from '../../history.ts';
 import { admit } from '../../input/admit.ts';
 import { Findings } from '../../report.ts';
@@ -48,7 +49,7 @@ function judgeKafka(operations: readonly Operation[], options: KafkaOptions = {}
   const good =
     unseen === 0
       ? 'Every log has one order and lost nothing'
-      : `Every log has one order as far as it was polled; ${unseen} later records were not polled, and isReadToEnd would require them`;
+      : `Every log has one order as far as it was polled; ${formatCount(unseen)} later records were not polled, and isReadToEnd would require them`;
   return findings.result('kafka', 'polled records', good);
 }
 

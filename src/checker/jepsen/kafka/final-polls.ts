@@ -1,5 +1,6 @@
 /** The final polls of each replica must reach the end of every log that they read. */
 
+import { formatCount } from '../../../base/counted.ts';
 import type { Exact } from '../../history/numbers.ts';
 import type { Operation } from '../../history.ts';
 import type { Anomaly } from '../../verdict.ts';
@@ -35,7 +36,7 @@ export function* judgeFinalPolls(
     if (lost[0] === undefined) continue;
     const { key, entry, reading } = lost[0];
     const message =
-      `${lost.length} of ${due.length} records lost on ${replica}: ${doneBy(reading.last, 'the final poll')} did not ` +
+      `${formatCount(lost.length)} of ${formatCount(due.length)} records lost on ${replica}: ${doneBy(reading.last, 'the final poll')} did not ` +
       `return ${entry.name} of ${key}, which ${doneBy(entry.knownBy, entry.knownBy.f)} had at offset ${entry.offset}`;
     const found = anomaly('record-missing-at-end', message, entry.knownBy, reading.last);
     const records = lost.flatMap((one) =>

@@ -1,6 +1,8 @@
 /** `umpire clean`. */
+
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { formatCount } from '../../../base/counted.ts';
 import { removeDanglingLatest } from '../../../harness/store/latest-run.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { shownPath } from '../../../pipeline/host.ts';
@@ -27,7 +29,7 @@ export async function cleanCommand(options: CleanOptions, shell: Shell): Promise
   }
   if (options.dryRun !== true) removeEmpty(root);
   shell.print(
-    `${removed.length} of ${runs.length} runs ${options.dryRun === true ? 'would go' : 'are gone'}.`,
+    `${formatCount(removed.length)} of ${formatCount(runs.length)} runs ${options.dryRun === true ? 'would go' : 'are gone'}.`,
   );
   const inEngine = await cleanEngine(options.dryRun === true);
   for (const name of inEngine) {

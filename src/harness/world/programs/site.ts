@@ -1,5 +1,7 @@
 /** One run of simulated programs: their clock and network, and the loop that drives them. Pure cores can share the stage. */
+
 import { performance } from 'node:perf_hooks';
+import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
 import { EventQueue } from '../simulation/event-queue.ts';
@@ -124,7 +126,7 @@ export class Site implements Surroundings {
         );
       } else if (++this.#events > MAX_EVENTS) {
         this.fail(
-          `the run took more than ${MAX_EVENTS} events, ${this.#when()}`,
+          `the run took more than ${formatCount(MAX_EVENTS)} events, ${this.#when()}`,
           'Look for a loop of setImmediate, or shorten the run.',
         );
       } else action();

@@ -4,6 +4,7 @@
  * so that the plan alone decides it; the trace hash is the proof.
  */
 
+import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { HarnessError } from '../../harness-error.ts';
@@ -295,7 +296,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       }
       if (++this.#eventCount > this.#maxEvents) {
         const atMs = Math.floor(queue.nowUs / 1000);
-        return `the run took more than ${this.#maxEvents} events, at ${atMs} ms of simulated time`;
+        return `the run took more than ${formatCount(this.#maxEvents)} events, at ${atMs} ms of simulated time`;
       }
       action();
     }

@@ -1,5 +1,6 @@
 /** At the end every node has every element that any node acknowledged. */
 
+import { formatCount } from '../../../base/counted.ts';
 import { canonicalText, shownValue } from '../../../checker/history/values.ts';
 import type { Operation } from '../../../checker/index.ts';
 import { listOf } from '../../../checker/jepsen/elements.ts';
@@ -42,7 +43,7 @@ function loss(add: string, read: Operation, missing: readonly Operation[], all: 
     message:
       `${reader} does not have ${shownValue(first.invoke.value)} in its last read, at ` +
       `${formatTime(readAt ?? 0)}, though ${source} had answered ${add} at ${formatTime(addedAt ?? 0)}${more}` +
-      ` (${missing.length} of ${all} elements)`,
+      ` (${formatCount(missing.length)} of ${formatCount(all)} elements)`,
     entries: [first, read].flatMap(({ invoke, completion }) => [
       invoke.index,
       completion?.index ?? invoke.index,

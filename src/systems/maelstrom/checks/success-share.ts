@@ -1,4 +1,5 @@
 /** `--availability`: so many of all requests must succeed. */
+import { formatCount } from '../../../base/counted.ts';
 import { Findings } from '../../../checker/report.ts';
 import { judging } from './operations.ts';
 
@@ -14,7 +15,7 @@ export const successShare = (share: number) =>
       findings.add({
         kind: 'too-few-succeeded',
         message:
-          `${succeeded} of ${operations.length} requests succeeded, and not the share of ${share}; the first that ` +
+          `${formatCount(succeeded)} of ${formatCount(operations.length)} requests succeeded, and not the share of ${share}; the first that ` +
           `did not was ${first.f}, with the error ${first.completion?.error ?? 'timeout'}`,
         entries: failed.slice(0, 20).map(({ invoke }) => invoke.index),
         time: first.invoke.time,

@@ -1,5 +1,6 @@
 /** Nodes as pure cores in simulated time. The plan alone decides what happens, and the trace hash proves it. */
 
+import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
@@ -41,7 +42,8 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     while (!isDone()) {
       const action = this.#queue.take();
       if (action === undefined) return 'nothing is left to happen, and the run has not ended';
-      if (++this.#events > MAX_EVENTS) return `the run took more than ${MAX_EVENTS} events`;
+      if (++this.#events > MAX_EVENTS)
+        return `the run took more than ${formatCount(MAX_EVENTS)} events`;
       action();
     }
     return undefined;

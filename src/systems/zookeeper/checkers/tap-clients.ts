@@ -3,6 +3,7 @@
  * acknowledged the proposal. The leader's acknowledgement of its own proposal is not sent over a wire, so it
  * is always counted. The model of ZAB has no clients, so conformance cannot find such an answer.
  */
+import { formatCount } from '../../../base/counted.ts';
 import { Findings, formatTime, quorumOf, serversOf } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
 import type { TapEvent, TapRecording } from '../nodes/wire-tap/tap-event.ts';
@@ -22,7 +23,7 @@ export function checkTapClients(
 ): CheckResult {
   const check = new ClientsCheck(servers);
   for (const event of events) check.see(event);
-  const end = dropped === 0 ? '' : `; the last ${dropped} events were not kept`;
+  const end = dropped === 0 ? '' : `; the last ${formatCount(dropped)} events were not kept`;
   return check.findings.result(
     'tap-clients',
     'acknowledged writes',

@@ -46,7 +46,7 @@ export function describeModels(
     const all = results.flatMap(({ checks }) => checks).filter(({ checker }) => checker === name);
     const good = all.filter(({ verdict }) => verdict === 'pass');
     const count = good.reduce((sum, { looked }) => sum + looked, 0);
-    return `${good.length} of ${all.length} runs of ensembles (${formatCount(count)} ${items})`;
+    return `${formatCount(good.length)} of ${formatCount(all.length)} runs of ensembles (${formatCount(count)} ${items})`;
   };
   const drove = (name: string, outcome: string): string => {
     const own = modelRuns.filter(({ model }) => model === name);

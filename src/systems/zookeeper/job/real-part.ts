@@ -164,6 +164,7 @@ async function attempt<T>(
     part.notes.push(`Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
     progress.line(`A real run was undecided, and is repeated: ${name}`);
     progress.detail?.(`  ${judged.sentence}`);
+    progress.update(`waiting for the end of the simulation, to repeat ${name}`);
     await simulated;
     [value, judged] = await lane.timed(name, act);
   }
