@@ -1,4 +1,5 @@
 /** The last screen of a command, as a terminal of 80 columns shows it. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Screen } from '../../../../../src/cli/shared/output/screen.ts';
 import { summaryText } from '../../../../../src/cli/shared/output/summary-text.ts';
@@ -31,6 +32,26 @@ const red = {
 const single = (verdict, sentence, plantedBugs) => ({
   ...{ verdict, plantedBugs, reasons: [], counts: { runs: 1 }, paths: {}, next: [] },
   sentence: namingPlantedBugs({ verdict, sentence }, plantedBugs),
+});
+
+test('a green main job leaves at most 24 rows, also on a host without Docker and FUSE', () => {
+  // This is the summary of `npm run jepsen -- --seed 5eed`, with real servers as processes.
+  const summary = JSON.parse(readFileSync(new URL('green-job.json', import.meta.url), 'utf8'));
+  const before = [
+    "Testing Umpire's ZooKeeper server 0.2.0; seed ee4b60c0891a5323",
+    'Real servers run as processes, because Docker cannot be used here.',
+    `Real servers lost no power, and their disks did not fail: ${'some reason '.repeat(8)}`,
+  ];
+  const rows = rowsOf([...before, summaryText(summary, { hidesNotes: true })].join('\n'));
+  expect(rows.length).toBeLessThanOrEqual(24);
+  expect(rows.filter((row) => row.length > 80)).toEqual([]);
+  expect(rows.flatMap((row) => /^✓ PASS {2}([^:]+):/.exec(row)?.[1] ?? [])).toEqual([
+    'CP',
+    'No split brain',
+    '2n−1 ≡ 2n',
+  ]);
+  expect(rows).toContain(`report  ${summary.paths.report}`);
+  expect(summaryText(summary, { hidesNotes: true, isVerbose: true })).toContain(summary.reasons[0]);
 });
 
 test('a red job names each sentence and each command once', () => {
