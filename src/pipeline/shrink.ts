@@ -1,6 +1,7 @@
 /** Finds the smallest plan that still fails in the same way, and stores its run. */
 
 import { basename, resolve } from 'node:path';
+import { counted } from '../base/counted.ts';
 import { isBuilt } from '../build/installation.ts';
 import type { Plan } from '../harness/index.ts';
 import type { FinishedRun, RunContext } from '../harness/runner/context.ts';
@@ -9,7 +10,6 @@ import type { RealWorldName } from '../harness/runner/testbed.ts';
 import { type FailedRun, shrinkSlowly, signatureOf } from '../harness/shrink/shrink.ts';
 import { createRunDirectory } from '../harness/store/store.ts';
 import type { WorldName } from '../harness/world/world.ts';
-import { plural } from '../report/format.ts';
 import type { PipelineContext } from './context.ts';
 import { UsageError } from './errors.ts';
 import { shownPath } from './host.ts';
@@ -109,7 +109,7 @@ async function shrinkForReal(
 function notRepeatable(runs: number): UsageError {
   return new UsageError({
     code: 'not-repeatable',
-    what: `The violation did not come back in ${plural(runs, 'run')} of the plan.`,
+    what: `The violation did not come back in ${counted(runs, 'run')} of the plan.`,
     why: 'On real servers the same plan leads to another interleaving each time.',
     next: 'Use a run with a violation that comes back more often.',
   });

@@ -1,7 +1,7 @@
 /** A grid of workloads and families of faults for each world. It fits the screen of a phone. */
+import { counted, formatCount } from '../base/counted.ts';
 import { type Coverage, coverageOf, familyOf } from '../harness/judge/coverage.ts';
 import type { RunResult } from '../harness/result.ts';
-import { formatCount, plural } from './format.ts';
 import { type Html, html } from './html.ts';
 import type { PortfolioRow } from './input.ts';
 
@@ -34,7 +34,7 @@ function grid(world: string, results: readonly RunResult[]): Html {
     return verified === 0 ? html`<td>—</td>` : html`<td class="pass">${formatCount(verified)}</td>`;
   };
   return html`<div class="scroll"><table class="grid compact"><caption><b>${world}</b>
-<span class="quiet">${plural(results.length, 'run')}</span></caption>
+<span class="quiet">${counted(results.length, 'run')}</span></caption>
 <thead><tr><td></td>${families.map((family) => html`<th scope="col"><span>${family}</span></th>`)}</tr></thead>
 <tbody>${workloads.map(
     (workload) =>

@@ -1,6 +1,7 @@
 /** The parts of a report that show the claims, the tolerance and the models of a job. */
+import { counted } from '../base/counted.ts';
 import type { Claim, JobDetails, ModelRun } from '../harness/judge/job-result.ts';
-import { formatDuration, plural } from './format.ts';
+import { formatDuration } from './format.ts';
 import { type Html, html } from './html.ts';
 import { pictureStyle, staircases } from './tolerance/picture.ts';
 import { verdictBadge } from './verdict-badge.ts';
@@ -32,13 +33,13 @@ export function modelsSection({ models, modelRuns }: JobDetails): Html {
 <p class="quiet">≠ marks a step at which the servers took another way. The checkers of the run judge that way too.</p>${
     others.length === 0
       ? ''
-      : html`<details><summary>${plural(others.length, 'more run')} from models</summary>
+      : html`<details><summary>${counted(others.length, 'more run')} from models</summary>
 <div class="model-runs">${others.map(modelRun)}</div></details>`
   }</section>`;
 }
 
 function modelRun({ model, world, nodes, seed, verdict, steps }: ModelRun): Html {
-  return html`<div><h3>${model} · ${plural(nodes, 'server')} · ${world} ${verdictBadge(verdict)}
+  return html`<div><h3>${model} · ${counted(nodes, 'server')} · ${world} ${verdictBadge(verdict)}
 <code class="quiet">${seed}</code></h3>
 <table><thead><tr><th>The model's step</th><td></td><th>What the servers did</th></tr></thead><tbody>${steps.map(
     (step) =>

@@ -1,11 +1,12 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
+import { counted, formatCount } from '../base/counted.ts';
 import { verdicts } from '../checker/verdict.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../harness/judge/job-result.ts';
 import { printedSeed } from '../harness/plan/printed-seed.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
-import { formatCount, formatDuration, plural } from './format.ts';
+import { formatDuration } from './format.ts';
 import { type Html, html } from './html.ts';
 import type { PortfolioReportInput, PortfolioRow, ReportInput } from './input.ts';
 import {
@@ -36,7 +37,7 @@ export function renderPortfolioReport(input: PortfolioReportInput): string {
   const { focus, rows, job, name } = input;
   return page(
     `${decisiveGroup(input)?.property ?? verdictTitle(input)}: ${name}`,
-    [name, plural(rows.length, 'run'), input.date],
+    [name, counted(rows.length, 'run'), input.date],
     html`${job === undefined ? portfolioBody(input) : jobBody(input, job)}${footer()}`,
     focus,
     coverageStyle + jobStyle,
@@ -52,7 +53,7 @@ function decisiveGroup({ failures, verdict }: PortfolioReportInput): FailureGrou
 function triageBanner(input: PortfolioReportInput): Html {
   const { failures = [], rows, verdict, sentence } = input;
   const failed = failures.reduce((sum, { count }) => sum + count, 0);
-  const tally = `${formatCount(failed)} of ${plural(rows.length, 'run')} failed.`;
+  const tally = `${formatCount(failed)} of ${counted(rows.length, 'run')} failed.`;
   return html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
 <b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, input.plantedBugs)}</div>`;
 }
@@ -64,7 +65,7 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
     return undefined;
   const shrunk = decisiveGroup(input)?.shrunk;
   const { workload, nodes, world } = focus.result;
-  const which = `The first failure (${workload}, ${plural(nodes, 'server')}, ${world})`;
+  const which = `The first failure (${workload}, ${counted(nodes, 'server')}, ${world})`;
   const how =
     shrunk && `, shrunk to ${shrunk.size}. Its times and servers may differ from those above.`;
   const note = html`<span>${which}${how}</span>`;
@@ -93,7 +94,7 @@ function jobBody(input: PortfolioReportInput, job: JobDetails): Html {
   const failure = failingRun(input);
   const together = html`${toleranceSection(job)}${coverageSection(rows)}<section id="facts"><h2>This job</h2>
 ${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
-${folded('What the models contributed', plural(job.modelRuns.length, 'run'), modelsSection(job))}
+${folded('What the models contributed', counted(job.modelRuns.length, 'run'), modelsSection(job))}
 ${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}
 ${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<section><p>${job.whyNoContainers}</p></section>`)}`;
   if (failure !== undefined)
@@ -131,7 +132,7 @@ function portfolioSections(input: PortfolioReportInput): Html {
 ${folded('Runs', runTally(rows), runsSection(input))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(input, 'all-goals'))}
 ${folded('Self-check', `${noticed} of ${selfCheck.length} passed`, selfCheckSection(input))}
-${folded('Run them again', plural(replay.length, 'command'), replaySection(replay))}`;
+${folded('Run them again', counted(replay.length, 'command'), replaySection(replay))}`;
 }
 
 function oneRun(focus: ReportInput | undefined, sections: (run: ReportInput) => Html): Html {
@@ -198,10 +199,10 @@ ${notable.length === 0 ? '' : html`<h3>Worth a look</h3>${runsTable(notable)}`}
 ${
   others.length === 0
     ? ''
-    : html`<details><summary>${plural(others.length, 'more run')}, all passed</summary>
+    : html`<details><summary>${counted(others.length, 'more run')}, all passed</summary>
 ${runsTable(others.slice(0, OTHERS_MAX))}${
   others.length > OTHERS_MAX
-    ? html`<p class="quiet">… and ${plural(others.length - OTHERS_MAX, 'more run')}, in result.json.</p>`
+    ? html`<p class="quiet">… and ${counted(others.length - OTHERS_MAX, 'more run')}, in result.json.</p>`
     : ''
 }</details>`
 }${notInjectedList(notInjected)}</section>`;

@@ -1,10 +1,10 @@
 /** What the commands say about plans that were shrunk. */
 
+import { counted } from '../../base/counted.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import type { FinishedRun } from '../../harness/runner/context.ts';
 import type { ShrinkResult } from '../../harness/shrink/shrink.ts';
-import { plural } from '../../report/format.ts';
 import { zooEntries } from '../../systems/zookeeper/zoo.ts';
 import { UsageError } from '../errors.ts';
 
@@ -14,14 +14,14 @@ export interface ShrunkRun extends ShrinkResult {
 
 export function sizeOf({ clients, faults }: Plan): string {
   const operations = clients.reduce((sum, { ops }) => sum + ops.length, 0);
-  return `${plural(faults.length, 'fault')} and ${plural(operations, 'operation')}`;
+  return `${counted(faults.length, 'fault')} and ${counted(operations, 'operation')}`;
 }
 
 /** `isInterrupted`: by the user, and not by the budget. */
 export function describeShrunk(plan: Plan, shrunk: ShrinkResult, isInterrupted = false): string {
   const stop = isInterrupted ? 'interrupted' : 'stopped by the budget';
   const end = shrunk.isMinimal ? '' : `, ${stop}`;
-  const runs = plural(shrunk.tries, 'run');
+  const runs = counted(shrunk.tries, 'run');
   return `shrunk from ${sizeOf(plan)} to ${sizeOf(shrunk.plan)} in ${runs}${end}`;
 }
 

@@ -1,5 +1,6 @@
 /** Describes the item under the pointer or the selected one. Uses text nodes only. */
-import { formatCount, formatDuration, formatTime } from '../format.ts';
+import { formatCount } from '../../base/counted.ts';
+import { formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
 import { roleAt } from './boxes.ts';
 import type { Hit } from './chart.ts';

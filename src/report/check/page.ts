@@ -2,7 +2,7 @@
  * The verdict on one history as one self-contained HTML file that needs no script: the operations that
  * contradict each other and why no order is legal, or the order that was found.
  */
-import { formatCount, plural } from '../format.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import { type Html, html } from '../html.ts';
 import { type Headline, headline, renderPage } from '../page.ts';
 import { verdictIcon } from '../verdict-badge.ts';
@@ -58,7 +58,7 @@ export function renderCheckPage(input: CheckPageInput): string {
 ${bad.map(violation)}
 ${open.map(undecided)}
 ${good.map(certificate)}
-${drawn === parts.length ? '' : html`<p class="quiet">${drawn} of ${plural(parts.length, 'part')} are drawn.</p>`}
+${drawn === parts.length ? '' : html`<p class="quiet">${drawn} of ${counted(parts.length, 'part')} are drawn.</p>`}
 ${parts.length > 1 ? partTable(parts) : ''}`,
   });
 }
@@ -81,14 +81,14 @@ function sentence({ verdict, parts }: CheckPageInput): string {
   const failed = parts.filter((part) => part.verdict === 'non-linearizable').length;
   return parts.length === 1
     ? 'No order of the operations fits real time and the model.'
-    : `${failed} of ${plural(parts.length, 'part')} cannot be ordered. Parts are independent, so one is enough.`;
+    : `${failed} of ${counted(parts.length, 'part')} cannot be ordered. Parts are independent, so one is enough.`;
 }
 
 function heading(part: PagePart): Html {
   const { key, engine, operations, crashed } = part;
   const crashes = crashed === 0 ? '' : `, ${crashed} without an answer`;
   return html`<h2>${key === '' ? 'The history' : html`Part <code>${key}</code>`} ${badge(part.verdict)}
-<span class="quiet">${plural(operations, 'operation')}${crashes} · ${engine}</span></h2>`;
+<span class="quiet">${counted(operations, 'operation')}${crashes} · ${engine}</span></h2>`;
 }
 
 function violation(part: Part<'non-linearizable'>): Html {
@@ -123,7 +123,7 @@ ${ways(waysOut)}
 ${
   beside.length === 0
     ? ''
-    : html`<details><summary>With ${plural(beside.length, 'operation')} around</summary>
+    : html`<details><summary>With ${counted(beside.length, 'operation')} around</summary>
 ${drawLanes({
   bars: [...beside.map((operation) => ({ operation, kind: 'around' }) as const), ...bars],
   label: 'The contradiction and what ran beside it',
@@ -156,7 +156,7 @@ function undecided(part: Part<'unknown'>): Html {
   const share = total === 0 ? 0 : Math.round((100 * passed) / total);
   return html`<section class="part">${heading(part)}
 <p class="why">${cause}</p><div class="meter"><div style="width:${share}%"></div></div>
-<p class="quiet">${passed} of ${plural(total, 'answer')} passed in ${plural(steps, 'step')}.</p></section>`;
+<p class="quiet">${passed} of ${counted(total, 'answer')} passed in ${counted(steps, 'step')}.</p></section>`;
 }
 
 function certificate(part: Part<'linearizable'>): Html {
@@ -167,7 +167,9 @@ function certificate(part: Part<'linearizable'>): Html {
     ...operations.map((operation) => ({ operation, kind: 'plain' }) as const),
   ];
   const isWhole = order.length === orderLength;
-  const shown = isWhole ? '' : `The first ${order.length} of ${plural(orderLength, 'operation')}. `;
+  const shown = isWhole
+    ? ''
+    : `The first ${order.length} of ${counted(orderLength, 'operation')}. `;
   return html`<section class="part">${heading(part)}
 <p class="quiet">${shown}A point is the moment at which an operation takes effect; the line is the order.
 ${leftOut.length === 0 ? '' : 'Grey operations have none: they did not happen, or it is not known whether they did.'}</p>

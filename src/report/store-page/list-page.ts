@@ -1,8 +1,9 @@
 /** The list of a store: one line for each run, and a strip of all results. Works without a script. */
 
+import { counted, formatCount } from '../../base/counted.ts';
 import { commandLine } from '../../build/installation.ts';
 import { verdicts } from '../../checker/verdict.ts';
-import { formatCount, formatDuration, plural } from '../format.ts';
+import { formatDuration } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { plantedBadge, verdictBadge, verdictWord } from '../verdict-badge.ts';
 import { addressOf, filterStore, PLANTED, type StoreFilter } from './filter.ts';
@@ -37,7 +38,7 @@ function countText(
   rows: number,
 ): string {
   const number = found.length === all.length ? '' : ` of ${formatCount(all.length)}`;
-  const count = `${plural(found.length, 'entry', 'entries')}${number}`;
+  const count = `${counted(found.length, 'entry', 'entries')}${number}`;
   return rows === found.length || rows === 0
     ? count
     : `${count}, here ${first + 1} to ${first + rows}`;
@@ -52,7 +53,7 @@ function partsNote(
   const isFiltered = found.some(({ partOf }) => partOf !== undefined);
   const parts = all.filter(({ partOf }) => partOf !== undefined).length;
   if (isFiltered || parts === 0 || found.length + parts !== all.length) return html``;
-  return html`<a href="${addressOf({ ...filter, parts: 'listed', until: '' })}">List the ${plural(parts, 'run')} inside of others</a>`;
+  return html`<a href="${addressOf({ ...filter, parts: 'listed', until: '' })}">List the ${counted(parts, 'run')} inside of others</a>`;
 }
 
 function olderLink(next: StoreEntry | undefined, filter: StoreFilter): Html {
@@ -116,7 +117,7 @@ function row(entry: StoreEntry): Html {
   const link = `/run/${path.split('/').map(encodeURIComponent).join('/')}`;
   const took =
     entry.durationMs === undefined ? '' : `took ${formatDuration(entry.durationMs * 1e6)}`;
-  const facts = [path, nodes === undefined ? '' : plural(nodes, 'server'), took]
+  const facts = [path, nodes === undefined ? '' : counted(nodes, 'server'), took]
     .filter((fact) => fact !== '')
     .join(', ');
   const system = [severalText(systems.map(systemWord), 'systems'), severalText(worlds, 'worlds')]
