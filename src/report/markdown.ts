@@ -174,11 +174,12 @@ export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
       .map(([verdict, some]) => `${signs[verdict]} ${formatCount(some.length)} ${verdict}`);
     return `Runs in the world ${world}: ${counts.join(', ')}`;
   });
+  const notes = [job?.notes ?? [], job?.whyNoContainers ?? []].flat();
   const passed = selfCheck.filter((item) => item.passed).length;
   const checked =
     selfCheck.length > 0 ? [`Self-check: ${passed} of ${selfCheck.length} passed`] : [];
   return renderVerdictMarkdown(input, [
     claims.length > 0 ? table(['Claim', 'Verdict', 'Evidence'], claimRows) : '',
-    bullets([...worlds, ...checked, ...reasons, ...(job?.notes ?? [])]),
+    bullets([...worlds, ...checked, ...reasons, ...notes]),
   ]);
 }

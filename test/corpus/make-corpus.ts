@@ -1,5 +1,5 @@
 /**
- * Writes the corpus: `npx tsx test/corpus/make-corpus.ts [RUN …]`. RUN are stored runs of canaries, whose
+ * Writes the corpus: `npx tsx test/corpus/make-corpus.ts [RUN …]`. RUN are stored runs of `zoo run`, whose
  * registers and sequences are taken in; without any, those that are in the corpus already stay.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

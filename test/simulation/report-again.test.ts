@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { filesIn, scratchFolder, umpire } from '../support/cli/releases.ts';
+import { sized } from '../support/setup/size.ts';
 
 const isReport = (name: string): boolean => /(report\.html|junit\.xml|summary\.md)$/.test(name);
 const reportsIn = (folder: string) =>
@@ -35,13 +36,19 @@ async function writtenAgain(...commands: string[]): Promise<string> {
 
 test.each([
   ['a run that was shrunk and checked', `run ${RED} --shrink-budget 1s`, 'check OUT/latest'],
-  ['a shard', `run ${GREEN} --runs 2 --shard 1/2`],
   ['merged shards', `run ${GREEN} --runs 2 --shard 1/1`, 'merge OUT/latest'],
   ['a job with three verdicts', 'run --from-model --runs 1 --world simulation --seed 5eed'],
   ['tolerance', 'tolerance --sizes 3 --world simulation --seed 5eed'],
-  ['tolerance --plans', 'tolerance --plans --sizes 1 --world simulation --seed 5eed'],
   ['compare', 'compare --world simulation --time-limit 10s --seed 5eed'],
   ['zoo run', 'zoo run lock-ignores-predecessor'],
+  // These are stored by the same code as merged shards.
+  ...sized(
+    [],
+    [
+      ['a shard', `run ${GREEN} --runs 2 --shard 1/2`],
+      ['tolerance --plans', 'tolerance --plans --sizes 1 --world simulation --seed 5eed'],
+    ],
+  ),
 ])('%s', async (_, ...commands) => {
   await writtenAgain(...commands);
 });

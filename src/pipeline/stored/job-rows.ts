@@ -18,7 +18,8 @@ export function writeRows(directory: RunDirectory, results: readonly RunResult[]
   directory.write(ROWS_FILE, gzipSync(Buffer.concat(lines)));
 }
 
-function rowOf({ checkMs: _, environment: __, ...result }: RunResult): RunResult {
+function rowOf(whole: RunResult): RunResult {
+  const { checkMs: _, environment: __, ...result } = whole;
   return { ...result, goals: [], checks: result.checks.map(({ details: ___, ...check }) => check) };
 }
 
