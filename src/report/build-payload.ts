@@ -2,6 +2,7 @@
 
 import { printable } from '../base/plain-text.ts';
 import type { HistoryEntry } from '../checker/history.ts';
+import { propertyOfCheck } from '../checker/properties.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
 import type { MessageTrace } from '../harness/message-trace.ts';
 import type { FaultRecord } from '../harness/result.ts';
@@ -164,7 +165,7 @@ function payloadAnomalies(
       return {
         checker: check.checker,
         kind: anomaly.kind,
-        property: anomaly.property ?? check.property ?? anomaly.kind,
+        property: propertyOfCheck(check, anomaly),
         message: anomaly.message,
         time: timeOf(anomaly),
         rows: [...rows],

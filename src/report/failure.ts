@@ -46,7 +46,7 @@ export function cutOf({ faults }: Failure, nodes: number): PayloadCut | null {
 }
 
 /** Sentences: the needed faults, the faults of that time, what clients saw, and the broken promise. */
-export function reasonsOf(_: Failure, { result, history }: ReportInput): readonly string[] {
+export function reasonsOf({ result, history }: ReportInput): readonly string[] {
   const circumstances = circumstancesOf(violationsIn(result.checks), {
     history,
     faults: result.faults,

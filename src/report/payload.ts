@@ -83,6 +83,8 @@ export interface ServerMark {
   readonly node: number;
   readonly time: number;
   readonly text: string;
+  /** The server's log has a line for this step too. */
+  readonly isLogged: boolean;
 }
 
 export interface PayloadAnomaly {

@@ -4,7 +4,6 @@
  */
 import { gzipSync } from 'node:zlib';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
-import { withoutPlantedBugs } from '../harness/judge/planted-bugs.ts';
 import type { RunResult } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
@@ -110,8 +109,8 @@ function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html
   return html`<div id="story" class="verdict failure ${isPlanted ? 'planted' : verdict}">
 <p class="kind">${verdictIcon(verdict)}<b>${verdictTitle(result)}</b>
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
-<h1>${propertySentence(propertyOf(result), withoutPlantedBugs(result, plantedBugs))}</h1>
-<ul id="reasons">${reasonsOf(failure, input).map((reason) => html`<li>${reason}</li>`)}</ul>
+<h1>${propertySentence(propertyOf(result), failure.headline)}</h1>
+<ul id="reasons">${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
 ${result.replay.slice(0, 1).map(commandBox)}</div>`;
 }
 

@@ -1,9 +1,11 @@
 /** The parts of the page that stand without JavaScript. */
 
+import { violationsIn } from '../checker/findings.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
+import { circumstancesOf } from '../harness/judge/violation-text.ts';
 import type { FaultRecord, RunResult } from '../harness/result.ts';
 import {
   clientLabel,
@@ -46,13 +48,18 @@ export function whySection(input: ReportInput): Html {
     const open = rank < CHECKERS_OPEN_MAX ? 1 : 0;
     cards.push(...listed.slice(0, open), moreAnomalies(check, listed.slice(open), open));
   }
-  // The sentence above says the first reason already, and the cards say those of the checkers.
+  // The headline has the first reason and its circumstances, and the cards have the reasons of the checkers.
+  const told = circumstancesOf(violationsIn(result.checks), {
+    history: input.history,
+    faults: result.faults,
+  });
   const shownMessages = result.checks.flatMap(({ anomalies }) =>
     anomalies.map(({ message }) => message),
   );
   const reasons = result.reasons.filter(
     (reason) =>
       !result.sentence.endsWith(reason) &&
+      !told.includes(reason) &&
       !shownMessages.some((message) => reason.endsWith(message)),
   );
   if (reasons.length === 0 && cards.length === 0) return html``;

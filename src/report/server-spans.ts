@@ -14,6 +14,12 @@ type PeerEvent = ProtocolEvent & { readonly time?: number };
 
 const NS_PER_MS = 1_000_000;
 const MARKS_PER_NODE_MAX = 4_000;
+const LOGGED_ACTS = new Set<ProtocolEvent['act']>([
+  'LeaderEstablished',
+  'LearnerActivated',
+  'RoleEnded',
+  'SessionExpired',
+]);
 
 export interface ServerTimeline {
   readonly spans: readonly ServerSpan[];
@@ -34,7 +40,7 @@ export function serverTimeline(
     for (const line of lines) {
       const text = markText(line);
       if (text === undefined || count++ >= MARKS_PER_NODE_MAX) continue;
-      marks.push({ node, time: timeOf(line), text });
+      marks.push({ node, time: timeOf(line), text, isLogged: LOGGED_ACTS.has(line.act) });
     }
   }
   return { spans, marks };

@@ -17,12 +17,12 @@ export function openingOf(failure: Failure, input: ReportInput): Payload['openin
   const lastLost = check.loss && timesOfLoss(check.loss, history).at(-1);
   const evidence = lastLost ?? anomaly.causeTime ?? anomalyTimes(input)(anomaly);
   const needed = neededFaults(result);
-  const faults = needed?.length ? needed : suspectedFaults(failure, evidence, input);
-  // The read that misses a write may come at the end of a long run, so the lost write stands for it unless the run is shrunk.
-  const symptom =
-    lastLost === undefined || needed !== undefined
-      ? [failure.from, failure.to]
-      : faults.flatMap(({ healed }) => healed ?? []);
+  const faults = needed?.length ? needed : suspectedFaults(failure, input);
+  const ends = failure.operations.flatMap(({ completion }) => completion?.time ?? []);
+  const heals = faults.flatMap(({ healed }) => healed ?? []);
+  // The read that misses a write may come at the end of a long run, so only the window of a shrunk run reaches it.
+  const scene = lastLost === undefined ? [failure.from, failure.to] : heals;
+  const symptom = needed === undefined ? scene : [...scene, ...ends];
   const moment = result.certainty?.time ?? evidence;
   const starts = faults.map(({ applied, requested }) => applied ?? requested);
   const times = [...starts, moment, evidence, ...symptom];
@@ -31,15 +31,14 @@ export function openingOf(failure: Failure, input: ReportInput): Payload['openin
   return { from: from - margin, to: to + margin, moment };
 }
 
-/** Returns the faults that were open, or else the one that ended last before the evidence. */
+/** Returns the faults that were open, or else the one that ended last before the symptom. */
 function suspectedFaults(
-  { faults: open }: Failure,
-  evidence: number,
+  { faults: open, to }: Failure,
   { history, result }: ReportInput,
 ): readonly FaultRecord[] {
   if (open.length > 0) return open;
   return faultsIn({ history, faults: result.faults })
-    .filter(({ isMissed, applied }) => isMissed !== true && applied <= evidence)
+    .filter(({ isMissed, applied }) => isMissed !== true && applied <= to)
     .sort((one, other) => one.held.until - other.held.until)
     .slice(-1);
 }

@@ -266,23 +266,24 @@ function drawAnomalies(scene: Scene): void {
   pen.font = '700 11px system-ui, sans-serif';
   pen.textAlign = 'left';
   pen.textBaseline = 'middle';
-  // The main and the current anomaly have a line and a name. The others have a flag where there is space.
+  // The main and the current anomaly have a line and a name. The others have a tick, because they mostly follow from it.
   const rankOf = (index: number): number =>
     index === scene.anomaly ? 2 : index === payload.main ? 1 : 0;
   const order = payload.anomalies
-    .map(({ time, property }, index) => ({ time, property, index, rank: rankOf(index) }))
+    .map(({ time, property }, index) => ({ time, property, rank: rankOf(index) }))
     .filter(({ time }) => time >= view.from && time <= view.to)
     .sort((a, b) => b.rank - a.rank || a.time - b.time);
   const taken: (readonly [from: number, to: number])[] = [];
-  for (const { time, property, index, rank } of order) {
+  for (const { time, property, rank } of order) {
     const isMarked = rank > 0;
     const x = Math.round(view.x(time));
     if (!isMarked && taken.some(([from, to]) => x >= from && x <= to)) continue;
     pen.fillStyle = theme.violation;
     pen.globalAlpha = isMarked ? 1 : 0.55;
-    const height = isMarked ? layout.height - layout.flags.top - 20 : layout.flags.height;
+    const height = isMarked ? layout.height - layout.flags.top - 20 : layout.flags.height / 2;
     pen.fillRect(x, layout.flags.top, isMarked ? 2 : 1, height);
-    const text = isMarked ? `${property}  ${formatTime(time)}` : String(index + 1);
+    if (!isMarked) continue;
+    const text = `${property}  ${formatTime(time)}`;
     const width = pen.measureText(text).width + 10;
     const left = Math.min(x, view.left + view.width - width + RIGHT_MARGIN);
     if (taken.some(([from, to]) => left < to && left + width > from)) continue;

@@ -25,7 +25,9 @@ export class Logs {
     this.#box = root.querySelector('.mono') as HTMLElement;
     this.#node = root.querySelector('select') as HTMLSelectElement;
     this.#debug = root.querySelector('input') as HTMLInputElement;
-    const steps = payload.marks.map((mark) => ({ ...mark, level: 'step' }));
+    const steps = payload.marks
+      .filter(({ isLogged }) => !isLogged || payload.output.length === 0)
+      .map((mark) => ({ ...mark, level: 'step' }));
     const lines = [...payload.output, ...steps];
     this.#rows = [...lines, ...landmarks(payload)].sort((a, b) => a.time - b.time);
     const nodes = [...new Set(lines.map(({ node }) => node))].sort((a, b) => a - b);
