@@ -30,6 +30,14 @@ export function drawCertainty(scene: Scene): void {
   pen.beginPath();
   for (const [x, y] of points) pen.lineTo(x, y);
   pen.stroke();
+  // The tint continues the last point to the edge, because a violation that is certain stays so.
+  const right = view.left + view.width;
+  pen.lineTo(right, points.at(-1)?.[1] ?? bottom);
+  pen.lineTo(right, bottom);
+  pen.lineTo(points[0]?.[0] ?? right, bottom);
+  pen.globalAlpha = 0.14;
+  pen.fill();
+  pen.globalAlpha = 1;
   for (const [x, y] of points) pen.fillRect(x - 2, y - 2, 4, 4);
   if (time >= view.from && time <= view.to) drawMoment(scene, time, top, bottom);
   pen.restore();

@@ -18,10 +18,12 @@ export class Logs {
   readonly #node: HTMLSelectElement;
   readonly #debug: HTMLInputElement;
   readonly #rows: readonly Row[];
+  readonly #certainAt: number | undefined;
   #moment = 0;
 
   constructor(root: HTMLElement, payload: Payload) {
     this.#root = root;
+    this.#certainAt = payload.certainty?.time;
     this.#box = root.querySelector('.mono') as HTMLElement;
     this.#node = root.querySelector('select') as HTMLSelectElement;
     this.#debug = root.querySelector('input') as HTMLInputElement;
@@ -58,7 +60,8 @@ export class Logs {
       make('hr'),
       ...nearest(rows.slice(next), 'later', LINES_AROUND),
     );
-    scrollToMarks(this.#root, 0.5);
+    // The steps to the violation follow the moment of certainty, and precede the evidence.
+    scrollToMarks(this.#root, moment === this.#certainAt ? 0.2 : 0.6);
   }
 }
 
