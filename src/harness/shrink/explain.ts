@@ -36,8 +36,10 @@ type Simulate = (
 const LIKELIHOOD_MS = 4_000;
 /** An explanation takes about so many runs. */
 const EXPLAINING_RUNS = 60;
+/** More operations than these make every later run slow, so leaving them out is urgent too. */
+const MANY_OPERATIONS = 200;
 /** The time of so many runs is left to the caller, which records the smallest plan with its messages. */
-const RECORDING_RUNS = 4;
+const RECORDING_RUNS = 3;
 /** A step of a candidate is an endless loop if it takes so much longer than the whole first run. */
 const STEP_SPARE_MS = 1_000;
 
@@ -75,7 +77,8 @@ export function shrinkAndExplain(
   };
   const mayShrink = (isUrgent: boolean): boolean => {
     const keptMs = Math.min(likelihoodMs, EXPLAINING_RUNS * smallest.result.durationMs);
-    return Date.now() < endMs - (isUrgent ? keptMs / 2 : keptMs);
+    const isSlow = known.plan.clients.flatMap(({ ops }) => ops).length > MANY_OPERATIONS;
+    return Date.now() < endMs - (isUrgent || isSlow ? keptMs / 2 : keptMs);
   };
   const firstRun = { result: first, history: smallest.recording.history };
   note({ isMinimal: shrinkPlan(plan, firstRun, failsToo, mayShrink).isMinimal });

@@ -63,7 +63,9 @@ export function describeLikelihood(
   const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
   return [
     ...needs,
-    needs.length === 0 ? `${none}: ${usual}` : `with all faults, ${usual}`,
+    needs.length === 0
+      ? `${none}: ${usual}`
+      : `with ${faults.length === 1 ? 'it' : 'all faults'}, ${usual}`,
     ...(certainty === undefined ? [] : [describeCertainty(certainty)]),
   ];
 }

@@ -26,7 +26,7 @@ test.each([
   expect(neededFaults(resultOf(withIt, without))).toEqual([kill]);
   expect(describeLikelihood(resultOf(withIt, without))).toEqual([
     `kill of server 2 at 3.210 s ${need}: ${without} of 10 runs fail without it`,
-    `with all faults, ${withIt} of 10 runs with other seeds fail`,
+    `with it, ${withIt} of 10 runs with other seeds fail`,
   ]);
 });
 
