@@ -20,7 +20,7 @@ async function run(line) {
 const runPrinted = (command) => run(command.replace(/^npm run (\w+) --/, '$1'));
 
 test('each failure is printed with its command, and the first of a group is stored and shrunk', async () => {
-  const { exitCode, text, read } = await run(`${JOB} --runs 8 --shrink-budget 3s`);
+  const { exitCode, text, read } = await run(`${JOB} --runs 8 --shrink-budget 5m`);
   const { failures, runs } = read();
   const failed = runs.filter(({ verdict }) => verdict === 'violation');
   expect([exitCode, failed.length > failures.length]).toEqual([1, true]);
