@@ -65,7 +65,6 @@ test.each<[string, () => Workload | Promise<Workload>]>([
 
 describe.each<[string, Partial<PlanFault>]>([
   ['drawn', {}],
-  ['waiting for its lane', { at: 150 }],
   ['waiting for service', { at: 150, servingWithinMs: 9000 }],
   ['scripted', { isScripted: true }],
   ['held for a failover', { failover: { withinMs: 9000, leaderlessMs: 100 } }],
@@ -73,6 +72,7 @@ describe.each<[string, Partial<PlanFault>]>([
   const kill = { kind: 'kill', target: { nodes: [1] }, params: {}, heal: { after: 400 } };
   const faults = [
     { ...kill, id: 'early', at: 100 },
+    { ...kill, id: 'waiting for its lane', at: 140 },
     { ...kill, id: 'late', at: 1200, ...members },
   ];
   const plan = { ...planOf(counter), faults };
