@@ -1,12 +1,11 @@
 /** `summary.md`: what a pull request comment or a CI job summary shows. */
 
-import { counted } from '../base/counted.ts';
+import { counted, formatCount } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/verdict.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { RunResult, Verdict } from '../harness/result.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
-import { formatCount } from './format.ts';
 import type { PortfolioReportInput } from './input.ts';
 import { missingStep } from './junit.ts';
 import { verdictTitle, verdictWord } from './verdict-badge.ts';

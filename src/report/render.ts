@@ -2,12 +2,14 @@
  * Results → one self-contained HTML file. The verdict and its reasons are readable without JavaScript. The
  * script adds the timeline. A Content-Security-Policy forbids all network access.
  */
+
 import { gzipSync } from 'node:zlib';
+import { counted, formatCount } from '../base/counted.ts';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
 import type { RunResult } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
-import { formatCount, formatDuration, formatTime, plural } from './format.ts';
+import { formatDuration, formatTime } from './format.ts';
 import { Html, html, scriptJson } from './html.ts';
 import type { ReportInput } from './input.ts';
 import { commandBox, factChips, type Headline, headline, type Page, renderPage } from './page.ts';
@@ -77,7 +79,7 @@ const sectionLinks = [
 
 export function runSubtitle({ result }: ReportInput): string {
   const faults = result.nemesis.length === 0 ? 'no faults' : result.nemesis.join(', ');
-  return `${result.workload} · ${faults} · ${plural(result.nodes, 'server')} · ${result.world}`;
+  return `${result.workload} · ${faults} · ${counted(result.nodes, 'server')} · ${result.world}`;
 }
 
 /** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
@@ -93,12 +95,12 @@ export function runBody(input: ReportInput, note = html``): Html {
   const verified = faults.filter((fault) => fault.verified !== undefined).length;
   const reached = goals.filter(({ count }) => count > 0).length;
   return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
-${folded('All findings', `${formatCount(anomalies)} by ${plural(failed, 'checker')}`, whySection(input))}
+${folded('All findings', `${formatCount(anomalies)} by ${counted(failed, 'checker')}`, whySection(input))}
 ${folded('Faults', `${verified} of ${faults.length} verified`, faultsSection(result))}
 ${folded('Checkers', formatCount(checks.length), checkersSection(result))}
 ${folded('Goals', `${reached} of ${goals.length} reached`, goalsSection(result))}
 ${folded('Operations', formatCount(countOperations(result)), operationsSection(input))}
-${folded('Run it again', plural(replay.length, 'command'), replaySection(replay))}
+${folded('Run it again', counted(replay.length, 'command'), replaySection(replay))}
 ${folded('Seed, plan and environment', result.seed, environmentSection(input), runFacts(input))}`;
 }
 
@@ -171,7 +173,7 @@ function messagesPart({ messageTrace }: ReportInput): Html {
 <button name="earlier" value="any">← Step</button><button name="later" value="any">Step →</button>
 <select aria-label="Whose messages"><option>all nodes</option></select><label><input type="checkbox"> calls of the test</label></div>
 <p class="caption"></p><div class="logs"></div>
-<p class="quiet">A dotted line is a cut, and ✕ is a message that never arrives.${omitted === 0 ? '' : ` Left out: ${plural(omitted, 'message')}, the farthest from the faults and the violation.`}</p></details>`;
+<p class="quiet">A dotted line is a cut, and ✕ is a message that never arrives.${omitted === 0 ? '' : ` Left out: ${counted(omitted, 'message')}, the farthest from the faults and the violation.`}</p></details>`;
 }
 
 const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
@@ -198,7 +200,7 @@ export function timelineSection(input: ReportInput, failure?: Failure, caption =
   const { history } = input;
   // Only ZooKeeper's answers have one.
   const hasZxid = history.some(({ zxid }) => zxid !== undefined);
-  const canvas = html`<p class="unscripted">The timeline of ${plural(history.length, 'history entry', 'history entries')}
+  const canvas = html`<p class="unscripted">The timeline of ${counted(history.length, 'history entry', 'history entries')}
 is drawn with JavaScript. Everything below stands without it.</p>
 <p id="timeline-error" role="alert"></p>
 <div class="canvas-box script"><canvas id="timeline-canvas" role="img"

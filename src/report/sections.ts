@@ -1,5 +1,6 @@
 /** The parts of the page that stand without JavaScript. */
 
+import { counted, formatCount } from '../base/counted.ts';
 import { violationsIn } from '../checker/findings.ts';
 import type { HistoryEntry } from '../checker/history.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
@@ -7,14 +8,7 @@ import { availability } from '../harness/facts/answered.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import { circumstancesOf } from '../harness/judge/violation-text.ts';
 import type { FaultRecord, RunResult } from '../harness/result.ts';
-import {
-  clientLabel,
-  formatCount,
-  formatDuration,
-  formatShare,
-  formatTime,
-  plural,
-} from './format.ts';
+import { clientLabel, formatDuration, formatShare, formatTime } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
 import { type ReportOperation, reportOperations, valueText } from './operations.ts';
@@ -79,7 +73,7 @@ function moreAnomalies(check: CheckResult, cards: readonly Html[], shown: number
   if (cards.length === 0) return html``;
   const count = check.anomalies.length - shown;
   const unlisted = count - cards.length;
-  const name = shown === 0 ? plural(count, 'anomaly', 'anomalies') : `${formatCount(count)} more`;
+  const name = shown === 0 ? counted(count, 'anomaly', 'anomalies') : `${formatCount(count)} more`;
   return html`<details class="more"><summary>${name} of ${check.checker}</summary>${cards}
 ${unlisted > 0 ? html`<p class="quiet">… and ${formatCount(unlisted)} more, in the timeline and in <code>result.json</code>.</p>` : ''}
 </details>`;
@@ -114,7 +108,7 @@ function anomalyCard(
 <p class="facts">${facts.map((fact) => html`<span>${fact}</span>`)}</p>
 ${anomaly.story === undefined ? '' : html`<pre class="story">${anomaly.story.join('\n')}</pre>`}
 ${rows.length === 0 ? '' : operationTable(rows)}
-${shown.size > rows.length ? html`<p class="quiet">… and ${plural(shown.size - rows.length, 'more operation')}.</p>` : ''}
+${shown.size > rows.length ? html`<p class="quiet">… and ${counted(shown.size - rows.length, 'more operation')}.</p>` : ''}
 </article>`;
 }
 
@@ -232,8 +226,8 @@ export function goalsSection(result: Pick<RunResult, 'goals'>, id = 'goals'): Ht
   });
   return html`<section id="${id}"><h2>Goals</h2><p>${
     missed === 0
-      ? `All ${plural(goals.length, 'goal')} reached.`
-      : `${formatCount(goals.length - missed)} of ${plural(goals.length, 'goal')} reached; what was not exercised comes first.`
+      ? `All ${counted(goals.length, 'goal')} reached.`
+      : `${formatCount(goals.length - missed)} of ${counted(goals.length, 'goal')} reached; what was not exercised comes first.`
   }</p><div class="scroll"><table class="compact"><thead><tr><th>Goal</th><th>State</th><th class="number">Times</th></tr>
 </thead><tbody>${rows}</tbody></table></div></section>`;
 }
@@ -276,12 +270,12 @@ export function environmentSection(input: ReportInput): Html {
   const planText = JSON.stringify(plan, null, 1);
   return html`<section id="environment"><h2>Seed, plan and environment</h2>
 <dl class="facts-list">${facts.map(([name, value]) => html`<dt>${name}</dt><dd><code>${value}</code></dd>`)}</dl>
-<details><summary>Plan: ${plural(plan.clients.length, 'client')},
-${plural(
+<details><summary>Plan: ${counted(plan.clients.length, 'client')},
+${counted(
   plan.clients.reduce((sum, { ops }) => sum + ops.length, 0),
   'operation',
 )},
-${plural(plan.faults.length, 'fault')}, ${formatCount(planText.length)} bytes</summary>
+${counted(plan.faults.length, 'fault')}, ${formatCount(planText.length)} bytes</summary>
 ${planExcerpt(planText)}</details></section>`;
 }
 

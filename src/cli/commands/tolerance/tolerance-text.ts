@@ -31,10 +31,7 @@ export function toleranceText(tables: readonly ToleranceTable[]): string {
     });
     lines.push(`of ${size}     ${rows.join('')}${tolerated.join(' ')}`);
   }
-  lines.push(
-    '',
-    '● served   ○ every server answered that it is not serving   ! differs   ? unclear',
-  );
+  lines.push('', '● served   ○ each server said that it is not serving   ! differs   ? unclear');
   for (const { source, cuts } of tables) {
     for (const { groups, hadLeader } of cuts) {
       const sides = groups.map(({ servers, outcome }, index) => {
