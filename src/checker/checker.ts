@@ -17,7 +17,7 @@ export interface Checker<Evidence> {
   readonly name: string;
   /** One sentence: what holds if the checker passes. */
   readonly promise: string;
-  /** What is broken if it fails, such as `Order charged twice`. Default: `Check NAME failed`. Its results may replace it. */
+  /** What is broken if it fails, such as `Order charged twice`. Default: `Checker NAME`. Its results may replace it. */
   readonly property?: string;
   /** Default: `application`. */
   readonly layer?: Layer;

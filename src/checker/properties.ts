@@ -29,6 +29,6 @@ export function propertyOfCheck(
     (check.loss === undefined ? undefined : property('Acknowledged write lost')) ??
     byKind.get(anomaly?.kind ?? '') ??
     byChecker.get(String(check.checker).replace(PREFIX, '')) ??
-    `Check ${check.checker} failed`
+    `Checker ${check.checker}`
   );
 }

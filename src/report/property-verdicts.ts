@@ -1,4 +1,5 @@
 /** Gives each property one verdict from all runs of a job. */
+import { propertyOfCheck } from '../checker/properties.ts';
 import { type CheckResult, isWorse } from '../checker/verdict.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { RunResult } from '../harness/result.ts';
@@ -42,11 +43,17 @@ function outranks({ verdict }: Finding, other: Finding | undefined): boolean {
 }
 
 function findingsOf(check: CheckResult, command: string | undefined): Finding[] {
-  const { verdict, anomalies, summary, property = check.checker } = check;
+  const { verdict, anomalies, summary } = check;
+  const property = propertyOfCheck(check);
   if (verdict === 'pass') return [{ property, verdict, sentence: check.promise ?? summary }];
   if (verdict !== 'violation' || anomalies.length === 0)
     return [{ property, verdict, sentence: summary, command }];
   return anomalies.map((anomaly) => {
-    return { property: anomaly.property ?? property, verdict, sentence: anomaly.message, command };
+    return {
+      property: propertyOfCheck(check, anomaly),
+      verdict,
+      sentence: anomaly.message,
+      command,
+    };
   });
 }

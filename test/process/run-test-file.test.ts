@@ -43,7 +43,7 @@ test('a loss in namespaces rejects, and keeps the logs and the files of another 
   });
   expect(message).toBe(`VIOLATION  ${sentence}\nreport  ${report}\nseed    1`);
   expect(sentence).toMatch(
-    /^Acknowledged write lost: \d+ of \d+ acknowledged writes are lost, .* kill-all of servers 1 and 3/,
+    /^Acknowledged write lost: [\d,]+ of [\d,]+ acknowledged writes are lost, .* kill-all of servers 1 and 3/,
   );
   const read = (name: string): string => readFileSync(join(report, '..', name), 'utf8').trim();
   expect(read('nodes/1/data/user')).toBe('4321');

@@ -115,10 +115,11 @@ function* share(op: PlanOperation, context: OperationContext): Program<Operation
     timeoutMs,
     function* () {
       const leases = yield* childrenOf(`${dir}/leases`);
-      if (leases.some(isOwn)) return leases.length <= PERMITS ? 'a permit is free' : undefined;
+      if (leases.some(isOwn))
+        return leases.length <= PERMITS ? 'it still waited, although a permit was free' : undefined;
       const queue = [...(yield* childrenOf(`${dir}/locks`))];
       const [first] = queue.sort((a, b) => Number(a.slice(-10)) - Number(b.slice(-10)));
-      return isOwn(first) ? 'the client is the first in the queue' : undefined;
+      return isOwn(first) ? 'it still waited, although it was the first in the queue' : undefined;
     },
   );
   if (lease.missed !== undefined) return wrong(lease.missed);
@@ -233,7 +234,9 @@ function* observeOthers(op: PlanOperation, context: OperationContext): Program<O
     const look = function* (): Program<string | undefined> {
       if (prng.chance(500)) yield* change();
       const current = yield* read();
-      return current === reported ? undefined : `there is ${current}, not ${reported}`;
+      return current === reported
+        ? undefined
+        : `it had last reported ${reported}, although the state was ${current}`;
     };
     const { missed } = yield* supervised(observer, look, valueOf(op).forMs);
     if (missed !== undefined) return wrong(missed);

@@ -298,7 +298,7 @@ function takersOnDisk(disks: ServerEvidence['disks']): ReadonlyMap<string, strin
 }
 
 function describeItem({ name, value, entry }: Item, how: string): string {
-  return `${name} (${JSON.stringify(value)}) ${how} by ${clientOf(entry)} ${whenAndWhere(entry)}`;
+  return `${name} (${JSON.stringify(value)}) ${how} by ${clientOf(entry)} (answered ${whenAndWhere(entry)})`;
 }
 
 function add(

@@ -9,6 +9,7 @@
  * Jepsen: checker/set-full.
  */
 
+import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings, formatTime } from '../report.ts';
@@ -68,11 +69,11 @@ export function checkSetFull(
   const notes = [result.summary];
   if (late > 0)
     notes.push(
-      `${late} of the elements not judged: no read began after they were known to be added`,
+      `${formatCount(late)} of the elements not judged: no read began after they were known to be added`,
     );
   if (unread.length > late)
     notes.push(
-      `${unread.length - late} of the elements may never have been added: neither acknowledged nor read`,
+      `${formatCount(unread.length - late)} of the elements may never have been added: neither acknowledged nor read`,
     );
   return { ...result, summary: notes.join('; ') };
 }
@@ -231,12 +232,12 @@ function judgeLastRead(
   const seen =
     present === undefined ? 'it was never read' : `last seen by ${operationText(present)}`;
   const message =
-    `${lost.length} of ${known.length} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
+    `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
     `and ${operationText(read)} does not list it; ${seen}`;
   const story = lost.slice(0, MAX_LISTED).map((one) => `lost: ${operationText(one.add)}`);
   if (lost.length > MAX_LISTED) {
     story.push(
-      `and ${lost.length - MAX_LISTED} more, up to ${operationText((lost.at(-1) ?? first).add)}`,
+      `and ${formatCount(lost.length - MAX_LISTED)} more, up to ${operationText((lost.at(-1) ?? first).add)}`,
     );
   }
   findings.add({

@@ -9,6 +9,7 @@
  * If the queue refused to be drained at the end, it may still hold the missing values, and the verdict is left open.
  */
 
+import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
@@ -129,11 +130,13 @@ function judgeMissing(
     return;
   }
   if (unanswered.drain > 0) {
-    findings.leaveOpen(`a drain without an answer may have taken ${missing} values`);
+    findings.leaveOpen(`a drain without an answer may have taken ${formatCount(missing)} values`);
     return;
   }
   if (isUndrained) {
-    findings.leaveOpen(`no final drain succeeded, so the queue may still hold ${missing} values`);
+    findings.leaveOpen(
+      `no final drain succeeded, so the queue may still hold ${formatCount(missing)} values`,
+    );
     return;
   }
   const all = flows.reduce((sum, flow) => sum + flow.acknowledged, 0);
@@ -152,7 +155,7 @@ function judgeMissing(
       acknowledged === 1
         ? ' and never came out'
         : `, and of ${acknowledged} equal values ${out} came out`;
-    const message = `${operationText(put)} was acknowledged${fate}; ${missing} of ${all} values are missing${but}`;
+    const message = `${operationText(put)} was acknowledged${fate}; ${formatCount(missing)} of ${formatCount(all)} values are missing${but}`;
     findings.add({ ...factsOf(put), kind: 'value-lost', message });
   }
 }

@@ -44,12 +44,12 @@ export const faultName = ({ kind, nodes }: FaultRecord): string =>
 
 export function amountOfLoss({ lost, acknowledged, isPartial }: Loss): string {
   const where = isPartial === true ? ' on at least one node' : '';
-  return `${lost} of ${acknowledged} acknowledged writes ${lost === 1 ? 'is' : 'are'} lost${where}`;
+  return `${formatCount(lost)} of ${formatCount(acknowledged)} acknowledged writes ${lost === 1 ? 'is' : 'are'} lost${where}`;
 }
 
 /** The message of a finding without its own count of the loss, to follow `lossHeadline`. */
 export function lossExample(message: string): string {
-  return message.replace(/^\d+ of \d+ \w+ lost(?: (on .+?))?[;:] /, (_, where?: string) =>
+  return message.replace(/^[\d,]+ of [\d,]+ \w+ lost(?: (on .+?))?[;:] /, (_, where?: string) =>
     where === undefined ? '' : `${where}, `,
   );
 }

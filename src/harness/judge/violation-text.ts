@@ -12,6 +12,7 @@ import type { Fault } from '../facts/faults.ts';
 import { overlaps } from '../facts/spans.ts';
 import type { FaultRecord } from '../result.ts';
 import {
+  amountOfLoss,
   faultName,
   faultsNear,
   lossExample,
@@ -63,15 +64,15 @@ function operationsOf({ anomaly }: Finding, run: Run): readonly Operation[] {
 }
 
 /** The first sentence of a violation, such as `Split brain: server 4 led epoch 1 …`. */
-export function headlineOf(finding: Finding, run: Run): string {
-  return `${finding.property}: ${evidenceOf(finding, run)}`;
+export function headlineOf(finding: Finding, { history, faults }: Run): string {
+  return `${finding.property}: ${evidenceOf(finding, (loss) => lossHeadline(loss, history, faults))}`;
 }
 
-function evidenceOf({ check: { loss }, message }: Finding, { history, faults }: Run): string {
+/** Only a headline relates a loss to the faults near it. Below it the cause is known, and those faults may be others. */
+function evidenceOf({ check: { loss }, message }: Finding, describeLoss = amountOfLoss): string {
   // Stored messages of earlier releases may begin with these words, also if they are about one server.
   const text = message.replace(/^split brain: /, '');
-  if (loss === undefined) return text;
-  return `${lossHeadline(loss, history, faults)}. ${sentenceCase(lossExample(text))}`;
+  return loss === undefined ? text : `${describeLoss(loss)}. ${sentenceCase(lossExample(text))}`;
 }
 
 /** The headline, its circumstances, and the other findings. `findings` has the cause first. */
@@ -80,7 +81,7 @@ export function violationReasons(findings: readonly Finding[], run: Run): readon
   if (cause === undefined) return [];
   const symptom = symptomOf(findings);
   const lineOf = (other: Finding): string =>
-    `${relationOf(other, cause)}: ${other.check.checker}: ${evidenceOf(other, run)}`;
+    `${relationOf(other, cause)}: ${other.check.checker}: ${evidenceOf(other)}`;
   return [
     headlineOf(cause, run),
     ...circumstancesOf(findings, run),
@@ -164,7 +165,7 @@ function describeClients(
   const symptom = symptomOf(findings);
   if (symptom !== undefined) {
     const { property, check } = symptom;
-    return [`clients saw it as “${property}” (${check.checker}): ${evidenceOf(symptom, run)}`];
+    return [`clients saw it as “${property}” (${check.checker}): ${evidenceOf(symptom)}`];
   }
   const operations = operationsOf(cause, run);
   if (operations.length > 0) {

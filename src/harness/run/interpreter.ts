@@ -589,7 +589,7 @@ class Interpreter {
           const error = ending.error ?? ending.type;
           this.#unavailableIn(
             'final',
-            `server ${sid} did not answer ${op.f}${op.key === undefined ? '' : ` ${op.key}`} after the heal: ${error}`,
+            `the operation ${op.f}${op.key === undefined ? '' : ` ${op.key}`} did not succeed on server ${sid} after the heal: ${error}`,
           );
           next();
         }

@@ -1,4 +1,5 @@
-// A test file whose operations all succeed. The workloads differ in what the client's handler does with the server's greeting.
+// A test file whose operations all succeed. The workloads differ in what the client's handler does with the server's greeting,
+// and in whether the server gives up.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { checkStats } from 'umpire/checker';
@@ -6,21 +7,22 @@ import { defineSystem, defineWorkload } from 'umpire/harness';
 
 const handlers = {
   sound() {},
+  quits() {},
   throws() {
     throw new Error('planted');
   },
   rejects: () => Promise.reject(new Error('planted')),
 };
 
-const system = defineSystem({
+const systemOf = (program) => defineSystem({
   name: 'greeter',
   ports: { client: 7000 },
-  program: () => ({ command: ['node', `${import.meta.dirname}/greeter.mjs`] }),
+  program: () => ({ command: ['node', `${import.meta.dirname}/${program}.mjs`] }),
   open: (node) => node,
 });
 
 export const workloads = Object.entries(handlers).map(([name, onData]) =>
-  defineWorkload(system, {
+  defineWorkload(systemOf(name === 'quits' ? 'quitter' : 'greeter'), {
     name,
     pauseMs: 50,
     draw: () => ({ f: 'connect' }),

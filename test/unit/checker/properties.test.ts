@@ -21,7 +21,7 @@ test.each([
   [{ checker: 'lock.lock-grants' }, 'any', 'Mutual exclusion broken'],
   [{ checker: 'strong-session-serializable' }, 'G2', 'Isolation broken'],
   [{ checker: 'orders' }, 'element-twice', 'Duplicate'],
-  [{ checker: 'orders' }, 'any', 'Check orders failed'],
+  [{ checker: 'orders' }, 'any', 'Checker orders'],
   [{ checker: 'orders', property: 'Charged twice' }, 'element-twice', 'Charged twice'],
   [{ checker: 'one-transaction-per-zxid' }, 'zxid-acknowledged-twice', 'Acknowledged write lost'],
 ])('%j with an anomaly %s breaks %s', (check, kind, expected) => {

@@ -72,7 +72,12 @@ describe('a job', () => {
 
   it('has one case for each property, which is skipped if no run exercised it', () => {
     expect(Object.fromEntries(casesOf(renderPortfolioJunit(green)))).toStrictEqual({
-      ...{ verdict: undefined, leaders: undefined, reads: undefined, lock: 'skipped' },
+      ...{
+        verdict: undefined,
+        'Checker leaders': undefined,
+        'Checker reads': undefined,
+        'Checker lock': 'skipped',
+      },
     });
     expect(casesOf(renderPortfolioJunit(green))).toHaveLength(4);
   });
@@ -80,7 +85,7 @@ describe('a job', () => {
   it('fails the case of a group, and that of a property which broke after the cause', () => {
     const xml = renderPortfolioJunit(red);
     expect(xml).toMatch(/"Split brain">\s*<failure message="7 runs: Two &lt;led>\.\S+replay 1"/);
-    expect(xml).toMatch(/"reads">\s*<failure message="1 run: it broke\S+replay 2"/);
+    expect(xml).toMatch(/"Checker reads">\s*<failure message="1 run: it broke\S+replay 2"/);
   });
 
   it.each(['violation', 'unknown', 'not-exercised', 'harness-error'] as const)(

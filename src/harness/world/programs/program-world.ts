@@ -1,9 +1,11 @@
 /** The simulation world for a test file whose nodes are ordinary Node programs. */
+
 import type { RandomStreams } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { type MessageRecorder, TEST_ENDPOINT } from '../../message-trace.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { NodeAddress, NodeProgram, System } from '../../system.ts';
+import { lastWordOf } from '../last-words.ts';
 import { ListingWorld } from '../listing-world.ts';
 import { NodeStarts } from '../node-starts.ts';
 import type { Done, Primitives, Steps } from '../primitives.ts';
@@ -290,8 +292,19 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       ...names,
       disk: this.#options.system.disk,
       print: (line) => this.output.add(node, this.nowNs(), line),
-      onExit: (exit) =>
-        this.#exits.push({ node, time: this.nowNs(), ...exit, output: this.logs(node).slice(-30) }),
+      onExit: (exit) => {
+        const output = this.logs(node).slice(-30);
+        // The reason of a crash is its error already.
+        const words =
+          exit.isCrash || output.length === 0 ? '' : `; last words: ${lastWordOf(output)}`;
+        this.#exits.push({
+          node,
+          time: this.nowNs(),
+          ...exit,
+          reason: exit.reason + words,
+          output,
+        });
+      },
     });
   }
 

@@ -16,6 +16,7 @@ import {
   type RejectionText,
 } from '../../../../spec/conform/rejection.ts';
 import { type FollowedWires, followWires } from '../../../../spec/conform/wire.ts';
+import { formatCount } from '../../../base/counted.ts';
 import type { Property } from '../../../base/properties.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
 import { formatTime } from '../../../checker/report.ts';
@@ -124,7 +125,7 @@ function ofEvents(events: Evidence['events'], scope: EnsembleScope): CheckResult
   if (rejected === undefined) {
     const { steps, silentSteps, silentMax } = followed;
     const summary =
-      `Every event is explained by the model: ${steps} steps, of which ${silentSteps} have no ` +
+      `Every event is explained by the model: ${formatCount(steps)} steps, of which ${formatCount(silentSteps)} have no ` +
       `event of their own, ${silentMax} at most before one event`;
     return explained(common, summary);
   }
@@ -153,10 +154,11 @@ function ofWires(seen: readonly TapEvent[], scope: EnsembleScope, evidence: Evid
   const { rejected } = followed;
   if (rejected === undefined) {
     const { silentMax, silentSteps, steps, unfollowed } = followed;
-    const end = unfollowed === 0 ? '' : `; ${unfollowed} messages after a gap were not followed`;
+    const end =
+      unfollowed === 0 ? '' : `; ${formatCount(unfollowed)} messages after a gap were not followed`;
     const summary =
-      `Every message on the wires is explained by the model, partially observed: ${steps} steps, of ` +
-      `which ${silentSteps} are not seen, ${silentMax} at most before one message${end}`;
+      `Every message on the wires is explained by the model, partially observed: ${formatCount(steps)} steps, of ` +
+      `which ${formatCount(silentSteps)} are not seen, ${silentMax} at most before one message${end}`;
     return explained(common, summary);
   }
   const { event } = rejected;
