@@ -1,8 +1,6 @@
 /** Numbers as people read them; the same on every host. */
 import { finalNodeOf } from '../checker/report.ts';
 
-export { counted as plural, formatCount } from '../base/counted.ts';
-
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000;
 

@@ -154,7 +154,7 @@ function judgeMissing(
     const fate =
       acknowledged === 1
         ? ' and never came out'
-        : `, and of ${acknowledged} equal values ${out} came out`;
+        : `, and of ${formatCount(acknowledged)} equal values ${out} came out`;
     const message = `${operationText(put)} was acknowledged${fate}; ${formatCount(missing)} of ${formatCount(all)} values are missing${but}`;
     findings.add({ ...factsOf(put), kind: 'value-lost', message });
   }
