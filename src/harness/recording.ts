@@ -1,4 +1,5 @@
 /** Everything that a run observed. Running produces a recording, and judging reads nothing else. */
+import type { Property } from '../base/properties.ts';
 import type { Evidence, SessionRecord, TimedEvent } from './evidence.ts';
 import type { Film, ProgramFilm } from './film-formats.ts';
 import type { MessageTrace } from './message-trace.ts';
@@ -14,6 +15,8 @@ export interface Unavailability {
   readonly phase: 'start' | 'setup' | 'final';
   readonly message: string;
   readonly time: number;
+  /** Present if something else than availability is broken. */
+  readonly property?: Property;
 }
 
 export interface Recording {

@@ -63,6 +63,7 @@ export function checkAvailability(recording: Recording): CheckResult {
   const anomalies = recording.unavailable.map(
     (item): Anomaly => ({
       kind: `unavailable-${item.phase}`,
+      ...(item.property && { property: item.property }),
       message: `${item.message}, at ${(item.time / 1e9).toFixed(3)} s`,
       entries: [],
       time: item.time,

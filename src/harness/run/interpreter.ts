@@ -611,8 +611,15 @@ class Interpreter {
       ...(wires && { wires: { ...wires, events: [...wires.events] } }),
     };
     drill.run(this.#world, (problem) => {
-      if (problem !== undefined)
-        this.#unavailableIn('final', `the ${drill.name} failed: ${problem}`);
+      if (problem !== undefined) {
+        const [message, time] = [`the ${drill.name} failed: ${problem}`, this.#world.nowNs()];
+        this.#unavailable.push({
+          phase: 'final',
+          message,
+          time,
+          property: 'Recovery from disk broken',
+        });
+      }
       this.#stop();
     });
   }

@@ -5,7 +5,7 @@ const ERROR = /^(Caused by: |\s*\[cause\]: )?\S*(error|exception|panic|fatal)\b/
 const CAUSE = /^Caused by: |^\s*\[cause\]: /;
 const WHY = /^\s+why:\s+/;
 /** What a program tells its user to do next. */
-const ADVICE = /^\s*((do|next|hint|help|tip|usage):|(Try|Run|See) )/i;
+const ADVICE = /^\s*((do|next|hint|help|tip|usage):|(try|see) |run ['"`])/i;
 
 /** Returns the line that says most about the end of a program: its error, and not its stack or its advice. */
 export function lastWordOf(lines: readonly string[]): string {

@@ -68,6 +68,7 @@ describe('what a server says', () => {
       ],
       'java.io.IOException: The current epoch is older',
     ],
+    [['starting', 'Run failed: the disk is full'], 'Run failed: the disk is full'],
     [['store: no such option', "Try 'store --help' for more."], 'store: no such option'],
   ])('the last words are the reason, and not the advice or a wrapper: %j', (lines, words) => {
     const log = new ServerLog(join(folder, 'words.log'));

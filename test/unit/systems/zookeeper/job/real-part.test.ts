@@ -80,7 +80,6 @@ test.each(['throws', 'no start', 'harness-error'])(
   async (ending) => {
     const notes = expect.stringContaining(`containers failed: ${ending}`);
     expect(await run([ending])).toMatchObject({
-      // The two failed runs of patterns are set aside too.
       worlds: ['container', 'process'],
       verdicts: ['pass'],
       notes,
