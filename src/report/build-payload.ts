@@ -5,8 +5,8 @@ import type { HistoryEntry } from '../checker/history.ts';
 import { propertyOfCheck } from '../checker/properties.ts';
 import { isAnswered } from '../harness/facts/answered.ts';
 import type { MessageTrace } from '../harness/message-trace.ts';
-import type { FaultRecord } from '../harness/result.ts';
-import { neededFaults } from '../harness/shrink/likelihood.ts';
+import type { FaultRecord, RunResult } from '../harness/result.ts';
+import { needOf } from '../harness/shrink/likelihood.ts';
 import { askedRoles } from './asked-roles.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';
@@ -46,14 +46,13 @@ export function buildPayload(input: ReportInput): Payload {
   const anomalies = payloadAnomalies(input, operations);
   const { spans, marks } = serverTimeline(input.events, end);
   const failure = failureOf(input);
-  const needed = neededFaults(input.result) ?? [];
   const found = input.result.checks.flatMap((check) => check.anomalies);
   return {
     v: PAYLOAD_VERSION,
     end,
     nodes: input.result.nodes,
     operations: operationColumns(operations, dictionary),
-    faults: input.result.faults.map((fault) => payloadFault(fault, needed.includes(fault))),
+    faults: input.result.faults.map((fault) => payloadFault(fault, input.result)),
     spans: spans.length > 0 ? spans : askedRoles(input, end),
     marks,
     anomalies,
@@ -130,7 +129,7 @@ function resultText(invoke: HistoryEntry, completion: HistoryEntry | undefined) 
   return text === valueWords(invoke.value) ? undefined : text;
 }
 
-function payloadFault(fault: FaultRecord, isNeeded: boolean): PayloadFault {
+function payloadFault(fault: FaultRecord, { likelihood }: RunResult): PayloadFault {
   return {
     id: fault.id,
     kind: fault.kind,
@@ -141,7 +140,7 @@ function payloadFault(fault: FaultRecord, isNeeded: boolean): PayloadFault {
     healed: fault.healed ?? null,
     healVerified: fault.healVerified ?? null,
     evidence: fault.evidence,
-    isNeeded,
+    need: (likelihood && needOf(fault.id, likelihood)) ?? null,
   };
 }
 

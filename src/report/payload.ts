@@ -51,8 +51,8 @@ export interface PayloadFault {
   readonly healed: number | null;
   readonly healVerified: number | null;
   readonly evidence: string;
-  /** Without this fault the violation was rarer, or never came. Only a shrunk run has measured that. */
-  readonly isNeeded: boolean;
+  /** Such as `is needed`, if the violation was rarer without this fault. Only a shrunk run has measured that. */
+  readonly need: string | null;
 }
 
 /**

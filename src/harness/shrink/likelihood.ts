@@ -30,7 +30,7 @@ export function* likelihoods(
 }
 
 /** Undefined if the fault was not measured, or if the plan fails about as often without it. */
-function needOf(id: string, { plan, without }: Likelihood): string | undefined {
+export function needOf(id: string, { plan, without }: Likelihood): string | undefined {
   const share = without[id];
   if (share === undefined) return undefined;
   const isClear = plan.failed - share.failed >= CLEAR_DIFFERENCE;

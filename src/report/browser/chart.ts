@@ -24,6 +24,7 @@ import {
   FAULT_HEIGHT,
   faultEnd,
   GUTTER,
+  gutterText,
   makeLayout,
   packFaults,
   type Scene,
@@ -263,6 +264,7 @@ export function drawAxis(scene: Scene): void {
 function drawAnomalies(scene: Scene): void {
   const { pen, payload, view, theme, layout } = scene;
   if (layout.flags.height === 0) return;
+  gutterText(scene, 'findings', layout.flags.top + 8);
   pen.font = '700 11px system-ui, sans-serif';
   pen.textAlign = 'left';
   pen.textBaseline = 'middle';

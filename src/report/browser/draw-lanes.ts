@@ -96,14 +96,15 @@ function drawFault(
   }
   const state =
     fault.verified === null ? ' — not verified' : fault.healed === null ? ' — not healed' : '';
-  const need = fault.isNeeded ? 'NEEDED  ' : '';
+  const isNeeded = fault.need !== null;
+  const need = isNeeded ? ` ${fault.need}` : '';
   pen.font = '600 11px system-ui, sans-serif';
   const bandEnd = whole.x + whole.width;
   const right = view.left + view.width;
   const border = next === undefined ? right : Math.min(right, view.x(next.requested));
   // A long band contains its name. A short band has it to its right or left.
   const place = (name: string): { text: string; width: number; x: number | undefined } => {
-    const text = `${need}${name}${state}`;
+    const text = `${name}${need}${state}`;
     const { width } = pen.measureText(text);
     const before = whole.x - width - 8;
     const beside = bandEnd + 8 + width < border ? bandEnd + 8 : before >= left ? before : undefined;
@@ -116,13 +117,13 @@ function drawFault(
     width,
     x: free,
   } = long.x === undefined ? place(`${fault.kind}  ${fault.nodes.join(' ')}`) : long;
-  if (free === undefined && !fault.isNeeded) return bandEnd;
+  if (free === undefined && !isNeeded) return bandEnd;
   const x = free ?? Math.max(8, Math.min(whole.x + 8, right - width));
-  pen.fillStyle = fault.isNeeded ? theme.ink : theme.panel;
+  pen.fillStyle = isNeeded ? theme.ink : theme.panel;
   pen.globalAlpha = 0.92;
   pen.fillRect(x - 4, y + 2, width + 8, height - 4);
   pen.globalAlpha = 1;
-  pen.fillStyle = fault.isNeeded ? theme.panel : theme.ink;
+  pen.fillStyle = isNeeded ? theme.panel : theme.ink;
   pen.textAlign = 'left';
   pen.textBaseline = 'middle';
   pen.fillText(text, x, y + height / 2 + 0.5);

@@ -64,10 +64,10 @@ export function packFaults(
 ): number[] {
   const ends: number[] = [];
   return faults.map((fault) => {
-    let row = fault.isNeeded ? -1 : ends.findIndex((end) => end <= fault.requested);
+    let row = fault.need !== null ? -1 : ends.findIndex((end) => end <= fault.requested);
     if (row < 0) row = ends.length;
     const end = Math.max(faultEnd(fault, axisEnd), fault.requested + nameSpace);
-    ends[row] = fault.isNeeded ? Infinity : end;
+    ends[row] = fault.need !== null ? Infinity : end;
     return row;
   });
 }

@@ -29,7 +29,7 @@ test.each([
   const payload = payloadOf(symptom);
   expectWindow(payload, first, symptom);
   expect(payload.opening.moment).toBe(symptom * S);
-  expect(payload.faults.some(({ isNeeded }) => isNeeded)).toBe(false);
+  expect(payload.faults.some(({ need }) => need !== null)).toBe(false);
 });
 
 test('a shrunk run opens at its needed fault, and its logs where the violation became certain', () => {
@@ -39,7 +39,7 @@ test('a shrunk run opens at its needed fault, and its logs where the violation b
   const payload = payloadOf(19, { likelihood, certainty });
   expectWindow(payload, 7.65, 19);
   expect(payload.opening.moment).toBe(9 * S);
-  expect(payload.faults.map(({ isNeeded }) => isNeeded)).toEqual([true, false]);
+  expect(payload.faults.map(({ need }) => need)).toEqual(['is needed', null]);
 });
 
 test('nodes without protocol events have lanes from the roles that they were asked for', () => {
