@@ -3,7 +3,8 @@
  *
  * - `npx tsx scripts/picture.ts`: the animated picture of README.md, from the playground. The clock of the page stands still
  *   between two frames, so that every host records the same film.
- * - `npx tsx scripts/picture.ts REPORT`: the picture of docs/guides/reading-a-failure.md, from the report of a shrunk split brain.
+ * - `npx tsx scripts/picture.ts REPORT`: the picture of docs/guides/reading-a-failure.md, from the report that `shrink` writes
+ *   after `zoo run half-is-enough`.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
