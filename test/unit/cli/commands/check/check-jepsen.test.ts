@@ -90,7 +90,7 @@ test('a log in the form of Maelstrom', async () => {
   const failed = await check(events(1), '--model', 'kafka');
   expect(failed.exitCode).toBe(1);
   expect(failed.text).toContain(
-    'violation: 5 of k is at two offsets: send by process 0 at 0.002 s',
+    'took effect more than once: 5 of k is at two offsets: send by process 0 at 0.002 s',
   );
   const refused = await check(events(0), '--model', 'kafka', '--options', '{"isReadToEnd": 1}');
   expect(refused.text).toContain('The option isReadToEnd must be true or false, not 1');

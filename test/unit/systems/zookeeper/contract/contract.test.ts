@@ -154,7 +154,7 @@ describe('the order of values', () => {
     script.do('two', get, 3, { data: 'x', stat: stat(1, 0) });
     const result = judge(script).get('zookeeper-value-order');
     expect(result?.anomalies.map(({ kind }) => kind)).toEqual(['no-order-fits']);
-    expect(result?.summary).toContain('does not see setData /a by one');
+    expect(result?.anomalies[0]?.story?.join('\n')).toContain('does not see setData /a by one');
   });
 
   test('a disagreement with the checks by zxids is reported', () => {
