@@ -3,6 +3,7 @@
 import { messageOf } from '../base/thrown.ts';
 import { commandLine } from '../build/installation.ts';
 import { groupByProperty, isFailure, propertyOf } from '../harness/judge/failure-groups.ts';
+import { INTERRUPTED } from '../harness/judge/judge.ts';
 import type { ArgumentsFor } from '../harness/plan/printed-seed.ts';
 import type { RunResult } from '../harness/result.ts';
 import { cores, type FinishedRun } from '../harness/runner/context.ts';
@@ -63,7 +64,9 @@ export class Triage {
 
   /** Only the first failure of a property has its sentence, because one bug may fail hundreds of runs. */
   #print(result: RunResult): void {
-    if (!isFailure(result) || this.context.signal.aborted) return;
+    // An error elsewhere in the job also interrupts its runs, and is printed by itself.
+    if (!isFailure(result) || result.sentence === INTERRUPTED || this.context.signal.aborted)
+      return;
     const { progress, triage } = this.#given;
     const property = propertyOf(result);
     progress.line(`✕ ${commandLine('replay', this.#argumentsFor(result))}  # ${property}`);
