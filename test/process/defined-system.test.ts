@@ -225,7 +225,7 @@ describe('a mistake is a harness error that names it:', () => {
       registerOn({
         role: async ({ host }) => ((await fetch(`http://${host}:9`)) ? 'equal' : undefined),
       }),
-      /the nodes did not serve within 2500 ms after their start: 1 not-serving \(.+\), 2 not-serving/,
+      /the nodes did not serve within 2500 ms after their start: server 1 not-serving \(.+\), server 2 not-serving/,
       impatient,
     ],
     'a role that is never reported': [

@@ -9,6 +9,7 @@ import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { observationsOf, observingChecker } from '../../src/harness/tolerance/pattern-fault.ts';
 import { engine } from '../../src/pipeline/systems/engine.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { judgeClaims } from '../../src/systems/zookeeper/job/claims.ts';
 import { observeTolerance } from '../../src/systems/zookeeper/job/tolerance.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import {
@@ -116,6 +117,24 @@ describe('tolerance in simulation', () => {
       'harness-error',
       expect.stringContaining('server 1 dead'),
     ]);
+  });
+
+  test('a run that breaks another property is a violation, and leaves 2n−1 ≡ 2n open', () => {
+    const { result } = engine.simulate({
+      plan: planOf(toleranceScenario([alone], 0, draw), draw),
+    });
+    const lost = { checker: 'durability', verdict: 'violation', summary: 'lost', anomalies: [] };
+    const checks = [...result.checks, lost];
+    const failed = { ...result, verdict: 'violation', sentence: 'A write is lost', checks };
+    const tolerance = judge(observationsOf([alone], failed));
+    expect([tolerance.verdict, tolerance.sentence]).toEqual([
+      'violation',
+      expect.stringMatching(/^A write is lost/),
+    ]);
+    expect(judgeClaims({ results: [], worlds: ['simulation'], tolerance })[2]).toMatchObject({
+      verdict: 'unknown',
+      sentence: expect.stringContaining('A write is lost'),
+    });
   });
 
   test('a refusal needs answers for long enough, and writes before and after it', () => {

@@ -64,8 +64,11 @@ export function judgeTolerance(
   const interrupted = isInterrupted
     ? [`Interrupted: only ${countOf(seen)} patterns of failure were observed.`]
     : [];
+  const ofRuns = seen.flatMap(({ observations }) =>
+    observations.flatMap(({ violation }) => violation ?? []),
+  );
   const found: Readonly<Record<Verdict, readonly string[]>> = {
-    violation: messagesOf(checks, 'violation'),
+    violation: [...messagesOf(checks, 'violation'), ...new Set(ofRuns)],
     'harness-error': [...errors, ...flaws(({ problems }) => problems)],
     unknown: [
       ...interrupted,

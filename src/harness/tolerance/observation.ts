@@ -43,6 +43,8 @@ export interface Observation {
   readonly problems: readonly string[];
   /** Says why its run is undecided, as on a machine that stood still. */
   readonly undecided?: string;
+  /** Says which other property its run broke. The observation then proves nothing. */
+  readonly violation?: string;
 }
 
 const WRITES: ReadonlySet<string> = new Set(['write', 'cas']);

@@ -4,6 +4,7 @@ import { type Prng, prngStream } from '../../base/prng.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { Findings } from '../../checker/report.ts';
+import type { Verdict } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { ScriptStep } from '../generate/script.ts';
@@ -125,6 +126,10 @@ export function observationsOf(patterns: readonly Pattern[], result: RunResult):
   const missing = patterns
     .slice(seen.length)
     .map((pattern) => ({ pattern, leader: null, groups: [], problems: [] }));
-  const flaw = verdict === 'unknown' ? { undecided: why } : { problems: [why] };
+  const flaws: Partial<Record<Verdict, Partial<Observation>>> = {
+    violation: { violation: why },
+    unknown: { undecided: why },
+  };
+  const flaw = flaws[verdict] ?? { problems: [why] };
   return [...seen, ...missing].map((one) => ({ ...one, ...flaw }));
 }

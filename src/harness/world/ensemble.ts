@@ -50,7 +50,7 @@ export function isWholeAndServing(modes: Modes): boolean {
 /** `whys`: the reasons of nodes that do not serve, as far as they are known. */
 export function describeModes(modes: Modes, whys: ReadonlyMap<number, string> = new Map()): string {
   const reason = (sid: number): string => (whys.has(sid) ? ` (${whys.get(sid)})` : '');
-  return [...modes].map(([sid, mode]) => `${sid} ${mode}${reason(sid)}`).join(', ');
+  return [...modes].map(([sid, mode]) => `server ${sid} ${mode}${reason(sid)}`).join(', ');
 }
 
 const POLL_MS = 200;

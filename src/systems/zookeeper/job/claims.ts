@@ -187,6 +187,8 @@ const seenIn = (worlds: readonly string[]): string =>
 function judgeEvenSizes({ tolerance, worlds }: ClaimEvidence): Finding {
   if (tolerance?.verdict === 'violation') {
     const seen = tolerance.checks.filter(({ verdict }) => verdict === 'violation').map(worldOf);
+    if (seen.length === 0)
+      return { verdict: 'unknown', sentence: `A run failed in another way. ${tolerance.sentence}` };
     return { verdict: 'violation', sentence: `${tolerance.sentence}. ${seenIn(seen)}` };
   }
   if (tolerance?.verdict === 'harness-error' || tolerance?.verdict === 'unknown') {
