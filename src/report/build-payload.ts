@@ -129,7 +129,7 @@ function resultText(invoke: HistoryEntry, completion: HistoryEntry | undefined) 
   return text === valueWords(invoke.value) ? undefined : text;
 }
 
-function payloadFault(fault: FaultRecord, { likelihood }: RunResult): PayloadFault {
+function payloadFault(fault: FaultRecord, result: RunResult): PayloadFault {
   return {
     id: fault.id,
     kind: fault.kind,
@@ -140,7 +140,7 @@ function payloadFault(fault: FaultRecord, { likelihood }: RunResult): PayloadFau
     healed: fault.healed ?? null,
     healVerified: fault.healVerified ?? null,
     evidence: fault.evidence,
-    need: (likelihood && needOf(fault.id, likelihood)) ?? null,
+    need: needOf(fault, result) ?? null,
   };
 }
 

@@ -3,7 +3,7 @@
 import { counted, formatCount } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/verdict.ts';
-import type { FailureGroup } from '../harness/judge/failure-groups.ts';
+import { type FailureGroup, faultsOfGroup } from '../harness/judge/failure-groups.ts';
 import type { RunResult, Verdict } from '../harness/result.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import type { PortfolioReportInput } from './input.ts';
@@ -123,17 +123,12 @@ const bullets = (texts: readonly string[]): string =>
     .map((text) => `* ${escape(text)}`)
     .join('\n');
 
-function groupSection({
-  verdict,
-  property,
-  count,
-  sentence,
-  command,
-  shrunk,
-}: FailureGroup): string {
+function groupSection(group: FailureGroup): string {
+  const { verdict, property, count, sentence, command, shrunk } = group;
   const heading = `### ${signs[verdict]} ${escape(property)}: ${counted(count, 'run')}`;
-  const needs = shrunk && bullets([`Shrunk to ${shrunk.size}.`, ...shrunk.needs]);
-  return paragraphs([heading, commands([command]), escape(sentence), needs ?? '']);
+  const size = shrunk === undefined ? [] : [`Shrunk to ${shrunk.size}.`];
+  const details = bullets([...size, ...faultsOfGroup(group)]);
+  return paragraphs([heading, commands([command]), escape(sentence), details]);
 }
 
 function paragraphs(parts: readonly string[]): string {

@@ -19,9 +19,10 @@ function groupItem(group: FailureGroup, sentence: string): Html {
   const link = (path: string, text: string): Html =>
     html`<a href="${path}/report.html">${text}</a>`;
   const limit = shrunk?.isMinimal === false ? ', as far as the budget allowed' : '';
+  const other = shrunk?.property === undefined ? '' : `; there it shows as “${shrunk.property}”`;
   return html`<li class="${verdict}"><b>${counted(count, 'run')}</b><p>${propertySentence(property, sentence)}</p>
 <div class="next">${commandBox(command)}${run === undefined ? '' : link(run, 'report of this run')}
-${shrunk === undefined ? '' : link(shrunk.run, `shrunk to ${shrunk.size}${limit}`)}</div></li>`;
+${shrunk === undefined ? '' : link(shrunk.run, `shrunk to ${shrunk.size}${limit}${other}`)}</div></li>`;
 }
 
 /** The property stands first, in bold, also if the sentence does not begin with it. */

@@ -33,7 +33,9 @@ export function checkServersLived(recording: Recording): CheckResult {
   const anomalies = recording.exits.map((exit): Anomaly => {
     const seconds = (exit.time / 1e9).toFixed(3);
     const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
-    const [reason, ...stack] = exit.reason.split(/\n(?=\s+at )/) as [string, ...string[]];
+    const [reason, ...stack] = exit.reason
+      .replace(/^exit code \d+; /, '')
+      .split(/\n(?=\s+at )/) as [string, ...string[]];
     return {
       kind: exit.isCrash ? 'server-crashed' : 'server-ended',
       message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,

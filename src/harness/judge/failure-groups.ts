@@ -12,6 +12,8 @@ export interface FailureGroup {
   readonly sentence: string;
   readonly seed: string;
   readonly command: string;
+  /** For a violation, the faults of its time. */
+  readonly circumstance?: string;
   /** The directory of the first run, below that of the job. */
   readonly run?: string;
   readonly shrunk?: ShrunkFailure;
@@ -20,12 +22,20 @@ export interface FailureGroup {
 export interface ShrunkFailure {
   /** The directory of the shrunk run, below that of the job. */
   readonly run: string;
+  /** Present if the shrunk run first breaks another property than its group. */
+  readonly property?: string;
   /** Such as `1 fault and 10 operations`. */
   readonly size: string;
   /** False if the budget ended first. */
   readonly isMinimal: boolean;
   /** One sentence for each fault that is left. */
   readonly needs: readonly string[];
+}
+
+/** The needed faults of a group, or the faults near its first failure if none were measured. */
+export function faultsOfGroup({ shrunk, circumstance }: FailureGroup): readonly string[] {
+  if (shrunk !== undefined && shrunk.needs.length > 0) return shrunk.needs;
+  return circumstance === undefined ? [] : [circumstance];
 }
 
 const otherProperties: Readonly<Record<Verdict, string>> = {

@@ -60,10 +60,15 @@ function landmarksOf({ faults, checks }: Pick<RunResult, 'faults' | 'checks'>): 
 }
 
 /** Names the last time at which it was still open too, if the budget ended before the two were close. */
-export function describeCertainty({ time, curve }: Certainty): string {
+export function describeCertainty(
+  { time, curve }: Certainty,
+  faults: RunResult['faults'] = [],
+): string {
+  // A fork does not take back a fault that was requested, so that fault is the cause from its request on.
+  const pending = faults.find(({ requested, applied = 0 }) => requested < time && time < applied);
   const fromNs = curve.findLast((point) => point.time < time && isOpen(point))?.time ?? time;
   const { failed = 0, runs = 0 } = curve.find((point) => point.time === time) ?? {};
-  return time - fromNs > FINEST_NS
+  return pending === undefined && time - fromNs > FINEST_NS
     ? `it became certain between ${formatTime(fromNs)} and ${formatTime(time)}: ${failed} of ${runs} later reruns fail`
-    : `it became certain at ${formatTime(time)}: ${failed} of ${runs} reruns from then on fail`;
+    : `it became certain at ${formatTime(pending?.applied ?? time)}: ${failed} of ${runs} reruns from then on fail`;
 }

@@ -1,4 +1,5 @@
 /** How likely a plan fails, and how likely without each of its faults. This shows which faults a violation needs. */
+import { violationsIn } from '../../checker/findings.ts';
 import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../result.ts';
@@ -29,44 +30,47 @@ export function* likelihoods(
   }
 }
 
+type Explained = Pick<RunResult, 'likelihood' | 'certainty' | 'faults' | 'checks'>;
+
 /** Undefined if the fault was not measured, or if the plan fails about as often without it. */
-export function needOf(id: string, { plan, without }: Likelihood): string | undefined {
-  const share = without[id];
-  if (share === undefined) return undefined;
-  const isClear = plan.failed - share.failed >= CLEAR_DIFFERENCE;
-  if (share.failed === 0) return isClear ? 'is needed' : 'may be needed';
-  return isClear ? 'helps' : undefined;
+export function needOf(fault: FaultRecord, { likelihood, checks }: Explained): string | undefined {
+  const share = likelihood?.without[fault.id];
+  if (likelihood === undefined || share === undefined) return undefined;
+  if (likelihood.plan.failed - share.failed >= CLEAR_DIFFERENCE)
+    return share.failed === 0 ? 'is needed' : 'helps';
+  const isLate = fault.requested > (violationsIn(checks)[0]?.anomaly?.time ?? Infinity);
+  return share.failed === 0 && !isLate ? 'may be needed' : undefined;
 }
 
 /** The faults without which the violation was clearly rarer, or never came. Undefined if that was not measured. */
-export function neededFaults({
-  likelihood,
-  faults,
-}: Pick<RunResult, 'likelihood' | 'faults'>): readonly FaultRecord[] | undefined {
-  return likelihood && faults.filter(({ id }) => needOf(id, likelihood) !== undefined);
+export function neededFaults(result: Explained): readonly FaultRecord[] | undefined {
+  return result.likelihood && result.faults.filter((fault) => needOf(fault, result) !== undefined);
 }
 
 /** One sentence for each of the `neededFaults`, one for how often the plan fails, and one for when that became certain. */
-export function describeLikelihood(
-  result: Pick<RunResult, 'likelihood' | 'certainty' | 'faults'>,
-): readonly string[] {
+export function describeLikelihood(result: Explained): readonly string[] {
   const { likelihood, certainty, faults } = result;
   if (likelihood === undefined) return [];
+  const hasFailed = likelihood.plan.failed > 0;
   const needs = (neededFaults(result) ?? []).map((fault) => {
     const { failed, runs } = likelihood.without[fault.id] as Share;
-    return `${nameOf(fault)} ${needOf(fault.id, likelihood)}: ${failed} of ${runs} runs fail without it`;
+    const why = hasFailed
+      ? `${failed} of ${runs} runs fail without it`
+      : 'shrinking did not remove it';
+    return `${nameOf(fault)} ${needOf(fault, result)}: ${why}`;
   });
   const { failed, runs } = likelihood.plan;
   const usual = `${failed} of ${runs} runs with other seeds fail`;
   // Each of several faults may stand in for another one. The kill of the final phase is never left out.
-  const isFree = faults.length <= 1 && faults.every(({ id }) => id in likelihood.without);
+  const isFree =
+    hasFailed && faults.length <= 1 && faults.every(({ id }) => id in likelihood.without);
   const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
   return [
     ...needs,
     needs.length === 0
       ? `${none}: ${usual}`
       : `with ${faults.length === 1 ? 'it' : 'all faults'}, ${usual}`,
-    ...(certainty === undefined ? [] : [describeCertainty(certainty)]),
+    ...(certainty === undefined ? [] : [describeCertainty(certainty, faults)]),
   ];
 }
 

@@ -3,6 +3,7 @@ import { commandLine } from '../../build/installation.ts';
 import {
   type FailureGroup,
   isFailure,
+  propertyOf,
   type ShrunkFailure,
 } from '../../harness/judge/failure-groups.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
@@ -58,20 +59,23 @@ export function saveFailures(
     for (const run of runs.filter((one) => !saved.has(one)))
       saved.set(run, store.offer(pathOf('runs', run), run, isFailure(run.result), argumentsFor));
   };
-  const saveShrunk = ({ run, plan, isMinimal }: ShrunkRun): ShrunkFailure => ({
+  const saveShrunk = ({ run, plan, isMinimal }: ShrunkRun, property: string): ShrunkFailure => ({
     run: store.save(pathOf('shrunk', run), run).path,
+    ...(propertyOf(run.result) !== property && { property: propertyOf(run.result) }),
     size: sizeOf(plan),
     isMinimal,
     needs: describeLikelihood(run.result),
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;
-    const { verdict, sentence, seed } = first;
+    const { verdict, sentence, seed, reasons } = first;
+    const circumstance = verdict === 'violation' ? reasons[1] : undefined;
     const run = many.kept.find(({ result }) => isSameRun(result, first));
     return {
       ...{ verdict, property, count: results.length, sentence, seed },
       command: commandLine('replay', argumentsFor(first)),
-      ...(shrunk && { shrunk: saveShrunk(shrunk) }),
+      ...(circumstance && { circumstance }),
+      ...(shrunk && { shrunk: saveShrunk(shrunk, property) }),
       ...(run && { run: save(run) }),
     };
   });

@@ -22,7 +22,7 @@ function expectWindow({ opening }: ReturnType<typeof payloadOf>, first: number, 
 }
 
 test.each([
-  ['the open fault', 19, 18.06],
+  ['the open fault', 19, 20],
   ['the last fault before', 16, 7.65],
   ['the symptom, if no fault came before', 5, 5],
 ])('the window begins at %s, and the logs at the evidence', (_, symptom, first) => {
@@ -52,12 +52,19 @@ test('nodes without protocol events have lanes from the roles that they were ask
     ...{ index: 1000 + at, process: 'nemesis', type: 'info', f: 'role', time: 40 * S },
     value: { node, role, sinceNs: since * S },
   }));
-  const history = [...input.history, ...notes];
+  const injections = [{ action: 'kill', node: 2 }];
+  const kill = Object.entries({ applied: 20, healed: 22 }).map(([step, time], at) => ({
+    ...{ index: 2000 + at, process: 'nemesis', type: 'info', f: 'kill', time: time * S },
+    value: { fault: 'f2', step, injections },
+  }));
+  const history = [...input.history, ...notes, ...kill];
   const { spans } = buildPayload({ ...input, history, events: new Map() });
   expect(spans.map(({ node, role, from, to }) => [node, role, from / S, to / S])).toEqual([
     [1, 'leading', 1, 8],
     [2, 'following', 1, 9],
     [1, 'not serving', 8, 40],
-    [2, 'leading', 9, 40],
+    [2, 'leading', 9, 20],
+    [2, 'down', 20, 22],
+    [2, 'leading', 22, 40],
   ]);
 });

@@ -14,7 +14,7 @@
 
 import { formatHex } from '../../../src/base/zxid.ts';
 import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
-import { clientOf, Findings, field, whenAndWhere } from '../../../src/checker/report.ts';
+import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { factsOf } from '../../../src/harness/facts/facts.ts';
 import type { FactSource } from '../../../src/harness/facts/faults.ts';
@@ -162,7 +162,7 @@ function checkTokens(grants: readonly Grant[], name: string): CheckResult {
       return isStillHeld && held.token < grant.token && excludeEachOther(held, grant);
     });
     if (holder !== undefined) {
-      const why = `while ${clientOf(holder.entry)} still held it (token ${formatHex(holder.token)})`;
+      const why = `but ${clientOf(holder.entry)} still held it (token ${formatHex(holder.token)})`;
       addPair(findings, holder, grant, 'granted-twice', why);
     }
   }
@@ -174,11 +174,14 @@ function checkTokens(grants: readonly Grant[], name: string): CheckResult {
 }
 
 function addPair(findings: Findings, one: Grant, other: Grant, kind: string, why: string): void {
+  // The client's recipe decides who holds a lock, so the sentence does not blame the server.
+  const { node, time } = other.entry;
+  const where = node === undefined ? '' : ` while connected to server ${node}`;
   findings.add({
     kind,
-    message: `${describe(other)} ${whenAndWhere(other.entry)}, ${why}`,
+    message: `${describe(other)} at ${formatTime(time)}${where}, ${why}`,
     entries: [one.entry.index, other.entry.index],
-    time: other.entry.time,
+    time,
     zxid: formatHex(other.token),
     nodes: [...new Set([...one.nodes, ...other.nodes])],
   });
@@ -237,8 +240,7 @@ function judgeOverlap(
   const [holder, token] = [clientOf(one.entry), formatHex(one.token)];
   const why = areProven
     ? `and held it together with ${holder} with token ${token} for ${lengthMs} ms, as their releases prove`
-    : `but ${holder} believed in token ${token} at the same time: ` +
-      `the beliefs overlap for ${lengthMs} ms, and no fault explains it`;
+    : `but for ${lengthMs} ms ${holder} also believed that it held it (token ${token}), and no fault explains that`;
   addPair(findings, one, other, 'belief-overlap', why);
 }
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { indented } from '../../../base/plain-text.ts';
-import type { FailureGroup } from '../../../harness/judge/failure-groups.ts';
+import { type FailureGroup, faultsOfGroup } from '../../../harness/judge/failure-groups.ts';
 import { namingPlantedBugs, withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
 import { type Summary, verdictWords } from '../../../pipeline/summary.ts';
 
@@ -63,12 +63,12 @@ export function headingOf(judged: Judged, runs?: number): string[] {
 }
 
 function groupLines(group: FailureGroup, bugs: readonly string[], hasNeeds: boolean): string[] {
-  const { verdict, count, command, shrunk } = group;
+  const { verdict, count, command } = group;
   const [mark] = verdictWords[verdict];
   return [
     `${mark} ${counted(count, 'run')}  ${indented(withoutPlantedBugs(group, bugs))}`,
     `  ${command}`,
-    ...(hasNeeds ? (shrunk?.needs ?? []) : []).map((need) => `  · ${need}`),
+    ...(hasNeeds ? faultsOfGroup(group) : []).map((text) => `  · ${indented(text)}`),
   ];
 }
 

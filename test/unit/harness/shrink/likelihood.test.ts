@@ -11,6 +11,7 @@ const kill = { id: 'f1', kind: 'kill', nodes: [2], requested: 3.21e9 } as unknow
 
 const resultOf = (withIt: number, without: number, faults = [kill]) => ({
   faults,
+  checks: [],
   likelihood: {
     plan: { failed: withIt, runs: 10 },
     without: { f1: { failed: without, runs: 10 } },
@@ -21,13 +22,33 @@ test.each([
   [9, 0, 'is needed'],
   [9, 2, 'helps'],
   [2, 0, 'may be needed'],
-  [0, 0, 'may be needed'],
 ])('with %d failures, and %d without it, a fault %s', (withIt, without, need) => {
   expect(neededFaults(resultOf(withIt, without))).toEqual([kill]);
   expect(describeLikelihood(resultOf(withIt, without))).toEqual([
     `kill of server 2 at 3.210 s ${need}: ${without} of 10 runs fail without it`,
     `with it, ${withIt} of 10 runs with other seeds fail`,
   ]);
+});
+
+test('reruns that never fail are no evidence for a fault, least of all one after the violation', () => {
+  const usual = '0 of 10 runs with other seeds fail';
+  expect(describeLikelihood(resultOf(0, 0))).toEqual([
+    'kill of server 2 at 3.210 s may be needed: shrinking did not remove it',
+    `with it, ${usual}`,
+  ]);
+  const anomalies = [{ kind: 'early', message: 'it shows', entries: [], time: 3e9 }];
+  const checks = [{ checker: 'some', verdict: 'violation', summary: '', anomalies }];
+  expect(describeLikelihood({ ...resultOf(0, 0), checks })).toEqual([
+    `no single fault was found to be needed: ${usual}`,
+  ]);
+});
+
+test('a violation is not certain before the fault that makes it so', () => {
+  const result = resultOf(10, 0, [{ ...kill, applied: 3.25e9 }]);
+  const certainty = { time: 3.23e9, curve: [{ time: 3.23e9, failed: 4, runs: 4 }] };
+  expect(describeLikelihood({ ...result, certainty }).at(-1)).toBe(
+    'it became certain at 3.250 s: 4 of 4 reruns from then on fail',
+  );
 });
 
 test('a fault that makes no clear difference is not listed', () => {

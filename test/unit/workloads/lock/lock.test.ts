@@ -44,8 +44,8 @@ describe('beliefs that overlap', () => {
     const beliefs = resultsOf(overlap).get('lock-beliefs');
     expect(beliefs?.verdict).toBe('violation');
     expect(beliefs?.anomalies[0]?.message).toBe(
-      'client 2 was granted the lock (token 0x7) by server 1 at 1.501 s, but client 1 believed in token 0x5 at the same time: ' +
-        'the beliefs overlap for 299 ms, and no fault explains it',
+      'client 2 was granted the lock (token 0x7) at 1.501 s while connected to server 1, but for 299 ms ' +
+        'client 1 also believed that it held it (token 0x5), and no fault explains that',
     );
   });
 

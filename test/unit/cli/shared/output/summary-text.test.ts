@@ -72,6 +72,12 @@ test('a red job names each sentence and each command once', () => {
   ]);
 });
 
+test('a failure that was not shrunk names the faults of its time', () => {
+  const circumstance = 'at 3.000 s one fault was open: power-loss of server 1';
+  const failures = [{ ...red.failures[0], shrunk: undefined, circumstance }];
+  expect(rowsOf(summaryText({ ...red, failures }))).toContain(`  · ${circumstance}`);
+});
+
 test('--verbose adds the sentences of the claims, all needs and all commands', () => {
   const text = summaryText(red, { isVerbose: true });
   for (const part of ['CP: No write was sent.', 'needed for 1-02', 'jepsen -- --seed 1'])
