@@ -211,7 +211,7 @@ function useCommands(): void {
   const umpire = (line: string): string => run('npx', 'umpire', ...line.split(' '));
   expect(umpire('list').includes('half-is-enough'), 'umpire list');
   const simulated = umpire('run --world simulation --workload lock --seed 5eed --time-limit 2s');
-  const [, replay = ''] = /npx umpire (replay \S+)/.exec(simulated) ?? [];
+  const [, replay = ''] = /npx umpire (replay .+)/.exec(simulated) ?? [];
   expect(replay !== '' && !simulated.includes('npm run'), 'umpire run, with hints that work here');
   expect(umpire(replay).includes('PASS'), 'umpire replay');
   const real = 'run --world process --workload register --nemesis kill --time-limit 2s --seed 5eed';

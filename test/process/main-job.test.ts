@@ -1,5 +1,7 @@
 /** The verdicts of the main job can fail. */
 
+import { readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { runMainJob } from '../support/cli/main-job.ts';
@@ -59,9 +61,19 @@ test('no run that passed answers for a job whose violation is in a pattern', asy
   const job = await runMainJob('--from-model --runs 1 --zoo quorum-rounded-up --world simulation');
   expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
   expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
-  for (const command of ['check', 'replay']) {
-    const again = await runUmpire(job.folder, [command, 'store/latest']);
-    expect(again.output).toContain('is in none of its stored runs');
-    expect(again.exitCode).toBe(64);
+  expect(job.result.failures[0].circumstance).toMatch(/^at \S+ s one fault was open: pattern/);
+  const expectAnswer = async (text, exitCode) => {
+    for (const command of ['check', 'replay']) {
+      const again = await runUmpire(job.folder, [command, directory]);
+      expect([again.exitCode, again.output]).toEqual([exitCode, expect.stringContaining(text)]);
+    }
+  };
+  const directory = realpathSync(join(job.folder, 'store/latest'));
+  await expectAnswer('where the model says that it serves', 1);
+  // In a job of an earlier release, the runs of the patterns did not fail by themselves.
+  for (const run of readdirSync(join(directory, 'runs'))) {
+    const file = join(directory, 'runs', run, 'result.json');
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file)), verdict: 'pass' }));
   }
+  await expectAnswer('is in none of its stored runs', 64);
 });

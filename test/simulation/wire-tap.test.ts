@@ -120,7 +120,9 @@ describe('the wire tap in simulation', () => {
     });
     const reason = /ProposalCommitted.*“a quorum has acknowledged it” is false/;
     const found = firstOf(reason, seeds(3, [], 5), make);
-    expect(found.message).toMatch(/^server \d sent COMMIT of 0x\w+ to server \d, before a quorum/);
+    expect(found.message).toMatch(
+      /^at \S+ s server \d sent COMMIT of 0x\w+ to server \d, before a quorum/,
+    );
   });
 
   test('a leader that activates learners before a quorum of them is named', async () => {

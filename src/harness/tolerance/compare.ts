@@ -77,9 +77,10 @@ export function compareWithWord(
 export function compareOne(
   findings: Findings,
   place: string,
-  { pattern, groups }: Observation,
+  { pattern, groups, time }: Observation,
   word: Word,
 ): void {
+  const when = time === undefined ? {} : { time };
   const mustServe = new Set(word(pattern).map((group) => group.join(' ')));
   const where = describePattern(pattern) + place;
   for (const { members, outcome, evidence } of groups) {
@@ -92,6 +93,7 @@ export function compareOne(
         kind: 'served-without-quorum',
         message: `${where}: ${name} served, which the model forbids: ${evidence}`,
         entries: [],
+        ...when,
         nodes: members,
       });
     } else if (outcome === 'refused' && mustServe.has(name)) {
@@ -99,6 +101,7 @@ export function compareOne(
         kind: 'refused-with-quorum',
         message: `${where}: ${name} refused, where the model says that it serves: ${evidence}`,
         entries: [],
+        ...when,
         nodes: members,
       });
     }
@@ -109,6 +112,7 @@ export function compareOne(
       kind: 'two-groups-served',
       message: `${where}: groups that cannot reach each other were served at the same time`,
       entries: [],
+      ...when,
       nodes: served.flatMap(({ members }) => members),
     });
   }

@@ -39,6 +39,8 @@ export interface Observation {
   /** The server that led when the fault struck. */
   readonly leader: number | null;
   readonly groups: readonly GroupObservation[];
+  /** When the observation ended, in nanoseconds of its run. */
+  readonly time?: number;
   /** Faults of the harness or of the host: the observation proves nothing. */
   readonly problems: readonly string[];
   /** Says why its run is undecided, as on a machine that stood still. */

@@ -106,7 +106,7 @@ function observationsIn(evidence: Evidence): Observation[] {
       ...observeGroup(factsOf(evidence), members, { from, until }, Number(params.patienceMs)),
       hadLeader: members.some((sid) => sid === leader),
     }));
-    return [{ pattern, leader, groups, problems: [] }];
+    return [{ pattern, leader, groups, time: until, problems: [] }];
   });
 }
 
