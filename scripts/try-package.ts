@@ -44,6 +44,8 @@ const repository = join(folder, 'umpire.git');
 
 Object.assign(process.env, {
   npm_config_offline: 'true',
+  // `npm run --silent` would pass its silence on, and hide why an install failed.
+  npm_config_loglevel: 'error',
   npm_config_update_notifier: 'false',
   // An npm without `allowScripts` builds optional addons for the install from git. It must not download headers for them.
   npm_config_nodedir: folder,

@@ -1,7 +1,16 @@
 /** Parses stored JSON and checks the version of its format. `docs/reference/stored-files.md` lists the formats. */
-import type { z } from 'zod';
 import { messageOf } from '../base/thrown.ts';
 import { HarnessError } from './harness-error.ts';
+
+/** A schema of zod fits this type. The package's types cannot name that library, because it is bundled. */
+interface Shape {
+  safeParse(value: unknown): { readonly error?: { readonly issues: readonly Issue[] } };
+}
+
+interface Issue {
+  readonly path: readonly PropertyKey[];
+  readonly message: string;
+}
 
 export interface StoredFormat {
   /** With its article: `a result`. */
@@ -11,7 +20,7 @@ export interface StoredFormat {
   /** The code of the error for other versions. Default: `unknown-version`. */
   readonly errorCode?: string;
   /** The members that readers rely on, in all versions. */
-  readonly shape?: z.ZodType;
+  readonly shape?: Shape;
 }
 
 /** Throws HarnessError unless the value is an object of a known version and shape. Without `v` it has version 1. */

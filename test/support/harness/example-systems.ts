@@ -84,7 +84,7 @@ export const exampleSystems: readonly ExampleSystem[] = [
     workload: 'lock',
     programs: redis,
     verdict: 'violation',
-    says: /Processes \d+ and \d+ held the lock at the same time/,
+    says: /processes \d+ and \d+ held the lock at the same time/,
   },
   {
     file: 'mariadb',
@@ -146,7 +146,7 @@ export const exampleSystems: readonly ExampleSystem[] = [
     workload: 'lock',
     programs: ['etcd'],
     verdict: 'violation',
-    says: /Processes \d+ and \d+ held the lock at the same time/,
+    says: /processes \d+ and \d+ held the lock at the same time/,
   },
 ];
 
