@@ -7,12 +7,12 @@
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -122,8 +122,9 @@ function measure(): string {
     readFileSync(join(gitProject, 'node_modules/.package-lock.json'), 'utf8'),
   ) as { readonly packages: Readonly<Record<string, Installed>> };
   const packages = Object.values(lock.packages);
+  // The links in .bin take no space of their own.
   const sizes = readdirSync(join(gitProject, 'node_modules'), { recursive: true, encoding: 'utf8' })
-    .map((name) => statSync(join(gitProject, 'node_modules', name)))
+    .map((name) => lstatSync(join(gitProject, 'node_modules', name)))
     .filter((file) => file.isFile())
     .map(({ size }) => size);
   const megabytes = sizes.reduce((sum, size) => sum + size, 0) / 1e6;
