@@ -62,6 +62,8 @@ test('no run that passed answers for a job whose violation is in a pattern', asy
   expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
   expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
   expect(job.result.failures[0].circumstance).toMatch(/^at \S+ s one fault was open: pattern/);
+  const faults = job.result.failures[0].circumstance.match(/\(.*?\)/g);
+  expect(faults).toEqual([...new Set(faults)]);
   const expectAnswer = async (text, exitCode) => {
     for (const command of ['check', 'replay']) {
       const again = await runUmpire(job.folder, [command, directory]);

@@ -113,7 +113,7 @@ function describeFaults(cause: Finding, run: Run, time: number | undefined): str
     return `its time is not known; the run had ${counted(all.length, 'fault')}: ${faultList(all)}`;
   const { from, to, faults } = sceneOf(cause, run, time);
   const ended = all
-    .filter(({ held }) => held.until <= from)
+    .filter((fault) => fault.held.until <= from && !faults.includes(fault))
     .sort((a, b) => a.held.until - b.held.until);
   if (faults.length + ended.length === 0) return `no fault had been injected by ${formatTime(to)}`;
   const [first, last] = [formatTime(from), formatTime(to)];
