@@ -40,6 +40,12 @@ export interface Action<S, P = Params> {
   readonly weight?: number;
 }
 
+/** Actions by name, where the type does not say which there are. */
+export type AnyActions<S> = Readonly<Record<string, Action<S>>>;
+
+/** The parameters of an action: `ParamsOf<typeof acquire>`. */
+export type ParamsOf<A> = A extends { next(state: never, params: infer P): unknown } ? P : never;
+
 /** One transition as a step invariant sees it. */
 export interface Step<S> {
   readonly before: S;
@@ -125,9 +131,9 @@ export interface Mutant<S> {
 }
 
 /** A model in one scope: its initial states, its actions and its properties. */
-export interface Spec<S> {
+export interface Spec<S, Actions = AnyActions<S>> {
   readonly init: S | readonly S[];
-  readonly actions: Readonly<Record<string, Action<S>>>;
+  readonly actions: Actions;
   /** Invariants: true of every reachable state. */
   readonly always?: Readonly<Record<string, Predicate<S>>>;
   /** Step invariants: true of every transition. */
@@ -163,7 +169,7 @@ export interface Run<Scope = ScopeRecord> {
   readonly walks?: Walks;
 }
 
-export interface Model<Scope = ScopeRecord, S = object> {
+export interface Model<Scope = ScopeRecord, S = object, Actions = AnyActions<S>> {
   /** Kebab-case: its name on the command line. */
   readonly name: string;
   /** Describes the model in one sentence. */
@@ -174,11 +180,12 @@ export interface Model<Scope = ScopeRecord, S = object> {
   readonly runs: { readonly everyday: readonly Run<Scope>[] } & Readonly<
     Record<string, readonly Run<Scope>[]>
   >;
-  define(scope: Scope): Spec<S>;
+  define(scope: Scope): Spec<S, Actions>;
 }
 
 /**
- * Declares a model, and infers the types of its scope and its state.
+ * Declares a model, and infers the types of its scope, its state and its actions. End the spec with
+ * `satisfies Spec<State>`. The annotation `: Spec<State>` works too, but hides the names and parameters of the actions.
  *
  * @example
  * ```ts
@@ -189,18 +196,19 @@ export interface Model<Scope = ScopeRecord, S = object> {
  *   about: 'The hand goes round.',
  *   scope: { hours: 12 },
  *   runs: { everyday: [{}] },
- *   define: ({ hours }): Spec<{ hour: number }> => ({
+ *   define: ({ hours }) => ({
  *     init: { hour: 0 },
  *     actions: { tick: action({ next: (s) => ({ hour: (s.hour + 1) % hours }) }) },
  *     always: { 'on the dial': (s) => s.hour < hours },
- *   }),
+ *   }) satisfies Spec<{ hour: number }>,
  * });
  * ```
  */
-export function model<Scope extends object, S extends object>(
-  declared: Model<Scope, S>,
-): Model<Scope, S> {
-  return declared;
+export function model<Scope extends object, S extends object, Actions = AnyActions<S>>(
+  // The state is inferred from the first type, and the actions from the second.
+  declared: Model<Scope, S> & { define(scope: Scope): { readonly actions: Actions } },
+): Model<Scope, S, Actions> {
+  return declared as Model<Scope, S, Actions>;
 }
 
 /**

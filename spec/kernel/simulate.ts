@@ -5,6 +5,7 @@
  */
 import { assert } from '../../src/base/assert.ts';
 import { type Prng, prngStream } from '../../src/base/prng.ts';
+import { isAllowed } from './behaviour.ts';
 import { type Exploration, type Monitor, unmonitored, type Violation } from './explore.ts';
 import {
   Impossible,
@@ -14,10 +15,9 @@ import {
   type Spec,
   type Walks,
 } from './model.ts';
-import { actionNamed, falseGuards, Stepper } from './step.ts';
+import { actionNamed, Stepper } from './step.ts';
 import { StateTable } from './store.ts';
 import type { Trace, TraceStep } from './trace.ts';
-import { equal } from './value.ts';
 
 export interface SimulateOptions {
   readonly monitor?: Monitor;
@@ -207,7 +207,7 @@ function replay<S extends object>(
   const steps: TraceStep<S>[] = [];
   let before = trace.start;
   for (const { action, params } of trace.steps) {
-    if (!isEnabled(spec, before, action, params)) return undefined;
+    if (!isAllowed(spec, before, { action, params })) return undefined;
     try {
       const state = actionNamed(spec, action).next(before, params);
       steps.push({ action, params, state });
@@ -222,13 +222,4 @@ function replay<S extends object>(
   }
   const isStuck = property === 'deadlock' && spec.terminal?.(before) === false;
   return isStuck && new Stepper(spec).isStuck(before) ? { ...trace, steps } : undefined;
-}
-
-/** Whether every parameter comes from its domain and every guard holds. */
-function isEnabled<S>(spec: Spec<S>, state: S, name: string, params: Params): boolean {
-  for (const [key, domain] of Object.entries(actionNamed(spec, name).for ?? {})) {
-    const values = typeof domain === 'function' ? domain(state) : domain;
-    if (!values.some((value) => equal(value, params[key]))) return false;
-  }
-  return falseGuards(spec, state, name, params).length === 0;
 }

@@ -1,4 +1,5 @@
 /** Shrinking with a predicate. It sees no run, so it cannot cut a plan at the time of its violation. */
+import { deltaDebug } from '../../base/delta-debug.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import * as current from '../../harness/shrink/shrink.ts';
 
@@ -58,7 +59,7 @@ export function minimize<T>(
   fails: (candidate: readonly T[]) => boolean,
 ): readonly T[] {
   if (items.length === 0 || fails([])) return [];
-  const search = current.deltaDebug(items, function* (candidate): Generator<
+  const search = deltaDebug(items, function* (candidate): Generator<
     readonly T[],
     boolean,
     boolean

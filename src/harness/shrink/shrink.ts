@@ -2,6 +2,7 @@
  * Makes a failing plan small: a run of it ends where the violation showed, and takes as few faults and operations as
  * possible. Draws are split by label, so that leaving one fault or client out leaves all others as they were.
  */
+import { deltaDebug } from '../../base/delta-debug.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
@@ -206,30 +207,4 @@ function* leaveOut<T>(
     }
   }
   yield* deltaDebug(current, (rest) => isStillFailing(smallest, planWith(rest)));
-}
-
-/** Zeller's ddmin: removes ever smaller parts of the items, as long as the rest fails. */
-export function* deltaDebug<T, Question, Answer>(
-  items: readonly T[],
-  fails: (rest: readonly T[]) => Generator<Question, boolean, Answer>,
-): Generator<Question, readonly T[], Answer> {
-  let current = items;
-  let parts = 2;
-  while (current.length >= 2) {
-    const size = Math.ceil(current.length / parts);
-    let reduced: readonly T[] | undefined;
-    for (let start = 0; start < current.length && reduced === undefined; start += size) {
-      const rest = [...current.slice(0, start), ...current.slice(start + size)];
-      if (rest.length > 0 && (yield* fails(rest))) reduced = rest;
-    }
-    if (reduced !== undefined) {
-      current = reduced;
-      parts = Math.max(parts - 1, 2);
-    } else if (parts >= current.length) {
-      break;
-    } else {
-      parts = Math.min(parts * 2, current.length);
-    }
-  }
-  return current;
 }
