@@ -5,6 +5,7 @@ import { capRegister } from './cap-register.ts';
 import { clientReads } from './client-reads.ts';
 import { consensus } from './paxos/consensus.ts';
 import { duel } from './paxos/duel.ts';
+import { logPaxos } from './paxos/log-paxos.ts';
 import { multiPaxos } from './paxos/multi-paxos.ts';
 import { paxos } from './paxos/paxos.ts';
 import { voting } from './paxos/voting.ts';
@@ -33,6 +34,7 @@ const all: readonly Model[] = [
   voting,
   paxos,
   multiPaxos,
+  logPaxos,
   duel,
   fle,
   zab,

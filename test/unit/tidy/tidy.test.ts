@@ -71,6 +71,7 @@ const allowed = {
   'src/maelstrom-node/': ['src/base/', 'src/checker/'],
   'src/discovery/': ['src/base/', 'src/wire/', 'src/client/core/', 'src/client/'],
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
+  'src/drive/': ['src/base/', 'src/checker/', 'src/harness/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
   'src/pipeline/': [...systemParts, ...systems, 'src/maelstrom-node/', 'src/report/', 'workloads/'],
   'src/local/': [...systemParts, 'src/systems/zookeeper/', 'src/pipeline/', 'src/report/'],
@@ -151,6 +152,8 @@ function layerBreaches(files: readonly SourceFile[]): string[] {
       const target = resolveImport(file.path, specifier);
       const targetRoom = roomOf(target);
       if (room === undefined || targetRoom === undefined || targetRoom === room) return [];
+      // The harness judges by a user's model, so it may import the model checker, but none of the models.
+      if (room === 'src/harness/' && target.startsWith('spec/kernel/')) return [];
       const mayImport: readonly Room[] = allowed[room];
       return mayImport.includes(targetRoom) ? [] : [`${file.path} → ${target}`];
     });

@@ -20,6 +20,7 @@ import { idleServers } from './idle-servers.ts';
 import { namingKnownAnswers } from './known-bugs.ts';
 import { minorityWrites } from './minority-writes.ts';
 import { checkModelledEvents } from './modelled-events.ts';
+import { paxos } from './paxos.ts';
 import { purge } from './purge.ts';
 import { refusedSessions } from './refused-sessions.ts';
 import { resumedSessions } from './resumed-sessions.ts';
@@ -110,5 +111,5 @@ export const zookeeperCheckers: readonly Checker<Evidence>[] = [
   ...[sessionWrites, resumedSessions, endedSessions, refusedSessions, grantedTimeouts],
   ...[minorityWrites, timelyFlushes, lonelyLeaders, silentPartners, timelyService, joinedLearners],
   ...[acceptedClients, keptConnections, idleServers, complaints, exceptions, undamagedFiles],
-  ...[crashPoints, purge, whoServed(wordOf()), ...conformance, ...ofWires],
+  ...[crashPoints, purge, whoServed(wordOf()), ...conformance, ...ofWires, paxos],
 ];
