@@ -2,7 +2,9 @@
  * A plan is a run as data, fully expanded so that it can be replayed, shrunk and compared. Nothing in a
  * run depends on anything else but the plan (in simulation) and the world (elsewhere).
  */
+
 import { z } from 'zod';
+import type { Behaviour, BehaviourStep } from './behaviour.ts';
 
 export const PLAN_VERSION = 1;
 
@@ -90,6 +92,8 @@ export interface ClusterSpec {
   readonly changesMembers?: number | undefined;
   /** 1: clients dial the nodes by links that can be cut. */
   readonly cutsClients?: number | undefined;
+  /** 1: all connections between nodes end in the harness. See `World.held`. */
+  readonly holdsMessages?: number | undefined;
   readonly [param: string]: number | undefined;
 }
 
@@ -145,6 +149,8 @@ export interface Plan {
   readonly knobs: PlanKnobs;
   readonly clients: readonly PlanClient[];
   readonly faults: readonly PlanFault[];
+  /** Present if a model drives the nodes. The plan then has no clients, no faults and no final phase. */
+  readonly behaviour?: Behaviour;
   /** Final phase: heal everything, wait so long for a serving ensemble, read everything from everyone. */
   readonly final: {
     readonly settleMs: number;
@@ -252,6 +258,22 @@ const planSchema = object<Plan>({
       heal: z.union([z.literal('final'), z.strictObject({ after: millis })]),
     }),
   ),
+  behaviour: object<Behaviour>({
+    model: z.string(),
+    title: z.string(),
+    mutant: z.string().optional(),
+    scope: z.record(z.string(), z.union([scalar, z.boolean()])),
+    start: z.string().optional(),
+    holdsDisks: z.boolean().optional(),
+    steps: z.array(
+      object<BehaviourStep>({
+        action: z.string(),
+        params: z.record(z.string(), z.unknown()),
+        note: z.string().optional(),
+        isForbidden: z.boolean().optional(),
+      }),
+    ),
+  }).optional(),
   final: object<Plan['final']>({
     settleMs: millis,
     timeoutMs: millis,

@@ -8,6 +8,7 @@ import type { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import type { Host, Program, ProgramOutcome, SessionView } from '../../program/program.ts';
 import type { CrashPoint } from './crash-point.ts';
+import type { HeldNetwork } from './held-network.ts';
 import type { LogRecord } from './log-record.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { Operator } from './operator.ts';
@@ -138,6 +139,8 @@ export interface World {
   addresses?(): readonly NodeAddress[];
   /** The source of all that the world draws. A simulation needs it for forks. */
   readonly streams?: RandomStreams;
+  /** Present if the cluster has `holdsMessages`. */
+  readonly held?: HeldNetwork | undefined;
   /** Simulation only. */
   readonly operator?: Operator;
   /** The monotonic clock of every client is `nowNs`, in milliseconds: what they believe can be compared. */

@@ -2,7 +2,9 @@
  * The protocol between the harness and an agent: one JSON object per line. Requests go to the agent's standard
  * input, and messages come from its standard output.
  */
+
 import type { KernelClocks } from '../real/probes.ts';
+import type { RelayOrder, RelayReport } from '../real/socket-relay.ts';
 
 export type AgentTask =
   /** Drops, or accepts again, every packet that comes from an address. */
@@ -31,6 +33,8 @@ export type AgentTask =
   /** Captures the packets that the server of this namespace sends at these ports, until the second task. */
   | { readonly task: 'capture'; readonly ports: readonly number[] }
   | { readonly task: 'capture-end' }
+  /** An order for the sockets by which the harness holds the messages of this server. */
+  | { readonly task: 'relay'; readonly order: RelayOrder }
   /** Reads the true clocks. */
   | { readonly task: 'clocks' }
   /** Reports which optional tools work in a container on this host. */
@@ -47,6 +51,8 @@ export interface AgentAnswer {
   /** `reach`: the connect was answered, perhaps with a refusal. So packets pass both ways. */
   readonly isReached?: boolean;
   readonly ask?: { readonly outcome: AskOutcome; readonly text: string };
+  /** `relay`: the port of a new listener. */
+  readonly port?: number | undefined;
   readonly clocks?: KernelClocks;
   readonly examined?: Examination;
 }
@@ -61,6 +67,7 @@ export interface Examination {
 export type AgentMessage =
   | AgentAnswer
   | { readonly heard: string }
+  | { readonly relayed: RelayReport }
   | { readonly isReady: true }
   /** The next piece of a capture, in Base64. */
   | { readonly captured: string };

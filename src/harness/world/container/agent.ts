@@ -6,11 +6,13 @@
  * The agent reads commands from its standard input (agent-protocol.ts). It exits when the input ends, because
  * then the harness is gone. It also sends the probes, from the victim's side and independently of the filters.
  */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { netemCommands } from '../real/netem.ts';
+import { SocketRelay } from '../real/socket-relay.ts';
 import {
   type AgentAnswer,
   type AgentMessage,
@@ -29,6 +31,7 @@ const DATAGRAM_EVERY_MS = 100;
 const CAPTURE_BUFFER_KIB = 16 * 1024;
 
 const hearing = createSocket('udp4');
+const relay = new SocketRelay();
 
 function say(message: AgentMessage): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
@@ -218,6 +221,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
     case 'capture-end':
       await endCapture();
       return {};
+    case 'relay':
+      return { port: await relay.carryOut(request.order) };
     case 'clocks': {
       const monotonicMs = Number(process.hrtime.bigint() / 1_000_000n);
       return { clocks: { monotonicMs, wallMs: Date.now() } };
@@ -229,6 +234,7 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
 
 function serve(): void {
   hearing.on('message', (message) => say({ heard: message.toString() }));
+  relay.onReport = (relayed) => say({ relayed });
   const greeter = createServer((socket) => socket.on('error', () => {}).end(GREETING));
   hearing.bind(HEARING_PORT, () => greeter.listen(HEARING_PORT, () => say({ isReady: true })));
   const lines = createInterface({ input: process.stdin });

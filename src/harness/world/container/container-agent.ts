@@ -1,6 +1,8 @@
 /** The harness's side of one agent: starts its container, asks, and waits for answers. */
+
 import type Docker from 'dockerode';
 import type { KernelClocks } from '../real/probes.ts';
+import type { Relay } from '../real/socket-relay.ts';
 import type {
   AgentAnswer,
   AgentMessage,
@@ -88,6 +90,11 @@ export class ContainerAgent {
     }
   }
 
+  /** Sockets in the network namespace of its server. */
+  get relay(): Relay {
+    return this.#conversation.relay;
+  }
+
   close(): void {
     this.#conversation.close();
   }
@@ -145,6 +152,10 @@ class Conversation {
   readonly ready: Promise<void>;
   readonly heard = new Set<string>();
   onCaptured: (chunk: Uint8Array) => void = () => {};
+  readonly relay: Relay = {
+    onReport: () => {},
+    carryOut: async (order) => (await this.ask({ task: 'relay', order })).port,
+  };
   readonly #name: string;
   readonly #waiters = new Map<number, (answer: AgentAnswer) => void>();
   #streams: Streams | undefined;
@@ -184,6 +195,7 @@ class Conversation {
   #take(message: AgentMessage): void {
     if ('isReady' in message) this.#becomeReady();
     else if ('heard' in message) this.#hear(message.heard);
+    else if ('relayed' in message) this.relay.onReport(message.relayed);
     else if ('captured' in message) this.onCaptured(Buffer.from(message.captured, 'base64'));
     else {
       this.#waiters.get(message.id)?.(message);

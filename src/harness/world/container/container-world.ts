@@ -5,6 +5,7 @@
  * Everything that speaks to Docker is behind `ContainerHost` (docker-host.ts), so that this file can be in
  * one bundle with patched clients and workloads.
  */
+
 import type { ClusterSpec } from '../../plan/plan.ts';
 import { whyNoMount } from '../fuse/mount.ts';
 import type { NodeAddress } from '../node-address.ts';
@@ -18,12 +19,15 @@ import {
   RealWorld,
   type RealWorldOptions,
 } from '../real/real-world.ts';
+import type { RelayedNetwork } from '../real/relayed-network.ts';
 import type { ServerExit } from '../world.ts';
 
 export interface LaunchRequest {
   readonly cluster: ClusterSpec;
   /** Directories of the servers are made in it. */
   readonly directory: string;
+  /** If it is present, each server dials a relay in its agent in place of its peers. */
+  readonly held?: RelayedNetwork | undefined;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
 
@@ -88,7 +92,7 @@ export class ContainerWorld extends RealWorld {
   override environment(): Readonly<Record<string, string>> {
     const { host, system } = this.#containerOptions;
     if (system.image !== undefined) return { image: system.image };
-    if (system.decodeWire === undefined) return super.environment();
+    if (this.tap === undefined) return super.environment();
     const ports = Object.keys(system.ports);
     const { captureMissing } = host;
     const tapped =
@@ -98,9 +102,9 @@ export class ContainerWorld extends RealWorld {
 
   protected async prepare(): Promise<Launched> {
     const { host, cluster } = this.#containerOptions;
-    const { directory } = this;
+    const { directory, held } = this;
     const onExit = (exit: Omit<ServerExit, 'time'>): void => this.serverEnded(exit);
-    this.#launched = await host.launch({ cluster, directory, onExit });
+    this.#launched = await host.launch({ cluster, directory, held, onExit });
     this.nodes = this.#launched.nodes ?? [];
     return this.#launched;
   }

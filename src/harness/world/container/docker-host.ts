@@ -171,19 +171,24 @@ class Run {
   }
 
   async launch(request: LaunchRequest, findings: Findings): Promise<Launched> {
-    const { cluster } = request;
+    const { cluster, held } = request;
     const { ports, linkProbe, decodeWire } = this.#options.system;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
     const sids = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
     const started = await this.#startAgents(sids, clientPort);
     const agents = new Map(started.map((agent, index) => [index + 1, agent]));
-    const servers = sids.map((sid) => this.#makeServer(sid, agents, request, findings.access));
+    const nodes = addressesOf(agents, ports);
+    const servers: ServerContainer[] = [];
+    for (const [sid, agent] of agents) {
+      const peers = (await held?.add(sid, nodes, agent.relay, '127.0.0.1')) ?? nodes;
+      servers.push(this.#makeServer(sid, agent, peers, request, findings.access));
+    }
     this.#attached.push(...servers);
     if (this.#options.system.image !== undefined) {
       await requireRoute(this.#options.engine.docker, `umpire-${this.#id}`);
       return {
         servers,
-        nodes: addressesOf(agents, ports),
+        nodes,
         network: new ContainerNetwork(agents, HEARING_PORT, undefined),
         release: async () => {
           await this.#reclaim(request.directory, findings.access).catch((error: unknown) =>
@@ -195,7 +200,7 @@ class Run {
     }
     const links = new Map(peerPorts.map(([name, port]) => [port, name] as const));
     const capture =
-      findings.capture === undefined && decodeWire !== undefined
+      findings.capture === undefined && decodeWire !== undefined && held === undefined
         ? await Capture.start(agents, links, decodeWire)
         : undefined;
     return {
@@ -237,13 +242,13 @@ class Run {
 
   #makeServer(
     sid: number,
-    agents: ReadonlyMap<number, ContainerAgent>,
+    agent: ContainerAgent,
+    peers: readonly NodeAddress[],
     { cluster, directory, onExit }: LaunchRequest,
     access: MountAccess,
   ): ServerContainer {
     const { engine, serverOf, system, clockMissing } = this.#options;
     const { ports, questions } = system;
-    const peers = addressesOf(agents, ports);
     const server = serverOf(sid);
     const own = peers.find(({ node }) => node === sid) as NodeAddress;
     return new ServerContainer({
@@ -252,9 +257,9 @@ class Run {
       sid,
       directory: join(directory, `server-${sid}`),
       access,
-      agent: agents.get(sid) as ContainerAgent,
+      agent,
       clientPort: Object.values(ports)[0] ?? 0,
-      ports: agents.get(sid)?.ports ?? {},
+      ports: agent.ports,
       server,
       name: `umpire-${this.#id}-${sid}`,
       labels: this.#labels,

@@ -56,14 +56,15 @@ export class NamespaceWorld extends ChildWorld {
       const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`] as const);
       return { node: index + 1, host, clientHost: host, ports, dial: Object.fromEntries(dial) };
     });
-    const servers = this.makeServers(
+    const placements = await this.withRelays(
+      network.harnessAddress,
       seen.map(({ node }) => ({
         seen,
         launcher: network.launcherFor(node),
         listProcesses: () => network.processesOf(node),
       })),
     );
-    return { servers, network };
+    return { servers: this.makeServers(placements), network };
   }
 
   protected override async release(): Promise<void> {

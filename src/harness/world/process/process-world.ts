@@ -56,13 +56,14 @@ export class ProcessWorld extends ChildWorld {
     });
     const links = await PeerLinks.open(system, peers, this.tap);
     this.#links = links;
-    const servers = this.makeServers(
+    const placements = await this.withRelays(
+      LOOPBACK,
       peers.map(({ node }) => ({
         seen: links.seenFrom(node, peers),
         watchdog: this.#watchdog,
       })),
     );
-    return { servers, network: links };
+    return { servers: this.makeServers(placements), network: links };
   }
 
   protected override async release(): Promise<void> {

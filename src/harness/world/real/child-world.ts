@@ -1,4 +1,5 @@
 /** What the worlds have in common whose nodes are child processes of the harness. */
+
 import { join } from 'node:path';
 import { HarnessError } from '../../harness-error.ts';
 import type { NodeAddress, System } from '../../system.ts';
@@ -10,6 +11,7 @@ import { faketimeLibrary } from './clock-fault.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
+import { SocketRelay } from './socket-relay.ts';
 
 const NO_FAKETIME = 'libfaketime is not installed (apt-get install faketime)';
 
@@ -36,6 +38,7 @@ export abstract class ChildWorld extends RealWorld {
   readonly used = new UsedServices();
   protected readonly options: RealWorldOptions;
   readonly #servers: ServerProcess[] = [];
+  readonly #relays: SocketRelay[] = [];
   readonly #killAll = (): void => {
     for (const server of this.#servers) server.kill(() => {});
   };
@@ -44,6 +47,17 @@ export abstract class ChildWorld extends RealWorld {
     super(options, isTappedWhole);
     this.options = options;
     process.on('exit', this.#killAll);
+  }
+
+  /** If messages are held, the nodes dial relays at `host` in place of their peers. */
+  protected withRelays(host: string, placements: readonly Placement[]): Promise<Placement[]> {
+    const relayed = async (placement: Placement, index: number): Promise<Placement> => {
+      if (this.held === undefined) return placement;
+      const relay = new SocketRelay();
+      this.#relays.push(relay);
+      return { ...placement, seen: await this.held.add(index + 1, placement.seen, relay, host) };
+    };
+    return Promise.all(placements.map(relayed));
   }
 
   /** Makes the directories and files of all nodes. They do not run yet. */
@@ -84,6 +98,7 @@ export abstract class ChildWorld extends RealWorld {
   }
 
   protected async release(): Promise<void> {
+    for (const relay of this.#relays) relay.close();
     await this.used.stop();
     process.off('exit', this.#killAll);
   }

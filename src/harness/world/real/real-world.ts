@@ -5,6 +5,7 @@
  *
  * Replay in such a world means the same operations and faults, not the same interleaving.
  */
+
 import {
   existsSync,
   mkdirSync,
@@ -58,6 +59,7 @@ import { askText, type ClockReading, compareClocks, type KernelClocks } from './
 import { ProcessClient } from './process-client.ts';
 import { type DiskProbe, diskSupport, RealDisks } from './real-disks.ts';
 import type { Done, RealHost, RealServer } from './real-server.ts';
+import { RelayedNetwork } from './relayed-network.ts';
 
 export interface RealWorldOptions {
   readonly cluster: ClusterSpec;
@@ -119,8 +121,9 @@ export abstract class RealWorld extends ListingWorld implements World {
   /** @deprecated Use `inject` and `probe`. */
   readonly links: RealLinks = linksOf(this);
   readonly output = new TimedOutput();
+  readonly held: RelayedNetwork | undefined;
   protected readonly directory: string;
-  /** Undefined if the system has no decoder. */
+  /** Undefined if the system has no decoder, or if messages are held. */
   protected readonly tap: WireTap | undefined;
   /** By the addresses that client libraries in the harness's process dial. Empty until they are known. */
   protected nodes: readonly NodeAddress[] = [];
@@ -165,7 +168,9 @@ export abstract class RealWorld extends ListingWorld implements World {
     this.#options = options;
     const { ports, decodeWire } = options.system;
     const links = Object.keys(ports).slice(0, isTappedWhole ? undefined : 1);
-    if (decodeWire !== undefined) this.tap = new WireTap(links, () => this.nowNs(), decodeWire);
+    if (options.cluster.holdsMessages === 1) this.held = new RelayedNetwork();
+    else if (decodeWire !== undefined)
+      this.tap = new WireTap(links, () => this.nowNs(), decodeWire);
     if (options.system.library !== undefined) {
       for (const event of UNHANDLED) process.on(event, this.#unhandled);
     }
@@ -484,7 +489,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     for (const { server } of this.#peers.values()) {
       if (server.log.failure !== undefined) return server.log.failure;
     }
-    return this.#disks.failure;
+    return this.#disks.failure ?? this.held?.failure;
   }
 
   exits(): readonly ServerExit[] {
