@@ -1,64 +1,69 @@
 /**
- * For each mutant of the model, the shortest schedule that breaks a promise. A server with that mistake can
- * follow the schedule to its end. A correct server must refuse one of the steps.
+ * The counterexamples of the mutants of ZAB, as schedules. The model checker needs many seconds to find all counterexamples, so
+ * `counterexamples.json` stores them. A test finds them again, and compares.
  */
 import { assert } from '../../src/base/assert.ts';
-import { explore } from '../kernel/explore.ts';
-import { type Mutant, mutate, type Spec } from '../kernel/model.ts';
-import type { State, SystemScope } from '../models/zab/system-state.ts';
+import { allowedSteps, isAllowed, type ModelStep } from '../kernel/behaviour.ts';
+import { equal } from '../kernel/value.ts';
 import { zabSystem } from '../models/zab/zab-system.ts';
-import { inTurns, type ScheduleStep, startOf, type TurnState } from './grain.ts';
+import stored from './counterexamples.json' with { type: 'json' };
+import { choices, startOf, take } from './grain.ts';
+import { type Schedule, type ScheduleScope, specOf } from './scopes.ts';
+import { viewOf } from './view.ts';
 
-export interface Counterexample {
-  readonly mutant: string;
-  readonly about: string;
-  readonly scope: SystemScope;
-  readonly property: string;
-  readonly start: TurnState;
-  readonly steps: readonly ScheduleStep[];
-  /** The mutant's states after each step; the last step may be impossible and has none. */
-  readonly states: readonly TurnState[];
-}
+type ByMutant = Readonly<Record<string, readonly ModelStep[]>>;
 
-/** The smallest scopes in which a breadth-first search finds each mutant within seconds. */
-const SCOPES: Readonly<Record<string, Partial<SystemScope>>> = {
-  acceptedEpochForgotten: { txns: 0, crashes: 1, timeouts: 0, epochs: 1 },
-  knownEpochCounts: { timeouts: 0 },
-  aheadLearnerKept: { timeouts: 0 },
-  zk4643EpochBeforeLog: { crashes: 1, timeouts: 0, epochs: 3 },
-  zk4394CommitForgotten: { txns: 2, crashes: 0, timeouts: 0, epochs: 1 },
-  outstandingNotSent: { txns: 1, crashes: 0, timeouts: 0, epochs: 1 },
-  zk3701TruncateIgnored: { txns: 2, crashes: 0, timeouts: 0, epochs: 3 },
+export const counterexamples: {
+  readonly zab: ByMutant;
+  readonly paxos: ByMutant;
+  /** The livelock: the steps that lead to its loop, and the loop. */
+  readonly duel: Readonly<Record<'lead' | 'loop', readonly ModelStep[]>>;
+} = stored;
+
+/** The starts of the mutants, and the smallest scopes in which a breadth-first search finds them within seconds. */
+const SCOPES: Readonly<Record<string, Partial<ScheduleScope>>> = {
+  acceptedEpochForgotten: { scope: { txns: 0, crashes: 1, timeouts: 0, epochs: 1 } },
+  knownEpochCounts: { scope: { timeouts: 0 }, start: 'oneBehind' },
+  aheadLearnerKept: { scope: { timeouts: 0 }, start: 'oneBehind' },
+  zk3911LoggedAfterUpToDate: { start: 'oneBehind' },
+  zk4643EpochBeforeLog: { scope: { crashes: 1, timeouts: 0, epochs: 3 }, start: 'oneBehind' },
+  zk4646AckBeforeFlush: { start: 'oneBehind' },
+  zk4785DiffNotLogged: { start: 'oneBehind' },
+  zk4394CommitForgotten: { scope: { txns: 2, crashes: 0, timeouts: 0, epochs: 1 } },
+  outstandingNotSent: { scope: { txns: 1, crashes: 0, timeouts: 0, epochs: 1 } },
+  zk3701TruncateIgnored: {
+    scope: { txns: 2, crashes: 0, timeouts: 0, epochs: 3 },
+    start: 'canBeCutBack',
+  },
 };
 
-export function systemMutantNames(): readonly string[] {
-  return Object.keys(zabSystem.define(zabSystem.scope).mutants ?? {});
+export function scopeOfMutant(mutant: string): ScheduleScope {
+  const declared = zabSystem.define(zabSystem.scope).mutants?.[mutant];
+  const scope = { ...zabSystem.scope, ...declared?.scope, ...SCOPES[mutant]?.scope };
+  return { ...SCOPES[mutant], scope, holdsDisks: true };
 }
 
-export function counterexampleOf(name: string): Counterexample {
-  const declared = zabSystem.define(zabSystem.scope).mutants?.[name];
-  assert(declared !== undefined, 'there is no such mutant', { name });
-  const scope = { ...zabSystem.scope, ...declared.scope, ...SCOPES[name] } as SystemScope;
-  const fine = zabSystem.define(scope) as Spec<State>;
-  const mutant = fine.mutants?.[name] as Mutant<State>;
-  const killers = [mutant.killedBy].flat() as readonly string[];
-  const { always = {}, ...mutated } = mutate(fine, name);
-  const promises = Object.entries(always).filter(([property]) => killers.includes(property));
-  const spec = inTurns({ ...mutated, always: Object.fromEntries(promises) });
-  const isEnough = (violated: ReadonlyMap<string, unknown>): boolean =>
-    killers.some((killer) => violated.has(killer));
-  const { violations } = explore(spec, { isEnough });
-  const found = violations.find(({ property }) => killers.includes(property));
-  assert(found !== undefined, 'the mutant is killed in this scope', { name });
-  const { property, trace } = found;
-  const taken = trace.steps;
-  return {
-    mutant: name,
-    about: mutant.about,
-    scope,
-    property,
-    start: startOf(spec),
-    steps: taken.map(({ action, params }) => ({ action, params })),
-    states: (property === 'possible' ? taken.slice(0, -1) : taken).map(({ state }) => state),
-  };
+/** The counterexample up to the first step in which the mutant visibly differs. A server that follows the model there refuses it. */
+export function zabMutantSchedule(mutant: string): Schedule {
+  const [setting, steps = []] = [scopeOfMutant(mutant), counterexamples.zab[mutant]];
+  const [right, wrong] = [specOf(setting), specOf(setting, mutant)];
+  const ofMutant = allowedSteps(wrong, startOf(wrong), steps);
+  const note = `The mutant differs here: ${zabSystem.define(zabSystem.scope).mutants?.[mutant]?.about}`;
+  let state = startOf(right);
+  const place = steps.findIndex((step, index) => {
+    const mutated = ofMutant[index]?.after;
+    if (mutated === undefined || !isAllowed(right, state, step)) return true;
+    const after = take(right, state, step);
+    if (!equal(viewOf(after), viewOf(mutated))) return true;
+    state = after;
+    return false;
+  });
+  const last = steps[place];
+  assert(last !== undefined, 'a counterexample differs from the model', { mutant });
+  // A mutant may recover more transactions than a correct server has. The correct server then recovers in its own way.
+  const own = choices(right, state).find(
+    ({ action, params }) => action === last.action && params.i === last.params.i,
+  );
+  const tried = isAllowed(right, state, last) ? last : (own ?? { ...last, isForbidden: true });
+  return { ...setting, steps: [...steps.slice(0, place), { ...tried, note }] };
 }

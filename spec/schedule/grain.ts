@@ -7,9 +7,11 @@
  * a *schedule*: each step is one thing that the world does to a server (a packet arrives, the disk completes,
  * a client writes, a crash), and afterwards the server can be compared with the model.
  */
+
 import { assert } from '../../src/base/assert.ts';
+import type { ModelStep } from '../kernel/behaviour.ts';
 import { type Action, initialStates, type Params, type Spec } from '../kernel/model.ts';
-import { enabledSteps, falseGuards, Stepper } from '../kernel/step.ts';
+import { actionNamed, falseGuards, Stepper } from '../kernel/step.ts';
 import { record } from '../kernel/value.ts';
 import { change, end, type Sid, type State, sidsOf } from '../models/zab/system-state.ts';
 
@@ -31,21 +33,7 @@ const IN_THE_SAME_TURN: readonly string[] = [
 
 /** The spec whose steps are whole turns of servers. Its properties are those of the model. */
 export function inTurns(fine: Spec<State>): Spec<TurnState> {
-  const sameTurn = { ...fine, actions: chosen(fine, IN_THE_SAME_TURN) };
-  const stepper = new Stepper(sameTurn);
-  const finish = (before: State): State => {
-    let state = before;
-    for (let isMoving = true; isMoving; ) {
-      let next: (() => State) | undefined;
-      stepper.forEach(state, (action, params) => {
-        const copy = { ...params };
-        next ??= () => stepper.take(action, state, copy);
-      });
-      isMoving = next !== undefined;
-      if (next !== undefined) state = next();
-    }
-    return state;
-  };
+  const finish = untilNoneOf({ ...fine, actions: chosen(fine, IN_THE_SAME_TURN) });
   const names = Object.keys(fine.actions).filter((name) => !IN_THE_SAME_TURN.includes(name));
   const turns = names.map((name) => [
     name,
@@ -59,12 +47,23 @@ export function inTurns(fine: Spec<State>): Spec<TurnState> {
   };
 }
 
-function chosen(
-  fine: Spec<State>,
-  names: readonly string[],
-): Readonly<Record<string, Action<State>>> {
-  for (const name of names) assert(name in fine.actions, 'the model has this action', { name });
-  return Object.fromEntries(names.map((name) => [name, fine.actions[name] as Action<State>]));
+/** Returns a function that takes the first enabled step of this spec again and again. */
+export function untilNoneOf<S>(spec: Spec<S>): (state: S) => S {
+  const stepper = new Stepper(spec);
+  return (before) => {
+    for (let state = before; ; ) {
+      let first: readonly [number, Params] | undefined;
+      stepper.forEach(state, (action, params) => {
+        first ??= [action, { ...params }];
+      });
+      if (first === undefined) return state;
+      state = stepper.take(first[0], state, first[1]);
+    }
+  };
+}
+
+export function chosen<S>(spec: Spec<S>, names: readonly string[]): Spec<S>['actions'] {
+  return Object.fromEntries(names.map((name) => [name, actionNamed(spec, name)]));
 }
 
 export function atRest(s: State): TurnState {
@@ -145,33 +144,24 @@ function isNewHistory(before: State, after: State, i: Sid): boolean {
 
 // --- schedules -----------------------------------------------------------------------------------
 
-export interface ScheduleStep {
-  readonly action: string;
-  readonly params: Params;
-}
-
 /** The one initial state. */
-export function startOf(spec: Spec<TurnState>): TurnState {
+export function startOf<S>(spec: Spec<S>): S {
   const [state] = initialStates(spec);
   assert(state !== undefined, 'a spec has an initial state');
   return state;
 }
 
 /** The steps that the world may take now, in the order of the spec. */
-export function choices(spec: Spec<TurnState>, state: TurnState): readonly ScheduleStep[] {
-  return enabledSteps({ ...spec, actions: withoutEffect(spec) }, state).map(
-    ({ action, params }) => ({ action, params }),
-  );
+export function choices(spec: Spec<TurnState>, state: TurnState): readonly ModelStep[] {
+  const stepper = new Stepper(spec);
+  const steps: ModelStep[] = [];
+  stepper.forEach(state, (action, params) => {
+    steps.push({ action: stepper.names[action] as string, params: { ...params } });
+  });
+  return steps;
 }
 
-/** Checks only the guards. An impossible step fails when it is taken. */
-function withoutEffect(spec: Spec<TurnState>): Spec<TurnState>['actions'] {
-  return Object.fromEntries(
-    Object.entries(spec.actions).map(([name, action]) => [name, { ...action, next: (s) => s }]),
-  );
-}
-
-export function take(spec: Spec<TurnState>, state: TurnState, step: ScheduleStep): TurnState {
+export function take(spec: Spec<TurnState>, state: TurnState, step: ModelStep): TurnState {
   const guards = falseGuards(spec, state, step.action, step.params);
   assert(guards.length === 0, 'the step is enabled', { action: step.action, guards });
   return (spec.actions[step.action] as Action<TurnState>).next(state, step.params);

@@ -1,65 +1,109 @@
-/**
- * The scopes whose schedules cover the server. Each is small enough to be explored whole; together they have
- * every action, every way of bringing a learner up to date, and every fault.
- */
-import type { Spec } from '../kernel/model.ts';
-import { deposedLeader, oneBehind } from '../models/zab/system-starts.ts';
-import { change, type State, type SystemScope } from '../models/zab/system-state.ts';
+/** A schedule is a behaviour of the ZAB model as data: its scope, its start and its steps. This file gives it its states. */
+import { isAllowed, type ModelStep } from '../kernel/behaviour.ts';
+import { showStep } from '../kernel/explain.ts';
+import { mutate, type ScopeRecord, type Spec, type Step } from '../kernel/model.ts';
+import { falseGuards } from '../kernel/step.ts';
+import { range } from '../kernel/value.ts';
+import { afterEpochOne, deposedLeader, oneBehind } from '../models/zab/system-starts.ts';
+import {
+  change,
+  initialState,
+  type State,
+  type SystemScope,
+  sidsOf,
+} from '../models/zab/system-state.ts';
 import { zabSystem } from '../models/zab/zab-system.ts';
-import { atRest, inTurns, startOf, type TurnState } from './grain.ts';
+import { withFreeDisks } from './free-disks.ts';
+import { inTurns, startOf, type TurnState, take } from './grain.ts';
 
 export interface ScheduleScope {
-  readonly title: string;
-  readonly scope: Partial<SystemScope>;
-  readonly start?: State;
+  readonly scope: ScopeRecord;
+  /** A name in `starts`. Default: empty disks. */
+  readonly start?: string;
+  /** Each completion of a disk is a step. Otherwise the schedule has the grain of real servers. */
+  readonly holdsDisks?: boolean;
 }
 
-/** The server has all transactions in its own log, not in a snapshot from another leader. */
-export function canBeCutBack(servers: number): State {
-  return change(deposedLeader(servers), 's1', { snapshots: [0] });
+export interface ScheduleStep extends ModelStep {
+  readonly note?: string;
+  /** The model does not allow it. An attempt must change nothing. */
+  readonly isForbidden?: boolean;
 }
 
-/** Our servers choose themselves when to take a snapshot, so no schedule does. */
-const common = { snapshots: 0 } as const;
+export interface Schedule extends ScheduleScope {
+  readonly steps: readonly ScheduleStep[];
+}
 
-export const everydayScopes: readonly ScheduleScope[] = [
-  { title: 'two servers, a crash', scope: {} },
-  { title: 'two servers, a cut', scope: { crashes: 0, partitions: 1 } },
-  {
-    title: 'two servers, one behind, a timeout',
-    scope: { txns: 2, window: 2, crashes: 0, timeouts: 1, epochs: 3 },
-    start: oneBehind(2),
-  },
-  {
-    title: 'three servers, a deposed leader',
-    scope: { servers: 3, txns: 2, window: 2, crashes: 0, epochs: 3 },
-    start: deposedLeader(3),
-  },
-  {
-    title: 'three servers, a deposed leader that can be cut back',
-    scope: { servers: 3, txns: 2, window: 2, crashes: 0, epochs: 3 },
-    start: canBeCutBack(3),
-  },
-];
+export type TakenStep = ScheduleStep & Step<TurnState>;
 
-/** Larger scopes, for longer runs. */
-export const longScopes: readonly ScheduleScope[] = [
-  { title: 'two servers, a crash and a timeout', scope: { timeouts: 1 } },
-  { title: 'two servers, two transactions, a crash', scope: { txns: 2, window: 2 } },
-  { title: 'three servers, one transaction', scope: { servers: 3, crashes: 0, epochs: 1 } },
-  {
-    title: 'two servers, two transactions, a crash and a timeout, a short window',
-    scope: { txns: 2, timeouts: 1 },
+const starts: Readonly<Record<string, (servers: number) => State>> = {
+  oneBehind,
+  deposedLeader,
+  /** The deposed leader has all transactions in its own log, and not in a snapshot. */
+  canBeCutBack: (servers) => change(deposedLeader(servers), 's1', { snapshots: [0] }),
+  /** Every server has only a snapshot, so no leader remembers a transaction for a DIFF. */
+  onlySnapshots(servers) {
+    const s = afterEpochOne(
+      range(servers).map((index) => (index === 0 ? 3 : index < servers - 1 ? 2 : 1)),
+    );
+    return sidsOf(s).reduce(
+      (all, i) => change(all, i, { snapshots: [s.servers[i].log.length] }),
+      s,
+    );
   },
-  { title: 'two servers, a crash, a cut and a timeout', scope: { partitions: 1, timeouts: 1 } },
-];
+  /** The last two servers have different histories, and the others have none. */
+  twoHistories: (servers) => afterEpochOne([...range(servers - 2).map(() => 0), 1, 2]),
+};
 
-export function specOf({ scope, start }: ScheduleScope): {
-  readonly spec: Spec<TurnState>;
-  readonly window: number;
-} {
-  const whole = { ...zabSystem.scope, ...scope, ...common } as SystemScope;
-  const spec = inTurns(zabSystem.define(whole) as Spec<State>);
-  const init = start === undefined ? startOf(spec) : atRest(start);
-  return { spec: { ...spec, init }, window: whole.window };
+export function specOf(
+  { scope, start, holdsDisks }: ScheduleScope,
+  mutant?: string,
+): Spec<TurnState> {
+  for (const [name, value] of Object.entries(scope)) {
+    if (typeof value !== typeof (zabSystem.scope as ScopeRecord)[name])
+      throw new Error(`The model's scope cannot have ${name}: ${JSON.stringify(value)}.`);
+  }
+  if (start !== undefined && !Object.hasOwn(starts, start))
+    throw new Error(`There is no start ${start}. There are: ${Object.keys(starts).join(', ')}.`);
+  // The servers choose themselves when to take a snapshot, so no schedule does.
+  const whole = { ...zabSystem.scope, ...scope, snapshots: 0 } as SystemScope;
+  const disks = (starts[start ?? ''] ?? initialState)(whole.servers);
+  const init = sidsOf(disks).reduce((s, i) => {
+    const { log, snapshots } = s.servers[i];
+    return change(s, i, { window: Math.max(...snapshots, log.length - whole.window) });
+  }, disks);
+  const fine = zabSystem.define(whole) as Spec<State>;
+  const turns = inTurns({ ...(mutant === undefined ? fine : mutate(fine, mutant)), init });
+  return holdsDisks === true ? turns : withFreeDisks(turns);
+}
+
+/** Throws if the model does not agree with a step. */
+export function stepsOf(schedule: Schedule): TakenStep[] {
+  const spec = specOf(schedule);
+  let after = startOf(spec);
+  return schedule.steps.map((step, place) => {
+    const before = after;
+    const why = objectionTo(step, spec, before);
+    if (why !== undefined)
+      throw new Error(`Step ${place + 1}, ${showStep(step.action, step.params)}: ${why}.`);
+    if (step.isForbidden !== true) after = take(spec, before, step);
+    return { ...step, before, after };
+  });
+}
+
+function objectionTo(
+  step: ScheduleStep,
+  spec: Spec<TurnState>,
+  state: TurnState,
+): string | undefined {
+  const { action, params, isForbidden = false } = step;
+  const declared = Object.hasOwn(spec.actions, action) ? spec.actions[action] : undefined;
+  if (declared === undefined) return 'the model has no such action';
+  const unguarded = { ...spec, actions: { [action]: { ...declared, when: {} } } };
+  const keys = Object.keys(declared.for ?? {});
+  if (!isAllowed(unguarded, state, step) || Object.keys(params).length > keys.length)
+    return `the action needs exactly ${keys.join(' and ')}, with values of the scope`;
+  const [guard] = falseGuards(spec, state, action, params);
+  if (isForbidden) return guard === undefined ? 'the model does not forbid it' : undefined;
+  return guard && `the guard “${guard}” is false`;
 }

@@ -81,13 +81,13 @@ export function messageText(message: Message): string {
   }
 }
 
-/** Describes the differences between a server and the model. Ignores fields that are unknown in the model. */
+/** Describes the differences between a server and the model. Ignores fields that are unknown in the model, and servers without a view. */
 export function differences(model: View, server: View): readonly string[] {
   const found: string[] = [];
   for (const [sid, expected] of Object.entries(model.servers)) {
-    const actual = server.servers[sid];
+    const actual = server.servers[sid] ?? expected;
     for (const [field, value] of Object.entries(expected)) {
-      const reported = actual?.[field as keyof ServerView];
+      const reported = actual[field as keyof ServerView];
       if (value !== UNKNOWN && reported !== value) {
         found.push(`${sid} ${field}: the model says ${value}, the server ${reported}`);
       }
@@ -102,4 +102,26 @@ export function differences(model: View, server: View): readonly string[] {
     }
   }
   return found;
+}
+
+/** True if the servers show something that lies on no way from `before` to `after`. Servers that are only slow never do. */
+export function isOffTheWay(before: View, after: View, seen: View): boolean {
+  const hasOtherMessage = Object.entries(seen.channels).some(([link, messages]) => {
+    const isComing = messages.every((text, place) => text === after.channels[link]?.[place]);
+    return !isComing && !messages.every((text) => before.channels[link]?.includes(text));
+  });
+  const hasOtherState = Object.entries(seen.servers).some(([sid, { role, ...numbers }]) => {
+    const [from, to] = [before.servers[sid], after.servers[sid]] as [ServerView, ServerView];
+    if (role !== 'down' && from.role === to.role && role !== to.role) return true;
+    return (Object.entries(numbers) as [keyof ServerView, string][]).some(
+      ([field, value]) => rankOf(value) > Math.max(rankOf(from[field]), rankOf(to[field])),
+    );
+  });
+  return hasOtherMessage || hasOtherState;
+}
+
+/** Orders epochs, and zxids. It is NaN for an unknown field, which is then neither smaller nor larger than another. */
+function rankOf(text: string): number {
+  const [epoch, counter = 0] = text.split('.');
+  return Number(epoch) * 2 ** 32 + Number(counter);
 }

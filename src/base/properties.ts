@@ -15,7 +15,9 @@ export const properties = {
   },
   'Leader election broken': { checkers: ['single-leader'], kinds: ['epoch-order'] },
   'Follower synchronization broken': { checkers: ['joined-learners'] },
-  'ZAB protocol broken': { checkers: ['conformance', 'wire-conformance'] },
+  'ZAB protocol broken': { checkers: ['conformance', 'wire-conformance', 'paxos'] },
+  // The servers may differ from their model without breaking a property of ZooKeeper.
+  'Differs from the model': { checkers: ['lockstep'] },
   'Acknowledged write lost': {
     checkers: ['durability', 'one-transaction-per-zxid'],
     kinds: [

@@ -1,5 +1,7 @@
 /** `result.json`: the result of a run, versioned. */
+
 import type { CheckResult, Verdict } from '../checker/verdict.ts';
+import type { Driven } from './plan/behaviour.ts';
 import type { StoredFormat } from './stored-format.ts';
 
 export const RESULT_VERSION = 1;
@@ -81,6 +83,8 @@ export interface RunResult {
   readonly goals: readonly Goal[];
   /** Counts that verdicts on many runs rest on; see `System.measure`. */
   readonly measures?: Readonly<Record<string, number>>;
+  /** Present if a model drove the run. It has the form of the sums of a job. */
+  readonly driven?: readonly Driven[];
   /** Measured for plans that were shrunk in simulation. */
   readonly likelihood?: Likelihood;
   /** Absent if the run fails from its start on, or if the budget did not suffice to find the moment. */

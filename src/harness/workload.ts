@@ -6,10 +6,11 @@ import type { Checker } from '../checker/checker.ts';
 import type { Program } from '../program/program.ts';
 import type { Evidence } from './evidence.ts';
 import type { ScriptStep } from './generate/script.ts';
-import type { PlanClient, PlanOperation } from './plan/plan.ts';
+import type { Behaviour, ComparedStep } from './plan/behaviour.ts';
+import type { Plan, PlanClient, PlanOperation } from './plan/plan.ts';
 import type { Goal } from './result.ts';
 import type { System } from './system.ts';
-import type { Service } from './world/world.ts';
+import type { Service, World } from './world/world.ts';
 
 export interface WorkloadParams {
   readonly concurrency: number;
@@ -42,6 +43,16 @@ export interface OperationContext {
   readonly memory: Map<string, unknown>;
 }
 
+/** Carries out the behaviours of a model. The harness itself imports no model. */
+export interface Lockstep {
+  /** Returns why the model does not allow the behaviour of this plan, or undefined if it does. */
+  mistakeIn(plan: Plan): string | undefined;
+  /** Called before the world starts. The result yields each step that has ended, and undefined to let time pass. */
+  follow(plan: Plan, world: World): Iterator<ComparedStep | undefined, void>;
+  /** Yields shorter behaviours. It is resumed with the number of steps after which each one failed, if it did. */
+  shorten(failing: Behaviour): Generator<Behaviour, void, number | undefined>;
+}
+
 /** The operations of clients, and the checkers that judge them. */
 export interface Workload {
   readonly name: string;
@@ -58,6 +69,8 @@ export interface Workload {
   };
   /** These faults run instead of drawn ones. */
   readonly script?: readonly ScriptStep[] | undefined;
+  /** Present if its plans are behaviours of a model. */
+  readonly lockstep?: Lockstep;
   /** Runs once, before the first operation. */
   setup(workloadParams: Readonly<Record<string, number | string>>): Program<void>;
   /** The workload needs an empty cluster, because existing data would look like a violation. */
@@ -106,5 +119,7 @@ export interface Workload {
   mistakes?(history: Evidence['history']): readonly string[];
   /** In a combined workload: the name of the workload that a client's entry belongs to. */
   readonly partOf?: (entry: Evidence['history'][number]) => string;
+  /** A checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
+  readonly readsOutput?: boolean;
   readonly checkers: readonly Checker<Evidence>[];
 }

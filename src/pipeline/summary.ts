@@ -27,6 +27,8 @@ export interface Summary {
   /** Which faults a violation needs, if this was measured. */
   readonly needs?: readonly string[];
   readonly claims?: readonly Claim[];
+  /** How far the servers followed the models. */
+  readonly lockstep?: Claim;
   readonly exitCode: number;
   readonly paths: Readonly<Record<string, string>>;
   /** Suggested next commands, one per line. */

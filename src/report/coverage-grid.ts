@@ -6,7 +6,7 @@ import { type Html, html } from './html.ts';
 import type { PortfolioRow } from './input.ts';
 
 export function coverageSection(rows: readonly PortfolioRow[]): Html {
-  const results = rows.map(({ result }) => result);
+  const results = rows.map(({ result }) => result).filter(({ driven }) => driven === undefined);
   const worlds = [...new Set(results.map(({ world }) => world))].sort();
   return html`<section id="tested"><h2>What was tested</h2>
 <p class="quiet caption">A cell counts the faults that were verified and met operations of the workload. ✕ marks a violation in

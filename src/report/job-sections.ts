@@ -1,8 +1,11 @@
 /** The parts of a report that show the claims, the tolerance and the models of a job. */
+
 import { counted } from '../base/counted.ts';
+import { sentenceCase } from '../checker/report.ts';
 import type { Claim, JobDetails, ModelRun } from '../harness/judge/job-result.ts';
 import { formatDuration } from './format.ts';
 import { type Html, html } from './html.ts';
+import { stepTable } from './step-table.ts';
 import { pictureStyle, staircases } from './tolerance/picture.ts';
 import { verdictBadge } from './verdict-badge.ts';
 
@@ -22,11 +25,23 @@ export function toleranceSection({ tolerance }: JobDetails): Html {
 the line. A red border marks a difference from the model.</p>${staircases(tolerance)}</section>`;
 }
 
+/** The runs in lockstep that the job has kept, each folded. */
+export function lockstepSection({ lockstep, modelRuns }: JobDetails): Html {
+  if (lockstep === undefined) return html``;
+  const runs = modelRuns.filter(({ title }) => title !== undefined);
+  return html`<section id="lockstep"><h2>The models drove the servers ${verdictBadge(lockstep.verdict)}</h2>
+<p class="quiet caption">${lockstep.sentence}</p>${runs.map(
+    (run) =>
+      html`<details><summary>${runTitle(run)}</summary>${stepTable(run.steps, run.nodes)}</details>`,
+  )}</section>`;
+}
+
 export function modelsSection({ models, modelRuns }: JobDetails): Html {
+  const runs = modelRuns.filter(({ title }) => title === undefined);
   // Each model has one run in sight: one that failed, or else the first.
-  const ranked = [...modelRuns.filter(({ verdict }) => verdict === 'violation'), ...modelRuns];
-  const shown = modelRuns.filter((run) => run === ranked.find(({ model }) => model === run.model));
-  const others = modelRuns.filter((run) => !shown.includes(run));
+  const ranked = [...runs.filter(({ verdict }) => verdict === 'violation'), ...runs];
+  const shown = runs.filter((run) => run === ranked.find(({ model }) => model === run.model));
+  const others = runs.filter((run) => !shown.includes(run));
   return html`<section id="models"><h2>What the models contributed</h2>
 <dl class="facts-list">${models.map(({ model, sentence }) => html`<dt>${model}</dt><dd>${sentence}</dd>`)}</dl>
 <div class="model-runs">${shown.map(modelRun)}</div>
@@ -38,13 +53,13 @@ export function modelsSection({ models, modelRuns }: JobDetails): Html {
   }</section>`;
 }
 
-function modelRun({ model, world, nodes, seed, verdict, steps }: ModelRun): Html {
-  return html`<div><h3>${model} · ${counted(nodes, 'server')} · ${world} ${verdictBadge(verdict)}
-<code class="quiet">${seed}</code></h3>
-<table><thead><tr><th>The model's step</th><td></td><th>What the servers did</th></tr></thead><tbody>${steps.map(
-    (step) =>
-      html`<tr><td>${step.model}</td><td>${step.isFollowed ? '=' : html`<b>≠</b>`}</td><td>${step.servers}</td></tr>`,
-  )}</tbody></table></div>`;
+function runTitle({ model, title = model, world, nodes, seed, verdict }: ModelRun): Html {
+  return html`${sentenceCase(title)} · ${counted(nodes, 'server')} · ${world} ${verdictBadge(verdict)}
+<code class="quiet">${seed}</code>`;
+}
+
+function modelRun(run: ModelRun): Html {
+  return html`<div><h3>${runTitle(run)}</h3>${stepTable(run.steps, run.nodes)}</div>`;
 }
 
 export function timesSection({ times }: JobDetails): Html {
@@ -68,9 +83,6 @@ export const jobStyle = `${pictureStyle}
 #claims+section{margin-top:10px}
 #facts .chips{margin:0;padding:0}
 .model-runs{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(460px,100%),1fr));gap:0 32px}
-.model-runs table{font-size:13px}
-.model-runs td,.model-runs th{padding:4px 8px 4px 0;white-space:normal}
-.model-runs td:first-child{width:36%}
 .model-runs code{display:inline-block}
 @media (max-width:700px){#models dl{display:block}#models dd{margin:0 0 8px}}
 `;

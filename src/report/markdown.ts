@@ -155,11 +155,13 @@ export function renderVerdictMarkdown(
 
 export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
   const { claims = [], job, reasons, rows, selfCheck } = input;
-  const claimRows = claims.map(({ title: name, verdict, sentence }) => [
-    escape(name),
-    `${signs[verdict]} ${verdictWord[verdict]}`,
-    escape(sentence),
-  ]);
+  const claimRows = claims
+    .concat(job?.lockstep ?? [])
+    .map(({ title: name, verdict, sentence }) => [
+      escape(name),
+      `${signs[verdict]} ${verdictWord[verdict]}`,
+      escape(sentence),
+    ]);
   const worlds = [...new Set(rows.map(({ result }) => result.world))].map((world) => {
     const own = rows.filter(({ result }) => result.world === world);
     const counts = verdicts

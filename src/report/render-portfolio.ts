@@ -12,6 +12,7 @@ import type { PortfolioReportInput, PortfolioRow, ReportInput } from './input.ts
 import {
   claimCards,
   jobStyle,
+  lockstepSection,
   modelsSection,
   timesSection,
   toleranceSection,
@@ -92,9 +93,9 @@ ${portfolioSections(input)}${oneRun(focus, runSections)}`;
 function jobBody(input: PortfolioReportInput, job: JobDetails): Html {
   const { focus, rows, claims } = input;
   const failure = failingRun(input);
-  const together = html`${toleranceSection(job)}${coverageSection(rows)}<section id="facts"><h2>This job</h2>
+  const together = html`${toleranceSection(job)}${coverageSection(rows)}${lockstepSection(job)}<section id="facts"><h2>This job</h2>
 ${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
-${folded('What the models contributed', counted(job.modelRuns.length, 'run'), modelsSection(job))}
+${folded('What the models contributed', counted(job.models.length, 'model'), modelsSection(job))}
 ${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}
 ${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<section><p>${job.whyNoContainers}</p></section>`)}`;
   if (failure !== undefined)

@@ -5,6 +5,7 @@
 
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
+import { factsOf } from '../harness/facts/facts.ts';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
 import type { RunResult } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
@@ -23,6 +24,7 @@ import {
   replaySection,
   whySection,
 } from './sections.ts';
+import { stepStyle, stepTable } from './step-table.ts';
 import { endOfRun } from './times.ts';
 import { propertySentence } from './triage-list.ts';
 import { plantedMeaning, verdictIcon, verdictTitle } from './verdict-badge.ts';
@@ -49,13 +51,14 @@ export function page(
   style = '',
 ): string {
   const script = new Html(pageAssets().script.replaceAll('</script', '<\\/script'));
+  const timed = input?.plan.behaviour === undefined ? input : undefined;
   return renderPage({
     title,
     about,
     body,
-    style,
-    nav: html`<nav aria-label="Sections">${input === undefined ? '' : sectionLinks}</nav>`,
-    scripts: html`${input === undefined ? '' : dataElement(input)}<script>${script}</script>`,
+    style: style + stepStyle,
+    nav: html`<nav aria-label="Sections">${timed === undefined ? '' : sectionLinks}</nav>`,
+    scripts: html`${timed === undefined ? '' : dataElement(timed)}<script>${script}</script>`,
   });
 }
 
@@ -85,6 +88,9 @@ export function runSubtitle({ result }: ReportInput): string {
 /** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
 export function runBody(input: ReportInput, note = html``): Html {
   const failure = failureOf(input);
+  if (input.plan.behaviour !== undefined && failure !== undefined)
+    return html`${failureHeadline(input, failure, note)}${timelineSection(input)}${folded('All findings', '', whySection(input))}
+${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables(input)}</div>`)}`;
   if (failure === undefined) {
     return html`${headline({ ...input.result, facts: runFacts(input) })}${runSections(input)}`;
   }
@@ -138,13 +144,16 @@ export function runFacts(input: ReportInput): Headline['facts'] {
   const verified = result.faults.filter(({ verified }) => verified !== undefined).length;
   const owed = result.goals.filter(({ isOwed }) => isOwed);
   const end = endOfRun(input);
-  return [
+  const work: Headline['facts'] = [
     [
       'operations',
       `${formatCount(totals.ok)} ok, ${formatCount(totals.fail)} fail, ${formatCount(totals.info)} info`,
     ],
     ['faults verified', `${verified} of ${result.faults.length}`],
     ['owed goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
+  ];
+  return [
+    ...(input.plan.behaviour === undefined ? work : []),
     ['length of the run', `${formatTime(end)} in ${formatDuration(result.durationMs * 1e6)}`],
     ['seed', html`<code>${result.seed}</code>`],
     ['plan', html`<code>${result.planHash.slice(0, 16)}</code>`],
@@ -158,6 +167,8 @@ export function runSections(input: ReportInput): Html {
 
 export function runTables(input: ReportInput): Html {
   const { result } = input;
+  if (input.plan.behaviour !== undefined)
+    return html`${checkersSection(result)}${replaySection(result.replay)}${environmentSection(input)}`;
   return html`${faultsSection(result)}
 ${checkersSection(result)}${goalsSection(result)}${operationsSection(input)}
 ${replaySection(result.replay)}${environmentSection(input)}`;
@@ -195,9 +206,17 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
   return html`${logsPart}${files}`;
 }
 
-/** With a failure the logs follow the picture, and the tools are folded. */
+/** With a failure the logs follow the picture, and the tools are folded. A behaviour has steps in place of a time axis. */
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
-  const { history } = input;
+  const { history, plan } = input;
+  if (plan.behaviour !== undefined) {
+    const steps = factsOf(input)
+      .notes('step')
+      .map(({ value }) => value);
+    return html`<section id="steps"><h2>The steps of ${plan.behaviour.title}</h2>${caption}
+<p class="quiet caption">An arrow is a message that the harness releases. After each step it compares the state of every server, and all
+held messages, with the model. 2.1 is the first zxid of epoch 2.</p>${stepTable(steps, plan.cluster.nodes)}</section>`;
+  }
   // Only ZooKeeper's answers have one.
   const hasZxid = history.some(({ zxid }) => zxid !== undefined);
   const canvas = html`<p class="unscripted">The timeline of ${counted(history.length, 'history entry', 'history entries')}

@@ -268,14 +268,14 @@ export function environmentSection(input: ReportInput): Html {
     ...Object.entries(result.environment ?? {}),
   ];
   const planText = JSON.stringify(plan, null, 1);
+  const operations = plan.clients.reduce((sum, { ops }) => sum + ops.length, 0);
+  const size =
+    plan.behaviour === undefined
+      ? `${counted(plan.clients.length, 'client')}, ${counted(operations, 'operation')}, ${counted(plan.faults.length, 'fault')}`
+      : counted(plan.behaviour.steps.length, 'step');
   return html`<section id="environment"><h2>Seed, plan and environment</h2>
 <dl class="facts-list">${facts.map(([name, value]) => html`<dt>${name}</dt><dd><code>${value}</code></dd>`)}</dl>
-<details><summary>Plan: ${counted(plan.clients.length, 'client')},
-${counted(
-  plan.clients.reduce((sum, { ops }) => sum + ops.length, 0),
-  'operation',
-)},
-${counted(plan.faults.length, 'fault')}, ${formatCount(planText.length)} bytes</summary>
+<details><summary>Plan: ${size}, ${formatCount(planText.length)} bytes</summary>
 ${planExcerpt(planText)}</details></section>`;
 }
 

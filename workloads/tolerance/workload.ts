@@ -1,10 +1,12 @@
 /**
  * The workload that shows which servers serve under a pattern of failures. Each server has a client that reaches no other one.
- * It writes a node of its own and reads it back. Other runs judge the servers, so this system has none of their checkers.
+ * It writes a node of its own and reads it back. Other runs judge the servers, so this system has only the checker `paxos`.
  */
+
 import { toText, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
 import { observingChecker, patternFault } from '../../src/harness/tolerance/pattern-fault.ts';
+import { paxos } from '../../src/systems/zookeeper/checkers/paxos.ts';
 import { zookeeperNodes } from '../../src/systems/zookeeper/nodes/nodes.ts';
 import { ensureNode, keyOf, numberParam, operationsOf } from '../shared/operations.ts';
 
@@ -15,7 +17,7 @@ const pathOf = (client: number): string => `/tolerance-${client}`;
 export const tolerance: Workload = {
   name: 'tolerance',
   title: 'A client of each server writes and reads back',
-  system: { ...zookeeperNodes, faults: [patternFault], causes: [], checkers: [], goals: [] },
+  system: { ...zookeeperNodes, faults: [patternFault], causes: [paxos], checkers: [], goals: [] },
   plan: ({ concurrency, timeLimitMs }) => ({
     clients: Array.from({ length: concurrency }, (_, id) => ({
       id,

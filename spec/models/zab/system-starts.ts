@@ -9,7 +9,7 @@ import { change, initialState, type Sid, type State, sidsOf } from './system-sta
  * All servers look for a leader after epoch 1, in which each logged this many transactions. Transactions on a
  * majority were delivered.
  */
-function afterEpochOne(counts: readonly number[]): State {
+export function afterEpochOne(counts: readonly number[]): State {
   const s = initialState(counts.length);
   const txns = range(Math.max(...counts)).map((value): Txn => ({ zxid: [1, value + 1], value }));
   const isDelivered = (_: Txn, place: number): boolean =>

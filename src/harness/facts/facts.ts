@@ -2,6 +2,7 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording.ts';
 import type { DiskEvent } from '../world/world.ts';
 import type { FactSource } from './faults.ts';
@@ -15,6 +16,7 @@ interface Notes {
   readonly role: RoleSeen;
   readonly leaders: LeadersSeen;
   readonly disk: DiskEvent;
+  readonly step: ComparedStep;
 }
 
 export class Facts {
@@ -41,7 +43,7 @@ export class Facts {
     return this.#timeline;
   }
 
-  /** The phases of the run, the roles that the harness saw, or what faults of disks caused. */
+  /** The phases of the run, the roles that the harness saw, what faults of disks caused, or the steps of a behaviour. */
   notes<Kind extends keyof Notes>(kind: Kind): readonly (HistoryEntry & { value: Notes[Kind] })[] {
     return this.#source.history.filter(
       (entry): entry is HistoryEntry & { value: Notes[Kind] } =>

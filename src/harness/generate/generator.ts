@@ -137,6 +137,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     },
     clients,
     faults,
+    behaviour: scenario?.behaviour,
     final: withoutUndefined<Plan['final']>({
       settleMs: 2 * cluster.tickTimeMs,
       timeoutMs: Math.max(

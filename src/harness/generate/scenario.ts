@@ -58,6 +58,7 @@ export interface Scenario {
   /** Adapts the operations that the workload has drawn. */
   operations?(drawn: Operations, draw: ScenarioDraw): Partial<Operations>;
   /** See `Plan`. */
+  readonly behaviour?: Plan['behaviour'];
   readonly goals?: readonly string[];
   /** The label of the random stream that its functions get. Default: `feature`. */
   readonly stream?: string;

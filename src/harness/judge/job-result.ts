@@ -1,4 +1,5 @@
 /** The findings of a job that belong to no single run. */
+import type { ComparedStep } from '../plan/behaviour.ts';
 import type { Verdict } from '../result.ts';
 import type { ToleranceTable } from '../tolerance/judge-tolerance.ts';
 
@@ -11,19 +12,11 @@ export interface Claim {
   readonly sentence: string;
 }
 
-/** A step of a model, beside the servers' part in it. */
-export interface ComparedStep {
-  readonly model: string;
-  readonly servers: string;
-  /** False if the servers took another way. The checkers of the run decide whether that way is allowed. */
-  readonly isFollowed: boolean;
-  /** The harness takes this step: it is a fault or its heal. */
-  readonly isInjected?: true;
-}
-
 /** A run whose plan is a behaviour of a model. */
 export interface ModelRun {
   readonly model: string;
+  /** Present if the servers ran in lockstep. */
+  readonly title?: string;
   readonly world: string;
   readonly nodes: number;
   readonly seed: string;
@@ -46,6 +39,8 @@ export interface PartTime {
 export interface JobDetails {
   /** The model's table comes first. */
   readonly tolerance: readonly ToleranceTable[];
+  /** How far the servers followed the behaviours of the models. A difference refutes none of the claims. */
+  readonly lockstep?: Claim | undefined;
   readonly models: readonly ModelContribution[];
   readonly modelRuns: readonly ModelRun[];
   readonly times: readonly PartTime[];

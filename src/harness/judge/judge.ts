@@ -6,6 +6,7 @@ import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
+import { sentenceCase } from '../../checker/report.ts';
 import { type CheckResult, verdicts } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -20,6 +21,7 @@ import { checkAnswers } from './answers.ts';
 import { checkAvailability, checkServersLived } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { goalsOf } from './goals.ts';
+import { lockstepChecker } from './lockstep.ts';
 import { violationReasons } from './violation-text.ts';
 
 export interface Judgement {
@@ -56,14 +58,15 @@ const answers: Checker<Run> = {
     return checkAnswers(workload, evidence, plan.knobs.sessionTimeoutMs, ids);
   },
 };
+const serversLived: Checker<Run> = {
+  name: 'servers-lived',
+  promise: 'no server ends without being killed',
+  layer: 'protocol',
+  needs: [OWN_CLUSTER],
+  check: ({ recording }) => [checkServersLived(recording)],
+};
 const lives: readonly Checker<Run>[] = [
-  {
-    name: 'servers-lived',
-    promise: 'no server ends without being killed',
-    layer: 'protocol',
-    needs: [OWN_CLUSTER],
-    check: ({ recording }) => [checkServersLived(recording)],
-  },
+  serversLived,
   {
     name: 'availability',
     promise: 'the ensemble serves at the start and after everything is healed',
@@ -115,6 +118,7 @@ export function judge(
     events,
     faults,
     logRecords: recording.logRecords,
+    wholeOutput: recording.wholeOutput,
     crashPoints: recording.crashPoints,
     ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires }),
@@ -148,6 +152,7 @@ export function judge(
     }
   };
   const about: Run = { plan, workload, recording, evidence };
+  const hasClients = workload.lockstep === undefined;
   const isReached = recording.workloadNs[1] > 0;
   // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
@@ -156,10 +161,10 @@ export function judge(
   if (isSound && isReached) {
     run(system.causes, evidence);
     run(workload.checkers, evidence);
-    run([answers], about);
+    if (hasClients) run([answers], about);
     run(system.checkers, evidence);
   }
-  if (isSound) run(lives, about);
+  if (isSound) run(hasClients ? lives : [serversLived], about);
   const goals = broken.length === 0 ? goalsOf(workload, recording, evidence) : [];
   const found = findings(
     recording,
@@ -250,8 +255,9 @@ function findings(
     found.get(kind)?.push(shortened(reason));
   };
   for (const reason of violationReasons(violationsIn(checks), recording)) add('violation', reason);
-  for (const { checker, verdict, summary } of checks) {
-    if (verdict !== 'pass' && verdict !== 'violation') add(verdict, `${checker}: ${summary}`);
+  for (const { checker, verdict, summary, isMistake } of checks) {
+    if (verdict === 'pass' || verdict === 'violation') continue;
+    add(isMistake === true ? 'harness-error' : verdict, `${checker}: ${summary}`);
   }
   for (const problem of recording.problems) add('harness-error', problem);
   for (const fault of recording.faults) {
@@ -306,6 +312,8 @@ function sentenceOf(
   const first = reasons[0] ?? '';
   switch (verdict) {
     case 'pass': {
+      const driven = checks.find(({ checker }) => checker === lockstepChecker.name);
+      if (driven !== undefined) return `${sentenceCase(driven.summary)}.`;
       const entries = history.filter(({ process }) => process !== 'nemesis');
       const count = entries.filter(({ type }) => type === 'invoke').length;
       const succeeded = entries.filter(({ type }) => type === 'ok').length;

@@ -95,11 +95,18 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   if (cause === undefined) return [];
   const { checker, promise } = cause.check;
   const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
-  return [
-    describeFaults(cause, run, time),
-    ...describeClients(cause, findings, run, time),
-    `found by ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`,
-  ];
+  const found = `found by ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
+  const steps = factsOf(run).notes('step');
+  if (steps.length === 0)
+    return [
+      describeFaults(cause, run, time),
+      ...describeClients(cause, findings, run, time),
+      found,
+    ];
+  const faults = steps.flatMap(({ value }, place) =>
+    value.isInjected === true ? `${value.model} at step ${place + 1}` : [],
+  );
+  return [`the faults of the model until then: ${faults.join(', ') || 'none'}`, found];
 }
 
 const SAID_MAX = 3;

@@ -6,6 +6,7 @@
  *
  * This file only records what happens. `judge.ts` decides the verdict.
  */
+
 import type { TracedEvent } from '../../base/server-core.ts';
 import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import type { Program } from '../../program/program.ts';
@@ -24,6 +25,7 @@ import { awaitServing, type Modes, probeModes } from '../world/ensemble.ts';
 import type { DiskEvent, ServerExit, World } from '../world/world.ts';
 import { awaitCatchUp } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
+import { followSteps } from './follow-steps.ts';
 import { watchLeaders } from './leader-watch.ts';
 
 /** How far a run is. */
@@ -94,6 +96,7 @@ function describeExit({ node, reason, output = [] }: ServerExit): string {
 class Interpreter {
   readonly #plan: Plan;
   readonly #world: World;
+  readonly #wholeOutput: Recording['wholeOutput'];
   readonly #workload: Workload;
   readonly #done: (recording: Recording) => void;
   readonly #recorder: HistoryRecorder;
@@ -119,6 +122,7 @@ class Interpreter {
     this.#world = world;
     this.#workload = workload;
     this.#done = done;
+    this.#wholeOutput = workload.readsOutput === true ? world.output?.keepWhole() : undefined;
     this.#nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.#clientNodes = nodesTaking('clients', workload.system, plan.cluster.nodes);
     for (const sid of this.#nodes) this.#events.set(sid, []);
@@ -198,13 +202,24 @@ class Interpreter {
       this.#stop();
       return;
     }
+    const steps = this.#workload.lockstep?.follow(this.#plan, this.#world);
     this.#world.start((error) => {
       if (error !== undefined) {
         this.#problem(`the run cannot begin: ${error}`);
         this.#stop();
         return;
       }
-      this.#awaitServing('start', (modes) => this.#setup(1, modes));
+      if (steps === undefined) {
+        this.#awaitServing('start', (modes) => this.#setup(1, modes));
+        return;
+      }
+      this.#waitingFor = 'the steps of the model';
+      followSteps(steps, this.#run, () => {
+        this.#workloadNs[1] = this.#world.nowNs();
+        // The nodes wait for each step, so a late harness changes nothing.
+        this.#maxLagMs = 0;
+        this.#stop();
+      });
     });
   }
 
@@ -649,6 +664,7 @@ class Interpreter {
         crashPoints: world.crashPoints,
         logs: new Map(this.#nodes.map((sid) => [sid, world.logs(sid)] as const)),
         ...(world.output === undefined ? {} : { output: world.output.lines() }),
+        ...(this.#wholeOutput === undefined ? {} : { wholeOutput: this.#wholeOutput }),
         problems: this.#problems,
         maxLagMs: this.#maxLagMs,
         workloadNs: this.#workloadNs,

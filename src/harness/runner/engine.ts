@@ -69,6 +69,7 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
         task,
         (plan, more) => runSimulated(plan, workloadOf(plan), { ...settings, ...more }),
         report,
+        workloadOf(task.plan).lockstep,
       ),
   };
 }

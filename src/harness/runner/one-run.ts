@@ -7,6 +7,7 @@ import { commandLine } from '../../build/installation.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
+import { drivenIn } from '../judge/lockstep.ts';
 import { namingPlantedBugs } from '../judge/planted-bugs.ts';
 import type { MessageRecorder } from '../message-trace.ts';
 import { faultKinds, whyNotInjectable } from '../nemesis/faults.ts';
@@ -220,7 +221,11 @@ function resultOf(
   startedMs: number,
 ): RunResult {
   const { now, commit } = settings;
-  const nemesis = [...new Set(plan.faults.map((fault) => fault.kind))].sort();
+  const { behaviour } = plan;
+  const nemesis =
+    behaviour === undefined
+      ? [...new Set(plan.faults.map((fault) => fault.kind))].sort()
+      : [`${behaviour.model}-model`];
   const name = [
     ...(plan.system === undefined ? [] : [plan.system]),
     plan.workload,
@@ -251,7 +256,8 @@ function resultOf(
     ...(judgement.notJudged === undefined ? {} : { notJudged: judgement.notJudged }),
     faults: judgement.faults,
     goals: judgement.goals,
-    notInjected: notInjectedIn(world, plan.cluster.nodes),
+    ...(behaviour && { driven: [drivenIn(judgement.evidence, behaviour, world.name)] }),
+    notInjected: behaviour === undefined ? notInjectedIn(world, plan.cluster.nodes) : {},
     replay: settings.replay ?? [commandLine('replay', 'store/latest/plan.json')],
     checkMs: judgement.checkMs,
     ...(world.environment === undefined ? {} : { environment: world.environment() }),

@@ -2,6 +2,7 @@
 
 import type { FaultKind } from '../nemesis/fault-kind.ts';
 import { faultKindsOf, primitivesOf, whyNotInjectable } from '../nemesis/faults.ts';
+import { controlsDisks } from '../plan/behaviour.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { System } from '../system.ts';
 import { whyNoFuse } from '../world/fuse/mount.ts';
@@ -88,6 +89,7 @@ export function canBeSimulated(plan: Plan, system: System): boolean {
 
 /** True if the process world has all faults of the plan, on a host with every tool. */
 export function mayRunAsProcesses(plan: Plan, system: System): boolean {
+  if (controlsDisks(plan.behaviour)) return false;
   const support = processSupport(system);
   return kindsIn(plan, system).every(
     (kind) =>

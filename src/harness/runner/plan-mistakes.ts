@@ -12,8 +12,13 @@ export function planMistake(place: string, why: string, near?: string): HarnessE
   return new HarnessError('plan-invalid', `The plan has a mistake in ${place}.`, advice, why);
 }
 
-/** Throws HarnessError for an operation that cannot begin, an unknown fault, or a node that does not exist. */
+/** Throws HarnessError for a step or an operation that cannot begin, an unknown fault, or a node that does not exist. */
 export function checkRunnable(plan: Plan, workload: Workload): void {
+  const mistake =
+    workload.lockstep === undefined
+      ? plan.behaviour && `No model drives the workload ${workload.name}.`
+      : workload.lockstep.mistakeIn(plan);
+  if (mistake !== undefined) throw planMistake('its behaviour', mistake);
   const checkNode = (place: string, node: number | undefined): void => {
     const { nodes } = plan.cluster;
     if (node === undefined || (node >= 1 && node <= nodes)) return;

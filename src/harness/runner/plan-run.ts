@@ -14,6 +14,7 @@ import {
 } from '../nemesis/faults.ts';
 import { describeGaps, type FaultRequest, namedKinds, titleOf } from '../nemesis/named-faults.ts';
 import { sparedNodes } from '../node-kinds.ts';
+import { controlsDisks } from '../plan/behaviour.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { System } from '../system.ts';
 import type { Workload } from '../workload.ts';
@@ -154,6 +155,14 @@ export async function requireInjectable(
   world: WorldName,
   context: RunContext,
 ): Promise<void> {
+  if (world !== 'simulation' && controlsDisks(plan.behaviour)) {
+    throw new HarnessError(
+      'behaviour-needs-simulation',
+      'This behaviour cannot run on real servers.',
+      'Use --world simulation.',
+      'It begins with data on the disks, or decides when they complete.',
+    );
+  }
   const nemesis = plan.faults.map(({ kind }) => kind);
   await injectableFaults(
     plan,

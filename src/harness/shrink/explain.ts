@@ -2,11 +2,13 @@
  * Shrinks a simulated violation, and explains the smallest plan: which faults it needs, and when it became certain. The steps
  * share one budget, and each passes on the time that it does not use.
  */
+
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planHash } from '../plan/plan-hash.ts';
 import type { Recording } from '../recording.ts';
 import type { Certainty, Likelihood, RunResult } from '../result.ts';
+import type { Lockstep } from '../workload.ts';
 import { certainties } from './certainty.ts';
 import { CLEAR_DIFFERENCE, likelihoods } from './likelihood.ts';
 import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from './shrink.ts';
@@ -47,6 +49,7 @@ export function shrinkAndExplain(
   { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS }: ShrinkTask,
   simulate: Simulate,
   report?: ShrinkProgress,
+  lockstep?: Lockstep,
 ): ShrunkPlan {
   const endMs = Date.now() + budgetMs + likelihoodMs;
   let smallest = simulate(plan);
@@ -81,8 +84,10 @@ export function shrinkAndExplain(
     return Date.now() < endMs - (isUrgent || isSlow ? keptMs / 2 : keptMs);
   };
   const firstRun = { result: first, history: smallest.recording.history };
-  note({ isMinimal: shrinkPlan(plan, firstRun, failsToo, mayShrink).isMinimal });
-  if (likelihoodMs === 0) return known;
+  const shrunk = shrinkPlan(plan, firstRun, failsToo, mayShrink, lockstep);
+  note({ plan: shrunk.plan, isMinimal: shrunk.isMinimal });
+  // A behaviour leaves nothing to chance.
+  if (likelihoodMs === 0 || lockstep !== undefined) return known;
 
   const { result, recording } = smallest;
   const follow = <Value>(

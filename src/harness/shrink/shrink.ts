@@ -2,12 +2,16 @@
  * Makes a failing plan small: a run of it ends where the violation showed, and takes as few faults and operations as
  * possible. Draws are split by label, so that leaving one fault or client out leaves all others as they were.
  */
+
 import { deltaDebug } from '../../base/delta-debug.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
+import { factsOf } from '../facts/facts.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
+import type { Behaviour } from '../plan/behaviour.ts';
 import type { Plan, PlanFault, PlanOperation } from '../plan/plan.ts';
 import type { FaultRecord, RunResult } from '../result.ts';
+import type { Lockstep } from '../workload.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {
@@ -40,8 +44,9 @@ export function shrinkPlan(
   first: FailedRun,
   fails: (candidate: Plan) => FailedRun | undefined,
   mayGoOn: MayGoOn,
+  lockstep?: Lockstep,
 ): ShrinkResult {
-  const search = smallerPlans({ plan, run: first }, mayGoOn);
+  const search = smallerPlans({ plan, run: first }, mayGoOn, lockstep);
   let step = search.next();
   while (step.done !== true) step = search.next(fails(step.value));
   return step.value;
@@ -73,15 +78,18 @@ function* isStillFailing(smallest: Smallest, candidate: Plan): Search<boolean> {
   return true;
 }
 
-function* smallerPlans(smallest: Smallest, mayGoOn: MayGoOn): Search<ShrinkResult> {
+function* smallerPlans(
+  smallest: Smallest,
+  mayGoOn: MayGoOn,
+  lockstep?: Lockstep,
+): Search<ShrinkResult> {
   const urgent = [endEarlier, leaveOutFaults];
+  const stages =
+    lockstep === undefined
+      ? [...urgent, leaveOutOperations, leaveOutFaults, endEarlier]
+      : [() => leaveOutSteps(smallest, lockstep)];
   let tries = 0;
-  for (const [index, stage] of [
-    ...urgent,
-    leaveOutOperations,
-    leaveOutFaults,
-    endEarlier,
-  ].entries()) {
+  for (const [index, stage] of stages.entries()) {
     const search = stage(smallest);
     for (let step = search.next(); step.done !== true; step = search.next(yield step.value)) {
       if (!mayGoOn(index < urgent.length)) return { plan: smallest.plan, tries, isMinimal: false };
@@ -89,6 +97,22 @@ function* smallerPlans(smallest: Smallest, mayGoOn: MayGoOn): Search<ShrinkResul
     }
   }
   return { plan: smallest.plan, tries, isMinimal: true };
+}
+
+/** A run ends at the step that fails, so the later ones are left out without a try. */
+function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Search<void> {
+  const cut = (): Behaviour => {
+    const whole = smallest.plan.behaviour as Behaviour;
+    const { length } = factsOf(smallest.run).notes('step');
+    const behaviour = { ...whole, steps: whole.steps.slice(0, length) };
+    smallest.plan = { ...smallest.plan, behaviour };
+    return behaviour;
+  };
+  const search = lockstep.shorten(cut());
+  for (let next = search.next(); next.done !== true; ) {
+    const fails = yield* isStillFailing(smallest, { ...smallest.plan, behaviour: next.value });
+    next = search.next(fails ? cut().steps.length : undefined);
+  }
 }
 
 /** What is noticed at the end of a run may need a little more than what came before it. */

@@ -7,6 +7,7 @@ import type { RunResult } from '../../harness/index.ts';
 import { coverageOf } from '../../harness/judge/coverage.ts';
 import type { Claim } from '../../harness/judge/job-result.ts';
 import { operationsText } from '../../harness/judge/judge.ts';
+import { sumDriven } from '../../harness/judge/lockstep.ts';
 import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
 import { ExitCode, type Goal, RESULT_VERSION } from '../../harness/result.ts';
 import { judgeMany } from '../../harness/runner/many-runs.ts';
@@ -88,7 +89,7 @@ function saveMany(
     commit: asked.commit,
     seed: asked.seed,
     ...claimed,
-    ...(job === undefined ? {} : { job }),
+    ...(job === undefined ? {} : { job, driven: sumDriven(results) }),
     selfCheck: selfCheck.map(({ name, passed, text }) => ({ name, passed, text })),
     goals,
     notInjected: Object.assign({}, ...realResults.map(({ notInjected }) => notInjected)),
@@ -120,6 +121,7 @@ function saveMany(
     counts,
     ...limitsOf(results),
     ...claimed,
+    ...(job?.lockstep && { lockstep: job.lockstep }),
     exitCode,
     paths: {
       ...pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),

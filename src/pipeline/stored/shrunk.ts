@@ -12,7 +12,8 @@ export interface ShrunkRun extends ShrinkResult {
   readonly run: FinishedRun;
 }
 
-export function sizeOf({ clients, faults }: Plan): string {
+export function sizeOf({ clients, faults, behaviour }: Plan): string {
+  if (behaviour !== undefined) return counted(behaviour.steps.length, 'step');
   const operations = clients.reduce((sum, { ops }) => sum + ops.length, 0);
   return `${counted(faults.length, 'fault')} and ${counted(operations, 'operation')}`;
 }

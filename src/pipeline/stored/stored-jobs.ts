@@ -43,6 +43,8 @@ const failures = list({
   ...{ run: below.optional(), shrunk: shrunk.optional() },
 }).optional();
 const tables = list({ source: text, cells: list({}), cuts: list({}), tolerates: list({}) });
+const arrows = list({ from: text, text }).optional();
+const steps = list({ model: text, servers: text, arrows, differences: texts.optional() });
 const common = z.object({
   ...{ name: text, verdict, sentence: text, seed: text, commit: text.nullable(), replay: texts },
   ...{ date: z.iso.datetime(), durationMs: z.number(), environment: z.record(text, text) },
@@ -52,7 +54,16 @@ const JOB = common.extend({
   claims: list({ id: text, title: text, verdict, sentence: text }).optional(),
   job: z
     .object({ tolerance: tables, models: list({}), times: list({}), notes: texts })
-    .extend({ modelRuns: list({ verdict, steps: list({}) }) })
+    .extend({ lockstep: z.object({ title: text, verdict, sentence: text }).optional() })
+    .extend({
+      modelRuns: list({
+        model: text,
+        title: text.optional(),
+        nodes: z.int().max(255),
+        verdict,
+        steps,
+      }),
+    })
     .optional(),
   selfCheck: list({ name: text, passed: z.boolean(), text }),
   goals: list({ name: text, count: z.int() }),

@@ -15,6 +15,7 @@ import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import type { World } from '../../harness/world/world.ts';
 import { registryProcesses } from '../../systems/registry/system.ts';
 import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
+import { lockstep } from '../../systems/zookeeper/lockstep/workload.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 
 export interface CommandEngine extends ZooKeeperEngine {
@@ -33,6 +34,7 @@ export const engine: CommandEngine = {
   ...makeZooKeeperEngine(
     new Map([
       ...workloads,
+      [lockstep.name, lockstep] as const,
       [mixed.name, mixed] as const,
       [production.name, production] as const,
       [tolerance.name, compared] as const,

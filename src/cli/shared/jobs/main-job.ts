@@ -24,7 +24,7 @@ const taken: Readonly<Record<keyof RunFlags, readonly OptionName[]>> = {
   job: [...COMMON, 'timeLimit', 'concurrency'],
   fromModel: [...COMMON, 'runs'],
 };
-/** All plans are drawn before the first run, and no two have the same faults. */
+/** The behaviours for real servers are drawn before the first run. */
 const ZAB_RUNS_MAX = 500;
 
 export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest {

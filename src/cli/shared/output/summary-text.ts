@@ -88,10 +88,12 @@ function reasonLines(summary: Summary, { isVerbose, hidesNotes }: SummaryStyle):
   ];
 }
 
-function claimLines({ claims = [] }: Summary): string[] {
-  return claims.map(
-    ({ verdict, title, sentence }) => `${verdictWords[verdict]}  ${title}: ${indented(sentence)}`,
-  );
+function claimLines({ claims = [], lockstep }: Summary): string[] {
+  return claims
+    .concat(lockstep ?? [])
+    .map(
+      ({ verdict, title, sentence }) => `${verdictWords[verdict]}  ${title}: ${indented(sentence)}`,
+    );
 }
 
 /** A job that has stopped at its first failure has not tried the claims that still stand. */
@@ -109,6 +111,7 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
   const next = summary.next.filter((one) => failures.every(({ command }) => command !== one));
   const logs = paths.logs && join(paths.logs, '*', 'server.log');
   const rows = {
+    models: isVerbose || failures.length === 0 ? [] : summary.lockstep?.sentence,
     reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),
     needs,
     ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },

@@ -2,10 +2,11 @@
 import type { Plan, Workload } from '../../../harness/index.ts';
 import { portfolioPlans } from '../../../harness/runner/portfolio.ts';
 import type { Draw, JobRequest, ScenarioPlan } from '../scenarios/job-scenario.ts';
-import { aimedRuns, gridPlans, PORTFOLIO_RUNS } from './job-list.ts';
+import { aimedRuns, gridPlans, lockstepRuns, PORTFOLIO_RUNS } from './job-list.ts';
 
 export interface SimulatedList {
   readonly aimed: readonly ScenarioPlan[];
+  readonly lockstep: readonly (() => ScenarioPlan)[];
   readonly grid: readonly (() => Plan)[];
   /** The job takes `PORTFOLIO_RUNS` of these, and more while its budget lasts. */
   readonly random: Generator<Plan, never>;
@@ -14,6 +15,7 @@ export interface SimulatedList {
 export function simulatedList(request: JobRequest, draw: Draw): SimulatedList {
   return {
     aimed: aimedRuns(request, draw),
+    lockstep: lockstepRuns(request, draw),
     grid: gridPlans(request, draw),
     random: randomPlans(request, draw),
   };
@@ -29,16 +31,17 @@ export function* endlessPlans(
   request: JobRequest,
   workloads: Draw['workloads'],
 ): Generator<Plan, never> {
-  const { aimed, grid, random } = simulatedList(request, drawOf(request, workloads));
+  const { aimed, lockstep, grid, random } = simulatedList(request, drawOf(request, workloads));
   for (let count = 0; count < PORTFOLIO_RUNS; count++) yield random.next().value;
   for (const { plan } of aimed) yield plan;
   for (const drawPlan of grid) yield drawPlan();
+  for (const drawRun of lockstep) yield drawRun().plan;
   return yield* random;
 }
 
 export function defaultPlanCount(request: JobRequest, workloads: Draw['workloads']): number {
-  const { aimed, grid } = simulatedList(request, drawOf(request, workloads));
-  return PORTFOLIO_RUNS + aimed.length + grid.length;
+  const { aimed, lockstep, grid } = simulatedList(request, drawOf(request, workloads));
+  return PORTFOLIO_RUNS + aimed.length + lockstep.length + grid.length;
 }
 
 /** The job's plans. With `maxRuns`, there are so many random plans and no others. */

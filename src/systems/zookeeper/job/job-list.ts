@@ -9,6 +9,7 @@ import { fitsPlan, scenarioAt, scenariosOf } from '../../../harness/runner/scena
 import { crashPatterns, type Pattern } from '../../../harness/tolerance/pattern.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
 import { aimedScenarios, mixedScenario } from '../scenarios/aimed.ts';
+import { type ListedBehaviour, listBehaviours } from '../scenarios/behaviours.ts';
 import { capScenario } from '../scenarios/cap.ts';
 import {
   type Draw,
@@ -21,20 +22,19 @@ import {
 } from '../scenarios/job-scenario.ts';
 import { ensembleScenario, restartsScenario } from '../scenarios/production.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
-import { zabScenarios } from '../scenarios/zab.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
 export const REAL_SIZES = [3, 4] as const;
 /** So many plans of the portfolio follow the grid. Most of them have faults of several families at once. */
 export const PORTFOLIO_RUNS = 130;
-const SIMULATED_ZAB_RUNS = 16;
+const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
 
 /** Runs whose plans come from models or aim at one situation. On real servers these are all runs. */
 export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
-  const { isFromModel = false, maxRuns, nemesis } = request;
+  const { isFromModel = false, nemesis } = request;
   const isSimulated = draw.world === 'simulation';
   const planned = (...scenarios: readonly JobScenario[]): ScenarioPlan[] =>
     scenarios.map((scenario) => ({ scenario, plan: planOf(scenario, draw, request) }));
@@ -43,7 +43,7 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   // The mixed plan already cuts off a minority of three real servers.
   const capSizes = isSimulated ? SIMULATED_SIZES : isFromModel ? REAL_SIZES : [4];
   const fromModels = planned(
-    ...zabScenarios(draw, maxRuns ?? (isSimulated ? SIMULATED_ZAB_RUNS : 1)),
+    ...(isSimulated ? [] : behavioursOf(request, draw).map((listed) => listed.draw())),
     ...capSizes.map((nodes) => capScenario(draw, nodes)),
   ).filter(isAsked);
   if (isFromModel) return fromModels;
@@ -53,11 +53,22 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   return [...planned(mixedScenario), ...fromModels, ...own];
 }
 
+/** The behaviours have crashes, cuts and timeouts, so they run only if the request allows such faults. */
+function behavioursOf({ nemesis, maxRuns }: JobRequest, draw: Draw): ListedBehaviour[] {
+  return MODEL_FAULTS.every((kind) => nemesis.includes(kind)) ? listBehaviours(draw, maxRuns) : [];
+}
+
+/** The simulated runs in lockstep. Each is drawn when it is called for. */
+export function lockstepRuns(request: JobRequest, draw: Draw): (() => ScenarioPlan)[] {
+  return behavioursOf(request, draw).map((listed) => () => {
+    const scenario = listed.draw();
+    return { scenario, plan: planOf(scenario, draw, request) };
+  });
+}
+
 /** Returns a note if the request lacks faults that plans from models have. */
 export function missingModelFaults({ nemesis }: JobRequest): string[] {
-  const missing = ['partition-datacenters', 'kill', 'pause'].filter(
-    (kind) => !nemesis.includes(kind),
-  );
+  const missing = MODEL_FAULTS.filter((kind) => !nemesis.includes(kind));
   if (missing.length === 0) return [];
   return [
     `Plans from models that need ${missing.join(' or ')} did not run: --nemesis leaves that out.`,
@@ -143,6 +154,8 @@ export function jobEnsembles(request: JobRequest, world: WorldName): Ensemble[] 
 
 /** The plan with this seed among those that the job lists for a world. The random plans are not listed. */
 export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan | undefined {
+  const behaviour = behavioursOf(request, draw).find(({ id }) => seedOf(draw, id) === seed);
+  if (behaviour !== undefined) return planOf(behaviour.draw(), draw, request);
   const plans = [
     ...jobEnsembles(request, draw.world).map((ensemble) => tolerancePlan(ensemble, draw)),
     ...aimedRuns(request, draw).map(({ plan }) => plan),

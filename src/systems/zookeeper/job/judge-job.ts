@@ -13,7 +13,7 @@ import type { JobRequest } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { judgeClaims, placeOf } from './claims.ts';
 import { familiesOf, missingModelFaults } from './job-list.ts';
-import { type CheckedModels, describeModels } from './models.ts';
+import { type CheckedModels, describeModels, judgeLockstep } from './models.ts';
 import type { RealPart } from './real-part.ts';
 import type { SimulatedPart } from './simulated-part.ts';
 
@@ -87,6 +87,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     claims: isTrusted ? judged : judged.map(distrusted),
     job: {
       tolerance: tolerance.tables,
+      lockstep: judgeLockstep(results),
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,

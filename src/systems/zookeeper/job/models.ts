@@ -3,11 +3,16 @@
 import { check, checkMutant } from '../../../../spec/kernel/check.ts';
 import { surveyPolicies } from '../../../../spec/models/cap-register.ts';
 import { paxos } from '../../../../spec/models/paxos/paxos.ts';
-import { formatCount } from '../../../base/counted.ts';
+import { counted, formatCount } from '../../../base/counted.ts';
+import { mergeVerdicts } from '../../../checker/verdict.ts';
 import type { RunResult } from '../../../harness/index.ts';
-import type { ModelContribution, ModelRun } from '../../../harness/judge/job-result.ts';
+import type { Claim, ModelContribution, ModelRun } from '../../../harness/judge/job-result.ts';
+import { sumDriven } from '../../../harness/judge/lockstep.ts';
+import type { Driven } from '../../../harness/plan/behaviour.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
 import { partlyFollowed } from '../checkers/modelled-events.ts';
+import { paxosCounts } from '../checkers/paxos.ts';
+import { isOfGroup, modelTitles } from '../scenarios/job-scenario.ts';
 import { placeOf } from './claims.ts';
 
 export interface CheckedModel {
@@ -36,6 +41,42 @@ export function checkModels(): CheckedModels {
   };
 }
 
+/** Returns undefined if no model drove a run. */
+export function judgeLockstep(results: readonly RunResult[]): Claim | undefined {
+  const runs = results.filter(({ driven }) => driven !== undefined);
+  if (runs.length === 0) return undefined;
+  const sums = sumDriven(runs);
+  const models = [...new Set(sums.map(({ model }) => modelTitles[model]))].join(' and ');
+  const verdict = mergeVerdicts(runs.map((run) => run.verdict));
+  return {
+    id: 'lockstep',
+    title: 'Models',
+    verdict,
+    sentence: `${models} ${describeDriven(sums)}`,
+  };
+}
+
+function describeDriven(sums: readonly Driven[]): string {
+  const total = (key: 'behaviours' | 'steps' | 'followed', some = sums): number =>
+    some.reduce((sum, one) => sum + one[key], 0);
+  const real = sums.filter(({ world }) => world !== 'simulation');
+  const share =
+    real[0] === undefined ? '' : `, ${total('behaviours', real)} ${placeOf(real[0].world)}`;
+  return (
+    `drove ${counted(total('behaviours'), 'behaviour')}${share}; ` +
+    `the servers followed ${formatCount(total('followed'))} of ${counted(total('steps'), 'step')}.`
+  );
+}
+
+function describeLockstep(model: string, results: readonly RunResult[]): string {
+  const runs = results.filter(({ driven }) => driven?.[0]?.model === model);
+  if (runs.length === 0) return 'It drove no run.';
+  const mutants = runs.filter(({ seed }) => isOfGroup('mutant', seed));
+  const refused = mutants.filter(({ verdict }) => verdict === 'pass').length;
+  const more = ` They refused the counterexamples of ${refused} of ${counted(mutants.length, 'mutant')}.`;
+  return `It ${describeDriven(sumDriven(runs))}${mutants.length === 0 ? '' : more}`;
+}
+
 export function describeModels(
   checked: CheckedModels,
   results: readonly RunResult[],
@@ -56,13 +97,14 @@ export function describeModels(
     const plans = byWorld(own.map(({ world }) => world));
     return `It drove runs (${plans}), in which ${followed} of ${steps.length} ${outcome}.`;
   };
+  const logs = paxosCounts(results);
   const patterns = byWorld(
     seen.flatMap(({ world, observations }) => observations.map(() => world)),
   );
   return [
     {
       model: 'ZAB',
-      sentence: `${drove('ZAB', 'faults that waited for a step of the model struck at it')} It explained ${passed('conformance', 'events')}${partlyFollowed(results)}.`,
+      sentence: `${describeLockstep('zab', results)} It explained ${passed('conformance', 'events')}${partlyFollowed(results)}.`,
     },
     {
       model: 'CAP',
@@ -75,8 +117,8 @@ export function describeModels(
     {
       model: 'Paxos',
       sentence:
-        `${checked.Paxos.sentence} It drove no run, because the servers speak ZAB. ` +
-        `Its rule that any two quorums share a server held in ${passed('one-leader-per-epoch', 'leaders')}.`,
+        `${checked.Paxos.sentence} ${describeLockstep('paxos', results)} ` +
+        `Paxos over whole logs explained ${formatCount(logs.passed)} of ${counted(logs.judged, 'run')} (${counted(logs.steps, 'step')}); not judged: ${counted(logs.notJudged, 'run')}.`,
     },
   ];
 }

@@ -14,7 +14,12 @@ import { type NumberedTask, portfolioPlansOf } from '../../../harness/runner/ser
 import type { PortfolioTally } from '../../../harness/runner/tally.ts';
 import { portfolioRun, Tally } from '../../../harness/runner/tally.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
-import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
+import {
+  compareWithModel,
+  isOfGroup,
+  type JobRequest,
+  type ScenarioPlan,
+} from '../scenarios/job-scenario.ts';
 import type { SimulatedList } from './default-plans.ts';
 import { jobEnsembles, PORTFOLIO_RUNS } from './job-list.ts';
 import type { Lane } from './lane.ts';
@@ -31,18 +36,28 @@ export interface SimulatedPart {
 
 /** The self-check takes as long as this many runs. */
 const SELF_CHECK_WEIGHT = 30;
+const BEHAVIOUR_WEIGHT = 0.2;
+
+/** The job's report shows the steps of these runs. Of the behaviours it shows the first walk and the duel. */
+function isCompared({ scenario, plan }: Listed, place: number): boolean {
+  if (plan.behaviour === undefined) return scenario?.model !== undefined;
+  return place === 0 || isOfGroup('duel', plan.seed);
+}
 
 /** `checks` is undefined if the job has no self-check. */
 export async function runSimulatedPart(
   request: JobRequest,
-  { aimed, grid, random }: SimulatedList,
+  { aimed, lockstep, grid, random }: SimulatedList,
   checks: SelfCheckRuns | undefined,
   lane: Lane,
 ): Promise<SimulatedPart> {
   const ensembles = jobEnsembles(request, 'simulation');
   const isWhole = request.isFromModel !== true;
   const listedRuns = aimed.length + ensembles.length + (isWhole ? grid.length + PORTFOLIO_RUNS : 0);
-  const weight = listedRuns + (checks === undefined ? 0 : SELF_CHECK_WEIGHT);
+  const weight =
+    listedRuns +
+    BEHAVIOUR_WEIGHT * lockstep.length +
+    (checks === undefined ? 0 : SELF_CHECK_WEIGHT);
   const meter = new Meter(lane.context, weight, isWhole ? request.budgetMs : 0);
   const { context } = meter;
   const { progress } = context;
@@ -55,24 +70,23 @@ export async function runSimulatedPart(
   let begun = 0;
 
   /** Yields the numbers up to `count` while the lane has time, and notes those that it leaves out. */
-  function* numbers(part: string, count: number): Generator<number> {
+  function* numbers(part: string, count: number, each = 1): Generator<number> {
     const total = Number.isFinite(count) ? ` of ${count}` : '';
     let next = 0;
     for (; next < count && !lane.isOver; next++) {
-      meter.step();
+      meter.step(each);
       progress.update(`${part}, ${formatCount(next + 1)}${total}`);
       yield next;
     }
     if (next < count && total !== '') lane.leftOut.push(`${part} (${count - next}${total})`);
   }
 
-  const simulate = (part: string, count: number, listedAt: (place: number) => Listed) =>
+  const simulate = (part: string, count: number, listedAt: (place: number) => Listed, each = 1) =>
     lane.timed(part, async (): Promise<void> => {
       function* tasks(): Generator<NumberedTask & { readonly listed: Listed }> {
-        for (const place of numbers(part, count)) {
+        for (const place of numbers(part, count, each)) {
           const [index, listed] = [begun++, listedAt(place)];
-          const keep =
-            index === 0 || listed.scenario?.model !== undefined ? 'always' : 'unless-pass';
+          const keep = index === 0 || isCompared(listed, place) ? 'always' : 'unless-pass';
           yield { index, listed, plan: listed.plan, keep, isTwice: isTwice(index) };
         }
       }
@@ -82,7 +96,7 @@ export async function runSimulatedPart(
         tally.add(portfolioRun(index, run));
         context.onResult?.(result);
         if (recording === undefined) continue;
-        if (listed.scenario)
+        if (listed.scenario && task.keep === 'always')
           modelRuns.push(...compareWithModel(listed.scenario, { ...run, recording }));
         if (index === 0 || result.verdict !== 'pass') tally.keep({ ...run, index, recording });
       }
@@ -99,6 +113,8 @@ export async function runSimulatedPart(
     }
     const first = isWhole ? 'mixed and model plans' : 'model plans';
     await simulate(first, aimed.length, (index) => aimed[index] as Listed);
+    const behaviourAt = (index: number): Listed => (lockstep[index] as () => Listed)();
+    await simulate('behaviours in lockstep', lockstep.length, behaviourAt, BEHAVIOUR_WEIGHT);
     function* inTime(): Generator<Ensemble> {
       for (const place of numbers('tolerance', ensembles.length))
         yield ensembles[place] as Ensemble;

@@ -42,6 +42,8 @@ export interface EnsembleSpec extends ClusterSpec {
 export const isProduction = (cluster: ClusterSpec): boolean => cluster.productionSeed !== undefined;
 
 const CONTAINER_CHECK_MS = 1000;
+/** While messages are held, sessions may last so long that none expires. */
+export const HELD_SESSION_MAX_MS = 100_000_000;
 
 export function drawEnsemble(nodes: number, prng?: Prng): EnsembleSpec {
   if (prng === undefined) {
@@ -157,6 +159,7 @@ export function zooFiles(
   }
   const { snapshotSizeFactor } = ensembleOf(cluster);
   if (snapshotSizeFactor !== undefined) lines.push(`snapshotSizeFactor=${snapshotSizeFactor}`);
+  if (cluster.holdsMessages === 1) lines.push(`maxSessionTimeout=${HELD_SESSION_MAX_MS}`);
   if (cluster.readOnlyMode === 1) lines.push('readonlymode.enabled=true');
   if (cluster.localSessions === 1) {
     lines.push('localSessionsEnabled=true', 'localSessionsUpgradingEnabled=true');
@@ -199,7 +202,7 @@ export function simulatedConfig(
     dataLogDir: '/data',
     clientPort: client,
     minSessionTimeoutMs: 2 * tickTimeMs,
-    maxSessionTimeoutMs: 20 * tickTimeMs,
+    maxSessionTimeoutMs: cluster.holdsMessages === 1 ? HELD_SESSION_MAX_MS : 20 * tickTimeMs,
     ...defaultConfig,
     tickTimeMs,
     initLimit,

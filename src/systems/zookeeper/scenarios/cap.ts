@@ -8,7 +8,7 @@ import { type CapStep, capBehaviour } from '../../../../spec/schedule/cap.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { formatTime, serversOf } from '../../../checker/report.ts';
 import { cutBetween } from '../../../harness/generate/script.ts';
-import type { ComparedStep } from '../../../harness/judge/job-result.ts';
+import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
 import type { ClusterSpec, PlanClient } from '../../../harness/plan/plan.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import { sidsOf } from '../../../harness/tolerance/pattern.ts';

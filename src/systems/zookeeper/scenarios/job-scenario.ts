@@ -1,8 +1,10 @@
 /** The request for the main job, and the scenarios of its list. */
 
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Scenario } from '../../../harness/generate/scenario.ts';
 import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
-import type { ComparedStep, ModelRun } from '../../../harness/judge/job-result.ts';
+import type { ModelRun } from '../../../harness/judge/job-result.ts';
+import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
 import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { RunRequest } from '../../../harness/runner/plan-run.ts';
 import type { WorldName } from '../../../harness/world/world.ts';
@@ -28,9 +30,9 @@ export interface JobScenario extends Scenario {
   readonly nodes: readonly [number];
   /** Says which part of the run this host cannot do. */
   readonly note?: string;
-  /** Present if the scenario is a behaviour of a model. */
+  /** Present if the scenario is a behaviour of a model that does not run in lockstep. */
   readonly model?: {
-    readonly name: 'ZAB' | 'CAP';
+    readonly name: 'CAP';
     compare(run: FinishedRun): readonly ComparedStep[];
   };
 }
@@ -41,6 +43,8 @@ export interface ScenarioPlan {
 }
 
 const groups = {
+  duel: '004',
+  mutant: '005',
   tolerance: '006',
   stale: '007',
   rejoin: '008',
@@ -57,6 +61,9 @@ const groups = {
 export function idOf(group: keyof typeof groups, index: number): string {
   return `${groups[group]}${index.toString(16)}`;
 }
+
+export const isOfGroup = (group: keyof typeof groups, seed: string): boolean =>
+  seed.slice(seed.lastIndexOf('-') + 1).startsWith(groups[group]);
 
 export const isListedId = (id: string): boolean => id.length > 2 && id.startsWith('00');
 
@@ -77,8 +84,17 @@ export function planOf(
   );
 }
 
-export function compareWithModel({ model }: JobScenario, run: FinishedRun): ModelRun[] {
-  if (model === undefined) return [];
+export const modelTitles: Readonly<Record<string, string>> = { zab: 'ZAB', paxos: 'Paxos' };
+
+export function compareWithModel({ model, behaviour }: JobScenario, run: FinishedRun): ModelRun[] {
   const { world, nodes, seed, verdict } = run.result;
-  return [{ model: model.name, world, nodes, seed, verdict, steps: model.compare(run) }];
+  const common = { world, nodes, seed, verdict };
+  if (model !== undefined) return [{ model: model.name, ...common, steps: model.compare(run) }];
+  if (behaviour === undefined) return [];
+  const steps = factsOf(run.recording)
+    .notes('step')
+    .map(({ value }) => value);
+  return [
+    { model: modelTitles[behaviour.model] as string, title: behaviour.title, ...common, steps },
+  ];
 }

@@ -4,43 +4,24 @@
  * then each schedule walks from the start to the nearest pair that no schedule has taken yet, again and
  * again, until its length is used up. Which of two equally near ones is drawn from the seed.
  */
-import { assert } from '../../src/base/assert.ts';
-import { prngStream } from '../../src/base/prng.ts';
-import { Explorer } from '../kernel/explore.ts';
-import type { Params, Spec } from '../kernel/model.ts';
-import { type State, sidsOf } from '../models/zab/system-state.ts';
-import type { ScheduleStep, TurnState } from './grain.ts';
+
+import type { ModelStep } from '../../../spec/kernel/behaviour.ts';
+import { Explorer } from '../../../spec/kernel/explore.ts';
+import type { Params, Spec } from '../../../spec/kernel/model.ts';
+import type { TurnState } from '../../../spec/schedule/grain.ts';
+import { abstractOf } from '../../../spec/schedule/walk.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { prngStream } from '../../../src/base/prng.ts';
 
 export interface PathCover {
-  readonly schedules: readonly (readonly ScheduleStep[])[];
+  readonly schedules: readonly (readonly ModelStep[])[];
   /** Pairs of action and abstract state in the graph; all are taken. */
   readonly pairs: number;
 }
 
-interface Edge extends ScheduleStep {
+interface Edge extends ModelStep {
   readonly to: number;
   readonly pair: string;
-}
-
-/**
- * The part of a state that decides which code a server runs: role and phase of each server, whether its log is
- * on disk, whether it has something to commit, and what arrives next on each channel. Numbers are left out.
- */
-export function abstractOf(s: State): string {
-  const sids = sidsOf(s);
-  const servers = sids.map((i) => {
-    const { applied, flushed, log, pending, phase, role, needsSnapshot } = s.servers[i];
-    const flags = [
-      flushed < log.length ? 'unflushed' : '',
-      pending.length > 0 ? 'pending' : '',
-      pending[0]?.isCommitted === true ? 'committed' : '',
-      applied < log.length ? 'behind' : '',
-      needsSnapshot ? 'needs snapshot' : '',
-    ];
-    return [role, phase, ...flags.filter((flag) => flag !== '')].join(' ');
-  });
-  const channels = sids.flatMap((i) => sids.map((j) => s.messages[i][j][0]?.type ?? ''));
-  return `${servers.join('; ')} | ${channels.join(',')}`;
 }
 
 export function pathCover(
@@ -51,7 +32,7 @@ export function pathCover(
   const prng = prngStream(options.seed, 'path-cover');
   const missing = new Set(graph.flatMap((edges) => edges.map(({ pair }) => pair)));
   const pairs = missing.size;
-  const schedules: (readonly ScheduleStep[])[] = [];
+  const schedules: (readonly ModelStep[])[] = [];
   while (missing.size > 0) {
     const walked: Edge[] = [];
     for (let at = 0; walked.length < options.maxSteps; ) {

@@ -1,0 +1,75 @@
+/** The workload of plans that are behaviours of a model. It has no clients: the model says when a write comes. */
+
+import { shrinkBehaviour } from '../../../../spec/kernel/behaviour.ts';
+import { startOf } from '../../../../spec/schedule/grain.ts';
+import { specOf, stepsOf } from '../../../../spec/schedule/scopes.ts';
+import { messageOf } from '../../../base/thrown.ts';
+import { lockstepChecker } from '../../../harness/judge/lockstep.ts';
+import type { Behaviour } from '../../../harness/plan/behaviour.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import type { Workload } from '../../../harness/workload.ts';
+import { Server } from '../../../server/core/server.ts';
+import { paxos } from '../checkers/paxos.ts';
+import { zookeeperNodes } from '../nodes/nodes.ts';
+import { isApache, serversOf } from '../system.ts';
+import { CoreWorld } from './core-world.ts';
+import { Ensemble } from './ensemble.ts';
+import { follow } from './follow.ts';
+
+export const lockstep: Workload = {
+  name: 'lockstep',
+  title: 'The servers take the steps of a model, one by one',
+  system: {
+    ...zookeeperNodes,
+    simulation: (plan) => new CoreWorld(plan, (config) => new Server(config)),
+    causes: [lockstepChecker, paxos],
+    checkers: [],
+    goals: [],
+  },
+  lockstep: {
+    mistakeIn,
+    follow(plan, world) {
+      const ensemble = new Ensemble(plan, world, (sid) => !isApache(serversOf(plan), sid));
+      return follow(stepsOf(plan.behaviour as Behaviour), ensemble);
+    },
+    shorten,
+  },
+  plan: () => ({ clients: [], workloadParams: {} }),
+  *setup() {},
+  operation() {
+    throw new Error('A behaviour of a model has no operations.');
+  },
+  final: () => [],
+  owedKinds: [],
+  checkers: [],
+};
+
+function mistakeIn({ behaviour, cluster, clients, faults }: Plan): string | undefined {
+  if (behaviour === undefined || behaviour.steps.length === 0) return 'It has no steps.';
+  if (clients.length + faults.length > 0) return 'A behaviour cannot run beside clients or faults.';
+  const { servers, window } = behaviour.scope;
+  const needed = { nodes: servers, commitLogCount: window, holdsMessages: 1 };
+  for (const [name, value] of Object.entries(needed)) {
+    if (cluster[name] !== value)
+      return `It needs cluster.${name} ${value}, but that is ${cluster[name]}.`;
+  }
+  try {
+    stepsOf(behaviour);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+function* shorten(failing: Behaviour): Generator<Behaviour, void, number | undefined> {
+  // The model checker has found the shortest way to a forbidden step already.
+  if (failing.steps.some(({ isForbidden }) => isForbidden)) return;
+  const spec = specOf(failing);
+  // The steps that are left are no longer those of a mutant, or of Paxos.
+  const { mutant: _, ...common } = { ...failing, model: 'zab', title: 'a shrunk behaviour' };
+  const search = shrinkBehaviour(spec, startOf(spec), failing.steps);
+  for (let next = search.next(); next.done !== true; ) {
+    const steps = next.value.map(({ action, params }) => ({ action, params }));
+    next = search.next(yield { ...common, steps });
+  }
+}
