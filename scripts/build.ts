@@ -61,6 +61,7 @@ const modules = {
   ...exported,
   umpire: 'src/cli/main.ts',
   'file-worker': 'src/pipeline/systems/file-worker.ts',
+  'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',
   'typescript-hooks': 'src/pipeline/systems/typescript-hooks.ts',
 };
 

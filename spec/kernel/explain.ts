@@ -5,7 +5,7 @@
 import type { Arrow, Spec } from './model.ts';
 import { actionNamed } from './step.ts';
 import type { Trace } from './trace.ts';
-import { equal } from './value.ts';
+import { equal, isRecord } from './value.ts';
 
 /** `promise(ballot=1, by=a2)` for a record with a `type`; plain data otherwise. */
 export function show(value: unknown): string {
@@ -68,10 +68,6 @@ function without(values: readonly unknown[], others: readonly unknown[]): unknow
   });
 }
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** `promise(a=a1, m=prepare(ballot=0))`. */
 export function showStep(action: string, params: object): string {
   return `${action}(${showFields(params)})`;
@@ -105,10 +101,14 @@ export interface ExplainedTrace {
   readonly loopsTo?: number;
 }
 
-export function explainTrace<S extends object>(spec: Spec<S>, trace: Trace<S>): ExplainedTrace {
+/** Without a spec, the steps have no arrows. */
+export function explainTrace<S extends object>(
+  spec: Spec<S> | undefined,
+  trace: Trace<S>,
+): ExplainedTrace {
   let before: S = trace.start;
   const steps = trace.steps.map(({ action, params, state }) => {
-    const drawn = actionNamed(spec, action).chart?.(before, params) ?? [];
+    const drawn = (spec && actionNamed(spec, action).chart?.(before, params)) ?? [];
     const explained: ExplainedStep = {
       step: showStep(action, params),
       action,
@@ -124,7 +124,10 @@ export function explainTrace<S extends object>(spec: Spec<S>, trace: Trace<S>): 
   return { start: trace.start, steps, ...loop };
 }
 
-export function wordTrace<S extends object>(spec: Spec<S>, trace: Trace<S>): WordedTrace {
+export function wordTrace<S extends object>(
+  spec: Spec<S> | undefined,
+  trace: Trace<S>,
+): WordedTrace {
   const { start, steps, ...loop } = explainTrace(spec, trace);
   return {
     start: showFields(start),

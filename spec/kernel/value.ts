@@ -109,11 +109,17 @@ export function compare(a: unknown, b: unknown): number {
 
 type Fields = Readonly<Record<string, unknown>>;
 
+export function isRecord(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
 function rankOf(value: unknown): number {
   if (value === null) return 0;
   if (typeof value === 'boolean') return 1;
   if (typeof value === 'number') return 2;
-  return typeof value === 'string' ? 3 : 4;
+  // Only the states of ITF traces and of driven systems have bigints.
+  if (typeof value === 'bigint') return 3;
+  return typeof value === 'string' ? 4 : 5;
 }
 
 function compareArrays(a: readonly unknown[], b: readonly unknown[]): number {

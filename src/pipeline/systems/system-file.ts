@@ -2,7 +2,6 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { commandLine } from '../../build/installation.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
 import { NamespaceWorld, ProcessWorld, type Workload } from '../../harness/index.ts';
@@ -12,7 +11,7 @@ import type { Testbed } from '../../harness/runner/testbed.ts';
 import { shellWord } from '../../harness/shell-word.ts';
 import { RunningWorld } from '../../harness/world/running/running-world.ts';
 import { UsageError } from '../errors.ts';
-import { isOwnModule, useTypeScript, workerModule } from './user-modules.ts';
+import { importUserFile, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
   /** Relative to the working directory, with `/`, as plans name it. */
@@ -31,18 +30,7 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
       next: `Write one to start from: ${commandLine('init', shellWord(path))}`,
     });
   }
-  useTypeScript();
-  let module: Readonly<Record<string, unknown>>;
-  try {
-    module = (await import(pathToFileURL(absolute).href)) as typeof module;
-  } catch (thrown) {
-    throw new UsageError({
-      code: 'system-file-broken',
-      what: `${path} cannot be loaded.`,
-      why: whyBroken(thrown),
-      next: 'Correct it and run the command again.',
-    });
-  }
+  const module = await importUserFile(path, 'system-file-broken');
   const { workload, workloads = workload === undefined ? [] : [workload], options = {} } = module;
   const found = Object.values(workloads as object);
   if (found.length === 0 || !found.every(isWorkload)) {
@@ -72,20 +60,6 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
 function isWorkload(value: unknown): value is Workload {
   const { plan, system, name } = (value ?? {}) as Partial<Workload>;
   return typeof plan === 'function' && typeof name === 'string' && system !== undefined;
-}
-
-/** In a file of this package, or of another one. */
-function isOfPackage(place: string): boolean {
-  return place.includes('/node_modules/') || isOwnModule(place);
-}
-
-/** The message, and the place in the user's file where the stack names one. */
-function whyBroken(thrown: unknown): string {
-  if (!(thrown instanceof Error)) return String(thrown);
-  const places = thrown.stack?.match(/file:\/\/[^\s)]+\.m?[jt]s:\d+(:\d+)?/g) ?? [];
-  const place = places.find((one) => !isOfPackage(one));
-  const isInside = thrown.message.includes('.ts') || place === undefined;
-  return isInside ? thrown.message : `${thrown.message} (${place})`;
 }
 
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {

@@ -2,14 +2,17 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import { temporaryFolder } from '../../harness/runner/bundles.ts';
 import type { TestParams } from '../../systems/maelstrom/params.ts';
+import { UsageError } from '../errors.ts';
 import type { HookData } from './typescript-hooks.ts';
 
-const sources = ['dist/', 'src/'].map((folder) => pathToFileURL(join(projectRoot, folder)).href);
+const sources = ['dist/', 'src/', 'spec/'].map(
+  (folder) => pathToFileURL(join(projectRoot, folder)).href,
+);
 
 export function isOwnModule(url: string): boolean {
   return sources.some((folder) => url.startsWith(folder));
@@ -30,6 +33,38 @@ export function useTypeScript(): void {
   isRegistered = true;
   const { url, data } = typeScriptHooks();
   register(url, { data });
+}
+
+/** Returns the exports of a user's file. `code` is that of the error if the file cannot be loaded. */
+export async function importUserFile(
+  path: string,
+  code: string,
+): Promise<Readonly<Record<string, unknown>>> {
+  useTypeScript();
+  try {
+    return await import(pathToFileURL(resolve(path)).href);
+  } catch (thrown) {
+    throw new UsageError({
+      code,
+      what: `${path} cannot be loaded.`,
+      why: whyBroken(thrown),
+      next: 'Correct it and run the command again.',
+    });
+  }
+}
+
+/** In a file of this package, or of another one. */
+function isOfPackage(place: string): boolean {
+  return place.includes('/node_modules/') || isOwnModule(place);
+}
+
+/** The message, and the place in the user's file where the stack names one. */
+export function whyBroken(thrown: unknown): string {
+  if (!(thrown instanceof Error)) return String(thrown);
+  const places = thrown.stack?.match(/file:\/\/[^\s)]+\.m?[jt]s:\d+(:\d+)?/g) ?? [];
+  const place = places.find((one) => !isOfPackage(one));
+  const isInside = thrown.message.includes('.ts') || place === undefined;
+  return isInside ? thrown.message : `${thrown.message} (${place})`;
 }
 
 /** Node.js with the same abilities, for a program of the user. */
@@ -74,12 +109,15 @@ export interface SimulatedNode {
   readonly logged: readonly ('send' | 'recv')[];
 }
 
-/** `file` is the absolute path of a test file. */
+/** `file` is the absolute path of a test file, or of a file of models. */
 export type WorkerSource = { readonly file: string } | SimulatedNode;
 
-/** Writes the module with which a worker simulates the user's code, and returns its path. */
-export function workerModule(source: WorkerSource): string {
-  const worker = isBuilt ? 'dist/file-worker.js' : 'src/pipeline/systems/file-worker.ts';
+/** Writes the module with which a worker runs the user's code, and returns its path. `entryPoint` exports `serve`. */
+export function workerModule(
+  source: WorkerSource,
+  entryPoint = 'src/pipeline/systems/file-worker.ts',
+): string {
+  const worker = isBuilt ? `dist/${basename(entryPoint, '.ts')}.js` : entryPoint;
   const loaded = (url: string): string => `(await import(${JSON.stringify(url)}))`;
   const text = [
     ...(isBuilt ? [] : [`${loaded(import.meta.resolve('tsx/esm/api'))}.register();`]),

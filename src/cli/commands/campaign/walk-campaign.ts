@@ -23,8 +23,8 @@ import { exitCodeOf } from '../../../pipeline/exit-code.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { parseSpecRequest, type SpecOptions } from '../spec/spec-request.ts';
+import type { SpecFunctions } from '../spec/spec-tasks.ts';
 import { renderViolation } from '../spec/spec-text.ts';
-import type { SpecFunctions } from '../spec/spec-worker.ts';
 
 /** Options of `campaign` that `spec` has too, and the explanations. */
 export const walkOptions = {

@@ -5,8 +5,9 @@ import type { SpecOptions } from './spec-request.ts';
 
 export function declareSpec(program: Command, act: Act): void {
   output(program.command('spec'))
-    .description('check the models of Paxos, ZAB and others; default: all')
-    .argument('[model]', 'name of the model')
+    .description('check the models of Paxos, ZAB and others, or your own; default: all built-in')
+    .argument('[model]', 'name of a built-in model, or a file that exports models')
+    .argument('[name]', 'name of one model in that file')
     .option('--scope <sizes>', 'sizes such as servers=2,txns=1, or everyday or nightly')
     .option('--symmetry', 'treat states that differ only by names as one')
     .option('--ghosts', 'include history fields when comparing states')
@@ -17,10 +18,12 @@ export function declareSpec(program: Command, act: Act): void {
     .option('--from <start>', 'named state where walks begin; default: the initial states')
     .option('--max-states <count>', 'stop after this many states')
     .option('--explore', 'choose each step yourself')
-    .action((name: string | undefined, options: SpecOptions & OutputOptions) =>
-      act(
-        async (shell) => (await import('./spec-command.ts')).specCommand(name, options, shell),
-        options,
-      ),
+    .action(
+      (model: string | undefined, name: string | undefined, options: SpecOptions & OutputOptions) =>
+        act(
+          async (shell) =>
+            (await import('./spec-command.ts')).specCommand(model, name, options, shell),
+          options,
+        ),
     );
 }

@@ -1,5 +1,6 @@
 /** `umpire spec`: checks models, all of them or one, and shows the shortest way to anything wrong. */
 
+import { resolve } from 'node:path';
 import { mutantsOf } from '../../../../spec/index.ts';
 import {
   assess,
@@ -9,39 +10,62 @@ import {
   runsOf,
 } from '../../../../spec/kernel/check.ts';
 import type { Progress } from '../../../../spec/kernel/explore.ts';
-import type { Model } from '../../../../spec/kernel/model.ts';
+import type { Model, ScopeRecord } from '../../../../spec/kernel/model.ts';
 import { formatCount } from '../../../base/counted.ts';
-import { messageOf } from '../../../base/thrown.ts';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
 import { ExitCode } from '../../../harness/result.ts';
 import { bundleOnce } from '../../../harness/runner/bundles.ts';
 import { cores } from '../../../harness/runner/context.ts';
 import { WorkerPool } from '../../../harness/runner/worker-pool.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
+import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
 import { exitCodeOf } from '../../../pipeline/exit-code.ts';
+import { whyBroken, workerModule } from '../../../pipeline/systems/user-modules.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { exploreModel } from './spec-explorer.ts';
+import { isPath, loadModels } from './spec-file.ts';
 import { parseSpecRequest, type SpecOptions, type SpecRequest } from './spec-request.ts';
+import type { SpecAnswer, SpecFunctions, SpecTask } from './spec-tasks.ts';
 import { modelJson, renderModel, renderOne, runJson, showScope } from './spec-text.ts';
-import type { SpecAnswer, SpecFunctions, SpecTask } from './spec-worker.ts';
 
 export async function specCommand(
+  model: string | undefined,
   name: string | undefined,
   options: SpecOptions,
   shell: Shell,
 ): Promise<number> {
-  const request = parseSpecRequest(name, options);
+  const path = model !== undefined && isPath(model) ? model : undefined;
+  if (path === undefined && name !== undefined) {
+    throw new UsageError({
+      code: 'no-model-file',
+      what: `${model} is not a file, so the name ${name} cannot follow it.`,
+      next: 'Name one built-in model, or none to check them all.',
+    });
+  }
+  const request =
+    path === undefined
+      ? parseSpecRequest(model, options)
+      : parseSpecRequest(name, options, { path, models: await loadModels(path) });
   if (request.type === 'explore') return exploreModel(request.model, request.scope);
-  return request.type === 'one' ? checkOne(request, shell) : checkList(request, shell);
+  // A model that refuses this scope reports it here, with its reason.
+  if (path !== undefined && request.type === 'one')
+    request.model.define({ ...request.model.scope, ...request.run.scope } as ScopeRecord);
+  const worker =
+    path === undefined
+      ? await bundleOnce({ name: 'spec', entryPoint: 'src/cli/commands/spec/spec-worker.ts' })
+      : workerModule({ file: resolve(path) }, 'src/cli/commands/spec/spec-file-worker.ts');
+  return request.type === 'one'
+    ? checkOne(request, worker, shell)
+    : checkList(request, worker, shell);
 }
 
 async function checkOne(
   { model, run, maxStates }: Extract<SpecRequest, { type: 'one' }>,
+  worker: string,
   shell: Shell,
 ): Promise<number> {
   const limit = maxStates === undefined ? {} : { maxStates };
   const task: SpecTask = { type: 'run', model: model.name, run, ...limit };
-  const [answer] = await answersTo([task], shell);
+  const [answer] = await answersTo([task], worker, shell);
   if (answer === undefined) return ExitCode.interrupted;
   const result = (answer as Extract<SpecAnswer, { type: 'ran' }>).result;
   for (const line of renderOne(model, result)) shell.print(line);
@@ -51,6 +75,7 @@ async function checkOne(
 
 async function checkList(
   { models, list }: Extract<SpecRequest, { type: 'list' }>,
+  worker: string,
   shell: Shell,
 ): Promise<number> {
   const startMs = performance.now();
@@ -58,7 +83,7 @@ async function checkList(
   const tasks = [...pending.values()].flatMap((one) => one.tasks);
   const results = new Map<string, ModelResult>();
   const isWhole = models.length === 1;
-  await answersTo(tasks, shell, (task, answer) => {
+  await answersTo(tasks, worker, shell, (task, answer) => {
     const one = pending.get(task.model) as Pending;
     const result = one.take(task, answer);
     if (result === undefined) return;
@@ -143,21 +168,22 @@ function summarize(
 /** Answers in the order of the tasks, as far as there was time; large tasks should come first. */
 async function answersTo(
   tasks: readonly SpecTask[],
+  worker: string,
   shell: Shell,
   answered: (task: SpecTask, answer: SpecAnswer) => void = () => {},
 ): Promise<SpecAnswer[]> {
   const { signal, progress } = shell;
-  const file = await bundleOnce({
-    name: 'spec',
-    entryPoint: 'src/cli/commands/spec/spec-worker.ts',
+  const pool = new WorkerPool<SpecFunctions>({
+    file: worker,
+    size: Math.min(cores, tasks.length),
+    signal,
   });
-  const pool = new WorkerPool<SpecFunctions>({ file, size: Math.min(cores, tasks.length), signal });
   const answers = new Map<SpecTask, SpecAnswer>();
   const answer = async (task: SpecTask): Promise<void> => {
     const onProgress = (made: Progress): void =>
       progress.update(`${answers.size}/${tasks.length}  ${describe(task)}: ${showProgress(made)}`);
     const found = await pool.call('check', task, onProgress).catch((error: unknown) => {
-      throw signal.aborted ? error : brokenModel(task, messageOf(error));
+      throw signal.aborted ? error : brokenModel(task, whyBroken(error));
     });
     answers.set(task, found);
     answered(task, found);

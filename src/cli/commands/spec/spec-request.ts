@@ -1,11 +1,12 @@
 /** Turns the options of `umpire spec` into a request. Options that make no sense are a UsageError. */
 
-import { models } from '../../../../spec/index.ts';
+import { models as builtIn } from '../../../../spec/index.ts';
 import type { Model, Run, ScopeRecord, ScopeValue } from '../../../../spec/kernel/model.ts';
 import { findAsymmetry } from '../../../../spec/kernel/symmetry.ts';
 import { nearest } from '../../../base/nearest.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { commandLine } from '../../../build/installation.ts';
+import { shellWord } from '../../../harness/shell-word.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
 import { parseCount, parseSeed, randomSeed, unknownName } from '../../shared/arguments.ts';
 
@@ -37,17 +38,31 @@ export type SpecRequest =
 const EVERYDAY = 'everyday';
 const MOST = 1_000_000_000;
 
-export function parseSpecRequest(name: string | undefined, options: SpecOptions): SpecRequest {
+/** A user's file, and the models that it exports. */
+export interface ModelFile {
+  readonly path: string;
+  readonly models: ReadonlyMap<string, Model>;
+}
+
+export function parseSpecRequest(
+  given: string | undefined,
+  options: SpecOptions,
+  file?: ModelFile,
+): SpecRequest {
+  const models = file?.models ?? builtIn;
+  const names = [...models.keys()];
+  const name = given ?? (names.length === 1 ? names[0] : undefined);
   const list =
     options.scope === undefined || options.scope.includes('=') ? EVERYDAY : options.scope;
   if (name === undefined) {
-    refuseAlone(options);
+    refuseAlone(options, names, file);
     const having = [...models.values()].filter((model) => Object.hasOwn(model.runs, list));
     if (having.length === 0) throw unknownList(list);
     return { type: 'list', models: having, list };
   }
   const model = models.get(name);
-  if (model === undefined) throw unknownName(name, 'spec', [...models.keys()]);
+  if (model === undefined)
+    throw unknownName(name, file === undefined ? 'spec' : 'The model', names);
   if (options.explore === true) {
     return { type: 'explore', model, scope: { ...model.scope, ...parseScope(model, options) } };
   }
@@ -69,16 +84,20 @@ export function parseSpecRequest(name: string | undefined, options: SpecOptions)
   return { type: 'one', model, run, maxStates };
 }
 
-function refuseAlone(options: SpecOptions): void {
+function refuseAlone(options: SpecOptions, names: readonly string[], file?: ModelFile): void {
   const alone = (['symmetry', 'simulate', 'ghosts', 'explore', 'from'] as const).find(
     (option) => options[option] !== undefined,
   );
   if (alone === undefined && options.scope?.includes('=') !== true) return;
+  const example =
+    file === undefined
+      ? `paxos --${alone ?? 'scope ballots=3'}`
+      : `${shellWord(file.path)} ${names[0]} --${alone ?? `scope ${options.scope}`}`;
   throw new UsageError({
     code: 'no-model',
     what: `--${alone ?? 'scope'} needs a model.`,
-    why: `There are: ${[...models.keys()].join(', ')}.`,
-    next: `For example: ${commandLine('spec', `paxos --${alone ?? 'scope ballots=3'}`)}`,
+    why: `There are: ${names.join(', ')}.`,
+    next: `For example: ${commandLine('spec', example)}`,
   });
 }
 

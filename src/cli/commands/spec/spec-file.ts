@@ -1,0 +1,60 @@
+/** Loads the models that a user's file exports. */
+import { existsSync, statSync } from 'node:fs';
+import type { Model, Spec } from '../../../../spec/kernel/model.ts';
+import { checkedSpec, isModel } from '../../../../spec/kernel/shape.ts';
+import { UsageError } from '../../../pipeline/errors.ts';
+import { importUserFile, whyBroken } from '../../../pipeline/systems/user-modules.ts';
+
+/** The name of a built-in model has neither a dot nor a slash. */
+export const isPath = (word: string): boolean => /[./\\]/.test(word);
+
+export async function loadModels(path: string): Promise<ReadonlyMap<string, Model>> {
+  if (!existsSync(path) || !statSync(path).isFile()) {
+    throw new UsageError({
+      code: 'no-model-file',
+      what: `${path} is not a file.`,
+      next: 'Name a file that exports a model: docs/guides/write-a-model.md.',
+    });
+  }
+  if (!/\.[cm]?[jt]s$/.test(path)) {
+    throw new UsageError({
+      code: 'no-model-file',
+      what: `${path} is neither TypeScript nor JavaScript.`,
+      next: 'Check a model in Quint or TLA+ with its own tools. Its traces can drive a system: docs/guides/drive-your-system.md.',
+    });
+  }
+  const module = await importUserFile(path, 'model-file-broken');
+  const found = [...new Set(Object.values(module).filter(isModel))];
+  if (found.length === 0) {
+    throw new UsageError({
+      code: 'no-model',
+      what: `${path} exports no model.`,
+      why: `It exports ${Object.keys(module).join(', ') || 'nothing'}.`,
+      next: 'Write `export const lock = model({ … })`.',
+    });
+  }
+  const models = new Map<string, Model>();
+  for (const model of found) {
+    if (models.has(model.name)) throw broken(path, `Two models are called ${model.name}.`);
+    const define = (scope: object): Spec<object> => {
+      try {
+        return checkedSpec(model, scope);
+      } catch (thrown) {
+        throw broken(path, whyBroken(thrown));
+      }
+    };
+    define({});
+    for (const run of Object.values(model.runs).flat()) define(run.scope ?? {});
+    models.set(model.name, { ...model, define });
+  }
+  return models;
+}
+
+function broken(path: string, why: string): UsageError {
+  return new UsageError({
+    code: 'model-file-broken',
+    what: `A model in ${path} cannot be used.`,
+    why,
+    next: 'Correct it and run the command again.',
+  });
+}
