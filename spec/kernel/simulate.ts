@@ -23,6 +23,8 @@ export interface SimulateOptions {
   readonly monitor?: Monitor;
   /** Returns true if the violations so far are enough to stop. By default the first one is. */
   readonly isEnough?: (violated: ReadonlyMap<string, unknown>) => boolean;
+  /** Receives each walk when it has ended. */
+  readonly onWalk?: (trace: Trace) => void;
 }
 
 export function simulate<S extends object>(
@@ -69,7 +71,8 @@ class Simulator<S extends object> {
     const monitor = this.#options.monitor ?? unmonitored;
     const startMs = monitor.nowMs();
     for (let walk = 0; walk < this.#walks.walks && !this.#isDone(); walk++) {
-      this.#walk(prngStream(this.#walks.seed, `walk/${walk}`));
+      const trace = this.#walk(prngStream(this.#walks.seed, `walk/${walk}`));
+      this.#options.onWalk?.(trace);
       if (walk % PROGRESS_EVERY !== 0) continue;
       const states = this.#seen.size;
       const elapsedMs = Math.max(1, monitor.nowMs() - startMs);
@@ -90,7 +93,7 @@ class Simulator<S extends object> {
     };
   }
 
-  #walk(prng: Prng): void {
+  #walk(prng: Prng): Trace<S> {
     const start = prng.pick(this.#starts);
     const weights = this.#stepper.names.map(
       (name) => prng.pick(SWARM) * (actionNamed(this.#spec, name).weight ?? 1),
@@ -103,7 +106,7 @@ class Simulator<S extends object> {
       if (choices.length === 0) {
         const { terminal } = this.#spec;
         if (terminal !== undefined && !terminal(state)) this.#fail('deadlock', { start, steps });
-        return;
+        break;
       }
       const { action, params } = choose(choices, weights, prng);
       const name = this.#stepper.names[action] as string;
@@ -113,9 +116,9 @@ class Simulator<S extends object> {
         state = this.#stepper.take(action, before, params);
       } catch (thrown) {
         if (!(thrown instanceof Impossible)) throw thrown;
-        steps.push({ action: name, params, state: before });
-        this.#fail('possible', { start, steps }, thrown.message);
-        return;
+        const last = { action: name, params, state: before };
+        this.#fail('possible', { start, steps: [...steps, last] }, thrown.message);
+        break;
       }
       steps.push({ action: name, params, state });
       for (const [property, holds] of Object.entries(this.#spec.onStep ?? {})) {
@@ -125,6 +128,7 @@ class Simulator<S extends object> {
       }
       if (this.#arrive({ start, steps }, state)) this.#stepper.coverage[action]!.newStates++;
     }
+    return { start, steps };
   }
 
   #choices(state: S): Choice[] {

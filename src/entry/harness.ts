@@ -14,4 +14,13 @@ export {
 export { generatePlan, runPlan, runSimulated } from '../deprecated/harness/runs.ts';
 export { minimize } from '../deprecated/harness/shrink.ts';
 export type { LegacyWorkload, Workload } from '../deprecated/harness/workload.ts';
+export { drive } from '../drive/drive.ts';
+export { type ItfOptions, type ItfTrace, readItf } from '../drive/itf.ts';
+export {
+  DriveError,
+  type DriveOptions,
+  type DriveResult,
+  type Driver,
+  type RealRun,
+} from '../drive/types.ts';
 export * from '../harness/index.ts';

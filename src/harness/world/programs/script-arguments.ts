@@ -4,14 +4,14 @@ import { inspect } from 'node:util';
 import { Prng } from '../../../base/prng.ts';
 
 /** What a value must be, in words and as a test. */
-type Rule = readonly [string, (value: unknown) => boolean];
+export type Rule = readonly [string, (value: unknown) => boolean];
 
 const isRecord = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !(Symbol.iterator in value);
 const isWord = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
 const isWithin = (value: unknown, low: number, high: number): boolean =>
   typeof value === 'number' && value >= low && value <= high;
-const whole = (low: number, high = Infinity): Rule => [
+export const whole = (low: number, high = Infinity): Rule => [
   `a whole number from ${low}${high === Infinity ? '' : ` to ${high}`}`,
   (value) => Number.isInteger(value) && isWithin(value, low, high),
 ];
@@ -24,6 +24,7 @@ export const RULES = {
   limit: ['a number of milliseconds from 0', (value) => isWithin(value, 0, Infinity)],
   offset: ['a number of milliseconds', Number.isFinite],
   condition: ['a function', (value) => typeof value === 'function'],
+  flag: ['true or false', (value) => typeof value === 'boolean'],
   file: ['a path or a file URL', (value) => typeof value === 'string' || value instanceof URL],
   args: [
     'an array of strings (options come third)',
@@ -58,7 +59,7 @@ const OPTIONS: Readonly<Record<'simulate' | 'spawn', Readonly<Record<string, Rul
         ),
     ],
     disk: ["'ordered' or 'strict'", (value) => value === 'ordered' || value === 'strict'],
-    mayCrash: ['true or false', (value) => typeof value === 'boolean'],
+    mayCrash: RULES.flag,
   },
 };
 
@@ -67,12 +68,20 @@ export function checkArgument(what: string, value: unknown, [expected, holds]: R
 }
 
 export function checkOptions(call: keyof typeof OPTIONS, options: object): void {
+  checkOptionsBy(call, options, OPTIONS[call]);
+}
+
+export function checkOptionsBy(
+  call: string,
+  options: object,
+  rules: Readonly<Record<string, Rule>>,
+): void {
   checkArgument(`the options of ${call}()`, options, ['an object', isRecord]);
-  const names = Object.keys(OPTIONS[call]);
+  const names = Object.keys(rules);
   for (const [name, value] of Object.entries(options)) {
     if (!names.includes(name))
       throw new TypeError(`${call}() has no option ${name}. There are: ${names.join(', ')}.`);
-    if (value !== undefined) checkArgument(name, value, OPTIONS[call][name] as Rule);
+    if (value !== undefined) checkArgument(name, value, rules[name] as Rule);
   }
 }
 

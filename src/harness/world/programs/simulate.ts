@@ -101,14 +101,13 @@ export async function simulate<T>(
 ): Promise<ScriptRun<T>[]> {
   if (typeof script !== 'function') throw new TypeError('simulate() takes options and a function');
   checkOptions('simulate', options);
-  const { seed = '1', ...numbers } = options;
+  const { seed = '1' } = options;
   const run = async (own: string, audit?: Audit, isSilent = false): Promise<ScriptRun<T>> => {
     const printed: string[] = [];
-    const passed = await inNewTurn(() =>
-      runScript(new Site({ ...numbers, seed: own, knobs: KNOBS, audit }), options, script, printed),
-    );
+    const end = await tryScript({ ...options, seed: own }, script, printed, audit);
+    if ('error' in end) throw withSeed(end.error, own, end.lines);
     if (!isSilent) for (const line of printed) console.log(line);
-    return passed;
+    return end;
   };
   const audit = new Audit();
   await run(seed, audit, true);
@@ -131,13 +130,32 @@ export function inNewTurn<T>(work: () => T): Promise<T> {
   });
 }
 
-/** The script's own output is added to `printed`. */
+interface ScriptFailure {
+  readonly error: unknown;
+  /** The last output of all programs. */
+  readonly lines: readonly string[];
+  /** True if the simulator ended the run, for example at a call that it refuses. */
+  readonly isOfSimulator: boolean;
+}
+
+/** Runs a script once. The script's own output is added to `printed`. */
+export function tryScript<T>(
+  options: SimulateOptions & { readonly seed: string },
+  script: Script<T>,
+  printed: string[],
+  audit?: Audit,
+): Promise<ScriptRun<T> | ScriptFailure> {
+  return inNewTurn(() =>
+    runScript(new Site({ ...options, knobs: KNOBS, audit }), options, script, printed),
+  );
+}
+
 function runScript<T>(
   site: Site,
   { limitMs = 3_600_000 }: SimulateOptions,
   script: Script<T>,
   printed: string[],
-): ScriptRun<T> {
+): ScriptRun<T> | ScriptFailure {
   const { queue } = site;
   const { seed } = site.streams;
   const ends: ({ readonly value: T } | { readonly error: unknown })[] = [];
@@ -185,7 +203,7 @@ function runScript<T>(
   // The callback in which the script returns may also leave an unhandled rejection.
   const errors = ends.filter((one) => 'error' in one);
   const [end = { error: failure }] = failure === undefined ? [...errors, ...ends] : [];
-  if ('error' in end) throw withSeed(end.error, seed, lines);
+  if ('error' in end) return { error: end.error, lines, isOfSimulator: failure !== undefined };
   return {
     seed,
     value: end.value,
