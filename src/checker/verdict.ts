@@ -85,6 +85,8 @@ export interface CheckResult {
   /** Default: `application`. */
   readonly layer?: Layer;
   readonly verdict: CheckVerdict;
+  /** With the verdict `unknown`: the cause is a mistake in the test, so the run is a harness error. */
+  readonly isMistake?: true;
   /** Number of items that the checker looked at. With 0 it never passes. */
   readonly looked: number;
   /** What `looked` counts, plural: `operations`, `log entries`. */

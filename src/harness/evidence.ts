@@ -5,6 +5,7 @@ import type { Plan } from './plan/plan.ts';
 import type { FaultRecord } from './result.ts';
 import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
+import type { WholeOutput } from './world/timed-output.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
 
 /**
@@ -37,6 +38,8 @@ export interface Evidence {
   readonly wires?: WireRecording;
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
+  /** All that the nodes printed, if the workload reads it. */
+  readonly wholeOutput?: WholeOutput | undefined;
   /** How simulated nodes would have started after a loss of power between two changes of their files. */
   readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly faults?: readonly FaultRecord[];

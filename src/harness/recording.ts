@@ -6,7 +6,7 @@ import type { MessageTrace } from './message-trace.ts';
 import type { FaultRecord } from './result.ts';
 import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
-import type { OutputLine } from './world/timed-output.ts';
+import type { OutputLine, WholeOutput } from './world/timed-output.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
 import type { Mode, ServerExit, ServerFiles } from './world/world.ts';
 
@@ -44,6 +44,8 @@ export interface Recording {
   readonly logs: ReadonlyMap<number, readonly string[]>;
   /** The lines that the nodes printed, with their times; bounded. */
   readonly output?: readonly OutputLine[];
+  /** All that the nodes printed, if the workload reads it. */
+  readonly wholeOutput?: WholeOutput | undefined;
   /** Faults of the harness, the workload or the host: the run proves nothing. */
   readonly problems: readonly string[];
   /** The run was stopped from outside before its end. */

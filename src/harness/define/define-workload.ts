@@ -22,6 +22,7 @@ import { nodesTaking } from '../node-kinds.ts';
 import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
 import type { OperationResult, Workload, WorkloadParams } from '../workload.ts';
+import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
 import { checkMilliseconds, requireMembers } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
@@ -48,7 +49,11 @@ export type CheckOperations = (
   operations: readonly Operation[],
 ) => CheckResult | readonly CheckResult[];
 
-type Check = Model | CheckOperations | ((operations: readonly Operation[]) => Composed);
+type Check =
+  | Model
+  | CheckOperations
+  | OutputCheck
+  | ((operations: readonly Operation[]) => Composed);
 
 type Operations<Client, Drawn extends Draft> = {
   readonly [F in Drawn['f']]: (
@@ -89,7 +94,7 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
   readonly operations: Operations<Client, Drawn | Final>;
   /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
   readonly script?: readonly ScriptStep[];
-  /** A model that the operations of each key must follow, a function that judges all operations, or a list of them. */
+  /** A model that the operations of each key must follow, a function that judges all operations, `conformsTo`, or a list of them. */
   readonly check: Check | readonly Check[];
 }
 
@@ -144,6 +149,7 @@ export function defineWorkload<
   const warn = memberWarner<typeof definition>(`the workload ${name}`, members);
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
+  const ofOutput = checks.filter(isOutputCheck);
   const finals = final.map((draft, index) => ({ id: `final-${index + 1}`, ...draft }));
   const operations = definition.operations as unknown as Readonly<
     Record<string, (client: Client, operation: Draft) => unknown>
@@ -200,6 +206,8 @@ export function defineWorkload<
     timeoutMs,
     owedKinds: Object.keys(operations),
     mistakes: (history) => [...new Set(checks.flatMap((one) => mistakesIn(history, one)))],
+    readsOutput: ofOutput.length > 0,
+    goals: (evidence) => ofOutput.flatMap((one) => one.goals(evidence)),
     checkers: checks.map(checkerOf),
   };
 }
@@ -225,10 +233,14 @@ function catchUpOf(
     : { quietMs: ms ?? DEFAULT_QUIET_MS };
 }
 
+function isOutputCheck(check: Check): check is OutputCheck {
+  return typeof (check as Partial<OutputCheck> | undefined)?.goals === 'function';
+}
+
 function checksOf(name: string, check: Check | readonly Check[]): readonly Check[] {
   const checks: readonly Check[] = [check].flat();
   const isCheck = (one: Check): boolean =>
-    typeof one === 'function' || typeof one?.step === 'function';
+    typeof one === 'function' || isOutputCheck(one) || typeof one?.step === 'function';
   if (checks.length > 0 && checks.every(isCheck)) return checks;
   throw new HarnessError(
     'definition-invalid',
@@ -247,6 +259,7 @@ function resultsOf(found: ReturnType<CheckOperations> | Composed): readonly Chec
 }
 
 function checkerOf(check: Check): Checker<Evidence> {
+  if (isOutputCheck(check)) return check;
   if (typeof check === 'function') {
     return {
       name: check.name === '' || check.name === 'check' ? 'operations' : check.name,

@@ -42,6 +42,7 @@ export function programEngine(
       system: { ...system, simulation, errorOf: (error) => own.system.errorOf(error) },
       setup: (params) => own.setup(params),
       operation: (operation, context) => own.operation(operation, context),
+      goals: (evidence) => own.goals?.(evidence) ?? [],
       checkers: outer.checkers.map((checker, index) => ({
         ...checker,
         check: (evidence) => (own.checkers[index] ?? checker).check(evidence),

@@ -1,6 +1,7 @@
 /**
  * The output of all nodes with the time of each line, for the report. It is bounded: where a node prints too much, its
- * busiest seconds lose their middle lines, so that a flood does not displace the rest of the run.
+ * busiest seconds lose their middle lines, so that a flood does not displace the rest of the run. For a checker it can also
+ * keep every line as it was printed.
  */
 import { shortened, withoutColours } from '../../base/plain-text.ts';
 import { shortenedJsonLine } from './json-line.ts';
@@ -14,15 +15,38 @@ export interface OutputLine {
   readonly omitted?: number;
 }
 
+/** The lines of all nodes, none of them shortened, in the order of their arrival. */
+export interface WholeOutput {
+  readonly lines: readonly OutputLine[];
+  /** So many lines at the end found no room. */
+  readonly omitted: number;
+}
+
+/** A line takes the room of its characters, and some more for its node and its time. */
+const WHOLE_CHARACTERS = 64_000_000;
+const LINE_OVERHEAD = 64;
 const LINES_PER_NODE = 4000;
 const LINE_LENGTH = 500;
 
 export class TimedOutput {
   readonly #byNode = new Map<number, OutputLine[]>();
+  #whole: { lines: OutputLine[]; omitted: number } | undefined;
+  #room = WHOLE_CHARACTERS;
+
+  /** The result gets all lines from now on. */
+  keepWhole(): WholeOutput {
+    this.#whole ??= { lines: [], omitted: 0 };
+    return this.#whole;
+  }
 
   add(node: number, time: number, line: string): void {
     const lines = this.#byNode.get(node) ?? [];
     const text = withoutColours(line);
+    if (this.#whole !== undefined) {
+      this.#room -= text.length + LINE_OVERHEAD;
+      if (this.#room < 0) this.#whole.omitted++;
+      else this.#whole.lines.push({ node, time, text });
+    }
     const json = text.length > LINE_LENGTH ? shortenedJsonLine(text) : undefined;
     lines.push({ node, time, text: json ?? shortened(text, LINE_LENGTH) });
     this.#byNode.set(node, lines.length > LINES_PER_NODE ? thinned(lines) : lines);

@@ -1,0 +1,241 @@
+/** A check for test files: the lines that the nodes print must be steps of a model. */
+import { showStep } from '../../../spec/kernel/explain.ts';
+import { initialStates, type Model, type ParamsOf, type Spec } from '../../../spec/kernel/model.ts';
+import { ModelFailure } from '../../../spec/kernel/seen-step.ts';
+import { counted } from '../../base/counted.ts';
+import { messageOf } from '../../base/thrown.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+import type { Evidence } from '../evidence.ts';
+import { HarnessError } from '../harness-error.ts';
+import { type ConformanceSearch, conform, type NodeStep } from '../judge/model-conformance.ts';
+import type { Goal } from '../result.ts';
+import type { LogFields } from '../world/json-line.ts';
+import type { OutputLine } from '../world/timed-output.ts';
+import { type LoggedSteps, type LoggingNode, quotedLine, readSteps } from './logged-steps.ts';
+import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
+
+/** An action of a model with its parameters. Those that are left out are searched. */
+export type LoggedStep<Actions> = {
+  [Name in keyof Actions]: readonly [action: Name, params?: Partial<ParamsOf<Actions[Name]>>];
+}[keyof Actions];
+
+/** The second argument of `conformsTo`. */
+export interface ConformsToOptions<Scope, Actions, Line>
+  extends ConformanceSearch<keyof Actions & string> {
+  /** Gets each line that is a JSON object, and returns its step, several steps in their order, or undefined. */
+  step(
+    line: Line,
+    node: LoggingNode,
+  ): LoggedStep<Actions> | readonly LoggedStep<Actions>[] | undefined;
+  /** The differences from the model's own scope. It must be large enough for a whole run. */
+  readonly scope?: Partial<Scope> | ((cluster: { readonly nodes: number }) => Partial<Scope>);
+}
+
+/** An item of a workload's `check` that judges the output of the nodes. */
+export interface OutputCheck extends Checker<Evidence> {
+  /** The goals that `check` counted in this evidence. */
+  goals(evidence: Evidence): readonly Goal[];
+}
+
+type Options = ConformsToOptions<object, Spec<object>['actions'], LogFields>;
+
+interface Judged {
+  readonly result: CheckResult;
+  readonly goals?: readonly Goal[];
+}
+
+/**
+ * Returns a check for `defineWorkload` that follows the JSON lines of the nodes through a model. A run passes if the model allows
+ * all steps in some order that keeps the order of each node, and its invariants hold on the way. The nodes need no common clock.
+ *
+ * @example
+ * ```ts
+ * import { conformsTo } from 'umpire/harness';
+ * import { actionsOn, model, range } from 'umpire/spec';
+ * const action = actionsOn<{ term: number }>();
+ * const terms = model({
+ *   name: 'terms',
+ *   about: 'A term has one leader.',
+ *   scope: { terms: 3 },
+ *   runs: { everyday: [{}] },
+ *   define: (scope) => ({
+ *     init: { term: 0 },
+ *     actions: {
+ *       lead: action({
+ *         for: { term: range(scope.terms) },
+ *         when: { 'the term is new': (s, { term }) => term > s.term },
+ *         next: (_, { term }) => ({ term }),
+ *       }),
+ *     },
+ *   }),
+ * });
+ * export const check = conformsTo(terms, {
+ *   scope: { terms: 1000 },
+ *   step: (line) => (line.event === 'elected' ? ['lead', { term: Number(line.term) }] : undefined),
+ * });
+ * ```
+ */
+export function conformsTo<Scope extends object, State extends object, Actions, Line = LogFields>(
+  model: Model<Scope, State, Actions>,
+  options: ConformsToOptions<NoInfer<Scope>, NoInfer<Actions>, Line>,
+): OutputCheck {
+  const given = [model, options ?? {}] as unknown as [Model<object>, Options];
+  checkArguments(...given);
+  const goals = new WeakMap<Evidence, Judged['goals']>();
+  return {
+    name: nameOf(model),
+    promise: `the steps that the nodes log are a behaviour of the model ${model.name}`,
+    property: `Differs from the model ${model.name}`,
+    layer: 'protocol',
+    check(evidence) {
+      const judged = judgeOutput(...given, evidence);
+      goals.set(evidence, judged.goals);
+      return [judged.result];
+    },
+    goals: (evidence) => goals.get(evidence) ?? [],
+  };
+}
+
+const nameOf = ({ name }: Pick<Model, 'name'>): string => `conforms-to-${name}`;
+
+function checkArguments(model: Model<object>, options: Options): void {
+  if (typeof model?.define !== 'function') {
+    throw new HarnessError(
+      'definition-invalid',
+      'the first argument of conformsTo is not a model',
+      'Pass the result of model() from umpire/spec.',
+    );
+  }
+  const subject = `conformsTo(${model.name})`;
+  for (const name of Object.keys(options)) {
+    checkChoice(subject, 'options', name, ['step', 'scope', 'maxDelayMs', 'eager', 'budget']);
+  }
+  requireMembers(subject, options, ['step']);
+  const { maxDelayMs, budget = 0, eager = [] } = options;
+  checkMilliseconds(subject, 'maxDelayMs', maxDelayMs, 0);
+  if (!Number.isSafeInteger(budget) || budget < 0) {
+    throw new HarnessError(
+      'definition-invalid',
+      `\`budget\` of ${subject} is ${String(budget)}, but must be a whole number from 0`,
+      'Write a number of tries, such as 5_000_000.',
+    );
+  }
+  if (!Array.isArray(eager)) {
+    throw new HarnessError(
+      'definition-invalid',
+      `\`eager\` of ${subject} is not a list`,
+      "Write names of actions, such as ['vote'].",
+    );
+  }
+}
+
+/** Throws if the options do not fit the model. */
+function specOf(model: Model<object>, { scope, eager = [] }: Options, nodes: number): Spec<object> {
+  const requireNames = (option: string, names: readonly string[], known: object): void => {
+    const unknown = names.find((name) => !Object.hasOwn(known, name));
+    if (unknown === undefined) return;
+    throw new Error(
+      `\`${option}\` names "${unknown}", but the model has only: ${Object.keys(known).join(', ')}`,
+    );
+  };
+  const sizes = (typeof scope === 'function' ? scope({ nodes }) : scope) ?? {};
+  requireNames('scope', Object.keys(sizes), model.scope);
+  const spec = model.define({ ...model.scope, ...sizes });
+  requireNames('eager', eager, spec.actions);
+  for (const [label, holds] of Object.entries(spec.always ?? {})) {
+    if (spec.refuted?.includes(label) || initialStates(spec).every((state) => holds(state)))
+      continue;
+    throw new Error(`an initial state breaks the invariant "${label}". Correct the model`);
+  }
+  return spec;
+}
+
+function judgeOutput(
+  model: Model<object>,
+  options: Options,
+  { plan, wholeOutput }: Evidence,
+): Judged {
+  const checker = nameOf(model);
+  const empty = { checker, looked: 0, items: 'steps', anomalies: [] };
+  if (wholeOutput === undefined) {
+    const summary =
+      'this run did not keep all output of its nodes. If it was stored without this check, replay it';
+    return { result: { ...empty, verdict: 'not-exercised', summary } };
+  }
+  if (wholeOutput.omitted > 0) {
+    const summary = `the nodes printed ${counted(wholeOutput.omitted, 'line')} more than a run keeps. Print less, or lower --time-limit`;
+    return { result: { ...empty, verdict: 'unknown', summary } };
+  }
+  const { nodes } = plan.cluster;
+  const outputs = Array.from({ length: nodes }, (_, index) =>
+    wholeOutput.lines.filter(({ node }) => node === index + 1),
+  );
+  const sourceOf = ({ node, line }: Pick<NodeStep, 'node' | 'line'>): string =>
+    quotedLine(outputs[node - 1] as OutputLine[], line);
+  try {
+    const spec = specOf(model, options, nodes);
+    const logs = outputs.map((lines, index) => readSteps(spec, index + 1, lines, options.step));
+    const streams = logs.map(({ steps }) => steps);
+    const { result, goals, reached } = conform({
+      ...options,
+      checker,
+      model: model.name,
+      spec,
+      streams,
+      sourceOf,
+    });
+    const [gap] = logs.flatMap(({ torn: [first] }, index) =>
+      first === undefined || first.stepsBefore > (reached[index] as number)
+        ? []
+        : `server ${index + 1} (${sourceOf({ node: index + 1, line: first.line })})`,
+    );
+    return { result: withUnusedLines(result, logs, gap), goals };
+  } catch (error) {
+    let summary = messageOf(error);
+    if (error instanceof ModelFailure) {
+      const step = error.step as NodeStep;
+      summary = `the model threw at the step ${showStep(step.action, step.params)} of server ${step.node} (${sourceOf(step)}): ${messageOf(error.cause)}. Correct the model, or add a guard`;
+    }
+    return { result: { ...empty, verdict: 'unknown', isMistake: true, summary } };
+  }
+}
+
+/** `gap` names a torn line that the search came to. Its step may be the one that the model misses. */
+function withUnusedLines(
+  result: CheckResult,
+  logs: readonly LoggedSteps[],
+  gap: string | undefined,
+): CheckResult {
+  const sum = (count: (log: LoggedSteps) => number): number =>
+    logs.reduce((all, log) => all + count(log), 0);
+  const unused = Object.entries({
+    'the line is not a JSON object': sum(({ texts }) => texts),
+    'the line is incomplete JSON': sum(({ torn }) => torn.length),
+    'step() returned no step for the line': sum(({ ignored }) => ignored),
+  }).filter(([, count]) => count > 0);
+  const annotated =
+    unused.length === 0 ? result : { ...result, excused: Object.fromEntries(unused) };
+  const { verdict, summary } = result;
+  if (verdict === 'not-exercised') {
+    const why =
+      unused.map(([reason, count]) => `${count} × ${reason}`).join('; ') ||
+      'the nodes printed nothing';
+    return {
+      ...annotated,
+      summary: `${summary} (${why}). Print one JSON object on a line for each step`,
+    };
+  }
+  if (verdict === 'unknown')
+    return {
+      ...annotated,
+      summary: `${summary}. To decide it, set \`maxDelayMs\` or \`eager\`, or raise \`budget\``,
+    };
+  if (verdict === 'pass' || gap === undefined) return annotated;
+  return {
+    ...annotated,
+    verdict: 'unknown',
+    anomalies: [],
+    summary: `${summary}. The cause may be an incomplete line of ${gap}. Print each line with one write`,
+  };
+}
