@@ -174,6 +174,7 @@ export function logPaxosSpec(
       'begins with any log': {
         about: 'a leader does not ask what smaller ballots can still choose',
         killedBy: AGREEMENT,
+        scope: { acceptors: 2 },
         actions: {
           lead: alter(lead, { drop: 'the log has all that a smaller ballot can still choose' }),
         },
@@ -181,16 +182,19 @@ export function logPaxosSpec(
       'votes in the past': {
         about: 'an acceptor ignores its promise',
         killedBy: AGREEMENT,
+        scope: { acceptors: 2 },
         actions: { vote: alter(vote, { drop: 'the ballot is the last that it has promised' }) },
       },
       'retracts what was learned': {
         about: 'a truncation removes a vote that the leader has counted',
         killedBy: AGREEMENT,
+        scope: { acceptors: 2 },
         actions: { retract: alter(retract, { drop: 'a quorum keeps what was learned' }) },
       },
       'learns without a quorum': {
         about: 'a leader does not wait for votes',
         killedBy: AGREEMENT,
+        scope: { acceptors: 2 },
         actions: { learn: alter(learn, { drop: 'a quorum has voted for it' }) },
       },
     },
