@@ -20,14 +20,14 @@ export interface LoggedSteps {
   /** The numbers of the lines that are not JSON objects, and of the objects that stand for no step. */
   readonly texts: number;
   readonly ignored: number;
-  /** The lines that begin as a JSON object and do not end as one. */
+  /** The lines that begin as a JSON object and are cut off, as by a kill. */
   readonly torn: readonly { readonly line: number; readonly stepsBefore: number }[];
 }
 
 export const quotedLine = (lines: readonly OutputLine[], line: number): string =>
   `line ${line} of its output: ${shortened(lines[line - 1]?.text.trim() ?? '', 200)}`;
 
-/** Throws an Error that names the line if `stepOf` throws, or returns a step that the model does not have. */
+/** Throws an Error that names the line if its JSON is invalid, or if `stepOf` throws or returns a step that the model does not have. */
 export function readSteps(
   spec: Spec<object>,
   id: number,
@@ -43,8 +43,13 @@ export function readSteps(
     const line = index + 1;
     const fields = fieldsOfLine(text.trim());
     if (fields === undefined) {
-      if (/^\s*\{\s*"/.test(text)) torn.push({ line, stepsBefore: steps.length });
-      else texts++;
+      if (!/^\s*\{\s*"/.test(text)) texts++;
+      else if (hasOpenBrace(text)) torn.push({ line, stepsBefore: steps.length });
+      else {
+        throw new Error(
+          `server ${id} printed invalid JSON (${quotedLine(lines, line)}). Print one valid object, or begin the line with other text`,
+        );
+      }
       continue;
     }
     try {
@@ -61,6 +66,11 @@ export function readSteps(
     }
   }
   return { steps, texts, ignored, torn };
+}
+
+function hasOpenBrace(text: string): boolean {
+  const withoutStrings = text.replaceAll(/\\./g, '').replaceAll(/"[^"]*"?/g, '');
+  return withoutStrings.split('{').length > withoutStrings.split('}').length;
 }
 
 /** The compiler does not see files that `umpire test` loads, and never the values in a line. */

@@ -162,6 +162,13 @@ test('a torn line leaves a later refusal undecided, but not an earlier one', () 
   expect(judged(['1 take', '1 take', torn]).verdict).toBe('violation');
 });
 
+test('a whole line of wrong JSON is refused, because it may be a step', () => {
+  expect(judged(['1 take', '1 {"step":NaN}']).sentence).toMatch(
+    /^The run proves nothing: .*server 1 printed invalid JSON \(line 2/,
+  );
+  expect(checked(['1 take', '1 {"step":{},"text":"}'])?.verdict).toBe('pass');
+});
+
 test('beyond the budget the verdict is unknown, and names the suspect', () => {
   const lines = [...turns(1, 20), ...turns(2, 20), '2 free'];
   expect(judged(lines, { budget: 10 }).sentence).toMatch(
