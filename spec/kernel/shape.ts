@@ -1,6 +1,6 @@
 /** Checks the shape of a user's model, which no compiler may have seen. A misspelt member would silently check nothing. */
 import { nearest } from '../../src/base/nearest.ts';
-import { type Action, initialStates, type Model, type Spec } from './model.ts';
+import { type Action, initialStates, type Model, type Params, type Spec } from './model.ts';
 import { isRecord } from './value.ts';
 
 const OF_SPEC: Readonly<Record<keyof Spec<object>, true>> = {
@@ -64,6 +64,24 @@ export function checkedSpec(model: Model, changes: object = {}): Spec<object> {
     demandLabels(`\`when\` of the action ${label}`, action.when);
   }
   return spec;
+}
+
+/** A spec for random walks whose actions throw if they change a state in place, or return no state. */
+export function withCheckedActions(spec: Spec<object>): Spec<object> {
+  const actions = Object.entries(spec.actions).map(([label, action]) => {
+    const next = (state: object, params: Params): object => {
+      const before = JSON.stringify(state);
+      const after = action.next(state, params);
+      demand(
+        JSON.stringify(state) === before,
+        `The action ${label} changes its state in place. Return a changed copy, such as { ...s, count: 1 }.`,
+      );
+      demand(isRecord(after), `\`next\` of the action ${label} must return the next state.`);
+      return after;
+    };
+    return [label, { ...action, next }];
+  });
+  return { ...spec, actions: Object.fromEntries(actions) };
 }
 
 export function refuseUnknown(

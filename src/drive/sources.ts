@@ -1,7 +1,12 @@
 /** The behaviours that `drive` carries out: random walks of a model, or ITF traces. */
 import { renderTrace } from '../../spec/kernel/explain.ts';
 import type { Spec } from '../../spec/kernel/model.ts';
-import { checkedSpec, isModel, refuseUnknown } from '../../spec/kernel/shape.ts';
+import {
+  checkedSpec,
+  isModel,
+  refuseUnknown,
+  withCheckedActions,
+} from '../../spec/kernel/shape.ts';
 import { simulate } from '../../spec/kernel/simulate.ts';
 import type { Trace } from '../../spec/kernel/trace.ts';
 import type { ItfTrace } from './itf.ts';
@@ -20,7 +25,7 @@ const ONLY_FOR_MODELS = ['runs', 'maxSteps', 'scope', 'from', 'shrinkRuns'] as c
 
 export function sourceOf(given: unknown, options: DriveOptions): Source {
   if (isModel(given)) {
-    const spec = checkedSpec(given, options.scope);
+    const spec = withCheckedActions(checkedSpec(given, options.scope));
     if (options.from !== undefined)
       refuseUnknown('The option `from`', [options.from], Object.keys(spec.starts ?? {}));
     return {

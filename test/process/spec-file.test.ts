@@ -18,7 +18,8 @@ test.for<[string, string, number, string]>([
   ['two.mjs b --scope most=1', two, 1, 'over 1'],
   ['two.mjs --simulate', modelOf('a', 's') + modelOf('b', 's'), 64, 'two.mjs a --simulate'],
   ['none.mjs', 'export const x = 1;', 64, 'none.mjs exports no model'],
-  ['typo.mjs', modelOf('a', 's', 'invariants: {}'), 64, 'unknown name `invariants`'],
+  ['typo.mjs', modelOf('a', 's', 'invariants: {}'), 5, 'unknown name `invariants`'],
+  ['same.mjs', modelOf('a', '(s.n = 1, s)'), 5, 'up changes its state in place'],
 ])('umpire spec %s', async ([line, text, exitCode, said]) => {
   const words = line.split(' ');
   writeFileSync(join(folder, words[0] as string), text);

@@ -192,6 +192,13 @@ test.for<[string, object, object?, object?]>([
   ['no function for reset', {}, { steps: { add() {} } }],
   ['Did you mean `reset`?', {}, { steps: { add() {}, rest() {} } }],
   ['must return { steps, observe }', {}, { observe: undefined }],
+  ['add must return the next state', {}, {}, { actions: { add: { next() {} }, reset } }],
+  [
+    'add changes its state in place',
+    {},
+    {},
+    { actions: { add: { next: (s: State) => Object.assign(s, { sum: 1 }) }, reset } },
+  ],
   ['Did you mean `always`?', {}, {}, { allways: {} }],
   [
     '`when` of the action add must hold',

@@ -1,8 +1,9 @@
 /** Loads the models that a user's file exports. */
 import { existsSync, statSync } from 'node:fs';
 import type { Model, Spec } from '../../../../spec/kernel/model.ts';
-import { checkedSpec, isModel } from '../../../../spec/kernel/shape.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
+import { checkedSpec, isModel, withCheckedActions } from '../../../../spec/kernel/shape.ts';
+import { simulate } from '../../../../spec/kernel/simulate.ts';
+import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
 import { importUserFile, whyBroken } from '../../../pipeline/systems/user-modules.ts';
 
 /** The name of a built-in model has neither a dot nor a slash. */
@@ -36,23 +37,28 @@ export async function loadModels(path: string): Promise<ReadonlyMap<string, Mode
   const models = new Map<string, Model>();
   for (const model of found) {
     if (models.has(model.name)) throw broken(path, `Two models are called ${model.name}.`);
-    const define = (scope: object): Spec<object> => {
-      try {
-        return checkedSpec(model, scope);
-      } catch (thrown) {
-        throw broken(path, whyBroken(thrown));
-      }
-    };
-    define({});
+    const define = (scope: object): Spec<object> =>
+      reporting(path, () => checkedSpec(model, scope));
+    const spec = withCheckedActions(define({}));
+    // Checking each step would slow the search down, so only a few walks do it.
+    reporting(path, () => simulate(spec, { walks: 20, steps: 30, seed: '1' }));
     for (const run of Object.values(model.runs).flat()) define(run.scope ?? {});
     models.set(model.name, { ...model, define });
   }
   return models;
 }
 
-function broken(path: string, why: string): UsageError {
-  return new UsageError({
-    code: 'model-file-broken',
+function reporting<T>(path: string, work: () => T): T {
+  try {
+    return work();
+  } catch (thrown) {
+    throw broken(path, whyBroken(thrown));
+  }
+}
+
+function broken(path: string, why: string): EnvironmentError {
+  return new EnvironmentError({
+    code: 'broken-model',
     what: `A model in ${path} cannot be used.`,
     why,
     next: 'Correct it and run the command again.',
