@@ -255,6 +255,18 @@ function testOwnSystem(): void {
   );
 }
 
+/** The model is a file of the user, and must share the kernel of the package. */
+function checkOwnModel(): void {
+  copyFileSync(
+    join(project, 'node_modules/umpire/examples/election/model.ts'),
+    join(project, 'model.ts'),
+  );
+  expect(
+    run('npx', 'umpire', 'spec', 'model.ts').includes('1/1 mutants killed  pass'),
+    'umpire spec model.ts',
+  );
+}
+
 /** A bug of the zoo is put into a program that was built without it. */
 function catchBug(): void {
   const { status, stdout } = spawnSync('npx', ['umpire', 'zoo', 'run', ...BUGS], {
@@ -298,6 +310,7 @@ try {
   takeTheTour();
   useCommands();
   testOwnSystem();
+  checkOwnModel();
   catchBug();
   await serveStore();
   if (options.quick === true) {
