@@ -18,6 +18,17 @@ const tutorial = {
   code: parts.map(({ code }) => code).join(''),
   prints: parts.at(-1)?.prints,
 };
+/** The guide drives the tutorial's model. Steps that do not fit this model must not compile. */
+const driving = {
+  ...tutorial,
+  code: `${tutorial.code}${snippetsOf('docs/guides/drive-your-system.md', 'umpire/harness')[0]?.code}
+    const [ask, observe] = [() => {}, () => {}];
+    drive(lock, {}, () => ({ observe, steps: { ask, acquire: ({ c }) => c.length, release: ask } }));
+    // @ts-expect-error
+    drive(lock, {}, () => ({ observe, steps: { ask, aquire: ask, release: ask } }));
+    // @ts-expect-error
+    drive(lock, {}, () => ({ observe, steps: { ask, acquire: ({ d }) => d, release: ask } }));`,
+};
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-examples-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -57,7 +68,7 @@ test('the examples of the doc comments and the tutorial of models compile', () =
       'umpire/harness defineWorkload',
     ]),
   );
-  expect(complaintsAbout([...examples, tutorial], folder)).toBe('');
+  expect(complaintsAbout([...examples, driving], folder)).toBe('');
 }, 120_000);
 
 test('the tutorial of models prints what it says', async () => {
