@@ -66,7 +66,7 @@ export function chosen<S>(spec: Spec<S>, names: readonly string[]): Spec<S>['act
   return Object.fromEntries(names.map((name) => [name, actionNamed(spec, name)]));
 }
 
-export function atRest(s: State): TurnState {
+function atRest(s: State): TurnState {
   return { ...s, writing: record(sidsOf(s), (i) => s.servers[i].flushed) };
 }
 

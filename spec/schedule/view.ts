@@ -2,9 +2,16 @@
  * The state that can be compared between the model and real servers: the promises on disk, how far the log is
  * written, flushed and applied, the roles, and every message that is on its way.
  */
+import type { Step } from '../kernel/model.ts';
 import type { Txn, Zxid } from '../models/zab/history.ts';
 import { lastZxid } from '../models/zab/history.ts';
-import { type Message, type Sid, type State, sidsOf } from '../models/zab/system-state.ts';
+import {
+  isConnected,
+  type Message,
+  type Sid,
+  type State,
+  sidsOf,
+} from '../models/zab/system-state.ts';
 
 /** `-`: the server is silent now, for example before it has read its disk. */
 export interface ServerView {
@@ -104,9 +111,14 @@ export function differences(model: View, server: View): readonly string[] {
   return found;
 }
 
-/** True if the servers show something that lies on no way from `before` to `after`. Servers that are only slow never do. */
-export function isOffTheWay(before: View, after: View, seen: View): boolean {
+/** True if the servers show something that lies on no way through this step. Servers that are only slow never do. */
+export function isOffTheWay(step: Step<State>, seen: View): boolean {
+  const [before, after] = [viewOf(step.before), viewOf(step.after)];
   const hasOtherMessage = Object.entries(seen.channels).some(([link, messages]) => {
+    const [from, to] = link.split('→') as [Sid, Sid];
+    const receiver = step.after.servers[to];
+    // The model drops a message for a closed connection, and the harness may not have seen the close yet.
+    if (receiver.handlers[from] === null && !isConnected(receiver, from)) return false;
     const isComing = messages.every((text, place) => text === after.channels[link]?.[place]);
     return !isComing && !messages.every((text) => before.channels[link]?.includes(text));
   });

@@ -1,6 +1,6 @@
 /**
  * Walks through scopes that are too large to explore: each step is an enabled one whose pair of action and
- * abstract state was taken least often. All walks share these counts, so that each walk reaches new states.
+ * abstract state was taken least often.
  */
 import { prngStream } from '../../src/base/prng.ts';
 import type { ModelStep } from '../kernel/behaviour.ts';
@@ -8,14 +8,11 @@ import type { Spec, Step } from '../kernel/model.ts';
 import { type State, sidsOf } from '../models/zab/system-state.ts';
 import { choices, type TurnState, take } from './grain.ts';
 
-export type TakenTimes = Map<string, number>;
-
 export function* walk(
   spec: Spec<TurnState>,
   start: TurnState,
   options: {
     readonly seed: string;
-    readonly taken: TakenTimes;
     /** The chance, in per mille, that a fault may be chosen when other steps are possible. Default: 1000. */
     readonly faultPerMille?: number;
     /** Before the first step of this action, a fault is chosen only if no other step is possible. */
@@ -23,7 +20,8 @@ export function* walk(
   },
 ): Generator<Step<TurnState>> {
   const prng = prngStream(options.seed, 'walk');
-  const { taken, faultPerMille = 1000, calmUntil } = options;
+  const taken = new Map<string, number>();
+  const { faultPerMille = 1000, calmUntil } = options;
   let isCalm = calmUntil !== undefined;
   for (let before = start; ; ) {
     const here = abstractOf(before);
@@ -44,7 +42,7 @@ export function* walk(
 }
 
 /** Returns whether an action is a fault. Faults have a weight, so that random walks choose them less often. */
-export function isFault(spec: Spec<TurnState>, action: string): boolean {
+function isFault(spec: Spec<TurnState>, action: string): boolean {
   return spec.actions[action]?.weight !== undefined;
 }
 

@@ -52,7 +52,8 @@ table.steps{font-size:13px;table-layout:fixed;min-width:0}
 .drawn .injected{background:var(--fault-soft)}
 .drawn .differs{--accent:var(--violation);background:color-mix(in srgb,var(--violation) var(--tint),var(--panel));outline:2px solid var(--violation)}
 .drawn .place{width:38px;text-align:right;color:var(--quiet)}
-.drawn .lanes{--lane:calc(100%/var(--lanes));width:40%;padding:4px 0 8px}
+.drawn .lanes{--lane:calc(100%/var(--lanes));width:36%;padding:4px 0 8px}
+.drawn .lanes+*{width:23%}
 .drawn th.lanes div{display:flex;justify-content:space-around;text-transform:none}
 .drawn td.lanes{background:linear-gradient(90deg,#0000 calc(50% - 1px),var(--line) 0 calc(50% + 1px),#0000 0) 0 0/var(--lane) 100%}
 .drawn td.lanes div{position:relative;display:flex;justify-content:center;height:17px;margin-left:calc((var(--first) + .5)*var(--lane));width:calc(var(--span)*var(--lane));border-bottom:2px solid var(--accent);font-size:11px;line-height:13px;white-space:nowrap}
@@ -61,9 +62,9 @@ table.steps{font-size:13px;table-layout:fixed;min-width:0}
 .drawn .leftwards::after{left:-1px;clip-path:polygon(100% 0,0 50%,100% 100%)}
 .drawn td.lanes .alone::after{left:-4px;bottom:1px;border-radius:50%}
 @media (max-width:700px){
-.drawn tr{display:grid;grid-template-columns:28px 1fr 20px 1fr;border-bottom:1px solid var(--line)}
+.drawn tr{display:grid;grid-template-columns:28px 20px 1fr;border-bottom:1px solid var(--line)}
 table.drawn td,table.drawn th{border:0}
-.drawn .place{grid-row:span 2;width:auto;white-space:nowrap}
-.drawn .lanes{grid-column:span 3;width:auto}
+.drawn .place{grid-row:span 3;width:auto;white-space:nowrap}
+.drawn .lanes,.drawn .lanes+*{grid-column:span 2;width:auto}
 }
 `;

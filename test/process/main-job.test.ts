@@ -32,8 +32,26 @@ test.each([
 
 test('a budget that is too small names what it left out', async () => {
   const job = await runMainJob('--from-model --world simulation --budget 1ms');
-  expect(job.output).toContain('left out. simulation: model plans (20 of 20), tolerance');
+  expect(job.output).toContain(
+    'left out. simulation: model plans (4 of 4), behaviours in lockstep (126 of 126), tolerance',
+  );
   expect(job.exitCode).toBe(3);
+});
+
+test('a difference from the model fails the job, and refutes no claim', async () => {
+  const job = await runMainJob(
+    '--from-model --runs 4 --zoo empty-window-is-up-to-date --world simulation',
+  );
+  expect(Object.values(job.verdicts), job.output).toEqual(Array(3).fill('pass'));
+  expect(job.result.failures.map(({ property }) => property)).toEqual(['Differs from the model']);
+  const [zab, paxos] = job.result.driven;
+  expect(zab).toMatchObject({ model: 'zab', world: 'simulation', behaviours: 20 });
+  expect(zab.followed).toBeLessThan(zab.steps);
+  expect(paxos).toMatchObject({ model: 'paxos', behaviours: 10, followed: paxos.steps });
+  expect(job.output).toMatch(
+    /ZAB and Paxos drove 30 behaviours; the servers followed \S+ of \S+ steps/,
+  );
+  expect(job.exitCode).toBe(1);
 });
 
 test('an option that the job would ignore is refused', async () => {

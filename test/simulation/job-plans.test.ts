@@ -1,6 +1,6 @@
 /** The plans of the main job, in the simulator. */
 
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
 import { coverageOf } from '../../src/harness/judge/coverage.ts';
 import { goalNames } from '../../src/harness/judge/goals.ts';
@@ -9,18 +9,18 @@ import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
 import { familiesOf, gridPlans } from '../../src/systems/zookeeper/job/job-list.ts';
+import { lockstep } from '../../src/systems/zookeeper/lockstep/workload.ts';
 import { aimedScenarios, mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';
 import { capScenario } from '../../src/systems/zookeeper/scenarios/cap.ts';
 import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
-import { zabScenarios } from '../../src/systems/zookeeper/scenarios/zab.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
 
 const draw = {
   seed: '5eed',
   world: 'simulation',
-  workloads: new Map([...workloads, ['mixed', mixed]]),
+  workloads: new Map([...workloads, ['mixed', mixed], ['lockstep', lockstep]]),
 };
 const request = { workloads: ['lock', 'counter'], nemesis: usualFaults, concurrency: 2 };
 
@@ -35,40 +35,6 @@ function passing(plan) {
   expect(`${run.result.verdict} ${run.result.sentence}`).toMatch(/^pass/);
   return run;
 }
-
-describe('behaviours of the ZAB model', () => {
-  const runs = zabScenarios(draw, 12).map(planned);
-
-  test('have different faults of all three kinds', () => {
-    const faults = runs.map(({ plan }) =>
-      plan.faults.map(({ kind, target, params, when }) => [
-        kind,
-        target,
-        params,
-        when?.act,
-        when?.node,
-        when?.nth,
-      ]),
-    );
-    expect(new Set(faults.map((list) => JSON.stringify(list))).size).toBe(12);
-    expect(new Set(faults.flat().map(([kind]) => kind))).toEqual(
-      new Set(['kill', 'partition-datacenters', 'pause']),
-    );
-  });
-
-  test('pass, and most faults strike at the step of the model', () => {
-    const followed = runs.flatMap(({ plan, model }) => {
-      const run = passing(plan);
-      expect(run.result.faults.map(({ evidence }) => evidence)).not.toContain('');
-      return model
-        .compare(run)
-        .filter((step) => step.model.includes(' at server'))
-        .map(({ isFollowed }) => isFollowed);
-    });
-    expect(followed.filter(Boolean).length).toBeGreaterThan(followed.length / 2);
-    expect(followed).toContain(false);
-  });
-});
 
 test.each([
   [3, 2, 0],
@@ -126,7 +92,7 @@ test('the grid plans every kind of fault, and every family for each workload', (
 });
 
 test('the search for a planted bug gets all plans of the job, and then more', () => {
-  const asked = { ...request, seed: draw.seed };
+  const asked = { ...request, seed: draw.seed, maxRuns: 2 };
   const count = defaultPlanCount(asked, draw.workloads);
   const plans = endlessPlans(asked, draw.workloads);
   const seeds = Array.from({ length: count + 3 }, () => plans.next().value.seed);
@@ -135,5 +101,6 @@ test('the search for a planted bug gets all plans of the job, and then more', ()
     planOf(mixedScenario, draw, asked),
   ];
   expect(seeds.slice(0, count)).toEqual(expect.arrayContaining(listed.map(({ seed }) => seed)));
+  expect(seeds.slice(0, count)).toContain('5eed-00a1');
   expect(new Set(seeds).size).toBe(count + 3);
 });

@@ -5,27 +5,55 @@
  */
 
 import { expect, test } from 'vitest';
-import { oneBehind } from '../../spec/models/zab/system-starts.ts';
-import { type ScheduleStep, startOf, take } from '../../spec/schedule/grain.ts';
-import { canBeCutBack, everydayScopes, longScopes, specOf } from '../../spec/schedule/scopes.ts';
-import { type TakenTimes, walk } from '../../spec/schedule/walk.ts';
-import { coverOnServers } from '../support/schedule/cover.ts';
-import { runSchedule } from '../support/schedule/run.ts';
+import { specOf } from '../../spec/schedule/scopes.ts';
+import { pathCover } from '../support/schedule/path-cover.ts';
+import { failuresOf, planOfSchedule, step } from '../support/schedule/run.ts';
 import { sized } from '../support/setup/size.ts';
+
+const everydayScopes = [
+  { title: 'two servers, a crash', scope: {} },
+  { title: 'two servers, a cut', scope: { crashes: 0, partitions: 1 } },
+  {
+    title: 'two servers, one behind, a timeout',
+    scope: { txns: 2, window: 2, crashes: 0, timeouts: 1, epochs: 3 },
+    start: 'oneBehind',
+  },
+  {
+    title: 'three servers, a deposed leader',
+    scope: { servers: 3, txns: 2, window: 2, crashes: 0, epochs: 3 },
+    start: 'deposedLeader',
+  },
+  {
+    title: 'three servers, a deposed leader that can be cut back',
+    scope: { servers: 3, txns: 2, window: 2, crashes: 0, epochs: 3 },
+    start: 'canBeCutBack',
+  },
+];
+
+/** Larger scopes, for longer runs. */
+const longScopes = [
+  { title: 'two servers, a crash and a timeout', scope: { timeouts: 1 } },
+  { title: 'two servers, two transactions, a crash', scope: { txns: 2, window: 2 } },
+  { title: 'three servers, one transaction', scope: { servers: 3, crashes: 0, epochs: 1 } },
+  {
+    title: 'two servers, two transactions, a crash and a timeout, a short window',
+    scope: { txns: 2, timeouts: 1 },
+  },
+  { title: 'two servers, a crash, a cut and a timeout', scope: { partitions: 1, timeouts: 1 } },
+];
 
 const seen = new Set<string>();
 
-const scopes = [...everydayScopes, ...sized([], longScopes)];
-
-test.each(scopes.map((scope) => [scope.title, scope] as const))('%s', (_, scope) => {
-  const { cover, actions, refusals } = coverOnServers(scope, '5eed');
-  for (const action of actions) seen.add(action);
-  expect(refusals).toEqual([]);
-  expect(cover.schedules.length).toBeGreaterThan(20);
+test.each([...everydayScopes, ...sized([], longScopes)])('$title', (scope) => {
+  const setting = { ...scope, holdsDisks: true };
+  const { schedules } = pathCover(specOf(setting), { seed: '5eed', maxSteps: 120 });
+  for (const { action } of schedules.flat()) seen.add(action);
+  expect(failuresOf(schedules.map((steps) => planOfSchedule({ ...setting, steps })))).toEqual([]);
+  expect(schedules.length).toBeGreaterThan(20);
 });
 
 test('together they take every action that a schedule has', () => {
-  const { spec } = specOf({ title: '', scope: {} });
+  const spec = specOf({ scope: {}, holdsDisks: true });
   const missing = Object.keys(spec.actions).filter((action) => !seen.has(action));
   // Servers choose by themselves when to take a snapshot.
   expect(missing).toEqual(['SnapshotTaken']);
@@ -33,13 +61,8 @@ test('together they take every action that a schedule has', () => {
 
 test('a crash before a log is cut, and a leader that hears of a newer epoch', () => {
   const scope = { servers: 3, txns: 5, epochs: 6, crashes: 2, timeouts: 5, window: 2 };
-  const { spec, window } = specOf({ title: '', scope, start: canBeCutBack(3) });
-  const step = (action: string, i: string, more = {}): ScheduleStep => ({
-    action,
-    params: { i, ...more },
-  });
   /** The learner `j` gets as far as the synchronization with the leader `i`, and crashes. */
-  const crashInSync = (i: string, j: string, mode: string, kept: number): ScheduleStep[] => [
+  const crashInSync = (i: string, j: string, mode: string, kept: number) => [
     step('Connected', j),
     step('FollowerInfoReceived', i, { j }),
     step('EpochProposed', i),
@@ -61,41 +84,7 @@ test('a crash before a log is cut, and a leader that hears of a newer epoch', ()
     step('Connected', 's1'),
     step('FollowerInfoReceived', 's3', { j: 's1' }),
   ];
-  const start = startOf(spec);
-  let after = start;
-  const behaviour = steps.map((next) => {
-    const before = after;
-    after = take(spec, before, next);
-    return { before, step: next, after };
-  });
-  expect(runSchedule(start, behaviour, { window }).refused).toBeUndefined();
-  expect(after.servers.s3?.role).toBe('recovering');
-});
-
-test('walks of three servers with crashes, cuts and timeouts', () => {
-  const many = {
-    servers: 3,
-    txns: 5,
-    epochs: 6,
-    crashes: 5,
-    timeouts: 5,
-    partitions: 2,
-    window: 2,
-  };
-  const starts = [
-    specOf({ title: '', scope: many }),
-    specOf({ title: '', scope: many, start: oneBehind(3) }),
-    specOf({ title: '', scope: many, start: canBeCutBack(3) }),
-  ];
-  const taken: TakenTimes = new Map();
-  const refusals: string[] = [];
-  for (let index = 0; index < sized(60, 600); index++) {
-    const { spec, window } = starts[index % starts.length] as (typeof starts)[number];
-    const start = startOf(spec);
-    const faultPerMille = index % 2 === 0 ? 100 : 1000;
-    const drawn = walk(spec, start, { seed: `5eed-${index}`, taken, faultPerMille });
-    const { refused } = runSchedule(start, drawn, { window });
-    if (refused !== undefined) refusals.push(`walk ${index}, step ${refused.at}: ${refused.why}`);
-  }
-  expect(refusals).toEqual([]);
+  const last = step('Recovered', 's3', { kept: 1 });
+  const schedule = { scope, start: 'canBeCutBack', holdsDisks: true, steps: [...steps, last] };
+  expect(failuresOf([planOfSchedule(schedule)])).toEqual([]);
 });

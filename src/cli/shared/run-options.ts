@@ -166,7 +166,7 @@ export const runFlags = {
   fromModel: {
     flags: '--from-model',
     about:
-      'only plans and patterns from the ZAB, CAP and quorum models; --runs sets the number of ZAB plans',
+      'only plans and patterns from the ZAB, Paxos, CAP and quorum models; --runs sets the number of walks of ZAB',
   },
 };
 

@@ -6,6 +6,9 @@ import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Behaviour, Driven } from '../plan/behaviour.ts';
 
+/** A sentence names so many differences. The report shows all. */
+const SAID_MAX = 2;
+
 export const lockstepChecker: Checker<Evidence> = {
   name: 'lockstep',
   promise: 'after each step of the model, the servers have its state and have sent its messages',
@@ -27,7 +30,9 @@ function checkSteps(evidence: Evidence, { steps, title, mutant }: Behaviour): Ch
     return { ...result, verdict: isWhole ? 'pass' : 'not-exercised', summary };
   }
   const { model, differences = [], doubt } = failed.value;
-  const message = `at step ${place + 1}, ${model}: ${differences.join('; ')}`;
+  const said = differences.slice(0, SAID_MAX);
+  if (differences.length > SAID_MAX) said.push(`and ${differences.length - SAID_MAX} more`);
+  const message = `at step ${place + 1}, ${model}: ${said.join('; ')}`;
   if (doubt !== undefined)
     return { ...result, verdict: 'unknown', summary: `${message}. ${doubt}` };
   // The step is the cause of what other checkers find within it.

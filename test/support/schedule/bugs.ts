@@ -3,10 +3,10 @@
  * `find` stands there exactly once.
  */
 import { pathToFileURL } from 'node:url';
-import type { ServerView } from '../../../spec/schedule/view.ts';
 import { bundleServer, type SourcePatch } from '../../../src/build/bundle.ts';
 import type * as ServerModule from '../../../src/server/core/server.ts';
-import type { MakeServer } from './server.ts';
+import { CoreWorld } from '../../../src/systems/zookeeper/lockstep/core-world.ts';
+import { lockstep } from '../../../src/systems/zookeeper/lockstep/workload.ts';
 
 const LEADER = 'src/server/core/zab/leader.ts';
 const FOLLOWER = 'src/server/core/zab/follower.ts';
@@ -145,17 +145,11 @@ export const serverBugs: Readonly<Record<string, readonly SourcePatch[]>> = {
   ],
 };
 
-/** Where the model has no words for what the mistake does. */
-export const notCompared: Readonly<Record<string, keyof ServerView>> = {
-  // Applied, and in no log: the model names transactions by their place in the log.
-  zk4785DiffNotLogged: 'lastApplied',
-};
-
-export async function serverWithBug(name: string): Promise<MakeServer> {
-  const patches = serverBugs[name];
-  if (patches === undefined) throw new Error(`${name} is not a mistake in the server's sources`);
+/** The workload of behaviours, on cores with these mistakes. */
+export async function lockstepWith(patches: readonly SourcePatch[]) {
   const entryPoint = 'src/server/core/server.ts';
   const bundle = await bundleServer({ entryPoint, patches });
   const { Server } = (await import(pathToFileURL(bundle).href)) as typeof ServerModule;
-  return (config) => new Server(config);
+  const simulation = (plan) => new CoreWorld(plan, (config) => new Server(config));
+  return { ...lockstep, system: { ...lockstep.system, simulation } };
 }

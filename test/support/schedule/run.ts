@@ -1,66 +1,55 @@
-/** A schedule on real server cores from its start to its end, or to where a core does not go along. */
-import type { State } from '../../../spec/models/zab/system-state.ts';
-import type { ScheduleStep, TurnState } from '../../../spec/schedule/grain.ts';
-import { Server } from '../../../src/server/core/server.ts';
-import { ScheduleRunner } from './runner.ts';
-import { type MakeServer, Refusal } from './server.ts';
+/** A schedule of the model as a plan, and its run on server cores. */
+import { zabSystem } from '../../../spec/models/zab/zab-system.ts';
+import { runSimulated } from '../../../src/harness/runner/one-run.ts';
+import { lockstep } from '../../../src/systems/zookeeper/lockstep/workload.ts';
+import { listBehaviours, scenarioOf } from '../../../src/systems/zookeeper/scenarios/behaviours.ts';
+import { planOf } from '../../../src/systems/zookeeper/scenarios/job-scenario.ts';
 
-/** The server as it is. */
-export const ourServer: MakeServer = (config) => new Server(config);
+const draw = { seed: '5eed', world: 'simulation', workloads: new Map([['lockstep', lockstep]]) };
 
-export interface ScheduledStep {
-  readonly before: TurnState;
-  readonly step: ScheduleStep;
-  /** Absent if the model itself cannot go on: nothing is compared then. */
-  readonly after?: TurnState;
+export function planOfSchedule({ scope, steps, ...rest }) {
+  const behaviour = {
+    model: 'zab',
+    title: 'a test',
+    ...rest,
+    scope: { ...zabSystem.scope, ...scope },
+    steps,
+  };
+  return planOf(scenarioOf('00a0', behaviour), draw);
 }
 
-export interface ScheduleOutcome {
-  readonly runner: ScheduleRunner;
-  readonly stepCount: number;
-  /** The step at which a core was elsewhere than the model, counted from 1, and how. */
-  readonly refused:
-    | { readonly at: number; readonly action: string; readonly why: string }
-    | undefined;
-}
+/** The behaviours of the main job in this world. */
+export const jobBehaviours = (world, walks) =>
+  listBehaviours({ ...draw, world }, walks).map((listed) => planOf(listed.draw(), draw));
 
-export interface ScheduleSetting {
-  readonly window: number;
-  readonly makeServer?: MakeServer;
-  /** Fields of the comparison in which the model has no words for what this server does. */
-  readonly except?: string;
-}
+export const runOnCores = (plan, workload = lockstep) =>
+  runSimulated(plan, workload, { now: Date.now, commit: null });
 
-export function runSchedule(
-  start: State,
-  steps: Iterable<ScheduledStep>,
-  { window, makeServer = ourServer, except }: ScheduleSetting,
-): ScheduleOutcome {
-  const runner = new ScheduleRunner(start, { makeServer, window });
-  const differences = (model: State): string =>
-    runner
-      .compare(model)
-      .filter((difference) => except === undefined || !difference.includes(` ${except}: `))
-      .join('; ');
-  const atStart = differences(start);
-  if (atStart !== '') throw new Error(`before the first step ${atStart}`);
-  let at = 0;
-  for (const { before, step, after } of steps) {
-    at++;
-    const { action } = step;
-    const refused = (why: string): ScheduleOutcome => ({
-      runner,
-      stepCount: at,
-      refused: { at, action: `${action} ${JSON.stringify(step.params)}`, why },
-    });
-    try {
-      runner.take(step, before);
-    } catch (thrown) {
-      if (!(thrown instanceof Refusal)) throw thrown;
-      return refused(thrown.message);
-    }
-    const different = after === undefined ? '' : differences(after);
-    if (different !== '') return refused(different);
-  }
-  return { runner, stepCount: at, refused: undefined };
-}
+export const failuresOf = (plans) =>
+  plans.flatMap((plan, index) => {
+    const { verdict, sentence } = runOnCores(plan).result;
+    return verdict === 'pass' ? [] : `behaviour ${index}: ${sentence}`;
+  });
+
+export const step = (action, i, more = {}) => ({ action, params: { i, ...more } });
+
+/** For real servers: s2 leads s1, and commits one transaction. */
+export const oneCommit = planOfSchedule({
+  scope: { servers: 3 },
+  steps: [
+    step('Elected', 's2', { leader: 's2' }),
+    step('Elected', 's1', { leader: 's2' }),
+    step('Connected', 's1'),
+    step('FollowerInfoReceived', 's2', { j: 's1' }),
+    step('AcceptedEpochSaved', 's1'),
+    step('EpochAckReceived', 's2', { j: 's1' }),
+    step('SyncReceived', 's1', { mode: 'DIFF' }),
+    step('NewLeaderReceived', 's1'),
+    step('NewLeaderAckReceived', 's2', { j: 's1' }),
+    step('LearnerActivated', 's1'),
+    step('ProposalSent', 's2'),
+    step('ProposalReceived', 's1'),
+    step('AckReceived', 's2', { j: 's1' }),
+    step('CommitReceived', 's1'),
+  ],
+});

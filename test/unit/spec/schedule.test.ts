@@ -1,24 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import type { ModelStep as ScheduleStep } from '../../../spec/kernel/behaviour.ts';
 import { explore } from '../../../spec/kernel/explore.ts';
 import type { Spec } from '../../../spec/kernel/model.ts';
-import type { Sid, State } from '../../../spec/models/zab/system-state.ts';
 import { zabSystem } from '../../../spec/models/zab/zab-system.ts';
-import { counterexampleOf } from '../../../spec/schedule/counterexamples.ts';
-import { faultsOf } from '../../../spec/schedule/faults.ts';
-import {
-  choices,
-  inTurns,
-  type ScheduleStep,
-  startOf,
-  type TurnState,
-  take,
-} from '../../../spec/schedule/grain.ts';
-import { abstractOf, pathCover } from '../../../spec/schedule/path-cover.ts';
-import { everydayScopes, specOf } from '../../../spec/schedule/scopes.ts';
-import { differences, viewOf } from '../../../spec/schedule/view.ts';
-import { type Behaviour, walk } from '../../../spec/schedule/walk.ts';
+import { choices, startOf, type TurnState, take } from '../../../spec/schedule/grain.ts';
+import { specOf, stepsOf } from '../../../spec/schedule/scopes.ts';
+import { differences, isOffTheWay, viewOf } from '../../../spec/schedule/view.ts';
+import { abstractOf, walk } from '../../../spec/schedule/walk.ts';
+import { pathCover } from '../../support/schedule/path-cover.ts';
+import { oneCommit } from '../../support/schedule/run.ts';
 
-const { spec } = specOf({ title: '', scope: {} });
+const spec = specOf({ scope: {}, holdsDisks: true });
 
 /** Takes the only step that has this action, or the one with these parameters. */
 function reached(from: Spec<TurnState>, steps: readonly (string | ScheduleStep)[]): TurnState {
@@ -70,7 +62,7 @@ describe('turns', () => {
   });
 
   test('write the log in groups: what comes during a flush is flushed together', () => {
-    const { spec: two } = specOf({ title: '', scope: { txns: 3, window: 3 } });
+    const two = specOf({ holdsDisks: true, scope: { txns: 3, window: 3 } });
     const proposed = reached(two, [...established, 'ProposalSent', 'ProposalSent', 'ProposalSent']);
     expect(proposed.writing.s2).toBe(1);
     const flush: ScheduleStep = { action: 'TxnFlushed', params: { i: 's2' } };
@@ -105,13 +97,6 @@ describe('path cover', () => {
     expect(pathCover(spec, options)).toEqual(cover);
     expect(pathCover(spec, { ...options, seed: 'b' }).schedules).not.toEqual(cover.schedules);
   });
-
-  test('every scope can be explored whole and begins where servers look for a leader', () => {
-    for (const scope of everydayScopes) {
-      const { servers } = startOf(specOf(scope).spec);
-      for (const { role } of Object.values(servers)) expect(role).toBe('looking');
-    }
-  });
 });
 
 describe('view', () => {
@@ -132,52 +117,23 @@ describe('view', () => {
   });
 });
 
-describe('counterexamples', () => {
-  test('end where the promise is broken, and nowhere before', () => {
-    const { property, scope, start, states, steps } = counterexampleOf('staleAcksCount');
-    expect([property, steps.length, states.length]).toEqual(['durability', 27, 27]);
-    const right = inTurns(zabSystem.define(scope) as Spec<State>);
-    const holds = right.always?.durability;
-    const broken = [start, ...states].map((state) => holds?.(state) === false);
-    expect(broken.indexOf(true)).toBe(states.length);
-  });
+test('slow servers are on the way through a step, and servers that do more are not', () => {
+  const proposal = stepsOf(oneCommit.behaviour)[10];
+  const [before, after] = [viewOf(proposal.before), viewOf(proposal.after)];
+  const leader = (fields) => ({ ...after, servers: { s2: { ...after.servers.s2, ...fields } } });
+  const sent = (link, ...messages) => ({ ...after, channels: { [link]: messages } });
+  const slow = [before, after, leader({ lastFlushed: '0.0' }), sent('s2→s3', 'COMMIT 1.1')];
+  const wrong = [
+    leader({ lastApplied: '1.1' }),
+    leader({ role: 'looking' }),
+    sent('s2→s1', 'PROPOSAL 1.1 = 0', 'COMMIT 1.1'),
+  ];
+  expect(slow.filter((seen) => isOffTheWay(proposal, seen))).toEqual([]);
+  expect(wrong.filter((seen) => !isOffTheWay(proposal, seen))).toEqual([]);
 });
 
-describe('walks', () => {
-  const behaviours = (faultPerMille: number): readonly Behaviour[] => {
-    const taken = new Map<string, number>();
-    const many = specOf({ title: '', scope: { crashes: 2, timeouts: 2, partitions: 1 } });
-    return ['a', 'b', 'c', 'd', 'e', 'f'].map((seed) => [
-      ...walk(many.spec, startOf(many.spec), { seed, taken, faultPerMille }),
-    ]);
-  };
-
-  test('go on until nothing is possible any more', () => {
-    for (const behaviour of behaviours(1000)) {
-      expect(choices(spec, (behaviour.at(-1) as Behaviour[number]).after)).toEqual([]);
-    }
-  });
-
-  test('their faults name the server that leads first as the largest, and the step before', () => {
-    const faults = behaviours(100).flatMap(faultsOf);
-    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['crash', 'cut', 'timeout']));
-    expect(faults.some(({ after: moment }) => moment !== undefined)).toBe(true);
-    for (const { servers, steps } of faults) {
-      expect(servers.every((server) => server === 1 || server === 2)).toBe(true);
-      expect(steps).toBeGreaterThan(0);
-    }
-  });
-
-  test('what a crash takes with it is one fault with the crash of another meanwhile', () => {
-    const crash = (i: Sid): ScheduleStep => ({ action: 'Crash', params: { i } });
-    const { spec: twice } = specOf({ title: '', scope: { crashes: 2 } });
-    let before = startOf(twice);
-    const behaviour = [...elected, crash('s1'), crash('s2')].map((step) => {
-      const next = take(twice, before, step);
-      const taken = { before, step, after: next };
-      before = next;
-      return taken;
-    });
-    expect(faultsOf(behaviour).map(({ servers }) => servers)).toEqual([[1, 2]]);
-  });
+test('a walk goes on until nothing is possible any more', () => {
+  const many = specOf({ scope: { crashes: 2, timeouts: 2, partitions: 1 }, holdsDisks: true });
+  const steps = [...walk(many, startOf(many), { seed: 'a' })];
+  expect(choices(many, steps.at(-1).after)).toEqual([]);
 });

@@ -32,7 +32,7 @@ const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
 
-/** Runs whose plans come from models or aim at one situation. On real servers these are all runs. */
+/** Runs whose plans come from the CAP model or aim at one situation. */
 export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   const { isFromModel = false, nemesis } = request;
   const isSimulated = draw.world === 'simulation';
@@ -42,10 +42,7 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
     plan.faults.every(({ kind }) => nemesis.includes(kind));
   // The mixed plan already cuts off a minority of three real servers.
   const capSizes = isSimulated ? SIMULATED_SIZES : isFromModel ? REAL_SIZES : [4];
-  const fromModels = planned(
-    ...(isSimulated ? [] : behavioursOf(request, draw).map((listed) => listed.draw())),
-    ...capSizes.map((nodes) => capScenario(draw, nodes)),
-  ).filter(isAsked);
+  const fromModels = planned(...capSizes.map((nodes) => capScenario(draw, nodes))).filter(isAsked);
   if (isFromModel) return fromModels;
   const own = isSimulated
     ? planned(...aimedScenarios).filter(isAsked)
@@ -58,7 +55,7 @@ function behavioursOf({ nemesis, maxRuns }: JobRequest, draw: Draw): ListedBehav
   return MODEL_FAULTS.every((kind) => nemesis.includes(kind)) ? listBehaviours(draw, maxRuns) : [];
 }
 
-/** The simulated runs in lockstep. Each is drawn when it is called for. */
+/** The runs in lockstep. Each is drawn when it is called for. */
 export function lockstepRuns(request: JobRequest, draw: Draw): (() => ScenarioPlan)[] {
   return behavioursOf(request, draw).map((listed) => () => {
     const scenario = listed.draw();

@@ -7,7 +7,7 @@ import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import type { Draw, JobRequest } from '../scenarios/job-scenario.ts';
 import { simulatedList } from './default-plans.ts';
-import { aimedRuns } from './job-list.ts';
+import { aimedRuns, lockstepRuns } from './job-list.ts';
 import { type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
 import { checkModels } from './models.ts';
@@ -35,7 +35,14 @@ export async function runJob(
   const draw: Draw = { seed, zoo, workloads, world: 'simulation' };
   const list = hasSimulation ? simulatedList(request, draw) : undefined;
   // A plan for real servers is the same in all their worlds.
-  const listed = world === 'simulation' ? [] : aimedRuns(request, { ...draw, world: 'process' });
+  const ofReal: Draw = { ...draw, world: 'process' };
+  const listed =
+    world === 'simulation'
+      ? []
+      : [
+          ...aimedRuns(request, ofReal),
+          ...lockstepRuns(request, ofReal).map((drawRun) => drawRun()),
+        ];
   const durationMs = Math.round(performance.now() - startedMs);
 
   const lanes = new Lanes(context, startedMs + budgetMs);

@@ -24,6 +24,8 @@ const FAULTS = ['Crash', 'Partitioned', 'Healed'];
 const UNREPORTED = [...FAULTS, 'Connected', 'LearnerLost', 'TxnFlushed'];
 /** A server without events has this much time for a step that sends nothing. */
 const UNTRACED_STEP_MS = 400;
+/** After a definite difference the servers get this time to finish the step, so that the finding names no passing state. */
+const SETTLE_MS = 1000;
 
 /** Ends after the first step that the servers do not follow. */
 export function* follow(
@@ -76,14 +78,14 @@ function* compare(step: TakenStep, ensemble: Ensemble): Waiting<Outcome> {
   }
   for (let waitedMs = 0; !self.isTraced && waitedMs < UNTRACED_STEP_MS; waitedMs += STEP_POLL_MS)
     yield;
-  for (let looks = 0; ; looks++) {
+  for (let looksLeft = ensemble.patience; ; looksLeft--) {
     const seen = ensemble.view();
     const unfinished = whyUnfinished(step, self);
     const found = [...unfinished, ...differences(expected, seen)];
     if (found.length === 0) return { found, isDefinite: true };
-    const isDefinite = isOffTheWay(viewOf(step.before), expected, seen);
-    const isOver = looks >= ensemble.patience || ensemble.world.exits().length > 0;
-    if (isOver || (isDefinite && unfinished.length === 0)) return { found, isDefinite };
+    const isDefinite = isOffTheWay(step, seen);
+    if (isDefinite) looksLeft = Math.min(looksLeft, SETTLE_MS / STEP_POLL_MS);
+    if (looksLeft <= 0 || ensemble.world.exits().length > 0) return { found, isDefinite };
     yield;
   }
 }

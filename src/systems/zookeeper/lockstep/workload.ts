@@ -16,13 +16,19 @@ import { CoreWorld } from './core-world.ts';
 import { Ensemble } from './ensemble.ts';
 import { follow } from './follow.ts';
 
+/** A behaviour may end before its first promise, and then has no step of Paxos. */
+const optionalPaxos: typeof paxos = {
+  ...paxos,
+  check: (evidence) => paxos.check(evidence).filter(({ verdict }) => verdict !== 'not-exercised'),
+};
+
 export const lockstep: Workload = {
   name: 'lockstep',
   title: 'The servers take the steps of a model, one by one',
   system: {
     ...zookeeperNodes,
     simulation: (plan) => new CoreWorld(plan, (config) => new Server(config)),
-    causes: [lockstepChecker, paxos],
+    causes: [lockstepChecker, optionalPaxos],
     checkers: [],
     goals: [],
   },

@@ -5,7 +5,7 @@ import { counterexamples, zabMutantSchedule } from '../../../../spec/schedule/co
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { duelSchedule, paxosMutantSchedule } from '../../../../spec/schedule/paxos.ts';
 import { type ScheduleScope, specOf } from '../../../../spec/schedule/scopes.ts';
-import { type TakenTimes, walk } from '../../../../spec/schedule/walk.ts';
+import { walk } from '../../../../spec/schedule/walk.ts';
 import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 
@@ -143,14 +143,12 @@ function aimedWalk(seed: string, index: number): Behaviour {
 
 function walked(
   setting: ScheduleScope,
-  options: Omit<Parameters<typeof walk>[2], 'taken'>,
+  options: Parameters<typeof walk>[2],
   max: number,
 ): Step<State>[] {
   const spec = specOf(setting);
-  const taken: TakenTimes = new Map();
   const steps: Step<State>[] = [];
-  for (const step of walk(spec, startOf(spec), { ...options, taken }))
-    if (steps.push(step) === max) break;
+  for (const step of walk(spec, startOf(spec), options)) if (steps.push(step) === max) break;
   return steps;
 }
 

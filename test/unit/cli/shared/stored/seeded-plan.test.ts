@@ -52,11 +52,12 @@ test.each([
   const request = jobRequest(options, parseRunOptions(options));
   const draw = { seed: '5eed', zoo: request.zoo, workloads: engine.workloads, world: 'simulation' };
   const real = { ...draw, world: 'process' };
-  const { aimed, grid, random } = simulatedList(request, draw);
+  const { aimed, lockstep, grid, random } = simulatedList(request, draw);
   const argumentsFor = mainJobArguments(options);
   const ofRandom = Array.from({ length: 6 }, () => random.next().value);
   const pattern = tolerancePlan(jobEnsembles(request, 'simulation')[1], draw);
-  for (const plan of [aimed[0].plan, aimed[5].plan, grid[7](), pattern, ...ofRandom]) {
+  const driven = lockstep.slice(99, 102).map((drawRun) => drawRun().plan);
+  for (const plan of [aimed[0].plan, aimed[4].plan, ...driven, grid[7](), pattern, ...ofRandom]) {
     const hash = planHash(plan).slice(0, 6);
     expect(await expectRepeated(argumentsFor, plan)).toBe(`${plan.seed}@${hash}${printed}`);
   }
