@@ -11,6 +11,7 @@ type Line =
 const check = conformsTo(election, {
   scope: { terms: 1000 },
   maxDelayMs: 500,
+  optional: ['refuse'],
   step(line: Line) {
     const { n } = line;
     if (line.event === 'restart') return ['restart', { n }];

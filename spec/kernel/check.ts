@@ -281,10 +281,10 @@ export function assess<S extends object>(
   const verdicts = runs.map(({ verdict }) => verdict);
   const verdict = verdicts.includes('violation')
     ? 'violation'
-    : isVacuous
-      ? 'not-exercised'
-      : verdicts.includes('unknown')
-        ? 'unknown'
+    : verdicts.includes('unknown')
+      ? 'unknown'
+      : isVacuous
+        ? 'not-exercised'
         : 'pass';
   const seconds = [...runs, ...mutants].reduce((sum, { seconds: own }) => sum + own, 0);
   return { model, verdict, runs, mutants, coverage, notExercised, seconds };

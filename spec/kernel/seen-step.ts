@@ -23,6 +23,8 @@ export interface Refusal {
   readonly kind: 'parameter' | 'guard' | 'invariant' | 'impossible';
   readonly label: string;
   readonly params: Params;
+  /** The values that the state offers for that parameter. */
+  readonly values?: readonly unknown[];
   /** How many conditions of the step held before this one. */
   readonly held: number;
 }
@@ -105,7 +107,7 @@ export class Attempts<S> {
       if (isGiven && typeof domain !== 'function') continue;
       const values = typeof domain === 'function' ? domain(before) : domain;
       if (!values.some((value) => !isGiven || equal(value, step.params[name])))
-        return { kind: 'parameter', label: name, params: step.params, held, isLast: true };
+        return { kind: 'parameter', label: name, values, params: step.params, held, isLast: true };
       if (isGiven) continue;
       params = { ...params, [name]: values[Math.floor(choice / choices) % values.length] };
       choices *= values.length;

@@ -43,6 +43,15 @@ export function checkedSpec(model: Model, changes: object = {}): Spec<object> {
     runs?.everyday?.length > 0,
     `The model ${name} needs \`runs\`, such as { everyday: [{}] }.`,
   );
+  refuseUnknown(`The model ${name}`, Object.keys(model), [
+    'name',
+    'about',
+    'scope',
+    'runs',
+    'define',
+  ]);
+  for (const run of Object.values(runs).flat())
+    refuseUnknown(`A run of ${name}`, Object.keys(run), ['scope', 'symmetry', 'ghosts', 'walks']);
   refuseUnknown(`The scope of ${name}`, Object.keys(changes), Object.keys(scope));
   const spec = model.define({ ...scope, ...changes });
   demand(isRecord(spec), `define() of ${name} must return { init, actions, … }.`);

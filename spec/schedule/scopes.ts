@@ -102,7 +102,7 @@ function objectionTo(
   const unguarded = { ...spec, actions: { [action]: { ...declared, when: {} } } };
   const keys = Object.keys(declared.for ?? {});
   if (!isAllowed(unguarded, state, step) || Object.keys(params).length > keys.length)
-    return `the action needs exactly ${keys.join(' and ')}, with values of the scope`;
+    return `the action needs exactly ${keys.join(' and ')}, and the servers are ${sidsOf(state).join(', ')}`;
   const [guard] = falseGuards(spec, state, action, params);
   if (isForbidden) return guard === undefined ? 'the model does not forbid it' : undefined;
   return guard && `the guard “${guard}” is false`;

@@ -101,7 +101,8 @@ export class Attempt {
   }
 
   async #compare(driver: Driver, state: object): Promise<void> {
-    const expected = plainData(this.#setup.view(state), 'view()');
+    // A misspelt field is undefined, and would equal the same mistake in `observe`.
+    const expected = plainData(this.#setup.view(state), 'view()', true);
     const endMs = performance.now() + this.#setup.settleMs;
     for (;;) {
       const observed = await this.#call('observe()', async () =>

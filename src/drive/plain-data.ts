@@ -5,17 +5,17 @@ import { exactText } from '../base/exact-text.ts';
 const MOST_DEPTH = 200;
 
 /**
- * A copy in the form of a model's state. Fields that are `undefined` are left out, as in JSON. Throws if a value has no
- * such form: a date or a promise has no fields, and so would equal any other.
+ * A copy in the form of a model's state. Fields that are `undefined` are left out, as in JSON, unless `isStrict`.
+ * Throws if a value has no such form: a date or a promise has no fields, and so would equal any other.
  */
-export function plainData(value: unknown, path: string, depth = 0): unknown {
+export function plainData(value: unknown, path: string, isStrict = false, depth = 0): unknown {
   if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return value;
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (depth > MOST_DEPTH)
     throw new TypeError(`${path.slice(0, 60)}… contains itself, or is nested too deeply.`);
   const items = (): unknown[] =>
     Array.from(value as Iterable<unknown>, (item, at) =>
-      plainData(item, `${path}[${at}]`, depth + 1),
+      plainData(item, `${path}[${at}]`, isStrict, depth + 1),
     );
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (kind === 'Array') return items();
@@ -26,9 +26,11 @@ export function plainData(value: unknown, path: string, depth = 0): unknown {
       `${path} is ${value === undefined ? 'undefined' : `of the type ${kind}`}. Use numbers, strings, booleans, null, arrays, records, sets and maps.`,
     );
   }
-  const fields = Object.entries(value as object).filter(([, field]) => field !== undefined);
+  const fields = Object.entries(value as object).filter(
+    ([, field]) => isStrict || field !== undefined,
+  );
   return Object.fromEntries(
-    fields.map(([key, field]) => [key, plainData(field, `${path}.${key}`, depth + 1)]),
+    fields.map(([key, field]) => [key, plainData(field, `${path}.${key}`, isStrict, depth + 1)]),
   );
 }
 

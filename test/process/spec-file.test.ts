@@ -17,8 +17,11 @@ const two = `import { except, impossible } from 'umpire/spec';
 test.for<[string, string, number, string]>([
   ['two.mjs b --scope most=1', two, 1, 'over 1'],
   ['two.mjs --simulate', modelOf('a', 's') + modelOf('b', 's'), 64, 'two.mjs a --simulate'],
+  ['endless.mjs --max-states 5', modelOf('a', '({ n: (s.n + 1) % 9000 })'), 2, 'unknown'],
   ['none.mjs', 'export const x = 1;', 64, 'none.mjs exports no model'],
   ['typo.mjs', modelOf('a', 's', 'invariants: {}'), 5, 'unknown name `invariants`'],
+  ['outer.mjs', modelOf('a', 's').replace('runs', 'always: {}, runs'), 5, 'unknown name `always`'],
+  ['run.mjs', modelOf('a', 's').replace('[{}]', '[{ most: 9 }]'), 5, 'unknown name `most`'],
   ['same.mjs', modelOf('a', '(s.n = 1, s)'), 5, 'up changes its state in place'],
 ])('umpire spec %s', async ([line, text, exitCode, said]) => {
   const words = line.split(' ');

@@ -1,7 +1,9 @@
 /** A check for test files: the lines that the nodes print must be steps of a model. */
+
 import { showStep } from '../../../spec/kernel/explain.ts';
 import { initialStates, type Model, type ParamsOf, type Spec } from '../../../spec/kernel/model.ts';
 import { ModelFailure } from '../../../spec/kernel/seen-step.ts';
+import { checkedSpec, refuseUnknown } from '../../../spec/kernel/shape.ts';
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker } from '../../checker/checker.ts';
@@ -28,6 +30,8 @@ export interface ConformsToOptions<Scope, Actions, Line>
     line: Line,
     node: LoggingNode,
   ): LoggedStep<Actions> | readonly LoggedStep<Actions>[] | undefined;
+  /** Actions that need not be taken. Without a step of any other action, the test is not exercised. */
+  readonly optional?: readonly (keyof Actions & string)[];
   /** The differences from the model's own scope. It must be large enough for a whole run. */
   readonly scope?: Partial<Scope> | ((cluster: { readonly nodes: number }) => Partial<Scope>);
 }
@@ -107,12 +111,20 @@ function checkArguments(model: Model<object>, options: Options): void {
       'Pass the result of model() from umpire/spec.',
     );
   }
+  checkedSpec(model as Model);
   const subject = `conformsTo(${model.name})`;
   for (const name of Object.keys(options)) {
-    checkChoice(subject, 'options', name, ['step', 'scope', 'maxDelayMs', 'eager', 'budget']);
+    checkChoice(subject, 'options', name, [
+      'step',
+      'scope',
+      'maxDelayMs',
+      'eager',
+      'optional',
+      'budget',
+    ]);
   }
   requireMembers(subject, options, ['step']);
-  const { maxDelayMs, budget = 0, eager = [] } = options;
+  const { maxDelayMs, budget = 0, eager = [], optional = [] } = options;
   checkMilliseconds(subject, 'maxDelayMs', maxDelayMs, 0);
   if (!Number.isSafeInteger(budget) || budget < 0) {
     throw new HarnessError(
@@ -121,28 +133,26 @@ function checkArguments(model: Model<object>, options: Options): void {
       'Write a number of tries, such as 5_000_000.',
     );
   }
-  if (!Array.isArray(eager)) {
+  for (const [name, list] of Object.entries({ eager, optional })) {
+    if (Array.isArray(list)) continue;
     throw new HarnessError(
       'definition-invalid',
-      `\`eager\` of ${subject} is not a list`,
+      `\`${name}\` of ${subject} is not a list`,
       "Write names of actions, such as ['vote'].",
     );
   }
 }
 
 /** Throws if the options do not fit the model. */
-function specOf(model: Model<object>, { scope, eager = [] }: Options, nodes: number): Spec<object> {
-  const requireNames = (option: string, names: readonly string[], known: object): void => {
-    const unknown = names.find((name) => !Object.hasOwn(known, name));
-    if (unknown === undefined) return;
-    throw new Error(
-      `\`${option}\` names "${unknown}", but the model has only: ${Object.keys(known).join(', ')}`,
-    );
-  };
+function specOf(
+  model: Model<object>,
+  { scope, eager = [], optional = [] }: Options,
+  nodes: number,
+): Spec<object> {
   const sizes = (typeof scope === 'function' ? scope({ nodes }) : scope) ?? {};
-  requireNames('scope', Object.keys(sizes), model.scope);
-  const spec = model.define({ ...model.scope, ...sizes });
-  requireNames('eager', eager, spec.actions);
+  const spec = checkedSpec(model as Model, sizes);
+  refuseUnknown('The option `eager`', eager, Object.keys(spec.actions));
+  refuseUnknown('The option `optional`', optional, Object.keys(spec.actions));
   for (const [label, holds] of Object.entries(spec.always ?? {})) {
     if (spec.refuted?.includes(label) || initialStates(spec).every((state) => holds(state)))
       continue;
@@ -190,7 +200,10 @@ function judgeOutput(
         ? []
         : `server ${index + 1} (${sourceOf({ node: index + 1, line: first.line })})`,
     );
-    return { result: withUnusedLines(result, logs, gap), goals };
+    const required = Object.keys(spec.actions)
+      .filter((name) => options.optional?.includes(name) !== true)
+      .map((name) => actionGoal(name, model.name, streams));
+    return { result: withUnusedLines(result, logs, gap), goals: [...required, ...goals] };
   } catch (error) {
     let summary = messageOf(error);
     if (error instanceof ModelFailure) {
@@ -199,6 +212,22 @@ function judgeOutput(
     }
     return { result: { ...empty, verdict: 'unknown', isMistake: true, summary } };
   }
+}
+
+/** A misspelt name of an event would otherwise leave its steps unjudged, and the run would pass. */
+function actionGoal(
+  action: string,
+  model: string,
+  streams: readonly (readonly NodeStep[])[],
+): Goal {
+  const count = streams.flat().filter((step) => step.action === action).length;
+  const detail = 'check that step() returns it, or list it in the option `optional`';
+  return {
+    name: `a step ${action} of the model ${model}`,
+    isOwed: true,
+    count,
+    ...(count === 0 && { detail }),
+  };
 }
 
 /** `gap` names a torn line that the search came to. Its step may be the one that the model misses. */

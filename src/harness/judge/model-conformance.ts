@@ -1,9 +1,11 @@
 /** Judges the steps that nodes have reported by a model. `conformsTo` and the checkers of built-in systems share it. */
+
 import { show, showStep } from '../../../spec/kernel/explain.ts';
 import { type Interleaving, interleave } from '../../../spec/kernel/interleave.ts';
 import type { Spec } from '../../../spec/kernel/model.ts';
 import type { Refusal, SeenStep } from '../../../spec/kernel/seen-step.ts';
 import { counted, formatCount } from '../../base/counted.ts';
+import { shortened } from '../../base/plain-text.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Goal } from '../result.ts';
 
@@ -124,10 +126,10 @@ function verdictOf(
   return { verdict: 'violation', summary: message, anomalies: [anomaly] };
 }
 
-function reasonOf({ kind, label }: Refusal): string {
+function reasonOf({ kind, label, values }: Refusal): string {
   switch (kind) {
     case 'parameter':
-      return `the state of the model offers no such value of "${label}"`;
+      return `the state of the model offers no such value of "${label}", only ${shortened(show(values), 120)}`;
     case 'guard':
       return `the guard "${label}" is false`;
     case 'invariant':

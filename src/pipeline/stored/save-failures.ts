@@ -64,7 +64,10 @@ export function saveFailures(
     ...(propertyOf(run.result) !== property && { property: propertyOf(run.result) }),
     size: sizeOf(plan),
     isMinimal,
-    needs: describeLikelihood(run.result),
+    needs:
+      plan.behaviour === undefined
+        ? describeLikelihood(run.result)
+        : [`shrunk to ${sizeOf(plan)}; ${run.result.reasons[1]}`],
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;

@@ -157,6 +157,7 @@ test.for<[unknown, unknown, string]>([
   [{}, { a: 1 }, 'a: the model has no such field'],
   [2n ** 60n, 2n ** 60n + 1n, 'the system has 1152921504606846977'],
   [{ a: {} }, { a: Promise.resolve() }, 'result.a is of the type Promise'],
+  [{ a: undefined }, { a: undefined }, 'view().a is undefined'],
   [undefined, undefined, 'view() is undefined'],
 ])('states that look alike differ: %#', async ([view, seen, text]) => {
   await expect(viewed(view, seen)).rejects.toThrow(text);

@@ -63,8 +63,7 @@ async function checkOne(
   worker: string,
   shell: Shell,
 ): Promise<number> {
-  const limit = maxStates === undefined ? {} : { maxStates };
-  const task: SpecTask = { type: 'run', model: model.name, run, ...limit };
+  const task: SpecTask = { type: 'run', model: model.name, run, maxStates };
   const [answer] = await answersTo([task], worker, shell);
   if (answer === undefined) return ExitCode.interrupted;
   const result = (answer as Extract<SpecAnswer, { type: 'ran' }>).result;
@@ -74,12 +73,12 @@ async function checkOne(
 }
 
 async function checkList(
-  { models, list }: Extract<SpecRequest, { type: 'list' }>,
+  { models, list, maxStates }: Extract<SpecRequest, { type: 'list' }>,
   worker: string,
   shell: Shell,
 ): Promise<number> {
   const startMs = performance.now();
-  const pending = new Map(models.map((model) => [model.name, new Pending(model, list)]));
+  const pending = new Map(models.map((model) => [model.name, new Pending(model, list, maxStates)]));
   const tasks = [...pending.values()].flatMap((one) => one.tasks);
   const results = new Map<string, ModelResult>();
   const isWhole = models.length === 1;
@@ -116,12 +115,14 @@ class Pending {
   readonly tasks: readonly SpecTask[];
   readonly #answers = new Map<SpecTask, SpecAnswer>();
 
-  constructor(model: Model, list: string) {
+  constructor(model: Model, list: string, maxStates: number | undefined) {
     this.model = model;
     const { name } = model;
     this.tasks = [
-      ...runsOf(model, list).map((run): SpecTask => ({ type: 'run', model: name, run })),
-      ...mutantsOf(model).map((mutant): SpecTask => ({ type: 'mutant', model: name, mutant })),
+      ...runsOf(model, list).map((run): SpecTask => ({ type: 'run', model: name, run, maxStates })),
+      ...mutantsOf(model).map(
+        (mutant): SpecTask => ({ type: 'mutant', model: name, mutant, maxStates }),
+      ),
     ];
   }
 

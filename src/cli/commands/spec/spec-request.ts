@@ -26,7 +26,12 @@ export interface SpecOptions {
 
 export type SpecRequest =
   /** All runs of a list, and the mutants. */
-  | { readonly type: 'list'; readonly models: readonly Model[]; readonly list: string }
+  | {
+      readonly type: 'list';
+      readonly models: readonly Model[];
+      readonly list: string;
+      readonly maxStates: number | undefined;
+    }
   | {
       readonly type: 'one';
       readonly model: Model;
@@ -51,6 +56,10 @@ export function parseSpecRequest(
 ): SpecRequest {
   const models = file?.models ?? builtIn;
   const names = [...models.keys()];
+  const maxStates =
+    options.maxStates === undefined
+      ? undefined
+      : parseCount(options.maxStates, '--max-states', 1, MOST);
   const name = given ?? (names.length === 1 ? names[0] : undefined);
   const list =
     options.scope === undefined || options.scope.includes('=') ? EVERYDAY : options.scope;
@@ -58,7 +67,7 @@ export function parseSpecRequest(
     refuseAlone(options, names, file);
     const having = [...models.values()].filter((model) => Object.hasOwn(model.runs, list));
     if (having.length === 0) throw unknownList(list);
-    return { type: 'list', models: having, list };
+    return { type: 'list', models: having, list, maxStates };
   }
   const model = models.get(name);
   if (model === undefined)
@@ -73,14 +82,10 @@ export function parseSpecRequest(
     options.ghosts === true;
   if (!isOne) {
     if (!Object.hasOwn(model.runs, list)) throw unknownList(list);
-    return { type: 'list', models: [model], list };
+    return { type: 'list', models: [model], list, maxStates };
   }
   const run = parseRun(model, options);
   if (run.symmetry === true) refuseAsymmetry(model, run);
-  const maxStates =
-    options.maxStates === undefined
-      ? undefined
-      : parseCount(options.maxStates, '--max-states', 1, MOST);
   return { type: 'one', model, run, maxStates };
 }
 

@@ -11,14 +11,10 @@ import type { Model, Run } from '../../../../spec/kernel/model.ts';
 
 const PROGRESS_EVERY_MS = 200;
 
-export type SpecTask =
-  | {
-      readonly type: 'run';
-      readonly model: string;
-      readonly run: Run;
-      readonly maxStates?: number;
-    }
-  | { readonly type: 'mutant'; readonly model: string; readonly mutant: string };
+export type SpecTask = { readonly model: string; readonly maxStates?: number | undefined } & (
+  | { readonly type: 'run'; readonly run: Run }
+  | { readonly type: 'mutant'; readonly mutant: string }
+);
 
 export type SpecAnswer =
   | { readonly type: 'ran'; readonly result: RunResult }
@@ -32,10 +28,10 @@ export const specFunctions = (models: ReadonlyMap<string, Model>): SpecFunctions
   check(task, report) {
     const model = models.get(task.model) as Model;
     const monitor = watchWith(report);
-    if (task.type === 'mutant') {
-      return { type: 'tried', result: checkMutant(model, task.mutant, { monitor }) };
-    }
     const limit = task.maxStates === undefined ? {} : { maxStates: task.maxStates };
+    if (task.type === 'mutant') {
+      return { type: 'tried', result: checkMutant(model, task.mutant, { monitor, ...limit }) };
+    }
     return { type: 'ran', result: check(model, task.run, { monitor, ...limit }) };
   },
 });

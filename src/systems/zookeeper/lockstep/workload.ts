@@ -51,7 +51,8 @@ export const lockstep: Workload = {
 };
 
 function mistakeIn({ behaviour, cluster, clients, faults }: Plan): string | undefined {
-  if (behaviour === undefined || behaviour.steps.length === 0) return 'It has no steps.';
+  if (behaviour === undefined) return 'The workload lockstep needs the member `behaviour`.';
+  if (behaviour.steps.length === 0) return 'It has no steps.';
   if (clients.length + faults.length > 0) return 'A behaviour cannot run beside clients or faults.';
   const { servers, window } = behaviour.scope;
   const needed = { nodes: servers, commitLogCount: window, holdsMessages: 1 };

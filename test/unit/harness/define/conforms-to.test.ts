@@ -118,7 +118,7 @@ test.for([
     'take(by=2), but the guard "the lock is free" is false (line 2 of its output: {"step":["take",{"by":2}]})',
   ],
   ['force', 'force(by=2), but it breaks the invariant "one holder"'],
-  ['free', 'free(by=2), but the state of the model offers no such value of "by"'],
+  ['free', 'free(by=2), but the state of the model offers no such value of "by", only [1]'],
   ['{"step":["melt"]}', 'melt(), but the model calls it impossible that "a lock melts"'],
   [
     '{"step":["take"]}',
@@ -128,6 +128,13 @@ test.for([
   const { verdict, sentence } = judged(['1 take', '2 I am ready.', `2 ${line}`]);
   expect(sentence).toContain(`Differs from the model lock: server 2 took the step ${words}`);
   expect(verdict).toBe('violation');
+});
+
+test('a run is not exercised if it never takes an action that is not optional', () => {
+  const { reasons } = judged(['1 take'], { optional: ['force', 'melt', 'fail'] });
+  expect(reasons.filter((reason) => reason.startsWith('never reached'))).toEqual([
+    expect.stringMatching(/a step free of the model lock.*`optional`/),
+  ]);
 });
 
 test('a line may stand for several steps, whose absent parameters are searched', () => {
@@ -196,8 +203,8 @@ test.for<[RegExp, object]>([
   [/"by" of take is undefined/, { step: () => ['take', { by: undefined }] }],
   [/"by" of take is "1", but the model has only 1, 2/, { step: () => ['take', { by: '1' }] }],
   [/the model threw at the step fail\(\) of server 1 \(line 1/, { step: () => ['fail'] }],
-  [/`scope` names "servers"/, { scope: () => ({ servers: 3 }) }],
-  [/`eager` names "give"/, { eager: ['give'] }],
+  [/scope of lock has the unknown name `servers`/, { scope: () => ({ servers: 3 }) }],
+  [/`eager` has the unknown name `give`/, { eager: ['give'] }],
 ])('a mistake of the test is a harness error: %s', ([message, options]) => {
   expect(judged(['1 take'], options)).toMatchObject({
     verdict: 'harness-error',
@@ -214,4 +221,9 @@ test('wrong arguments are refused at once', () => {
   expect(() => conformsTo(lock, { step: () => ['give'], budget: -1 })).toThrow('`budget`');
   // @ts-expect-error The parameter is a number.
   expect(() => conformsTo(lock, { step: () => ['take', { by: 'a' }], budget: 0.5 })).toThrow('0.5');
+});
+
+test('a misspelt member of the model is refused, because it would check nothing', () => {
+  const misspelt = { ...lock, define: (scope) => ({ ...lock.define(scope), allways: {} }) };
+  expect(() => conformsTo(misspelt, { step() {} })).toThrow('Did you mean `always`?');
 });
