@@ -44,13 +44,13 @@ function describeJob({ models, times, notes }: JobDetails, totalMs: number): str
     const own = times.filter(({ lane }) => lane === name);
     const sum = own.reduce((all, { durationMs }) => all + durationMs, 0);
     const parts = own.map(({ part, durationMs }) => `${part} ${seconds(durationMs)}`);
-    return `  ${name.padEnd(12)} ${seconds(sum).padStart(6)}  ${parts.join('; ')}`;
+    return `  ${name.padEnd(16)} ${seconds(sum).padStart(6)}  ${parts.join('; ')}`;
   });
   return [
     '',
     'Models',
     ...models.map(({ model, sentence }) => `  ${model.padEnd(7)} ${sentence}`),
-    `Time: ${seconds(totalMs)}${lanes.length > 2 ? ', with the simulation beside the real servers' : ''}`,
+    `Time: ${seconds(totalMs)}${lanes.includes('simulation') && lanes.includes('real servers') ? ', with the simulation beside the real servers' : ''}`,
     ...lanes,
     ...notes,
   ];

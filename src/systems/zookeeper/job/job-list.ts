@@ -27,7 +27,7 @@ import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
 export const REAL_SIZES = [3, 4] as const;
 /** So many plans of the portfolio follow the grid. Most of them have faults of several families at once. */
-export const PORTFOLIO_RUNS = 130;
+export const PORTFOLIO_RUNS = 100;
 const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;

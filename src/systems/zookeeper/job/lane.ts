@@ -23,14 +23,14 @@ export class Lane {
     return this.context.signal.aborted || performance.now() >= this.#deadlineMs;
   }
 
-  async timed<T>(part: string, work: () => Promise<T>): Promise<T> {
+  async timed<T>(part: string, work: () => Promise<T>, lane = this.name): Promise<T> {
     const startedMs = performance.now();
     try {
       return await work();
     } finally {
       const known = this.times.at(-1)?.part === part ? this.times.pop() : undefined;
       const durationMs = Math.round(performance.now() - startedMs) + (known?.durationMs ?? 0);
-      this.times.push({ lane: this.name, part, durationMs });
+      this.times.push({ lane, part, durationMs });
     }
   }
 }

@@ -9,11 +9,13 @@ import { Meter } from '../../../harness/runner/meter.ts';
 import type { RealWorldName } from '../../../harness/runner/testbed.ts';
 import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
+import { allEnded } from '../../../harness/world/container/all-ended.ts';
+import type { ZooKeeperEngine } from '../engine.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { jobEnsembles } from './job-list.ts';
 import type { Lane } from './lane.ts';
-import { observe } from './tolerance.ts';
+import { type Ensemble, observe } from './tolerance.ts';
 
 export interface RealPart {
   readonly world: RealWorldName;
@@ -31,7 +33,11 @@ export interface RealPart {
 export interface RealWork {
   readonly request: JobRequest;
   readonly listed: readonly ScenarioPlan[];
+  /** The runs in lockstep. */
+  readonly driven: readonly ScenarioPlan[];
   readonly lane: Lane;
+  /** The times of work that runs beside other work of the lane are listed under this name. */
+  readonly track?: string;
   /** Resolves when the simulation no longer uses the cores. */
   readonly simulated: Promise<unknown>;
 }
@@ -89,13 +95,32 @@ function worldFailure(part: RealPart): string | undefined {
   return failed?.sentence;
 }
 
-/** Runs follow each other, because judging one holds up the thread that drives the clients of all. */
+function hasEngineFailed(part: RealPart): boolean {
+  return part.world === 'container' && worldFailure(part) !== undefined;
+}
+
 async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
-  const { lane, listed, request } = work;
-  const { world } = part;
-  const ensembles = jobEnsembles(request, world);
-  const meter = new Meter(lane.context, listed.length + ensembles.length);
-  const { context } = meter;
+  const { lane, listed, driven, request } = work;
+  const ensembles = jobEnsembles(request, part.world);
+  const meter = new Meter(lane.context, listed.length + driven.length + ensembles.length);
+  await runInTurn(listed, part, work, meter);
+  if (hasEngineFailed(part)) return part;
+  // These runs have almost no checkers, so they can share the thread.
+  await allEnded([
+    runInTurn(driven, part, { ...work, track: 'beside tolerance' }, meter),
+    runPatterns(ensembles, part, work, meter),
+  ]);
+  return part;
+}
+
+/** Runs follow each other, because judging one holds up the thread that drives the clients of all. */
+async function runInTurn(
+  listed: readonly ScenarioPlan[],
+  part: RealPart,
+  work: RealWork,
+  meter: Meter<ZooKeeperEngine>,
+): Promise<void> {
+  const [{ lane }, { world }, { context }] = [work, part, meter];
   for (const { scenario, plan } of listed) {
     if (scenario.note !== undefined) note(part, lane, scenario.note);
     meter.step();
@@ -109,15 +134,23 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
     part.runs.push(run);
     part.setAside.push(...attempts.slice(0, -1));
     part.modelRuns.push(...compareWithModel(scenario, run));
-    if (world === 'container' && worldFailure(part) !== undefined) return part;
+    if (hasEngineFailed(part)) return;
     context.onResult?.(run.result);
   }
-  if (ensembles.length === 0) return part;
+}
+
+async function runPatterns(
+  ensembles: readonly Ensemble[],
+  part: RealPart,
+  work: RealWork,
+  meter: Meter<ZooKeeperEngine>,
+): Promise<void> {
+  const [{ request }, { world }, { context }] = [work, part, meter];
+  if (ensembles.length === 0) return;
   meter.step(ensembles.length);
   const seen = await attempt('tolerance', part, work, async () => {
     const errors: string[] = [];
     const failed: FinishedRun[] = [];
-    // These runs have almost no checkers, so they can share the thread.
     const options = { world, workers: ensembles.length };
     const observations = await observe(ensembles, request, options, context, (run) =>
       failed.push(run),
@@ -136,9 +169,8 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   part.observations.push(...(seen?.observations ?? []));
   part.errors.push(...(seen?.errors ?? []));
   part.runs.push(...(seen?.failed ?? []));
-  if (world === 'container' && worldFailure(part) !== undefined) return part;
+  if (hasEngineFailed(part)) return;
   for (const { result } of seen?.failed ?? []) context.onResult?.(result);
-  return part;
 }
 
 type Judged<T> = readonly [T, Pick<FinishedRun['result'], 'verdict' | 'sentence'>];
@@ -150,7 +182,7 @@ type Judged<T> = readonly [T, Pick<FinishedRun['result'], 'verdict' | 'sentence'
 async function attempt<T>(
   name: string,
   part: RealPart,
-  { lane, simulated }: RealWork,
+  { lane, simulated, track }: RealWork,
   act: () => Promise<Judged<T>>,
 ): Promise<T | undefined> {
   if (lane.isOver) {
@@ -159,14 +191,14 @@ async function attempt<T>(
   }
   const { progress } = lane.context;
   const title = `${name} in ${describeWorld(part.world)}`;
-  let [value, judged] = await lane.timed(name, act);
+  let [value, judged] = await lane.timed(name, act, track);
   if (judged.verdict === 'unknown' && !lane.isOver) {
     part.notes.push(`Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
     progress.line(`A real run was undecided, and is repeated: ${name}`);
     progress.detail?.(`  ${judged.sentence}`);
     progress.update(`waiting for the end of the simulation, to repeat ${name}`);
     await simulated;
-    [value, judged] = await lane.timed(name, act);
+    [value, judged] = await lane.timed(name, act, track);
   }
   // The triage prints a failure, with its command.
   if (!isFailure(judged))

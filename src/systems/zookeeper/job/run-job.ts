@@ -36,13 +36,9 @@ export async function runJob(
   const list = hasSimulation ? simulatedList(request, draw) : undefined;
   // A plan for real servers is the same in all their worlds.
   const ofReal: Draw = { ...draw, world: 'process' };
-  const listed =
-    world === 'simulation'
-      ? []
-      : [
-          ...aimedRuns(request, ofReal),
-          ...lockstepRuns(request, ofReal).map((drawRun) => drawRun()),
-        ];
+  const listed = world === 'simulation' ? [] : aimedRuns(request, ofReal);
+  const driven =
+    world === 'simulation' ? [] : lockstepRuns(request, ofReal).map((drawRun) => drawRun());
   const durationMs = Math.round(performance.now() - startedMs);
 
   const lanes = new Lanes(context, startedMs + budgetMs);
@@ -55,7 +51,7 @@ export async function runJob(
     world === 'simulation'
       ? undefined
       : await lanes.run('real servers', (lane) =>
-          runRealPart({ request, listed, lane, simulated }, world),
+          runRealPart({ request, listed, driven, lane, simulated }, world),
         );
   const parts = { models, real, simulated: await simulated };
   lanes.throwIfFailed();

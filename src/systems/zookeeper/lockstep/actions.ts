@@ -111,7 +111,11 @@ function linkToLeader({ ensemble, self }: Turn): LearnerLink {
 }
 
 /** A disk that is not held has no requests left. */
-function runDiskUntil(self: Member, act: string, fits = (_: FileRequest): boolean => true): void {
+function runDiskUntil(
+  self: Member,
+  act: string,
+  fits: (request: FileRequest) => boolean = () => true,
+): void {
   while (!hasReported(self, act) && self.core?.disk.completeFirst(fits) !== undefined);
 }
 

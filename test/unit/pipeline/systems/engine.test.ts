@@ -7,6 +7,7 @@ import { checkersIn, judge } from '../../../../src/harness/judge/judge.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { loadRun, locateRun, saveRun } from '../../../../src/pipeline/stored/stored-run.ts';
 import { engine } from '../../../../src/pipeline/systems/engine.ts';
+import { oneCommit } from '../../../support/schedule/run.ts';
 
 const { generatePlan, simulate, workloads } = engine;
 const folder = mkdtempSync(join(tmpdir(), 'umpire-engine-'));
@@ -39,7 +40,8 @@ describe('engine', () => {
   it('reports every checker under a name that list knows, and no others', () => {
     const seen = new Set<string>();
     for (const name of workloads.keys()) {
-      const { result } = simulate({ plan: planOf(name, []), keep: 'never' });
+      const plan = name === 'lockstep' ? oneCommit : planOf(name, []);
+      const { result } = simulate({ plan, keep: 'never' });
       for (const { checker } of result.checks) seen.add(checker);
     }
     // Only a partition makes a minority.

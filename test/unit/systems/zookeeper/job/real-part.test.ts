@@ -51,7 +51,10 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
       },
     },
   ];
-  const part = await runRealPart({ request, listed, lane, simulated: Promise.resolve() }, asked);
+  const part = await runRealPart(
+    { request, listed, driven: [], lane, simulated: Promise.resolve() },
+    asked,
+  );
   const verdicts = part.runs.map(({ result }) => result.verdict);
   return {
     worlds,
