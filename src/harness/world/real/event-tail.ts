@@ -7,10 +7,10 @@ const CHUNK_BYTES = 256 * 1024;
 export class EventTail {
   readonly #path: string;
   readonly #onEvent: (event: TracedEvent) => void;
-  readonly #chunk = Buffer.alloc(CHUNK_BYTES);
+  #chunk = Buffer.alloc(CHUNK_BYTES);
   #descriptor: number | undefined;
+  /** The end of the last complete line. The bytes after it are read again, because a restart removes a torn line. */
   #offset = 0;
-  #partial: Buffer = Buffer.alloc(0);
 
   constructor(path: string, onEvent: (event: TracedEvent) => void) {
     this.#path = path;
@@ -28,30 +28,19 @@ export class EventTail {
       }
     }
     for (;;) {
-      const size = readSync(this.#descriptor, this.#chunk, 0, CHUNK_BYTES, this.#offset);
-      if (size === 0) return;
-      this.#offset += size;
-      this.#take(Buffer.concat([this.#partial, this.#chunk.subarray(0, size)]));
+      const { length } = this.#chunk;
+      const size = readSync(this.#descriptor, this.#chunk, 0, length, this.#offset);
+      const lines = this.#chunk.subarray(0, this.#chunk.subarray(0, size).lastIndexOf(0x0a) + 1);
+      this.#offset += lines.length;
+      for (const line of lines.toString('utf8').split('\n').slice(0, -1))
+        this.#onEvent(JSON.parse(line) as TracedEvent);
+      if (size < length) return;
+      if (lines.length === 0) this.#chunk = Buffer.alloc(2 * length);
     }
-  }
-
-  /** When a server restarts, it removes an incomplete last line from the file. So drop that line here too. */
-  restarted(): void {
-    this.#offset -= this.#partial.length;
-    this.#partial = Buffer.alloc(0);
   }
 
   close(): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;
-  }
-
-  #take(bytes: Buffer): void {
-    let start = 0;
-    for (let end = bytes.indexOf(0x0a); end !== -1; end = bytes.indexOf(0x0a, start)) {
-      this.#onEvent(JSON.parse(bytes.toString('utf8', start, end)) as TracedEvent);
-      start = end + 1;
-    }
-    this.#partial = Buffer.from(bytes.subarray(start));
   }
 }

@@ -606,7 +606,6 @@ export abstract class RealWorld extends ListingWorld implements World {
       return;
     }
     tail.read();
-    tail.restarted();
     server.start(done, injection.variant);
   }
 

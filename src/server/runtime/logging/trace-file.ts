@@ -45,18 +45,22 @@ export function openTraceFile(path: string): TraceFile {
 }
 
 /** Also cuts a torn last line, so that the next life does not continue in the middle of it. */
-function readLastLine(descriptor: number): { readonly incarnation: number } | undefined {
+function readLastLine(
+  descriptor: number,
+  tailBytes = TAIL_BYTES,
+): { readonly incarnation: number } | undefined {
   const sizeBytes = fstatSync(descriptor).size;
-  const from = Math.max(0, sizeBytes - TAIL_BYTES);
+  const from = Math.max(0, sizeBytes - tailBytes);
   const tail = Buffer.alloc(sizeBytes - from);
   const read = readSync(descriptor, tail, 0, tail.length, from);
   const end = tail.subarray(0, read).lastIndexOf(0x0a);
+  const start = tail.subarray(0, Math.max(0, end)).lastIndexOf(0x0a) + 1;
+  if (start === 0 && from > 0) return readLastLine(descriptor, 2 * tailBytes);
   if (end === -1) {
     if (sizeBytes > 0) ftruncateSync(descriptor, 0);
     return undefined;
   }
   if (from + end + 1 < sizeBytes) ftruncateSync(descriptor, from + end + 1);
-  const start = tail.lastIndexOf(0x0a, end - 1) + 1;
   const line = JSON.parse(tail.toString('utf8', start, end)) as { incarnation: number };
   return { incarnation: line.incarnation };
 }
