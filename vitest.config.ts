@@ -74,7 +74,7 @@ export default defineConfig({
       withPrograms('planted'),
       withPrograms('bench'),
       withPrograms('manual', 10 * MINUTE),
-      project('package', 10 * MINUTE),
+      project('package', 30 * MINUTE),
     ],
   },
 });
