@@ -1,4 +1,5 @@
 /** Groups the failed runs of a job by the property that they broke. One bug mostly breaks few properties, in many runs. */
+import type { Property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
 import type { RunResult } from '../result.ts';
@@ -59,9 +60,12 @@ export function isFailure({ verdict }: Pick<RunResult, 'verdict'>): boolean {
   return verdict !== 'pass' && verdict !== 'not-exercised';
 }
 
-/** The worst verdict comes first. Groups with the same verdict, and the runs in each, keep their order. */
+const DIFFERS: Property = 'Differs from the model';
+
+/** The worst verdict comes first, and a broken property before a difference from the model. Otherwise the order stays. */
 export function groupByProperty<Run extends Judged>(runs: readonly Run[]): Map<string, Run[]> {
-  const rank = ({ verdict }: Run): number => verdicts.indexOf(verdict);
+  const rank = (run: Run): number =>
+    2 * verdicts.indexOf(run.verdict) + Number(propertyOf(run) === DIFFERS);
   const groups = new Map<string, Run[]>();
   for (const run of runs.toSorted((one, other) => rank(one) - rank(other))) {
     const property = propertyOf(run);
