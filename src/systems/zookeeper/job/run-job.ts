@@ -87,7 +87,8 @@ class Lanes {
     const { testbed, commit, onResult, progress: shared } = this.#context;
     const signal = AbortSignal.any([this.#context.signal, this.#failure.signal]);
     const progress = withUpdate(shared, (text, status) => {
-      this.#states.set(name, { text: `${name}: ${text}`, share: status?.share ?? 0 });
+      const share = status?.share ?? this.#states.get(name)?.share ?? 0;
+      this.#states.set(name, { text: `${name}: ${text}`, share });
       this.#show();
     });
     progress.update('starting');
