@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Prng } from '../../../src/base/prng.ts';
 import { bundleOnce } from '../../../src/harness/runner/bundles.ts';
-import { Crash } from '../../../src/harness/world/disk/crash-model.ts';
+import { drawFates } from '../../../src/harness/world/disk/crash-model.ts';
 import { whyNoMount } from '../../../src/harness/world/fuse/mount.ts';
 
 const obstacle = whyNoMount();
@@ -11,7 +11,7 @@ export const cannotMount = obstacle !== undefined;
 
 /** The seed of a power loss that takes everything that was not flushed. */
 export const TOTAL_LOSS = Array.from({ length: 100 }).findIndex(
-  (_, seed) => new Crash(new Prng(seed), { lostPerMille: 0, tornPerMille: 0 }, 'strict').isTotal,
+  (_, seed) => drawFates(new Prng(seed), { lostPerMille: 0, tornPerMille: 0 }).isTotal,
 );
 
 /** It starts faster than the sources. */

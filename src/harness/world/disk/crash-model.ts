@@ -31,24 +31,51 @@ export interface FlushedBytes {
   truncate(sizeBytes: number): void;
 }
 
-/** One loss of power of one disk. */
-export class Crash {
+/** A torn write leaves a prefix; or a prefix, while the size reaches the medium without the rest; or any subset of the sectors. */
+const TEARS = ['prefix', 'size', 'sectors'] as const;
+
+/** Decides the outcome of one loss of power. A run draws the answers, and a search tries all of them. */
+export interface Fates {
   /** Nothing that was not flushed had left the caches. */
   readonly isTotal: boolean;
-  readonly #prng: Prng;
-  readonly #chances: LossChances;
+  isNameLost(): boolean;
+  ofChange(): 'lost' | 'torn' | 'kept';
+  ofTear(
+    sizeBytes: number,
+    forms: readonly (typeof TEARS)[number][],
+  ): { readonly prefixBytes: number; readonly form: (typeof TEARS)[number] };
+  isSectorKept(): boolean;
+}
+
+export function drawFates(prng: Prng, chances: LossChances): Fates {
+  const isTotal = prng.chance(TOTAL_LOSS_PER_MILLE);
+  const lostPerMille = isTotal ? 1000 : chances.lostPerMille;
+  return {
+    isTotal,
+    isNameLost: () => prng.chance(lostPerMille),
+    ofChange() {
+      const draw = prng.int(0, 999);
+      if (draw < lostPerMille) return 'lost';
+      return draw < lostPerMille + chances.tornPerMille ? 'torn' : 'kept';
+    },
+    ofTear: (sizeBytes, forms) => ({ prefixBytes: prng.int(0, sizeBytes), form: prng.pick(forms) }),
+    isSectorKept: () => prng.chance(500),
+  };
+}
+
+/** One loss of power of one disk. */
+export class Crash {
+  readonly #fates: Fates;
   readonly #isOrdered: boolean;
 
-  constructor(prng: Prng, chances: LossChances, rules: CrashRules) {
-    this.isTotal = prng.chance(TOTAL_LOSS_PER_MILLE);
-    this.#prng = prng;
-    this.#chances = this.isTotal ? { lostPerMille: 1000, tornPerMille: 0 } : chances;
+  constructor(fates: Fates, rules: CrashRules) {
+    this.#fates = fates;
     this.#isOrdered = rules === 'ordered';
   }
 
   /** The unflushed creations, renames and removals that survive. Each is atomic. */
   keptNames<T>(changes: readonly T[]): readonly T[] {
-    const isLost = (): boolean => this.#prng.chance(this.#chances.lostPerMille);
+    const isLost = (): boolean => this.#fates.isNameLost();
     if (!this.#isOrdered) return changes.filter(() => !isLost());
     const firstLost = changes.findIndex(isLost);
     return firstLost < 0 ? changes : changes.slice(0, firstLost);
@@ -56,17 +83,16 @@ export class Crash {
 
   /** Applies to `file` what survives of its unflushed changes. */
   applySurvivors(file: FlushedBytes, changes: readonly DataChange[]): void {
-    const { lostPerMille, tornPerMille } = this.#chances;
     for (const change of changes) {
       const resizes =
         change.kind === 'truncate' || change.offset + change.bytes.length > file.sizeBytes;
       const isBarrier = this.#isOrdered && resizes;
-      const draw = this.#prng.int(0, 999);
-      if (draw < lostPerMille) {
+      const fate = this.#fates.ofChange();
+      if (fate === 'lost') {
         if (isBarrier) return;
       } else if (change.kind === 'truncate') {
         file.truncate(change.sizeBytes);
-      } else if (draw < lostPerMille + tornPerMille) {
+      } else if (fate === 'torn') {
         this.#tear(file, change.offset, change.bytes, isBarrier);
         if (isBarrier) return;
       } else {
@@ -75,7 +101,6 @@ export class Crash {
     }
   }
 
-  /** Writes a prefix; or a prefix, while the size reaches the medium without the rest; or any subset of the sectors. */
   #tear(file: FlushedBytes, offset: number, bytes: Uint8Array, isPrefix: boolean): void {
     const oldBytes = file.sizeBytes;
     const border = (at: number): number =>
@@ -84,11 +109,10 @@ export class Crash {
         : Math.max(0, at - ((offset + at) % SECTOR_BYTES));
     const keep = (from: number, to: number): void =>
       file.write(offset + border(from), bytes.subarray(border(from), border(to)));
-    const prefixBytes = this.#prng.int(0, bytes.length);
-    const form = isPrefix ? 'prefix' : this.#prng.pick(['prefix', 'size', 'sectors']);
+    const { prefixBytes, form } = this.#fates.ofTear(bytes.length, isPrefix ? ['prefix'] : TEARS);
     if (form === 'sectors') {
       for (let at = 0; at < bytes.length; at += SECTOR_BYTES) {
-        if (this.#prng.chance(500)) keep(at, at + SECTOR_BYTES);
+        if (this.#fates.isSectorKept()) keep(at, at + SECTOR_BYTES);
       }
     } else keep(0, prefixBytes);
     if (form !== 'prefix') file.truncate(Math.max(file.sizeBytes, offset + bytes.length));

@@ -4,7 +4,7 @@
  */
 import type { Prng } from '../../../base/prng.ts';
 import type { DiskFailure } from '../world.ts';
-import { Crash, type CrashRules, type LossChances } from './crash-model.ts';
+import { Crash, type CrashRules, drawFates, type LossChances } from './crash-model.ts';
 import { FileData } from './file-data.ts';
 import {
   type Attributes,
@@ -180,7 +180,7 @@ export class FileSystem {
 
   /** Afterwards everything is durable. Files that were open must not be used any more. */
   losePower(prng: Prng, chances: LossChances): void {
-    const crash = new Crash(prng, chances, this.#rules);
+    const crash = new Crash(drawFates(prng, chances), this.#rules);
     this.#journal.losePower(crash);
     const seen = new Set<Inode>();
     const recover = (directory: Directory): void => {

@@ -10,7 +10,7 @@
  */
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
-import { Crash, type LossChances } from '../disk/crash-model.ts';
+import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
 import {
   type DiskFailure,
   type DurableFile,
@@ -91,11 +91,16 @@ export class SimulatedDisk {
     for (const path of paths) this.#busyUntilUs.set(path, atUs);
     const scheduled = queue.at(atUs, () => {
       this.#queued.delete(operation);
-      const refusal = this.#refuse(request);
-      if (refusal !== undefined) this.refusals++;
-      complete(operation, refusal ?? this.#carryOut(request));
+      complete(operation, this.perform(request));
     });
     this.#queued.set(operation, { request, scheduled });
+  }
+
+  /** Carries out a request at once, for a caller that decides the order itself. */
+  perform(request: FileRequest): FileResult {
+    const refusal = this.#refuse(request);
+    if (refusal !== undefined) this.refusals++;
+    return refusal ?? this.#carryOut(request);
   }
 
   /** The process ended: queued operations never happen, flushes under way may have half happened. */
@@ -109,18 +114,21 @@ export class SimulatedDisk {
     for (const file of this.#allFiles()) file.kill();
   }
 
-  losePower(): void {
-    const { prng } = this.#options;
+  /** `fates` decides about the names, and `ofFile` about the content of each file that is left. */
+  losePower(
+    fates: Fates = drawFates(this.#options.prng, this.#options.chances),
+    ofFile: (path: string) => Fates = () => fates,
+  ): void {
     this.#durableFiles = undefined;
-    const crash = new Crash(prng, this.#options.chances, 'strict');
+    const crash = new Crash(fates, 'strict');
     for (const { scheduled } of this.#queued.values()) scheduled.cancel();
     this.#queued.clear();
     for (const change of crash.keptNames(this.#changes)) applyChange(this.#durableNames, change);
     this.#changes = [];
-    if (crash.isTotal) this.#loseNewDirectories();
+    if (fates.isTotal) this.#loseNewDirectories();
     this.#newDirectories.clear();
     this.#names = new Map(this.#durableNames);
-    for (const file of this.#allFiles()) file.losePower(crash);
+    for (const [path, file] of this.#names) file.losePower(new Crash(ofFile(path), 'strict'));
   }
 
   #loseNewDirectories(): void {
@@ -313,7 +321,8 @@ export class SimulatedDisk {
     if (!this.#directories.has(path)) return failure('not-found', path);
     this.#durableFiles = undefined;
     const touches = (change: NameChange): boolean =>
-      directoryOf(change.kind === 'rename' ? change.to : change.path) === path;
+      directoryOf(change.path) === path ||
+      (change.kind === 'rename' && directoryOf(change.to) === path);
     for (const change of this.#changes) {
       if (touches(change)) applyChange(this.#durableNames, change);
     }

@@ -130,6 +130,14 @@ describe.each([
     ]);
   });
 
+  test.each([flushNames, on('flush-directory', 's')])(
+    'keeps a move after a flush of $path',
+    (flush) => {
+      const move = { kind: 'rename', path: '/d/a', to: '/d/s/a' };
+      expect(outcomes(on('list', 's'), ...old, move, flush)).toEqual(['s/a=old']);
+    },
+  );
+
   test('may keep a rename without the unflushed data', () => {
     expect(outcomes(...old, on('create', 'b'), write('b', 'new'), rename, flushNames)).toContain(
       'a=',
