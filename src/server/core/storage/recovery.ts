@@ -43,6 +43,8 @@ export interface Recovered {
   readonly witness: Witness;
   /** The mark in the file `sessionIds`. */
   readonly sessionIdsMs: number;
+  /** The names of the snapshots that did not load. */
+  readonly skipped: readonly string[];
 }
 
 export const CUT_MESSAGE = 'the torn end of the log is cut';
@@ -113,11 +115,13 @@ export function* recoverDirectory(
     yield* restoreEpochs(data, stored, epochs);
     witness = { ...witness, acceptedEpoch: epochs.accepted, currentEpoch: epochs.current };
   }
-  yield* writeWitness(data, witness, before);
+  // Without a witness, a torn write would count as damage. A new member writes one with its first epoch.
+  yield* writeWitness(data, witness, config.servers.length > 0 ? before : reading.witness);
   if (isInitializing) yield* remove(dataParent, INITIALIZE_NAME);
   return {
     witness,
     sessionIdsMs,
+    skipped: outcome.skipped,
     replayedCount: outcome.replayedCount,
     result: {
       ok: true,
@@ -133,7 +137,7 @@ export function* recoverDirectory(
 
 function refuse(reason: string, isLoss = true): Recovered {
   const result = { ok: false, reason, isLoss } as const;
-  return { result, replayedCount: 0, witness: EMPTY_WITNESS, sessionIdsMs: 0 };
+  return { result, replayedCount: 0, witness: EMPTY_WITNESS, sessionIdsMs: 0, skipped: [] };
 }
 
 /**

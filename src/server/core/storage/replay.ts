@@ -64,6 +64,8 @@ export interface Replayed {
    */
   readonly snapshot: StoredFile | undefined;
   readonly snapshotZxid: Zxid;
+  /** The names of the newer snapshots, which did not load. */
+  readonly skipped: readonly string[];
   readonly lastZxid: Zxid;
   readonly replayedCount: number;
   readonly replayedBytes: number;
@@ -118,6 +120,7 @@ class Replay {
   readonly #readBytes: number;
   readonly #endsAtDamage: boolean;
   #snapshot: StoredFile | undefined;
+  readonly #skipped: string[] = [];
   readonly #walked: WalkedLog[] = [];
   readonly #window: ReplayWindow;
   #replayedCount = 0;
@@ -159,6 +162,7 @@ class Replay {
       ok: true,
       snapshot: this.#snapshot,
       snapshotZxid: this.#snapshot?.zxid ?? ZXID_ZERO,
+      skipped: this.#skipped,
       lastZxid: this.#last,
       replayedCount: this.#replayedCount,
       replayedBytes: this.#window.addedBytes,
@@ -176,6 +180,7 @@ class Replay {
       const problem = yield* this.#loadSnapshot(file);
       if (problem === undefined) return file;
       this.#context.log('warn', LogMessage.snapshotSkipped, { file: file.path, problem });
+      this.#skipped.push(file.name);
       problems.push(`${file.name}: ${problem}`);
     }
     if (candidates.length > 0 && !this.#endsAtDamage) {

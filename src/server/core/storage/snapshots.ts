@@ -87,18 +87,20 @@ const RETAINED_MIN = 3;
 
 /**
  * Removes snapshots older than the newest `retainCount` that look complete, and logs that none of the kept
- * ones needs: all before the one that the oldest kept snapshot starts in.
+ * ones needs: all before the one that the oldest kept snapshot starts in. Snapshots that the recovery has `skipped`
+ * do not count, because the only one that loads may be older than all of them.
  */
 export function* purge(
   directories: Directories,
   retainCount: number,
+  skipped: readonly string[],
   context: CoreContext,
 ): Sequence<void> {
   const { snapshots, logs } = yield* readCatalog(directories);
   const kept: StoredFile[] = [];
   for (const file of [...snapshots].reverse()) {
     if (kept.length === Math.max(retainCount, RETAINED_MIN)) break;
-    if ((yield* completeSize(file)) !== undefined) kept.push(file);
+    if ((yield* completeSize(file)) !== undefined && !skipped.includes(file.name)) kept.push(file);
   }
   const oldest = kept.at(-1);
   if (oldest === undefined || kept.length < RETAINED_MIN) return;

@@ -56,6 +56,7 @@ export class Storage {
   #snapshotAfter: number;
   #sessionIdsFromMs: number | undefined;
   #isSavingCommitted = false;
+  #skippedSnapshots: readonly string[] = [];
   /** Called when the callbacks of all operations have been dropped. */
   onReset: (() => void) | undefined;
 
@@ -150,6 +151,7 @@ export class Storage {
     const { witness, sessionIdsMs } = recovered;
     this.#witness.restart(witness);
     this.#health = witness.health;
+    this.#skippedSnapshots = recovered.skipped;
     this.#sessionIdsFromMs ??= yield* reserveSessionIds(
       this.#directories.data,
       sessionIdsMs,
@@ -423,6 +425,9 @@ export class Storage {
   /** Removes old snapshots and logs; at least three snapshots stay. */
   purge(retainCount: number, done: () => void): void {
     assert(this.#isReady, 'old files are removed after recovery');
-    this.#disk.run(purge(this.#directories, retainCount, this.#context), done);
+    this.#disk.run(
+      purge(this.#directories, retainCount, this.#skippedSnapshots, this.#context),
+      done,
+    );
   }
 }
