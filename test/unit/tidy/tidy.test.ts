@@ -114,6 +114,8 @@ const pureFolders = [
   'src/discovery/balance.ts',
   'src/discovery/layout.ts',
   'src/harness/world/simulation/',
+  'src/harness/search/',
+  'src/systems/zookeeper/storage-search/',
   'src/systems/maelstrom/protocol/',
   'src/registry/core/',
   'src/systems/zookeeper/contract/',
