@@ -6,11 +6,12 @@ import type { CommittedTxn } from '../../../server/core/storage/committed-log.ts
 import { type Salvaged, salvageDirectory } from '../../../server/core/storage/damaged-directory.ts';
 import { directoriesOf } from '../../../server/core/storage/directory.ts';
 import { Disk } from '../../../server/core/storage/disk.ts';
+import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 import { EPOCH_GAP } from '../../../server/core/storage/restored-epoch.ts';
 import type { RecoveryResult, StorageResult } from '../../../server/core/storage/storage.ts';
 import { COMPLAINTS_OF_DAMAGE } from '../checkers/undamaged-files.ts';
 import { Machine } from './machine.ts';
-import { demand, type Entry, type EpochName, endOf, Oracle } from './oracle.ts';
+import { demand, type Entry, endOf, Oracle } from './oracle.ts';
 import { entryOf, StorageProcess } from './storage-process.ts';
 
 export class SearchedServer {
