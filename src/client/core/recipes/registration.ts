@@ -53,10 +53,11 @@ function* findOwn(zk: Zk, path: string, data: Bytes): Program<Registration | 'go
     const found = yield* retried(zk, () => zk.getData(path));
     const { sessionId } = yield* zk.session();
     if (found.stat.ephemeralOwner !== sessionId) return undefined;
-    if (!isSame(found.data, toBytes(data))) yield* retried(zk, () => zk.setData(path, data));
+    if (!isSame(found.data, toBytes(data))) yield* zk.setData(path, data);
     return { path, zxid: zxidFrom(found.stat.czxid) };
   } catch (error) {
-    if (!hasCode(error, 'NoNode')) throw error;
+    // After a lost connection, too, the node may have another owner.
+    if (!hasCode(error, 'NoNode') && !hasCode(error, 'ConnectionLoss')) throw error;
     return 'gone';
   }
 }
@@ -139,6 +140,7 @@ export function* withdrawOwn(zk: Zk, path: string): Program<void> {
   if (stat?.ephemeralOwner === sessionId) yield* withdraw(zk, { path });
 }
 
+/** After a lost answer it deletes the node again only if this session still owns it. Another provider may have the name by then. */
 export function withdraw(zk: Zk, { path }: Pick<Registration, 'path'>): Program<Removal> {
-  return removeOwn(zk, path);
+  return removeOwn(zk, path, true);
 }

@@ -1,5 +1,5 @@
 /** Functions that recipes share: errors by their code, and requests that may be repeated. */
-import { ZXID_NONE, type Zxid } from '../../../base/zxid.ts';
+import { ZXID_NONE, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import type { Zk } from '../zk.ts';
 
@@ -41,11 +41,18 @@ export interface Removal {
   readonly isExact: boolean;
 }
 
-/** Deletes a node of this client. Tries again after every lost connection. */
-export function* removeOwn(zk: Zk, path: string): Program<Removal> {
+/** Deletes a node of this client. Tries again after every lost connection. `isNameShared`: other sessions may create it again. */
+export function* removeOwn(zk: Zk, path: string, isNameShared = false): Program<Removal> {
   let wasSentBefore = false;
   for (;;) {
     try {
+      if (wasSentBefore && isNameShared) {
+        const { stat, zxid } = yield* zk.exists(path);
+        // The node of another session was created after the deletion.
+        const goneAt = stat === null ? zxid : zxidFrom(stat.czxid - 1n);
+        if (stat?.ephemeralOwner !== (yield* zk.session()).sessionId)
+          return { outcome: 'removed', zxid: goneAt, isExact: false };
+      }
       const { zxid } = yield* zk.delete(path);
       return { outcome: 'removed', zxid, isExact: true };
     } catch (error) {
