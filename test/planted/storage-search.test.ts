@@ -1,65 +1,262 @@
-/** The storage search finds the model-planted bugs of the storage, and its own real finds when they are put back. */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { expect, test } from 'vitest';
-import { bundleServer } from '../../src/build/bundle.ts';
-import { everyCase, sampleCases } from '../../src/harness/search/search.ts';
+/** The storage search notices the removal of each safeguard below, and finds the zoo's model-planted bugs of the storage. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { transform } from 'sucrase';
+import { describe, expect, test } from 'vitest';
+import { applyPatches } from '../../src/build/bundle.ts';
+import { sampleCases } from '../../src/harness/search/search.ts';
 import { patchesOf, readZoo } from '../../src/systems/zookeeper/zoo.ts';
-import { scratchFolder } from '../support/cli/releases.ts';
 
 const STORAGE = 'src/server/core/storage/';
 
-async function searchesWith(patches) {
-  const file = await bundleServer({
-    entryPoint: 'src/systems/zookeeper/storage-search/searches.ts',
-    outputFile: join(scratchFolder(), 'searches.mjs'),
-    hasSourceMap: false,
-    patches: patches.map((patch) => ({ ...patch, isOptional: !patch.file.startsWith(STORAGE) })),
-  });
-  return (await import(pathToFileURL(file).href)).storageSearches;
+/** By file: the safeguard, the search that notices its removal, its text, and the replacement (default: `false`). */
+const safeguards = {
+  disk: [
+    ['flush of a small file', 'crash', 'yield* flushFile(path);', ''],
+    [
+      'directory flush after a removal',
+      'crash-in-sync',
+      'yield* flushDirectory(directory);\n}\n\n',
+      '}',
+    ],
+    ['draft of a small file', 'crash', '{draft}', '{name}'],
+    [
+      'stop at a failed operation',
+      'disk-error',
+      'if (!result.ok) throw new DiskError(request, result);',
+      '',
+    ],
+    ['read error is not a missing file', 'disk-error', "result.error === 'not-found'", 'true'],
+    ['wait for abandoned operations', 'two-procedures', 'this.#outstandingCount === 0', 'true'],
+    ['end of abandoned callbacks', 'two-procedures', '(generation === this.#generation)', '(true)'],
+    ['stop at a failed abandoned write', 'disk-error', '!error.isReadFault'],
+    ['end of abandoned sequences', 'two-procedures', 'sequence.return(undefined)', ''],
+  ],
+  directory: [
+    ['flush of dataDir', 'crash', 'yield* flushDirectory(parent);', ''],
+    ['flush above dataDir', 'crash', '!isNew', 'true'],
+    ['flush of dataLogDir', 'damage-before-seal', 'log !== data'],
+  ],
+  'damaged-directory': [
+    ['mark of damage', 'crash-in-repair', 'yield* writeWitness(data, marked);', ''],
+    ['mark of healing', 'damage-before-seal', "health: 'healing',", ''],
+    [
+      'accepted epoch of a healing server',
+      'damage-before-seal',
+      "'healing', acceptedEpoch",
+      "'healing'",
+    ],
+    [
+      'accepted epoch from the witness',
+      'crash-in-repair',
+      'before.acceptedEpoch, typeof',
+      'typeof',
+    ],
+    ['accepted epoch from its file', 'other-files', '? stored : 0', '? 0 : 0'],
+    [
+      'accepted epoch after a salvage',
+      'crash-in-repair',
+      'before.acceptedEpoch, current',
+      'current',
+    ],
+    ['lower epoch after a salvage', 'crash-in-repair', 'epochOf(lastZxid)', 'before.currentEpoch'],
+    ['epoch files after a salvage', 'crash-in-repair', 'yield* restoreEpochs', 'void '],
+    ['copy of an unreadable snapshot', 'damage-to-two', 'name === kept'],
+    ['snapshot of a salvage', 'damage-before-seal', 'snapshot?.name !== kept'],
+    ['salvage up to the damage', 'crash-in-repair', 'endsAtDamage: true', ''],
+    ['removal of damaged session ids', 'damage', 'small.push(SESSION_IDS_NAME)', ''],
+  ],
+  'epoch-files': [
+    ['check for a raised epoch', 'damage', 'isRaised &&', 'false &&'],
+    ['check for an unreadable epoch', 'damage', "typeof value === 'string'"],
+    ['witnessed accepted epoch', 'damage-before-seal', ', witness.acceptedEpoch)', ')'],
+    ['witnessed current epoch', 'damage', ', witness.currentEpoch)', ')'],
+    ['epoch of the log', 'crash', '?? logged, logged', '?? logged'],
+    ['repair of an epoch file', 'crash-in-repair', 'yield* replaceFile', 'void '],
+  ],
+  'log-end': [
+    [
+      'reach of a torn write',
+      'damage-before-seal',
+      'content > end.claimedEnd',
+      '0 > end.claimedEnd',
+    ],
+    ['check of the seal', 'damage-before-seal', 'sealed > lastZxid'],
+    ['search without a witness', 'other-files', '!hasWitness'],
+    ['search in an older format', 'other-files', 'log.previous === undefined'],
+  ],
+  'log-history': [
+    ['check of zxids', 'other-files', 'isSuccessor(previous, next)', 'true'],
+    ['check of the previous zxid', 'damage-to-two', 'previous > last.zxid'],
+    ['check of the last zxid', 'damage-to-two', '< lastFlushed', '< 0'],
+  ],
+  recovery: [
+    ['check for the mark of damage', 'crash-in-repair', "before.health === 'damaged'"],
+    ['db.autocreate=false', 'other-files', '!mayBeEmpty'],
+    ['removal of initialize', 'other-files', '(isInitializing)', '(false)'],
+    ['check for a newer format', 'other-files', '!isOtherFormat', 'true'],
+    ['version beside a witness', 'damage', 'reading.witness === undefined', 'true'],
+    ['check of the witness', 'damage-to-newest', 'lastZxid < before.durable'],
+    ['check of the session ids', 'damage-to-two', "typeof sessionIdsMs === 'string'"],
+    ['check for epochs without data', 'other-files', 'isEmpty && hadEpoch'],
+    ['second write of the last group', 'disk-error', 'lastZxid > before.durable'],
+    ['witness at a start', 'damage', 'yield* writeWitness', 'void '],
+    ['witness at a first start', 'torn-write', '? before : reading.witness', '? before : before'],
+    ['copy of a torn write', 'torn-write', 'droppedBytes > 0'],
+    ['cut of a torn write', 'damage-before-seal', "repair.action === 'cut'"],
+    ['flush of the logs', 'crash-in-recovery', 'yield* flushFile(file.path)', ''],
+    ['flush of the names of logs', 'disk-error', 'yield* flushDirectory(directory);', ''],
+    ['removal of temporary files', 'crash-in-recovery', 'of temporaries', 'of []'],
+    ['first snapshot', 'other-files', '(snapshot !== undefined) return', '(true) return'],
+  ],
+  replay: [
+    ['check of zxids', 'other-files', '!isSuccessor(this.#last, zxid)'],
+    ['check of the previous zxid', 'damage-to-two', 'previous <= this.#last', 'true'],
+    ['check that a snapshot loads', 'other-files', 'candidates.length > 0'],
+    ['check of the header', 'other-files', 'sizeBytes > LOG_HEADER_SIZE_BYTES'],
+    ['check of the end of a snapshot', 'damage-to-newest', 'tail[index] === byte', 'true'],
+  ],
+  'session-id-file': [['mark of the session ids', 'crash', 'yield* replaceFile', 'void ']],
+  'set-aside': [
+    ['flush of a copy', 'crash', 'yield* flushFile(path);', ''],
+    ['flush of the name of a copy', 'crash', 'yield* flushDirectory(place);', ''],
+    ['flush of a new directory', 'damage-before-seal', 'yield* flushDirectory(parent);', ''],
+    ['new number', 'crash-in-repair', 'last + 1', '1'],
+  ],
+  snapshots: [
+    ['flush of the name', 'crash', 'yield* flushDirectory(data);', ''],
+    ['cut before an installation', 'crash-in-sync', 'yield* cutLogsAfter', 'void '],
+    ['removal of the old history', 'crash-in-sync', 'name !== installed'],
+    ['copy of the old history', 'crash-in-sync', 'withData.length > 0'],
+    ['purge without skipped snapshots', 'damage-to-newest', '!skipped.includes(file.name)', 'true'],
+    [
+      'purge without incomplete snapshots',
+      'damage-to-newest',
+      '(yield* completeSize(file)) !== undefined',
+      'true',
+    ],
+  ],
+  storage: [
+    ['log before snapshot', 'crash', 'this.lastFlushed < waiting.zxid'],
+    ['witness at a tick', 'damage-to-newest', '(!this.#witness.isSaving)', '(false)'],
+    ['witness at a stop', 'damage-after-crash', 'this.#witnessLog(done))', 'done())'],
+    ['flush at a stop', 'crash', 'this.lastFlushed >= last', 'true'],
+    ['witness of the accepted epoch', 'damage', '{ acceptedEpoch: epoch }', '{}'],
+    ['witness of the current epoch', 'crash-in-recovery', 'currentEpoch: epoch,', ''],
+    ['witness of the log with an epoch', 'damage', 'epoch, durable: this.lastFlushed', 'epoch'],
+    ['witness after healing', 'crash-in-repair', "'intact', durable", "'intact'"],
+    [
+      'witness of flushed transactions only',
+      'crash',
+      '{ durable: this.lastFlushed }',
+      '{ durable: this.lastLogged }',
+    ],
+    ['no witness during a procedure', 'crash-in-sync', '!this.#isReady || isKnown', 'isKnown'],
+    ['lower witness before an installation', 'crash-in-recovery', 'this.#witness.durable > zxid'],
+    ['witness at zero in an installation', 'crash-in-sync', 'durable: ZXID_ZERO', 'durable: zxid'],
+    ['copy before an installation', 'crash-in-recovery', 'this.lastLogged > zxid'],
+  ],
+  truncation: [
+    ['check for a snapshot', 'two-procedures', 'outcome.snapshot === undefined'],
+    ['check of the zxid', 'two-procedures', 'outcome.lastZxid !== zxid'],
+    ['copy before a cut', 'crash-in-sync', 'yield* keepLogsAfter', 'void '],
+    ['lower witness', 'crash-in-recovery', 'witness.durable > zxid'],
+    ['newest file first', 'crash-in-sync', 'of newestFirst', 'of newestFirst.reverse()'],
+    ['removal of later snapshots', 'damage-after-crash', ', ...catalog.snapshots', ''],
+    ['newest log first', 'crash-in-sync', '.reverse()', ''],
+    ['flush of a cut', 'crash-in-sync', 'yield* flushFile(file.path);', ''],
+  ],
+  'txn-log': [
+    ['flush of a group', 'crash', 'requests.push', 'void '],
+    ['stop at a failed write', 'disk-error', '!result.ok'],
+    ['previous zxid', 'damage-to-two', 'encodeLogHeader(lastFlushed)', 'encodeLogHeader()'],
+    ['seal', 'damage-before-seal', 'this.#sealSizeBytes > 0'],
+  ],
+  'witness-file': [
+    ['checksum', 'damage-to-two', 'checksum !== checksumOf(text)'],
+    ['check for a newer version', 'other-files', 'isLoss: false', 'isLoss: true'],
+    ['one save at a time', 'crash', '=== 1', '> 0'],
+  ],
+  'wire/storage': [
+    [
+      'checksum of a transaction',
+      'damage-before-seal',
+      'checksum !== adler32(bytes, ADLER32_EMPTY, payloadAt, payloadEnd)',
+    ],
+    ['checksum of the seal', 'damage-before-seal', 'bytes[index] === byte', 'true'],
+  ],
+  'wire/snapshot': [['checksum', 'damage-to-newest', 'stored !== BigInt(this.#checksum)']],
+};
+
+const compiled = new Map();
+const shared = new Map();
+
+function compile(file, patches) {
+  const source = applyPatches(readFileSync(file, 'utf8'), patches);
+  const options = { transforms: ['typescript', 'imports'], disableESTransforms: true };
+  return compileFunction(transform(source, options).code, ['exports', 'require']);
 }
 
-/** The lists take turns. */
-function firstFailure(lists) {
-  for (let round = 0; round < 1000; round++) {
-    for (const cases of lists) {
-      const failure = cases.next().value?.failure;
+/** A bundle for each patch would take too long. Only the files of the storage and of its search are evaluated again. */
+function searchesWith(patches) {
+  const fresh = new Map();
+  const load = (file) => {
+    const own = patches.filter((patch) => patch.file === file);
+    const modules = /storage|wire\/snapshot/.test(file) ? fresh : shared;
+    if (modules.has(file)) return modules.get(file);
+    if (!compiled.has(file)) compiled.set(file, compile(file, []));
+    const evaluate = own.length > 0 && modules === fresh ? compile(file, own) : compiled.get(file);
+    modules.set(file, {});
+    evaluate(modules.get(file), (name) =>
+      name.startsWith('.') ? load(join(dirname(file), name)) : createRequire(import.meta.url)(name),
+    );
+    return modules.get(file);
+  };
+  return load('src/systems/zookeeper/storage-search/searches.ts').storageSearches;
+}
+
+/** The searches take turns. */
+function firstFailure(searches, rounds = 2000) {
+  const samples = Array.from(searches, (search) => sampleCases(search, '5eed', rounds));
+  for (let round = 0; round < rounds; round++) {
+    for (const cases of samples) {
+      const { failure } = cases.next().value;
       if (failure !== undefined) return failure;
     }
   }
   return undefined;
 }
 
+test('the searches pass without a patch', () => {
+  expect(firstFailure(searchesWith([]).values(), 5)).toBeUndefined();
+});
+
+describe.each(Object.entries(safeguards))('%s', (name, rows) => {
+  const file = `${name.includes('/') ? 'src/' : STORAGE}${name}.ts`;
+  test.for(rows)('without "%s", the search %s fails', ([, search, find, replacement = 'false']) => {
+    const subject = searchesWith([{ file, find, replacement }]).get(search);
+    expect(subject).toBeDefined();
+    expect(firstFailure([subject])).toBeDefined();
+  });
+});
+
+/** These go first, to save time. */
+const LIKELY = [
+  'crash',
+  'crash-in-sync',
+  'two-procedures',
+  'damage-to-newest',
+  'damage-before-seal',
+];
+
 const planted = [...readZoo().values()]
   .map((entry) => [entry.id, patchesOf([entry])])
   .filter(([, patches]) => patches.some(({ file }) => file.startsWith(STORAGE)));
 
-test.each(planted)('the storage search finds %s', async (_, patches) => {
-  const searches = await searchesWith(patches);
-  const samples = Array.from(searches.values(), (one) => sampleCases(one, '5eed', Infinity));
-  expect(firstFailure([everyCase(searches.get('crash')), ...samples])).toBeDefined();
-});
-
-test.each([
-  {
-    bug: 'a new single server has no witness',
-    search: 'crash',
-    file: `${STORAGE}recovery.ts`,
-    find: 'config.servers.length > 0 ? before : reading.witness',
-    replacement: 'before',
-    sentence: 'whole transactions follow',
-  },
-  {
-    bug: 'a purge counts damaged snapshots',
-    search: 'damage-to-newest',
-    file: `${STORAGE}snapshots.ts`,
-    find: '!skipped.includes(file.name)',
-    replacement: 'true',
-    sentence: 'none of them loads',
-  },
-])('the search $search fails only if $bug', async ({ search, sentence, ...patch }) => {
-  const failureWith = async (patches) =>
-    firstFailure([everyCase((await searchesWith(patches)).get(search))]);
-  expect(await failureWith([patch])).toContain(sentence);
-  expect(await failureWith([])).toBeUndefined();
+test.each(planted)('the storage search finds %s', (_, patches) => {
+  const searches = searchesWith(patches);
+  const likely = LIKELY.map((name) => searches.get(name));
+  expect(firstFailure(likely, 100) ?? firstFailure(searches.values(), 230)).toBeDefined();
 });

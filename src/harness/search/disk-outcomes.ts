@@ -15,7 +15,7 @@ export const everyByte: Offsets = (length) => Array.from({ length }, (_, offset)
 export type Loss = 'total' | 'untorn' | Offsets;
 
 export function chooseFates(choices: Choices, loss: Loss): Fates {
-  const isTotal = loss === 'total' || choices.chance(100);
+  const isTotal = loss === 'total' || choices.chance(200);
   let mayTear = typeof loss === 'function';
   const noted = <const T extends string>(subject: string, fates: readonly T[]): T => {
     const fate = choices.pick(fates);
@@ -53,17 +53,25 @@ const damages = {
 export type FileDamage = keyof typeof damages;
 export const FILE_DAMAGES = Object.keys(damages) as readonly FileDamage[];
 
-/** Changes one of `files`. The zeros at its end are spared, because logs are allocated ahead. */
+/** The size without the zeros at the end, because logs are allocated ahead. */
+export function usedBytesOf(bytes: Uint8Array): number {
+  let { length } = bytes;
+  while (length > 0 && bytes[length - 1] === 0) length--;
+  return length;
+}
+
+/** Changes the used part of one of `files`, and returns the offset. */
 export function damageFile(
   choices: Choices,
   files: Map<string, Uint8Array>,
   { name, kind, offsets }: Readonly<{ name: string; kind: FileDamage; offsets: Offsets }>,
-): void {
+): number {
   const bytes = files.get(name) as Uint8Array;
-  const usedBytes = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  const usedBytes = usedBytesOf(bytes);
   const at = kind === 'is removed' ? 0 : choices.pick(offsets(usedBytes));
   const damaged = damages[kind](bytes, at);
   choices.note(`${name} ${kind}${damaged === undefined ? '' : ` at byte ${at} of ${usedBytes}`}.`);
   if (damaged === undefined) files.delete(name);
   else files.set(name, damaged);
+  return at;
 }

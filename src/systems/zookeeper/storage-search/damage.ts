@@ -1,43 +1,52 @@
 /** Damages the files of a searched server, within the limits of "What is not found" in docs/server/damaged-data.md. */
+
+import { bytesOfText } from '../../../base/latin1.ts';
 import {
   damageFile,
   FILE_DAMAGES,
   type FileDamage,
   middle,
   type Offsets,
+  usedBytesOf,
 } from '../../../harness/search/disk-outcomes.ts';
-import { LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
+import { crc32 } from '../../../wire/checksum.ts';
+import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+import { baseOf, countWhole, namesOf } from './kept-files.ts';
+import { demand } from './oracle.ts';
 import type { SearchedServer } from './searched-server.ts';
 
-const baseOf = (name: string): string => name.slice(name.lastIndexOf('/') + 1);
-const zxidIn = (name: string): bigint => BigInt(`0x${baseOf(name).split('.')[1] ?? 0}`);
+export const WITNESS = 'data/version-2/witness';
+/** The last byte of the version in the header of a log or snapshot. */
+const VERSION_AT = 7;
 
-/** The files that the server reads, the newest first. */
-function namesOf({ machine }: SearchedServer, prefix = ''): string[] {
-  return [...machine.files.keys()]
-    .filter((name) => name.includes(`/version-2/${prefix}`) && !name.endsWith('.tmp'))
-    .sort((one, other) => Number(zxidIn(other) - zxidIn(one)));
-}
+/** The version in the header, and a byte of the last transaction. */
+export const headerAndEnd: Offsets = (sizeBytes) => [
+  Math.min(VERSION_AT, sizeBytes - 1),
+  Math.max(0, sizeBytes - LOG_SEAL_SIZE_BYTES - 1),
+];
 
 function damage(server: SearchedServer, name: string, kind: FileDamage, offsets: Offsets): void {
   const { choices, machine, oracle } = server;
   const { files } = machine;
-  damageFile(choices, files, { name, kind, offsets });
+  oracle.damagedAt[name] = damageFile(choices, files, { name, kind, offsets });
   machine.replaceFiles(files);
   oracle.mayRefuse = true;
-  oracle.wasDamaged = true;
+  oracle.salvageable = countWhole(files, oracle);
   // These two have no checksum. A promise that is too high does no harm.
   if (baseOf(name) === 'sessionIds') oracle.sessionIdsFromMs = -1;
   if (baseOf(name) === 'acceptedEpoch') oracle.requested.acceptedEpoch = Infinity;
 }
 
 export function damageOne(server: SearchedServer, offsets: Offsets, kinds = FILE_DAMAGES): void {
-  damage(server, server.choices.pick(namesOf(server)), server.choices.pick(kinds), offsets);
+  const { choices, machine } = server;
+  const [newest = '', ...others] = namesOf(machine.files);
+  damage(server, choices.chance(300) ? newest : choices.pick(others), choices.pick(kinds), offsets);
 }
 
 export function damageTwo(server: SearchedServer): void {
   const { choices, oracle } = server;
-  const names = namesOf(server);
+  const names = namesOf(server.machine.files);
   const pair = choices.pick(
     names.flatMap((one, at) => names.slice(at + 1).map((two) => [one, two])),
   );
@@ -56,21 +65,99 @@ export function damageTwo(server: SearchedServer): void {
 /** Does the same damage to any number of the newest snapshots, or of the newest logs. */
 export function damageNewest(server: SearchedServer): void {
   const { choices } = server;
-  const snapshots = namesOf(server, 'snapshot.');
-  const lists = [snapshots, namesOf(server, 'log.')];
+  const snapshots = namesOf(server.machine.files, 'snapshot.');
+  const lists = [snapshots, namesOf(server.machine.files, 'log.')];
   const names = choices.pick(lists.flatMap((all) => all.map((_, at) => all.slice(0, at + 1))));
   const kind = choices.pick(FILE_DAMAGES);
   for (const name of names) damage(server, name, kind, middle);
   // Each snapshot that the server keeps can replace the newer ones, together with the logs.
   if (names[0] === snapshots[0] && names.length < snapshots.length) server.oracle.mayRefuse = false;
+  // A running server sees only that a plain snapshot is incomplete.
+  if (kind === 'is cut' && !server.config.isSnapshotCompressed && choices.chance(900))
+    server.purge();
 }
 
-/** Flips a bit before the last write of a server that then crashed. The witness does not cover these transactions, but the seal does. */
+/** Writes a transaction, and returns the newest log with the offset of its end. */
+function writeToLog(server: SearchedServer): readonly [name: string, endBytes: number] {
+  server.write();
+  const { files } = server.machine;
+  const [name = ''] = namesOf(files, 'log.');
+  const sealBytes = server.config.preallocationSizeBytes > 0 ? LOG_SEAL_SIZE_BYTES : 0;
+  return [name, usedBytesOf(files.get(name) as Uint8Array) - sealBytes];
+}
+
+/** Flips a bit in a log whose end the witness does not cover. Without a seal, more than a group follows the damage. */
 export function damageUnwitnessed(server: SearchedServer, offsets: Offsets): void {
+  const { config, machine, oracle } = server;
+  const [name, endBytes] = writeToLog(server);
+  const hasSeal = config.preallocationSizeBytes > 0;
+  server.write(hasSeal ? [8] : [900, 900]);
+  machine.losePower();
+  damage(server, name, 'has a flipped bit', hasSeal ? offsets : () => [endBytes - 1]);
+  if ((oracle.damagedAt[name] as number) < endBytes) return;
+  // Garbage in the last write counts as a torn write.
+  oracle.acknowledged--;
+  oracle.mayRefuse = false;
+}
+
+/** Makes the files look like those of Apache's server or of an earlier release, and damages any but the last transaction. */
+export function damageWithoutWitness(server: SearchedServer): void {
+  const { choices, machine } = server;
+  const earlier = machine.files.get(WITNESS) as Uint8Array;
+  const [newest, endBytes] = writeToLog(server);
   server.write();
-  const [name = ''] = namesOf(server, 'log.');
-  const sealEnd = (server.machine.files.get(name)?.findLastIndex((byte) => byte !== 0) ?? 0) + 1;
-  server.write();
-  server.machine.losePower();
-  damage(server, name, 'has a flipped bit', () => offsets(sealEnd - LOG_SEAL_SIZE_BYTES));
+  server.stop();
+  const { files } = machine;
+  const logs = namesOf(files, 'log.');
+  files.delete(WITNESS);
+  // Without the previous zxid in the headers, the lost end of an epoch is not found.
+  if (!server.isMember) {
+    for (const name of logs) files.get(name)?.set(encodeLogHeader());
+    if (choices.chance(300)) files.set(WITNESS, earlier);
+  }
+  machine.replaceFiles(files);
+  if (choices.chance(100)) return;
+  const history = [...logs, ...namesOf(files, 'snapshot.')];
+  if (server.isMember && choices.chance(100)) {
+    for (const name of history) damage(server, name, 'is removed', middle);
+    return;
+  }
+  const name = choices.chance(250) ? newest : choices.pick(history.slice(1));
+  if (name === newest) damage(server, name, 'has a flipped bit', () => [0, endBytes - 1]);
+  else damage(server, name, choices.pick(FILE_DAMAGES), middle);
+  server.serveLearners();
+}
+
+/** Damages the newest snapshot or the newest log, so that a recovery looks at the older files. */
+export function damageNewestOne(server: SearchedServer): void {
+  const { choices, machine } = server;
+  const names = ['snapshot.', 'log.'].flatMap((prefix) => namesOf(machine.files, prefix)[0] ?? []);
+  damage(server, choices.pick(names), choices.pick(['has a flipped bit', 'is removed']), middle);
+}
+
+export function removeAll(server: SearchedServer): void {
+  for (const name of namesOf(server.machine.files)) damage(server, name, 'is removed', middle);
+  server.oracle.forgetPromises();
+}
+
+/** Gives the witness, the logs or the snapshots a newer version for one recovery, which must refuse them and not report damage. */
+export function tryNewerFormat({ choices, machine, process }: SearchedServer): void {
+  const [original, files] = [machine.files, machine.files];
+  const prefix = choices.pick(['witness', 'log.', 'snapshot.']);
+  choices.note(`A newer release has written ${prefix}*.`);
+  files.delete(WITNESS);
+  for (const name of namesOf(files, prefix)) {
+    const bytes = (files.get(name) as Uint8Array).with(VERSION_AT, 3);
+    files.delete(name);
+    files.set(name.replace('.gz', '.snappy'), bytes);
+  }
+  const checksum = (crc32(bytesOfText('version=2')) >>> 0).toString(16);
+  if (prefix === 'witness') files.set(WITNESS, bytesOfText(`version=2 checksum=${checksum}`));
+  machine.replaceFiles(files);
+  const before = machine.hash();
+  const { storage, database } = process;
+  const result = process.complete<RecoveryResult>((done) => storage.recover(database, done));
+  demand(!result.ok && !result.isLoss, 'The server read a newer format, or took it for damage.');
+  demand(before === machine.hash(), 'The server changed the files of a newer release.');
+  machine.replaceFiles(original);
 }

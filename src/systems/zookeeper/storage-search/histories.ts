@@ -24,6 +24,8 @@ const single: ServerConfig = {
   thresholds: {
     ...defaultThresholds,
     groupBytes: GROUP_BYTES,
+    readBytes: 1024,
+    copyBytes: 512,
     // Small allocations keep a start cheap.
     windowBlockBytes: 4096,
     valueChunkBytes: 4096,
@@ -45,10 +47,12 @@ const member: ServerConfig = {
 export const setups: Readonly<Record<string, ServerConfig>> = {
   'a single server': single,
   'a member': member,
-  'a member with a dataLogDir and no preallocation': {
+  'a member with a dataLogDir, compression, no preallocation and db.autocreate=false': {
     ...member,
     dataLogDir: `${ROOT}/log`,
+    isSnapshotCompressed: true,
     preallocationSizeBytes: 0,
+    createsDatabase: false,
   },
 };
 
@@ -83,6 +87,15 @@ export const pasts = {
 /** The second sector lies within one transaction, and each of the others holds a whole one. */
 export const writeGroup: Procedure = (server) => server.write([8, 900, 8]);
 
+/** A transaction arrives during a write. A recovery may abandon both. */
+export function overlapWrites(server: SearchedServer): void {
+  server.append(8);
+  server.process.run(1);
+  server.append(8);
+  if (server.choices.chance(300)) server.recover();
+  server.process.run();
+}
+
 const ofAnyServer: readonly Procedure[] = [
   writeGroup,
   (server) => server.write([GROUP_BYTES + 100]),
@@ -96,35 +109,70 @@ const ofAnyServer: readonly Procedure[] = [
   (server) => {
     server.write();
     server.tick();
+    server.append(8);
     server.stop();
+  },
+  overlapWrites,
+  (server) => {
+    server.process.isReordering = true;
+    server.write();
+    server.append(8);
+    server.process.run(1);
+    server.process.tick();
+    server.join();
+    server.process.run();
   },
   (server) => server.purge(),
   (server) => server.restore(),
 ];
 
-const ofMembers: readonly Procedure[] = [
-  (server) => server.truncate(server.choices.pick([1, 2, 4])),
-  (server) => server.receive(server.choices.pick([0, 2, 3]), server.choices.pick([0, 2])),
-  (server) => {
-    // A recovery abandons the write that is under way.
-    server.append(8);
-    server.process.run(1);
-    server.append(8);
-    server.recover();
-    server.join();
-    server.write();
-  },
-];
+export const ownProcedure: Procedure = (server) => server.choices.pick(ofAnyServer)(server);
+
+/** A member takes over the history of a leader. */
+export function synchronize(server: SearchedServer): void {
+  const { choices, process } = server;
+  process.isSlow = true;
+  if (choices.chance(400)) server.truncate(choices.pick([1, 2, 4]));
+  else server.receive(choices.pick([0, 2, 3]), choices.pick([0, 2]));
+  process.isSlow = false;
+}
 
 export const anyProcedure: Procedure = (server) =>
-  server.choices.pick(server.isMember ? [...ofAnyServer, ...ofMembers] : ofAnyServer)(server);
+  server.isMember && server.choices.chance(700) ? synchronize(server) : ownProcedure(server);
+
+/** Begins a write and other work. After any of their operations, a procedure abandons them. */
+export function abandon(server: SearchedServer): void {
+  const { choices, oracle, process } = server;
+  const { storage, database } = process;
+  const ignore = (): void => undefined;
+  // The first part of an abandoned transaction is cut without a copy.
+  server.judgesKeptFiles = false;
+  server.write();
+  process.isReordering = choices.pick([false, true]);
+  server.append(choices.pick([8, GROUP_BYTES + 100]));
+  choices.pick([
+    () => storage.takeSnapshot(database, ignore),
+    () => storage.saveAcceptedEpoch(++oracle.requested.acceptedEpoch, ignore),
+    () => process.tick(),
+  ])();
+  do process.run(1);
+  while (!process.isIdle && !choices.chance(200));
+  server.append(8);
+  choices.pick([
+    () => server.recover(),
+    () => server.truncate(3),
+    () => server.truncateToUnknown(),
+    () => server.install(oracle.history),
+  ])();
+}
 
 /** Uses a server that has recovered, so that harm in its files comes to light. */
 export function goOn(server: SearchedServer): void {
+  server.judgesKeptFiles = false;
   server.purge();
   server.join();
   server.write([8, 8]);
-  server.serveLearners();
+  if (server.isMember) server.serveLearners();
   server.machine.losePower();
   server.start();
   server.snapshot();

@@ -7,14 +7,25 @@ import { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { ServerFiles } from '../../../harness/world/world.ts';
+import { demand } from './oracle.ts';
 
 export const ROOT = '/disk';
 
 const READS: readonly FileRequest['kind'][] = ['list', 'open', 'read'];
+const FILLING: readonly FileRequest['kind'][] = ['create', 'append', 'flush'];
+const REMOVALS: readonly FileRequest['kind'][] = ['unlink', 'create', 'rename'];
 /** The server never reads temporary files and those that it has set aside, so the search does not vary their content. */
 const UNREAD = /\.tmp$|\/aside\./;
-const CRASHED = new Error('The process has crashed.');
-const CRASH_PER_MILLE = 70;
+const ENDED = new Error('The process has ended.');
+
+const nameOf = (path: string): string => path.slice(ROOT.length + 1);
+
+/** A sample prefers the moment before a flush, which has the most outcomes. */
+function faultPerMille({ kind, path }: FileRequest): number {
+  if (UNREAD.test(path) || READS.includes(kind)) return 20;
+  if (kind === 'flush') return 400;
+  return kind === 'flush-directory' ? 100 : 50;
+}
 
 export class Machine {
   readonly #choices: Choices;
@@ -25,8 +36,11 @@ export class Machine {
     flushLatencyUs: [0, 0],
     chances: { lostPerMille: 0, tornPerMille: 0 },
   });
-  #mayCrash = false;
-  #interrupted: FileRequest | undefined;
+  #fault: 'crash' | 'error' | undefined;
+  /** The operation that the fault has met, until the process ends. */
+  #faulted: FileRequest | undefined;
+  /** For a file whose flush has failed: the bytes of the medium that differ from the clean pages, by offset. */
+  readonly #stale = new Map<string, Map<number, number>>();
 
   constructor(choices: Choices) {
     this.#choices = choices;
@@ -36,30 +50,94 @@ export class Machine {
     return this.#disk.filesBelow(ROOT);
   }
 
+  /** Copies of the flushed files. */
+  get durableFiles(): Map<string, Uint8Array> {
+    const files = [...this.#disk.durableFilesBelow(ROOT)];
+    return new Map(files.map(([name, file]) => [name, file.read(0, Infinity).slice()]));
+  }
+
+  isDurable(path: string): boolean {
+    return this.#disk.durableFilesBelow(ROOT).has(nameOf(path));
+  }
+
+  get hasFailedRead(): boolean {
+    return this.#faulted !== undefined && READS.includes(this.#faulted.kind);
+  }
+
   replaceFiles(files: ServerFiles): void {
     this.#disk.replaceFiles(ROOT, files);
   }
 
   /** A hash of the files and of `more`. */
-  hash(more?: unknown): string {
+  hash(more?: unknown, files: ServerFiles = this.files): string {
     const hash = new TraceHash();
-    for (const [name, bytes] of this.files) hash.value(UNREAD.test(name) ? name : [name, bytes]);
+    for (const [name, bytes] of files) hash.value(UNREAD.test(name) ? name : [name, bytes]);
     hash.value(more);
     return hash.hex();
   }
 
   perform(request: FileRequest): FileResult {
-    if (this.#mayCrash && !READS.includes(request.kind) && this.#choices.chance(CRASH_PER_MILLE)) {
-      this.#choices.note(`The next operation is ${request.kind} of ${request.path}.`);
-      this.#interrupted = request;
-      throw CRASHED;
+    const { kind, path } = request;
+    const target = kind === 'rename' ? request.to : path;
+    if (REMOVALS.includes(kind) && /\/aside\.\d/.test(target)) {
+      demand(!this.files.has(nameOf(target)), `The server removed or replaced ${target}.`);
+    }
+    if (this.#isFaultPoint(request) && this.#choices.chance(faultPerMille(request))) {
+      this.#choices.note(`The next operation is ${kind} of ${path}.`);
+      this.#faulted = request;
+      if (this.#fault === 'crash') throw ENDED;
+      return this.#fail(request);
+    }
+    if (kind === 'rename') this.#stale.delete(nameOf(target));
+    const stale = this.#stale.get(nameOf(path));
+    if (kind === 'write-at' && stale !== undefined) {
+      for (const at of request.bytes.keys()) stale.delete(request.offset + at);
     }
     return this.#disk.perform(request);
   }
 
+  #isFaultPoint({ kind, path }: FileRequest): boolean {
+    if (this.#fault === undefined || this.#faulted !== undefined) return false;
+    // A crash before the next operation has all outcomes of a crash before these.
+    const isInvisible = READS.includes(kind) || (UNREAD.test(path) && FILLING.includes(kind));
+    return this.#fault === 'error' || !isInvisible;
+  }
+
+  /** After a failed flush, Linux keeps the pages readable and marks them as clean. */
+  #fail({ kind, path }: FileRequest): FileResult {
+    this.#choices.note('It fails.');
+    if (kind === 'flush' && !UNREAD.test(path)) {
+      const medium = this.durableFiles.get(nameOf(path));
+      const stale = new Map<number, number>();
+      for (const [at, byte] of this.files.get(nameOf(path))?.entries() ?? []) {
+        if (byte !== (medium?.[at] ?? 0)) stale.set(at, medium?.[at] ?? 0);
+      }
+      this.#stale.set(nameOf(path), stale);
+      this.#disk.perform({ kind, path });
+    }
+    return { ok: false, error: 'io-error', message: path };
+  }
+
+  /** The process exits by itself. Only a failed operation allows that. */
+  exit(reason: string): never {
+    demand(this.#faulted !== undefined, `The server stopped: ${reason}.`);
+    throw ENDED;
+  }
+
+  /** Lets any one operation of `work` fail. The process ends after `work`, unless it exits before. */
+  failDuring(work: () => void): void {
+    this.#inject('error', () => {
+      work();
+      // A purge may leave a file.
+      const kind = this.#faulted?.kind ?? 'unlink';
+      demand(kind === 'unlink' || this.hasFailedRead, `The server ignored a failed ${kind}.`);
+    });
+    this.#disk.kill();
+  }
+
   /** Ends the process before any change that `work` makes, or after the last one. */
   crashDuring(work: () => void, loss: Loss): 'kill' | 'power-loss' {
-    const interrupted = this.#interrupt(work);
+    const interrupted = this.#inject('crash', work);
     if (!this.#choices.chance(250)) {
       this.losePower(loss);
       return 'power-loss';
@@ -75,22 +153,27 @@ export class Machine {
     return 'kill';
   }
 
-  #interrupt(work: () => void): FileRequest | undefined {
-    this.#mayCrash = true;
+  #inject(fault: 'crash' | 'error', work: () => void): FileRequest | undefined {
+    this.#fault = fault;
     try {
       work();
-      return undefined;
     } catch (error) {
-      if (error !== CRASHED) throw error;
-      return this.#interrupted;
-    } finally {
-      this.#mayCrash = false;
+      if (error !== ENDED) throw error;
     }
+    const faulted = this.#faulted;
+    this.#fault = undefined;
+    this.#faulted = undefined;
+    return faulted;
   }
 
   losePower(loss: Loss = 'total'): void {
     this.#choices.note('The power is lost.');
     const [fates, total] = [chooseFates(this.#choices, loss), chooseFates(this.#choices, 'total')];
     this.#disk.losePower(fates, (path) => (UNREAD.test(path) ? total : fates));
+    for (const [name, stale] of this.#stale) {
+      const medium = this.files.get(name)?.map((byte, at) => stale.get(at) ?? byte);
+      if (medium !== undefined) this.replaceFiles(this.files.set(name, medium));
+    }
+    this.#stale.clear();
   }
 }

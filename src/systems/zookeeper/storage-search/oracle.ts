@@ -32,7 +32,10 @@ export class Oracle {
   sessionIdsFromMs = -1;
   /** True from a damage until the server has started, healed or been salvaged. */
   mayRefuse = false;
-  wasDamaged = false;
+  /** The offset of the damage in each file that was ever damaged. */
+  readonly damagedAt: Record<string, number> = {};
+  /** A salvage must keep at least so many transactions. */
+  salvageable = 0;
 
   /** From now on, exactly this history is durable. */
   settle(history: readonly Entry[]): void {
@@ -41,7 +44,15 @@ export class Oracle {
     this.incoming = undefined;
   }
 
+  /** No file is left that holds an epoch or the session ids. */
+  forgetPromises(): void {
+    this.saved.acceptedEpoch = 0;
+    this.sessionIdsFromMs = -1;
+  }
+
   salvaged(lastZxid: Zxid): void {
+    const required = endOf(this.history.slice(0, this.salvageable));
+    demand(lastZxid >= required, `The salvage dropped ${formatHex(required)}, which was whole.`);
     const whole = this.history.some(({ zxid }) => zxid === lastZxid) ? this.history : this.replaced;
     this.settle(whole.filter(({ zxid }) => zxid <= lastZxid));
   }

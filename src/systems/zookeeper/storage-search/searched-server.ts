@@ -1,5 +1,5 @@
 /** Calls the procedures of the storage in the order in which the roles of a server do, and shows each result to the oracle. */
-import { epochOf, formatHex, nextZxid, type Zxid, zxidOf } from '../../../base/zxid.ts';
+import { epochOf, formatHex, nextZxid, ZXID_ZERO, type Zxid, zxidOf } from '../../../base/zxid.ts';
 import type { Choices } from '../../../harness/search/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { CommittedTxn } from '../../../server/core/storage/committed-log.ts';
@@ -10,6 +10,7 @@ import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 import { EPOCH_GAP } from '../../../server/core/storage/restored-epoch.ts';
 import type { RecoveryResult, StorageResult } from '../../../server/core/storage/storage.ts';
 import { COMPLAINTS_OF_DAMAGE } from '../checkers/undamaged-files.ts';
+import { demandKept, namesOf } from './kept-files.ts';
 import { Machine } from './machine.ts';
 import { demand, type Entry, endOf, Oracle } from './oracle.ts';
 import { entryOf, StorageProcess } from './storage-process.ts';
@@ -17,8 +18,10 @@ import { entryOf, StorageProcess } from './storage-process.ts';
 export class SearchedServer {
   readonly oracle = new Oracle();
   readonly machine: Machine;
-  readonly config: ServerConfig;
+  /** A change takes effect at the next start. */
+  config: ServerConfig;
   readonly choices: Choices;
+  judgesKeptFiles = true;
   #process: StorageProcess | undefined;
   /** Every zxid that was ever used. A learner may be at any of them. */
   readonly #zxids: Zxid[] = [];
@@ -29,8 +32,19 @@ export class SearchedServer {
     this.machine = new Machine(choices);
   }
 
+  /** Replaces the disk by one for a first start. */
+  initialize(): void {
+    const names = this.config.createsDatabase === false ? ['data/initialize'] : [];
+    this.machine.replaceFiles(new Map(names.map((name) => [name, new Uint8Array(0)])));
+    this.oracle.forgetPromises();
+  }
+
   get isMember(): boolean {
     return this.config.servers.length > 0;
+  }
+
+  get #canHeal(): boolean {
+    return this.isMember && this.config.healsLostData !== false;
   }
 
   get process(): StorageProcess {
@@ -40,14 +54,21 @@ export class SearchedServer {
 
   /** After a loss of power, this determines all that follows. */
   get state(): string {
-    return this.machine.hash([{ ...this.oracle }, this.#zxids]);
+    const damagedAt = Object.keys(this.oracle.damagedAt);
+    return this.machine.hash([
+      { ...this.oracle, damagedAt },
+      this.#zxids,
+      this.isMember,
+      this.#canHeal,
+      this.config.dataLogDir,
+    ]);
   }
 
-  /** Starts a new process. A member that refuses its files heals, and a single server is salvaged. */
+  /** Starts a new process. A server that refuses its files heals if it can, and is salvaged otherwise. */
   start(): void {
     const { oracle, machine } = this;
     this.choices.note('The server starts.');
-    this.#process = new StorageProcess(this.config, (request) => machine.perform(request));
+    this.#process = new StorageProcess(this.config, machine);
     const { storage } = this.#process;
     storage.onFlushed((zxid) => {
       oracle.acknowledged = oracle.history.filter((entry) => entry.zxid <= zxid).length;
@@ -67,7 +88,7 @@ export class SearchedServer {
       demand(result.isLoss === true, `The server did not recognize damage: ${result.reason}.`);
       demand(before === this.machine.hash(), 'The server changed the files that it refused.');
       this.choices.note(`It refuses its files: ${result.reason}.`);
-      if (this.isMember) process.complete((done) => process.storage.beginHealing(done));
+      if (this.#canHeal) this.#keepingFiles((done) => process.storage.beginHealing(done));
       else this.#salvage();
       result = this.#read();
       if (!result.ok) throw new Error(`The server refused its repaired files: ${result.reason}.`);
@@ -87,12 +108,34 @@ export class SearchedServer {
     oracle.served(result.replayed.map(entryOf));
     demand(result.lastZxid === endOf(found), 'The log and the tree end at different zxids.');
     const complaint = process.messages.find((message) => COMPLAINTS_OF_DAMAGE.includes(message));
-    demand(oracle.wasDamaged || !complaint, `Without damage, the server logged "${complaint}".`);
+    const wasDamaged = Object.keys(oracle.damagedAt).length > 0;
+    demand(wasDamaged || !complaint, `Without damage, the server logged "${complaint}".`);
+    const afterSnapshot = found.filter(({ zxid }) => zxid > result.snapshotZxid);
+    demand(result.replayed.length === afterSnapshot.length, 'The window for DIFF is incomplete.');
+    const left = [...this.machine.files.keys()].find((name) => name.endsWith('.tmp'));
+    demand(left === undefined, `The recovery left ${left} behind.`);
   }
 
   #read(): RecoveryResult {
     const { storage, database } = this.process;
-    return this.process.complete<RecoveryResult>((done) => storage.recover(database, done));
+    const { tree } = database;
+    const result = this.#keepingFiles<RecoveryResult>((done) => storage.recover(database, done));
+    demand(!tree.isViewOpen, 'An abandoned snapshot keeps its view of the tree.');
+    if (!this.machine.hasFailedRead) return result;
+    demand(!result.ok && !result.isLoss, 'The server ignored a read error, or took it for damage.');
+    return this.machine.exit(result.reason);
+  }
+
+  /** Completes a procedure that must set aside the files with this prefix that it removes or cuts, even if it is interrupted. */
+  #keepingFiles<T = void>(begin: (done: (result: T) => void) => void, prefix = ''): T {
+    if (!this.judgesKeptFiles) return this.process.complete(begin);
+    const { files, durableFiles } = this.machine;
+    const before = new Map([...durableFiles].filter(([name]) => files.has(name)));
+    try {
+      return this.process.complete(begin);
+    } finally {
+      demandKept(before, this.machine.durableFiles, prefix);
+    }
   }
 
   #heal(): void {
@@ -110,23 +153,35 @@ export class SearchedServer {
   #salvage(): void {
     const { context, database } = this.process;
     this.choices.note('It is salvaged.');
-    this.oracle.acknowledged = 0;
+    this.oracle.acknowledged = this.oracle.salvageable;
+    // The current epoch must go back to that of the last transaction.
+    this.oracle.saved.currentEpoch = 0;
+    this.oracle.requested.currentEpoch = 0;
     const sequence = salvageDirectory(directoriesOf(this.config), database, context);
-    const kept = this.process.complete<Salvaged | undefined>((done) =>
+    const kept = this.#keepingFiles<Salvaged | undefined>((done) =>
       new Disk(context).run(sequence, done),
     );
-    if (kept !== undefined) {
-      this.oracle.salvaged(kept.lastZxid);
-      return;
-    }
+    this.oracle.salvaged(kept?.lastZxid ?? ZXID_ZERO);
+    // A salvage is a command of its own, so its result must be durable without a start.
+    this.machine.losePower();
+    if (kept !== undefined) return;
     this.choices.note('No transaction is left, so it gets an empty disk.');
-    this.machine.replaceFiles(new Map());
-    this.oracle.sessionIdsFromMs = -1;
+    this.initialize();
   }
 
   stop(): void {
     this.choices.note('The server stops.');
-    this.process.complete((done) => this.process.storage.close(done));
+    this.process.complete((done) =>
+      this.process.storage.close(this.#afterFlush(endOf(this.oracle.history), done)),
+    );
+  }
+
+  /** Returns a `done` that requires the log to be acknowledged up to `zxid`. */
+  #afterFlush<T = void>(zxid: Zxid, done: (result: T) => void): (result: T) => void {
+    return (result) => {
+      demand(this.process.storage.lastFlushed >= zxid, 'The procedure did not wait for the log.');
+      done(result);
+    };
   }
 
   #extended(history: readonly Entry[], epoch: number, sizeBytes = 8): readonly Entry[] {
@@ -156,11 +211,15 @@ export class SearchedServer {
   snapshot(meanwhile?: () => void): void {
     const { storage, database } = this.process;
     this.choices.note('It takes a snapshot.');
+    const zxid = database.lastProcessedZxid;
     const { ok } = this.process.complete<StorageResult>((done) => {
-      storage.takeSnapshot(database, done);
+      storage.takeSnapshot(database, this.#afterFlush(zxid, done));
       meanwhile?.();
     });
-    demand(ok, 'The snapshot failed.');
+    demand(
+      ok && this.machine.isDurable(storage.snapshotPath(zxid)),
+      'The snapshot is not durable.',
+    );
   }
 
   purge(): void {
@@ -181,12 +240,12 @@ export class SearchedServer {
 
   #synchronize(gap: number, work: (epoch: number) => void): void {
     const used = Math.max(this.process.storage.acceptedEpoch, ...this.#zxids.map(epochOf));
-    this.#save('acceptedEpoch', used + gap);
+    this.save('acceptedEpoch', used + gap);
     work(used + gap);
-    this.#save('currentEpoch', used + gap);
+    this.save('currentEpoch', used + gap);
   }
 
-  #save(name: EpochName, epoch: number): void {
+  save(name: EpochName, epoch: number): void {
     const { storage } = this.process;
     this.choices.note(`It saves the ${name} ${epoch}.`);
     this.oracle.requested[name] = epoch;
@@ -212,12 +271,25 @@ export class SearchedServer {
   truncate(count: number): void {
     const shared = this.#release(count);
     this.choices.note(`It truncates to ${formatHex(endOf(shared))}.`);
-    const { ok } = this.process.complete<StorageResult>((done) =>
-      this.process.storage.truncate(endOf(shared), done),
+    const { ok } = this.#keepingFiles<StorageResult>(
+      (done) => this.process.storage.truncate(endOf(shared), done),
+      'log.',
     );
     if (ok) this.oracle.settle(shared);
+    else if (this.machine.hasFailedRead) this.machine.exit('the truncation failed');
     this.recover();
-    if (!ok) this.#install(shared);
+    if (!ok) this.install(shared);
+  }
+
+  /** The leader's history has a transaction that this server never got. */
+  truncateToUnknown(): void {
+    const { history } = this.oracle;
+    const zxid = nextZxid(endOf(history.filter((entry) => epochOf(entry.zxid) <= 1)));
+    const { ok } = this.process.complete<StorageResult>((done) =>
+      this.process.storage.truncate(zxid, done),
+    );
+    demand(!ok, `The server truncated to ${formatHex(zxid)}, which it does not have.`);
+    this.recover();
   }
 
   /** The leader's snapshot lacks `dropped` transactions, and has `added` others. These are of an old epoch where that is possible. */
@@ -227,29 +299,31 @@ export class SearchedServer {
       const isTaken = history.length === 0 || this.#zxids.includes(nextZxid(endOf(history)));
       for (let count = 0; count < added; count++)
         history = this.#extended(history, isTaken ? epoch : 0);
-      this.#install(history);
+      this.install(history);
     });
   }
 
   restore(): void {
     this.oracle.replaced = this.oracle.history;
-    this.#synchronize(EPOCH_GAP, (epoch) => this.#install(this.#extended([], epoch)));
+    this.#synchronize(EPOCH_GAP, (epoch) => this.install(this.#extended([], epoch)));
   }
 
-  #install(history: readonly Entry[]): void {
+  install(history: readonly Entry[]): void {
     const { storage, database } = this.process;
     this.choices.note(`It installs a snapshot at ${formatHex(endOf(history))}.`);
     this.oracle.incoming = history;
     this.process.load(history);
-    const { ok } = this.process.complete<StorageResult>((done) =>
+    const { ok } = this.#keepingFiles<StorageResult>((done) =>
       storage.installSnapshot(database, done),
     );
-    demand(ok, 'The installation failed.');
+    if (!ok) this.machine.exit('the installation failed');
+    const left = namesOf(this.machine.files).filter((name) => name.includes('.'));
+    demand(left.length === 1, `The installation left ${left.join(', ')}.`);
     this.oracle.settle(history);
   }
 
   serveLearners(): void {
-    for (const zxid of this.isMember ? this.#zxids : []) {
+    for (const zxid of this.#zxids) {
       const txns = this.process.complete<readonly CommittedTxn[]>((done) =>
         this.process.storage.readHistory(zxid, done),
       );

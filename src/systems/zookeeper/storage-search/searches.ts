@@ -6,16 +6,38 @@ import {
   middle,
 } from '../../../harness/search/disk-outcomes.ts';
 import type { Subject } from '../../../harness/search/search.ts';
-import { damageNewest, damageOne, damageTwo, damageUnwitnessed } from './damage.ts';
-import { anyProcedure, goOn, type Procedure, pasts, setups, writeGroup } from './histories.ts';
+import {
+  damageNewest,
+  damageNewestOne,
+  damageOne,
+  damageTwo,
+  damageUnwitnessed,
+  damageWithoutWitness,
+  headerAndEnd,
+  removeAll,
+  tryNewerFormat,
+  WITNESS,
+} from './damage.ts';
+import {
+  abandon,
+  anyProcedure,
+  goOn,
+  overlapWrites,
+  ownProcedure,
+  type Procedure,
+  pasts,
+  setups,
+  synchronize,
+  writeGroup,
+} from './histories.ts';
 import { SearchedServer } from './searched-server.ts';
 
-/** `stage` separates the crashes of one case. */
-function crash(server: SearchedServer, work: Procedure, loss: Loss, stage = 1): void {
-  const { choices, machine, config } = server;
+/** `isLast` is false if another fault follows. */
+function crash(server: SearchedServer, work: Procedure, loss: Loss, isLast = true): void {
+  const { choices, machine } = server;
   if (machine.crashDuring(() => work(server), loss) === 'power-loss') {
-    choices.visit(() => `${Object.values(setups).indexOf(config)} ${stage} ${server.state}`);
-  } else if (choices.pick([false, true])) {
+    choices.visit(() => `${isLast} ${server.state}`);
+  } else if (isLast && choices.pick([false, true])) {
     // A recovery has to flush the changes that a killed process left in the page cache.
     server.start();
     machine.losePower();
@@ -29,21 +51,37 @@ function live(server: SearchedServer, among: readonly Procedure[] = Object.value
   server.choices.pick(among)(server);
 }
 
-/** Ends the process when the witness covers every transaction. */
-function end(server: SearchedServer): void {
-  if (server.choices.pick([false, true])) server.stop();
-  else server.tick();
+/** After each of these, the witness covers every transaction. The last two need a member. */
+const endings: readonly Procedure[] = [
+  (server) => server.stop(),
+  (server) => server.tick(),
+  start,
+  (server) => server.join(),
+  (server) => {
+    server.tick();
+    server.save('acceptedEpoch', server.process.storage.acceptedEpoch + 1);
+  },
+];
+
+function end(server: SearchedServer, count = 2): void {
+  server.write();
+  server.choices.pick(endings.slice(0, count))(server);
   server.machine.losePower();
 }
 
 /** Each leaves a disk without a process. */
 const faults = {
-  'first-start'(server) {
-    crash(server, start, endsAndMiddle);
-  },
   crash(server) {
-    live(server);
-    crash(server, anyProcedure, endsAndMiddle);
+    const isFirstStart = server.choices.chance(100);
+    if (!isFirstStart) live(server);
+    crash(server, isFirstStart ? start : ownProcedure, endsAndMiddle);
+  },
+  'crash-in-sync'(server) {
+    live(
+      server,
+      server.choices.chance(50) ? [pasts.none] : [pasts['two epochs'], pasts['five snapshots']],
+    );
+    crash(server, synchronize, endsAndMiddle);
   },
   'torn-write'(server) {
     live(server, [pasts.none, pasts['two epochs']]);
@@ -51,13 +89,53 @@ const faults = {
   },
   'crash-in-recovery'(server) {
     live(server, [pasts['two epochs']]);
-    crash(server, anyProcedure, middle);
-    crash(server, start, 'untorn', 2);
+    if (server.choices.chance(400)) crash(server, writeGroup, middle, false);
+    else crash(server, anyProcedure, 'total', false);
+    crash(server, start, 'untorn');
+  },
+  'disk-error'(server) {
+    live(server, [pasts['two epochs']]);
+    server.write();
+    const work = server.choices.pick([start, anyProcedure, overlapWrites]);
+    server.machine.failDuring(() => work(server));
+    server.start();
+    server.machine.losePower();
+  },
+  'two-procedures'(server) {
+    live(server, [pasts['two epochs'], pasts['five snapshots']]);
+    if (server.isMember && server.choices.chance(600)) abandon(server);
+    else {
+      anyProcedure(server);
+      server.join();
+      anyProcedure(server);
+    }
+    server.join();
+    server.write();
+    server.snapshot();
+    server.machine.losePower();
+  },
+  'other-files'(server) {
+    if (server.choices.chance(700)) {
+      live(server);
+      damageWithoutWitness(server);
+      return;
+    }
+    server.config = { ...server.config, createsDatabase: false };
+    server.initialize();
+    live(server);
+    const earlier = server.machine.files.get(WITNESS) as Uint8Array;
+    server.join();
+    end(server);
+    const setWitnessBack: Procedure = ({ machine }) =>
+      machine.replaceFiles(machine.files.set(WITNESS, earlier));
+    server.choices.pick([removeAll, tryNewerFormat, setWitnessBack])(server);
   },
   damage(server) {
     live(server, [pasts['two epochs']]);
-    end(server);
-    damageOne(server, everyByte);
+    // Either the offset varies, or the way in which the witness was written.
+    const isAnyByte = server.choices.chance(300);
+    end(server, isAnyByte ? 2 : server.isMember ? endings.length : 3);
+    damageOne(server, isAnyByte ? everyByte : headerAndEnd);
   },
   'damage-before-seal'(server) {
     live(server);
@@ -67,16 +145,18 @@ const faults = {
     live(server);
     end(server);
     damageTwo(server);
+    // A server that still ran would not have seen the damage.
+    server.serveLearners();
   },
   'damage-to-newest'(server) {
     live(server, [pasts['five snapshots']]);
-    if (server.choices.pick([false, true])) server.purge();
+    if (server.choices.chance(300)) server.purge();
     end(server);
     damageNewest(server);
   },
   'damage-after-crash'(server) {
     live(server, [pasts['two epochs']]);
-    crash(server, anyProcedure, 'untorn');
+    crash(server, anyProcedure, 'untorn', false);
     server.start();
     if (server.choices.pick([false, true])) {
       server.join();
@@ -84,14 +164,27 @@ const faults = {
     }
     server.stop();
     server.machine.losePower();
-    server.choices.visit(() => `${Object.values(setups).indexOf(server.config)} ${server.state}`);
-    damageOne(server, middle, ['has a flipped bit', 'is removed']);
+    server.choices.visit(() => server.state);
+    damageNewestOne(server);
   },
   'crash-in-repair'(server) {
-    live(server, [pasts['two epochs']]);
-    server.stop();
-    damageOne(server, middle, ['has a flipped bit', 'is removed']);
-    crash(server, start, 'untorn');
+    if (server.isMember && server.choices.chance(300)) {
+      server.config = { ...server.config, healsLostData: false };
+    }
+    if (server.choices.chance(400)) {
+      live(server, [pasts.none]);
+      damageUnwitnessed(server, (size) => [size >> 2]);
+    } else {
+      live(server, [pasts['two epochs']]);
+      server.stop();
+      damageOne(server, middle, ['has a flipped bit', 'is removed']);
+    }
+    if (server.choices.chance(850)) crash(server, start, 'untorn');
+    else {
+      server.start();
+      server.machine.losePower();
+      damageNewestOne(server);
+    }
   },
 } satisfies Record<string, Procedure>;
 
@@ -99,15 +192,18 @@ export const storageSearches: ReadonlyMap<string, Subject> = new Map(
   Object.entries(faults).map(([name, fault]): [string, Subject] => [
     name,
     (choices) => {
-      // A log without preallocation has no seal.
-      const fitting = Object.entries(setups).filter(
-        ([, config]) => name !== 'damage-before-seal' || config.preallocationSizeBytes > 0,
+      const [title, config] = choices.pick(
+        Object.entries(setups).filter(
+          ([, { servers }]) => name !== 'crash-in-sync' || servers.length > 0,
+        ),
       );
-      const [title, config] = choices.pick(fitting);
       choices.note(`The disk is that of ${title}.`);
       const server = new SearchedServer(config, choices);
+      server.initialize();
       fault(server);
       server.start();
+      const { machine, process } = server;
+      choices.visit(() => machine.hash([server.state, process.messages], machine.durableFiles));
       goOn(server);
     },
   ]),

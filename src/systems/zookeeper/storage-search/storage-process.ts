@@ -1,5 +1,5 @@
-/** The real storage and database of one server process, without the rest of the server. Its caller is the disk. */
-import type { FileEffect, FileRequest, FileResult } from '../../../base/file.ts';
+/** The real storage and database of one server process, without the rest of the server. */
+import type { FileEffect } from '../../../base/file.ts';
 import { bytesOfText, textOfBytes } from '../../../base/latin1.ts';
 import { zxidFrom } from '../../../base/zxid.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
@@ -8,7 +8,9 @@ import { ServerContext } from '../../../server/core/context/server-context.ts';
 import { Storage } from '../../../server/core/storage/storage.ts';
 import { Database } from '../../../server/core/tree/database.ts';
 import { OPEN_ACL, OpCode } from '../../../wire/client.ts';
+import { encodeLogEntry } from '../../../wire/storage.ts';
 import { decodeTxn, encodeTxn, type Txn } from '../../../wire/txn.ts';
+import type { Machine } from './machine.ts';
 import { demand, type Entry } from './oracle.ts';
 
 const OPERATIONS_MAX = 10_000;
@@ -20,20 +22,22 @@ export class StorageProcess {
   readonly messages: string[] = [];
   /** Among operations on different files, the newest completes first. */
   isReordering = false;
-  readonly #perform: (request: FileRequest) => FileResult;
+  /** A tick passes after each operation. */
+  isSlow = false;
+  readonly #machine: Machine;
   readonly #operations: FileEffect[] = [];
   readonly #effects = { push: (effect: ServerEffect): void => this.#take(effect) };
   readonly #timers = new Set<string>();
   #unapplied: Entry[] | undefined;
 
-  constructor(config: ServerConfig, perform: (request: FileRequest) => FileResult) {
+  constructor(config: ServerConfig, machine: Machine) {
     this.context = new ServerContext(config, { incarnation: 1, seed: 'search' }, () => {
       throw new Error('The storage reports no protocol events.');
     });
     this.context.enter(0, 0, this.#effects);
     this.storage = new Storage(this.context);
     this.database = new Database(config.thresholds);
-    this.#perform = perform;
+    this.#machine = machine;
     this.storage.witnessRegularly();
   }
 
@@ -41,7 +45,11 @@ export class StorageProcess {
     if (effect.type === 'file') this.#operations.push(effect);
     else if (effect.type === 'log') this.messages.push(effect.message);
     else if (effect.type === 'set-timer') this.#timers.add(effect.timer);
-    else if (effect.type === 'halt') throw new Error(`The server stopped: ${effect.reason}.`);
+    else if (effect.type === 'halt') this.#machine.exit(effect.reason);
+  }
+
+  get isIdle(): boolean {
+    return this.#operations.length === 0;
   }
 
   /** Completes file operations until none is left, or `count` of them. */
@@ -57,8 +65,9 @@ export class StorageProcess {
         1,
       );
       if (next === undefined) return;
-      const result = this.#perform(next.request);
+      const result = this.#machine.perform(next.request);
       this.context.fileCompleted({ type: 'file-completed', operation: next.operation, result });
+      if (this.isSlow) this.tick();
     }
     demand(count < OPERATIONS_MAX, 'The file operations do not end.');
   }
@@ -120,6 +129,8 @@ function txnOf({ zxid, text }: Entry): Txn {
     txn: { type: OpCode.create, body: { ...body, parentCversion: 1 } },
   };
 }
+
+export const loggedBytesOf = (entry: Entry): Uint8Array => encodeLogEntry(encodeTxn(txnOf(entry)));
 
 export function entryOf({ bytes }: { readonly bytes: Uint8Array }): Entry {
   const { header, txn } = decodeTxn(bytes);

@@ -1,0 +1,50 @@
+/** Judges the bytes that a procedure sets aside, and the history that a salvage must keep. */
+import { textOfBytes } from '../../../base/latin1.ts';
+import { usedBytesOf } from '../../../harness/search/disk-outcomes.ts';
+import type { ServerFiles } from '../../../harness/world/world.ts';
+import { LOG_HEADER_SIZE_BYTES, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+import { demand, type Oracle } from './oracle.ts';
+import { loggedBytesOf } from './storage-process.ts';
+
+const WITH_DATA = /\.[1-9a-f][0-9a-f]*(\.gz)?$/;
+
+export const baseOf = (name: string): string => name.slice(name.lastIndexOf('/') + 1);
+const zxidIn = (name: string): bigint => BigInt(`0x${baseOf(name).split('.')[1] ?? 0}`);
+
+/** The files that the server reads, the newest first. */
+export function namesOf(files: ServerFiles, prefix = ''): string[] {
+  return [...files.keys()]
+    .filter((name) => name.includes(`/version-2/${prefix}`) && !name.endsWith('.tmp'))
+    .sort((one, other) => Number(zxidIn(other) - zxidIn(one)));
+}
+
+/** Each log and snapshot with data must still exist in some directory, whole or in parts. A header and a seal may be gone. */
+export function demandKept(before: ServerFiles, after: ServerFiles, prefix: string): void {
+  for (const [name, bytes] of before) {
+    if (!name.includes(`/version-2/${prefix}`) || !WITH_DATA.test(name)) continue;
+    const parts = [...after].filter(([other]) => other.includes(baseOf(name)));
+    const endBytes = usedBytesOf(bytes) - LOG_SEAL_SIZE_BYTES;
+    for (let at = LOG_HEADER_SIZE_BYTES; at < endBytes; ) {
+      const from = at;
+      for (const [other, part] of parts) {
+        const offset = Number(other.split('.from-')[1] ?? 0);
+        while (at < endBytes && part[at - offset] === bytes[at]) at++;
+      }
+      demand(at > from, `The server dropped byte ${at} of ${name} without a durable copy.`);
+    }
+  }
+}
+
+/** Counts the transactions of the newest undamaged snapshot, and those that follow in the logs before the first damage. */
+export function countWhole(files: ServerFiles, { history, damagedAt }: Oracle): number {
+  const snapshot = namesOf(files, 'snapshot.').find((name) => !(name in damagedAt)) ?? '';
+  let logged = '';
+  for (const name of namesOf(files, 'log.').reverse()) {
+    logged += textOfBytes((files.get(name) as Uint8Array).subarray(0, damagedAt[name]));
+    if (name in damagedAt) break;
+  }
+  const firstLost = history.findIndex(
+    (entry) => entry.zxid > zxidIn(snapshot) && !logged.includes(textOfBytes(loggedBytesOf(entry))),
+  );
+  return firstLost < 0 ? history.length : firstLost;
+}
