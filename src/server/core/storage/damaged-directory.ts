@@ -4,7 +4,7 @@
  */
 import { epochOf, type Zxid } from '../../../base/zxid.ts';
 import { type Directories, readCatalog, snapshotName } from './directory.ts';
-import { listNames, type Sequence } from './disk.ts';
+import { flushDirectory, listNames, type Sequence } from './disk.ts';
 import { readEpoch, restoreEpochs } from './epoch-files.ts';
 import { type RecoveryContext, replay } from './replay.ts';
 import { readSessionIds, SESSION_IDS_NAME } from './session-id-file.ts';
@@ -51,6 +51,8 @@ export function* salvageDirectory(
   }
   const others = (yield* filesOf(directories)).filter(({ name }) => name !== kept);
   places.push(...(yield* setAside(directories, others, 'salvaged')));
+  // A killed salvage may have moved all logs already.
+  yield* flushDirectory(directories.log);
   // With its former current epoch, this server would win elections against servers that have more.
   const current = epochOf(lastZxid);
   const accepted = Math.max(before.acceptedEpoch, current);

@@ -109,6 +109,10 @@ export function* recoverDirectory(
 
   if (tail !== undefined && lastZxid > before.durable) yield* rewriteLastGroup(tail, directories);
   if (repair !== undefined) yield* settleLogs(outcome, repair, directories, context);
+  else if (directories.log !== data && reading.witness !== undefined) {
+    // A killed process may have removed the last log. It has written a witness before.
+    yield* flushDirectory(directories.log);
+  }
   yield* settleSnapshots(catalog, outcome, directories, target);
   let witness: Witness = { ...before, durable: lastZxid };
   if (config.servers.length > 0) {
