@@ -93,6 +93,7 @@ export const properties = {
       'leader-records',
     ],
   },
+  'Client broken': { checkers: ['search'] },
   'Setting ignored': {
     checkers: [
       ...['production-settings', 'production-files', 'production-peers', 'silent-partners'],

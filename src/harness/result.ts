@@ -34,6 +34,8 @@ export interface FaultRecord {
   readonly overlappedParts?: readonly string[];
   /** The node whose protocol step set it off. Absent if it struck by time. */
   readonly triggeredBy?: number;
+  /** In a branch: that step, with the role of its node in the trunk. */
+  readonly branch?: string;
   /** The node that took over while the fault was held for a failover. */
   readonly newLeader?: number;
 }

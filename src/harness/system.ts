@@ -278,7 +278,7 @@ export interface System {
    * kept with the event. Made anew for each run.
    */
   readonly readsDurableStates?: () => (event: TracedEvent, files: () => DurableFiles) => unknown;
-  /** Simulated nodes are also started on what a loss of power would leave after a change of their files: `Evidence.crashPoints`. */
+  /** Simulated nodes are also started on what a loss of power would leave after a change of their files: `Evidence.crashPoints`. A run tries 20 to 40 changes. */
   readonly hasTrialStarts?: true;
   /** Decodes what passes between nodes, and between clients and nodes. */
   readonly decodeWire?: DecodeWire;

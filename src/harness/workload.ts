@@ -1,6 +1,7 @@
 /**
  * A workload: the operations of clients and the checkers that judge them. Workloads use only the public API.
  */
+
 import type { Prng } from '../base/prng.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { Program } from '../program/program.ts';
@@ -9,6 +10,7 @@ import type { ScriptStep } from './generate/script.ts';
 import type { Behaviour, ComparedStep } from './plan/behaviour.ts';
 import type { Plan, PlanClient, PlanOperation } from './plan/plan.ts';
 import type { Goal } from './result.ts';
+import type { Search } from './search/search.ts';
 import type { System } from './system.ts';
 import type { Service, World } from './world/world.ts';
 
@@ -71,6 +73,8 @@ export interface Workload {
   readonly script?: readonly ScriptStep[] | undefined;
   /** Present if its plans are behaviours of a model. */
   readonly lockstep?: Lockstep;
+  /** Present if each of its plans runs one of these searches. */
+  readonly searches?: ReadonlyMap<string, Search>;
   /** Runs once, before the first operation. */
   setup(workloadParams: Readonly<Record<string, number | string>>): Program<void>;
   /** The workload needs an empty cluster, because existing data would look like a violation. */
@@ -123,3 +127,15 @@ export interface Workload {
   readonly readsOutput?: boolean;
   readonly checkers: readonly Checker<Evidence>[];
 }
+
+/** The other members of a workload that has `lockstep` or `searches`. */
+export const withoutClients: Omit<Workload, 'name' | 'title' | 'system'> = {
+  plan: () => ({ clients: [], workloadParams: {} }),
+  *setup() {},
+  operation() {
+    throw new Error('This workload has no operations.');
+  },
+  final: () => [],
+  owedKinds: [],
+  checkers: [],
+};

@@ -29,6 +29,7 @@ export interface Summary {
   readonly claims?: readonly Claim[];
   /** How far the servers followed the models. */
   readonly lockstep?: Claim;
+  readonly searches?: Claim;
   readonly exitCode: number;
   readonly paths: Readonly<Record<string, string>>;
   /** Suggested next commands, one per line. */

@@ -25,6 +25,15 @@ export function toleranceSection({ tolerance }: JobDetails): Html {
 the line. A red border marks a difference from the model.</p>${staircases(tolerance)}</section>`;
 }
 
+export function searchesSection({ searches }: JobDetails): Html {
+  if (searches === undefined) return html``;
+  const { verdict, sentence, unreached } = searches;
+  const list = html`<details><summary>${counted(unreached.length, 'pair')} that no branch reached</summary>
+<ul>${unreached.map((pair) => html`<li>${pair}</li>`)}</ul></details>`;
+  return html`<section id="searches"><h2>Searches ${verdictBadge(verdict)}</h2>
+<p class="quiet caption">${sentence}</p>${unreached.length === 0 ? '' : list}</section>`;
+}
+
 /** The runs in lockstep that the job has kept, each folded. */
 export function lockstepSection({ lockstep, modelRuns }: JobDetails): Html {
   if (lockstep === undefined) return html``;

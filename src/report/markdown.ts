@@ -156,7 +156,7 @@ export function renderVerdictMarkdown(
 export function renderPortfolioMarkdown(input: PortfolioReportInput): string {
   const { claims = [], job, reasons, rows, selfCheck } = input;
   const claimRows = claims
-    .concat(job?.lockstep ?? [])
+    .concat(job?.lockstep ?? [], job?.searches ?? [])
     .map(({ title: name, verdict, sentence }) => [
       escape(name),
       `${signs[verdict]} ${verdictWord[verdict]}`,

@@ -14,6 +14,7 @@ import {
   jobStyle,
   lockstepSection,
   modelsSection,
+  searchesSection,
   timesSection,
   toleranceSection,
 } from './job-sections.ts';
@@ -93,7 +94,7 @@ ${portfolioSections(input)}${oneRun(focus, runSections)}`;
 function jobBody(input: PortfolioReportInput, job: JobDetails): Html {
   const { focus, rows, claims } = input;
   const failure = failingRun(input);
-  const together = html`${toleranceSection(job)}${coverageSection(rows)}${lockstepSection(job)}<section id="facts"><h2>This job</h2>
+  const together = html`${toleranceSection(job)}${coverageSection(rows)}${lockstepSection(job)}${searchesSection(job)}<section id="facts"><h2>This job</h2>
 ${factChips(portfolioFacts(input))}</section>${portfolioSections(input)}
 ${folded('What the models contributed', counted(job.models.length, 'model'), modelsSection(job))}
 ${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}

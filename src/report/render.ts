@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
 import { factsOf } from '../harness/facts/facts.ts';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
+import { isTimed } from '../harness/plan/plan.ts';
 import type { RunResult } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
@@ -51,12 +52,12 @@ export function page(
   style = '',
 ): string {
   const script = new Html(pageAssets().script.replaceAll('</script', '<\\/script'));
-  const timed = input?.plan.behaviour === undefined ? input : undefined;
+  const timed = input !== undefined && isTimed(input.plan) ? input : undefined;
   return renderPage({
     title,
     about,
     body,
-    style: style + stepStyle,
+    style: `${style}${stepStyle}#case li{overflow-wrap:anywhere}`,
     nav: html`<nav aria-label="Sections">${timed === undefined ? '' : sectionLinks}</nav>`,
     scripts: html`${timed === undefined ? '' : dataElement(timed)}<script>${script}</script>`,
   });
@@ -88,7 +89,7 @@ export function runSubtitle({ result }: ReportInput): string {
 /** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
 export function runBody(input: ReportInput, note = html``): Html {
   const failure = failureOf(input);
-  if (input.plan.behaviour !== undefined && failure !== undefined)
+  if (!isTimed(input.plan) && failure !== undefined)
     return html`${failureHeadline(input, failure, note)}${timelineSection(input)}${folded('All findings', '', whySection(input))}
 ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables(input)}</div>`)}`;
   if (failure === undefined) {
@@ -153,7 +154,7 @@ export function runFacts(input: ReportInput): Headline['facts'] {
     ['owed goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
   ];
   return [
-    ...(input.plan.behaviour === undefined ? work : []),
+    ...(isTimed(input.plan) ? work : []),
     ['length of the run', `${formatTime(end)} in ${formatDuration(result.durationMs * 1e6)}`],
     ['seed', html`<code>${result.seed}</code>`],
     ['plan', html`<code>${result.planHash.slice(0, 16)}</code>`],
@@ -167,7 +168,7 @@ export function runSections(input: ReportInput): Html {
 
 export function runTables(input: ReportInput): Html {
   const { result } = input;
-  if (input.plan.behaviour !== undefined)
+  if (!isTimed(input.plan))
     return html`${checkersSection(result)}${replaySection(result.replay)}${environmentSection(input)}`;
   return html`${faultsSection(result)}
 ${checkersSection(result)}${goalsSection(result)}${operationsSection(input)}
@@ -209,6 +210,12 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
 /** With a failure the logs follow the picture, and the tools are folded. A behaviour has steps in place of a time axis. */
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
   const { history, plan } = input;
+  if (plan.search !== undefined) {
+    const { story = [], faults = [], failure } = factsOf(input).notes('search')[0]?.value ?? {};
+    return html`<section id="case"><h2>The ${failure === undefined ? 'last' : 'failed'} case of ${plan.search.name}</h2>${caption}
+<ol>${story.map((line) => html`<li>${faults.includes(line) ? html`<b>${line}</b>` : line}</li>`)}
+${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></section>`;
+  }
   if (plan.behaviour !== undefined) {
     const steps = factsOf(input)
       .notes('step')

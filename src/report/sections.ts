@@ -275,7 +275,7 @@ export function environmentSection(input: ReportInput): Html {
       : counted(plan.behaviour.steps.length, 'step');
   return html`<section id="environment"><h2>Seed, plan and environment</h2>
 <dl class="facts-list">${facts.map(([name, value]) => html`<dt>${name}</dt><dd><code>${value}</code></dd>`)}</dl>
-<details><summary>Plan: ${size}, ${formatCount(planText.length)} bytes</summary>
+<details><summary>Plan: ${plan.search?.name ?? size}, ${formatCount(planText.length)} bytes</summary>
 ${planExcerpt(planText)}</details></section>`;
 }
 

@@ -1,35 +1,29 @@
 /** Planted bugs that no client notices in a short run. */
+
 import { expect, test } from 'vitest';
-import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { judge } from '../../src/harness/judge/judge.ts';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
-import { toJson } from '../../src/harness/plan/plan-hash.ts';
+import { runSimulated } from '../../src/harness/runner/one-run.ts';
 import { testbed } from '../../src/pipeline/systems/testbed.ts';
-import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { trunkScenarios } from '../../src/systems/zookeeper/scenarios/trunks.ts';
 import { workloads } from '../../workloads/index.ts';
 
-const workload = workloads.get('register');
-const options = { seed: '1', workload, nemesis: usualFaults, nodes: 3, concurrency: 3 };
-const longEnd = features.find(({ name }) => name === 'a log that is cut by several files');
-const drawn = generatePlan({ ...options, timeLimitMs: 4000, world: 'simulation' }, longEnd);
-// Only the partition stays, so no server loses power in the run itself.
-const plan = { ...drawn, faults: drawn.faults.slice(0, 1) };
+const plan = planOf(trunkScenarios('1')[0], { seed: '1', workloads, world: 'simulation' });
+const workload = workloads.get(plan.workload);
 
 test.each([
   [[], []],
-  [
-    ['witness-lowered-after-cut', 'applied-changes-stay-pending'],
-    ['idle-servers', 'crash-points'],
-  ],
-])('the bugs %j are reported by %j, also from the stored recording', async (zoo, expected) => {
-  const engine = await testbed.importEngine(zoo);
-  const { result, recording } = engine.simulate({ plan, keep: 'always' });
-  const stored = { ...recording, crashPoints: JSON.parse(toJson(recording.crashPoints)) };
-  for (const { checks } of [result, judge(plan, workload, stored, Date.now)]) {
-    const named = (isChosen) => checks.filter(isChosen).map(({ checker }) => checker);
-    expect(named(({ verdict }) => verdict !== 'pass')).toEqual(expected);
-    expect(named(({ looked }) => looked > 0)).toEqual(
-      expect.arrayContaining(['idle-servers', 'crash-points']),
-    );
-  }
+  [['applied-changes-stay-pending'], ['idle-servers']],
+])('the bugs %j are reported by %j', async (zoo, expected) => {
+  const { checks } = (await testbed.importEngine(zoo)).simulate({ plan, keep: 'never' }).result;
+  const named = (isChosen) => checks.filter(isChosen).map(({ checker }) => checker);
+  expect(named(({ verdict }) => verdict !== 'pass')).toEqual(expected);
+  expect(named(({ looked }) => looked > 0)).toContain('idle-servers');
+});
+
+test('a system with hasTrialStarts gets its crash points', () => {
+  const system = { ...workload.system, hasTrialStarts: true };
+  const { evidence } = runSimulated(plan, { ...workload, system }, { now: Date.now, commit: null });
+  expect(evidence.crashPoints).toContainEqual(
+    expect.objectContaining({ state: expect.anything() }),
+  );
 });

@@ -133,12 +133,12 @@ test('a system with the released form of a feature gets its settings, its disks 
   expect(plan.cluster.observers).toBeUndefined();
 });
 
-test('a leader that logged alone cuts several of its files', () => {
-  const { recording } = passing(scripted('a log that is cut by several files', { concurrency: 5 }));
-  const cut = recording.logRecords.filter(({ message }) =>
-    message.startsWith('the log is truncated'),
-  );
-  expect(new Set(cut.map(({ fields }) => fields.file)).size).toBeGreaterThan(1);
+test('dense faults come several times a second, and long ones outlast the bound of progress', () => {
+  const faultsOf = (name) =>
+    passing(scripted(name, { nemesis: ['partition-one'] })).recording.faults;
+  expect(faultsOf('dense faults').length).toBeGreaterThan(24);
+  const [{ applied, healed }] = faultsOf('long faults');
+  expect(healed - applied).toBeGreaterThan(4.2e9);
 });
 
 test('a learner arrives between the proposal of a change and its commit', () => {

@@ -14,13 +14,14 @@ import { aimedScenarios, mixedScenario } from '../../src/systems/zookeeper/scena
 import { capScenario } from '../../src/systems/zookeeper/scenarios/cap.ts';
 import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { search } from '../../src/systems/zookeeper/searches.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
 
 const draw = {
   seed: '5eed',
   world: 'simulation',
-  workloads: new Map([...workloads, ['mixed', mixed], ['lockstep', lockstep]]),
+  workloads: new Map([...workloads, ['mixed', mixed], ['lockstep', lockstep], ['search', search]]),
 };
 const request = { workloads: ['lock', 'counter'], nemesis: usualFaults, concurrency: 2 };
 

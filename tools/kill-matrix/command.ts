@@ -28,6 +28,7 @@ import {
   type Stored,
 } from '../../src/cli/shared/stored/kill-matrix.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
+import type { RunResult } from '../../src/harness/result.ts';
 import { ExitCode } from '../../src/harness/result.ts';
 import { type FoundBug, searchBug } from '../../src/harness/runner/bug-search.ts';
 import { carryOut } from '../../src/harness/runner/carry-out.ts';
@@ -42,6 +43,7 @@ import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/
 import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
 import { patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
+import { isNoticed, withGoals } from './goals.ts';
 import { introductionOf, matrixPage } from './page.ts';
 import { describeSearch } from './search-text.ts';
 
@@ -117,9 +119,16 @@ export async function killMatrixCommand(
     const earlier = isResumed && !isCampaign ? rows[id] : undefined;
     const bug = id === CONTROL ? undefined : id;
     const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
-    const { plan, ...search }: FoundBug = isReal(id)
+    const results: RunResult[] = [];
+    const context = {
+      ...meter.context,
+      onResult: (result: RunResult) => void results.push(result),
+    };
+    const { plan, ...found }: FoundBug = isReal(id)
       ? await searchForReal([id], await realPlans(request, shell), meter.context)
-      : await searchBug(bug, request, meter.context, earlier, plans);
+      : await searchBug(bug, request, context, earlier, plans);
+    const isWhole = !isCampaign && earlier === undefined && results.length >= jobRuns;
+    const search = isWhole ? withGoals(found, results.slice(0, jobRuns), request.workloads) : found;
     const isNews = !isCampaign || search.outcome === 'violation';
     if (isNews || !(id in rows)) {
       const date = new Date().toISOString();
@@ -153,7 +162,7 @@ export async function killMatrixCommand(
   const exitCode = report({ rows, cost }, { known, ids, jobRuns }, shell);
   for (const line of next) shell.print(line);
   // Of all bugs some are known to survive, and the page says why.
-  const missed = ids.filter((id) => id !== CONTROL && rows[id]?.outcome !== 'violation');
+  const missed = ids.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
   return missed.length > 0 && exitCode === ExitCode.pass ? ExitCode['harness-error'] : exitCode;
 }
 
@@ -181,7 +190,7 @@ interface Asked {
 
 function report({ rows, cost }: Stored, { known, ids, jobRuns }: Asked, shell: Shell): number {
   const bugs = known.filter((id) => id !== CONTROL && id in rows);
-  const found = bugs.filter((id) => rows[id]?.outcome === 'violation');
+  const found = bugs.filter((id) => isNoticed(rows[id]));
   const missing = known.filter((id) => !(id in rows));
   const control = rows[CONTROL];
   const countAsked = (list: readonly string[]): number =>

@@ -15,13 +15,10 @@ interface Measured {
 
 /** Checkers by what they read. A column for each of the fifty checkers would not fit on any screen. */
 const groups: readonly (readonly [title: string, isOf: (checker: string) => boolean])[] = [
-  ['model of ZAB', (name) => /conformance$|^tap-|^complaints$/.test(name)],
+  ['model of ZAB', (name) => /conformance$|^tap-|^(complaints|lockstep|paxos)$/.test(name)],
   [
     'logs, disks, trees',
-    (name) =>
-      /^(durab|crash-points|purge|timely-flushes|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(
-        name,
-      ),
+    (name) => /^(durab|purge|log-|applied-|tree-|undamaged-|one-|final-reads)/.test(name),
   ],
   [
     'client contract',
@@ -33,10 +30,11 @@ const groups: readonly (readonly [title: string, isOf: (checker: string) => bool
   [
     'progress',
     (name) =>
-      /^(answers|availability|servers-lived|session-expiry|kept-connections|lonely-leaders|joined-learners|accepted-clients|idle-servers|timely-service)$|-progress$/.test(
+      /^(answers|availability|servers-lived|session-expiry|kept-connections|lonely-leaders|joined-learners|idle-servers|timely-service)$|-progress$/.test(
         name,
       ),
   ],
+  ['search', (name) => name === 'search'],
   ['workload', () => true],
 ];
 
@@ -124,7 +122,7 @@ export function matrixPage(
     table(
       ['bug', 'runs', 'what would show it', 'why it was missed', 'should be seen by', 'own run'],
       missed.map(({ entry, row }) => [
-        `[${entry.id}](../../zoo/${entry.id}.json)${row.outcome === 'missed' ? '' : ' (harness errors only)'}`,
+        `[${entry.id}](../../zoo/${entry.id}.json)${row.outcome === 'missed' ? '' : row.outcome === 'not-exercised' ? ' (an unreached goal only)' : ' (harness errors only)'}`,
         String(row.runs),
         entry.trigger,
         whyMissed(entry),

@@ -11,6 +11,8 @@ export function describeSearch(id: string, search: BugSearch, jobRuns?: number):
   const after = `${counted(runs, 'run')}, ${seconds} s`;
   if (outcome === 'violation')
     return `${id === CONTROL ? '✕' : `${FOUND} `} ${id}: ${checkers.join(', ')} (${after})`;
+  if (outcome === 'not-exercised')
+    return `${id === CONTROL ? '✕' : `${FOUND} `} ${id}: a goal is never reached (${after})`;
   if (outcome === 'harness-error')
     return `${id === CONTROL ? '○' : `${MISSED} `} ${id}: only harness errors (${after})`;
   const line = `${id === CONTROL ? '✓' : `${MISSED} `} ${id}: nothing found (${after})`;

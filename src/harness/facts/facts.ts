@@ -4,6 +4,7 @@ import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording.ts';
+import type { Searched } from '../search/search.ts';
 import type { DiskEvent } from '../world/world.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
@@ -17,6 +18,7 @@ interface Notes {
   readonly leaders: LeadersSeen;
   readonly disk: DiskEvent;
   readonly step: ComparedStep;
+  readonly search: Searched;
 }
 
 export class Facts {

@@ -1,6 +1,7 @@
 /** The timeline of a run: which faults were open at each moment, and which servers ran and were connected. */
 
 import { isQuorum, type QuorumRule } from '../../base/quorum-rule.ts';
+import { longestBackoffUs } from '../world/simulation/network.ts';
 import {
   type Effect,
   effectOf,
@@ -20,10 +21,10 @@ interface Stretch extends Span {
   readonly open: readonly Fault[];
 }
 
-/** A span in which the servers that ran were a quorum, and no link or disk had a fault. */
+/** A span in which the servers without a fault were a quorum, and no link between them had one. */
 export interface Calm extends Span {
-  /** These servers may have been down. */
-  readonly stopped: ReadonlySet<number>;
+  /** These servers had a fault. */
+  readonly touched: ReadonlySet<number>;
 }
 
 /** A span in which a fault certainly divided the nodes. */
@@ -55,10 +56,10 @@ export class Timeline {
     );
   }
 
-  /** The parts of the span in which no fault was open. */
-  withoutFaults(span: Span): readonly Span[] {
+  /** The parts of the span in which no fault was open, or none with one of these effects. */
+  withoutFaults(span: Span, effects?: readonly Effect[]): readonly Span[] {
     let parts = [span];
-    for (const { open } of this.openDuring(span)) {
+    for (const { open } of this.openDuring(span, effects)) {
       parts = parts.flatMap(({ from, until }) => [
         { from, until: Math.min(until, open.from) },
         { from: Math.max(from, open.until), until },
@@ -68,16 +69,27 @@ export class Timeline {
     return parts;
   }
 
+  /** After the heal of a cut, a simulated connection stays silent until its next retransmission. */
+  backoffs(): readonly Span[] {
+    return this.faults
+      .filter((fault) => hasEffect(fault, ['cut']))
+      .map(({ held: { from, until } }) => ({
+        from: until,
+        until: until + 1000 * longestBackoffUs((until - from) / 1000),
+      }));
+  }
+
   /** Each change of a fault begins a new calm, because the servers may have to elect a leader again. */
   calms(rule: QuorumRule): readonly Calm[] {
     return this.#stretches([...DISCONNECTING, 'delay']).flatMap(({ from, until, open }) => {
-      const stopped = new Set(open.flatMap(({ nodes }) => nodes));
-      const running = rule.voters.filter((node) => !stopped.has(node));
+      const touched = new Set(open.flatMap(({ nodes }) => nodes));
+      const healthy = rule.voters.filter((node) => !touched.has(node));
       const isCalm =
-        open.every(({ effects }) => effects.every((effect) => STOPPING.includes(effect))) &&
-        isQuorum(rule, running);
+        !open.some((fault) => hasEffect(fault, ['unknown'])) && isQuorum(rule, healthy);
       const end = Math.min(until, this.#endNs);
-      return isCalm && from < end ? [{ from, until: end, stopped }] : [];
+      const silent = this.backoffs().filter((span) => contains(span, from));
+      const start = Math.max(from, ...silent.map((span) => span.until));
+      return isCalm && start < end ? [{ from: start, until: end, touched }] : [];
     });
   }
 

@@ -102,7 +102,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     script?.faults ??
     drawFaults(sparingNodes(kinds, system, nodes), {
       timeLimitMs,
-      intervalMs: options.nemesisIntervalMs,
+      intervalMs: scenario?.nemesisIntervalMs ?? options.nemesisIntervalMs,
       lengthMs: options.faultLengthMs,
       triggers: isSimulated ? system.triggers : loggedTriggers(options),
       draw: { nodes, sessionTimeoutMs: knobs.sessionTimeoutMs },
@@ -138,6 +138,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     clients,
     faults,
     behaviour: scenario?.behaviour,
+    search: scenario?.search,
     final: withoutUndefined<Plan['final']>({
       settleMs: 2 * cluster.tickTimeMs,
       timeoutMs: Math.max(

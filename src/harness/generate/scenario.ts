@@ -30,6 +30,7 @@ export interface Scenario {
   /** These replace the options of the plan. */
   readonly observers?: number;
   readonly concurrency?: number;
+  readonly nemesisIntervalMs?: number;
   readonly timeLimitMs?: number | ((draw: ScenarioDraw) => number);
   /** Counts only with `timeLimitMs`. Default: 1. */
   readonly calm?: number;
@@ -59,6 +60,7 @@ export interface Scenario {
   operations?(drawn: Operations, draw: ScenarioDraw): Partial<Operations>;
   /** See `Plan`. */
   readonly behaviour?: Plan['behaviour'];
+  readonly search?: Plan['search'];
   readonly goals?: readonly string[];
   /** The label of the random stream that its functions get. Default: `feature`. */
   readonly stream?: string;

@@ -65,7 +65,7 @@ const DIFFERS: Property = 'Differs from the model';
 /** The worst verdict comes first, and a broken property before a difference from the model. Otherwise the order stays. */
 export function groupByProperty<Run extends Judged>(runs: readonly Run[]): Map<string, Run[]> {
   const rank = (run: Run): number =>
-    2 * verdicts.indexOf(run.verdict) + Number(propertyOf(run) === DIFFERS);
+    2 * verdicts.indexOf(run.verdict) + Number(propertyOf(run).startsWith(DIFFERS));
   const groups = new Map<string, Run[]>();
   for (const run of runs.toSorted((one, other) => rank(one) - rank(other))) {
     const property = propertyOf(run);

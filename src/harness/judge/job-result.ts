@@ -41,6 +41,8 @@ export interface JobDetails {
   readonly tolerance: readonly ToleranceTable[];
   /** How far the servers followed the behaviours of the models. A difference refutes none of the claims. */
   readonly lockstep?: Claim | undefined;
+  /** The work of the searches, and the pairs of event and role at which no branch had its fault. */
+  readonly searches?: (Claim & { readonly unreached: readonly string[] }) | undefined;
   readonly models: readonly ModelContribution[];
   readonly modelRuns: readonly ModelRun[];
   readonly times: readonly PartTime[];

@@ -22,6 +22,7 @@ import { checkAvailability, checkServersLived } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
+import { searchChecker } from './search.ts';
 import { violationReasons } from './violation-text.ts';
 
 export interface Judgement {
@@ -152,7 +153,7 @@ export function judge(
     }
   };
   const about: Run = { plan, workload, recording, evidence };
-  const hasClients = workload.lockstep === undefined;
+  const hasClients = (workload.lockstep ?? workload.searches) === undefined;
   const isReached = recording.workloadNs[1] > 0;
   // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
@@ -164,7 +165,7 @@ export function judge(
     if (hasClients) run([answers], about);
     run(system.checkers, evidence);
   }
-  if (isSound) run(hasClients ? lives : [serversLived], about);
+  if (isSound && plan.search === undefined) run(hasClients ? lives : [serversLived], about);
   const goals = broken.length === 0 ? goalsOf(workload, recording, evidence) : [];
   const found = findings(
     recording,
@@ -312,7 +313,9 @@ function sentenceOf(
   const first = reasons[0] ?? '';
   switch (verdict) {
     case 'pass': {
-      const driven = checks.find(({ checker }) => checker === lockstepChecker.name);
+      const driven = checks.find(({ checker }) =>
+        [lockstepChecker.name, searchChecker.name].includes(checker),
+      );
       if (driven !== undefined) return `${sentenceCase(driven.summary)}.`;
       const entries = history.filter(({ process }) => process !== 'nemesis');
       const count = entries.filter(({ type }) => type === 'invoke').length;

@@ -96,6 +96,9 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   const { checker, promise } = cause.check;
   const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
   const found = `found by ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
+  const [searched] = factsOf(run).notes('search');
+  if (searched !== undefined)
+    return [`its faults: ${searched.value.faults.join(' ').slice(0, -1) || 'none'}`, found];
   const steps = factsOf(run).notes('step');
   if (steps.length === 0)
     return [
@@ -142,7 +145,8 @@ function faultList(faults: readonly Fault[]): string {
     const { applied, healed, verified } = fault;
     const until = healed === undefined ? 'never healed' : `to ${formatTime(healed)}`;
     const doubt = verified === undefined ? ', not verified' : '';
-    return `${faultName(fault)} (${formatTime(applied)} ${until}${doubt})`;
+    const event = fault.branch === undefined ? '' : ` at ${fault.branch}`;
+    return `${faultName(fault)}${event} (${formatTime(applied)} ${until}${doubt})`;
   });
   if (faults.length > SAID_MAX) named.push(counted(faults.length - SAID_MAX, 'earlier one'));
   const last = named.pop() as string;

@@ -118,9 +118,10 @@ function strikingProcesses(
   { victims, params }: FaultContext,
 ): FaultEffect {
   const grace = params.graceMs === undefined ? {} : { graceMs: Number(params.graceMs) };
+  const exact = params.isAtOnce === true && { isAtOnce: true };
   return {
     nodes: victims,
-    injections: victims.map((node) => ({ action, node, ...grace })),
+    injections: victims.map((node) => ({ action, node, ...grace, ...exact })),
     expectations: victims.map(
       (node): Expectation => ({ probe: 'process', node, state: 'dead', ...grace }),
     ),

@@ -149,11 +149,12 @@ export class Nemesis {
     );
   }
 
-  /** A fault of the plan that is scripted or held for a failover has not ended yet. */
+  /** A fault of the plan that is scripted, begins a branch or is held for a failover has not ended yet. */
   get hasOwedLeft(): boolean {
     return this.#plan.faults.some(
       (fault) =>
-        (fault.failover !== undefined || (fault.isScripted === true && fault.heal !== 'final')) &&
+        ((fault.failover ?? fault.branch) !== undefined ||
+          (fault.isScripted === true && fault.heal !== 'final')) &&
         !this.#leftOut.has(fault) &&
         !this.#active.some((active) => active.fault === fault && active.state === 'done'),
     );
@@ -280,7 +281,7 @@ export class Nemesis {
 
   /** True while a fault is open that it must not overlap with. */
   #mustWait(fault: PlanFault): boolean {
-    if (fault.isScripted === true) return false;
+    if (fault.isScripted === true || fault.branch !== undefined) return false;
     const kind = this.#kinds.get(fault.kind);
     return this.#active.some(
       ({ state, kind: other }) =>
@@ -358,6 +359,7 @@ export class Nemesis {
       evidence: '',
       overlappedOperations: 0,
       ...(due.reporter === undefined ? {} : { triggeredBy: due.reporter }),
+      ...(fault.branch === undefined ? {} : { branch: fault.branch }),
     };
     const active: ActiveFault = {
       fault,
@@ -639,7 +641,11 @@ export class Nemesis {
         } else record.verified = this.#note(active, 'verified', { evidence: record.evidence });
       } else {
         record.evidence = [record.evidence, ...failures].filter((text) => text !== '').join('; ');
-        this.#note(active, 'not verified', { evidence: record.evidence });
+        if (isApplied && effect.injections.some((one) => rowOf(one).mayMiss))
+          record.isMissed = true;
+        this.#note(active, record.isMissed ? 'missed' : 'not verified', {
+          evidence: record.evidence,
+        });
       }
       this.#hold(active, effect);
     };

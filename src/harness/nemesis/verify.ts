@@ -23,6 +23,13 @@ const diskStates = {
   flush: 'fails to flush',
 } as const;
 
+const heldItems = {
+  sent: 'a message from',
+  received: 'a message to',
+  flush: 'a flush of',
+  nothing: 'nothing of',
+} as const;
+
 export function describe(expectation: Expectation): string {
   const place = nameOf(expectation);
   switch (expectation.probe) {
@@ -36,6 +43,8 @@ export function describe(expectation: Expectation): string {
       return `disk of ${place} slower by ${expectation.delayMs} ms`;
     case 'disk-failure':
       return `disk of ${place} ${diskStates[expectation.state]}`;
+    case 'held':
+      return `${heldItems[expectation.state]} ${place} held back`;
     case 'damage':
       return `files of ${place} damaged`;
     case 'network':

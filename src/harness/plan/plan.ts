@@ -70,6 +70,8 @@ export interface PlanFault {
     readonly nth: number;
     readonly withinMs?: number;
   };
+  /** Names the event of `when`, in a branch. The fault waits for no other, and the workload goes on until it is healed. */
+  readonly branch?: string;
   /** Scripted faults begin and end strictly in the order of their times, and may overlap within a lane. */
   readonly isScripted?: boolean;
   /** The time of the plan stands still while it is being applied, and while it is being healed. */
@@ -138,10 +140,21 @@ export interface PlanKnobs {
   readonly simulation: SimulationKnobs;
 }
 
+/** The cases of a search that a run tries. Without `cases` and `path`, it tries all. */
+export interface PlanSearch {
+  readonly name: string;
+  /** So many are drawn from the seed. */
+  readonly cases?: number;
+  /** Only the case with these choices runs. */
+  readonly path?: readonly number[];
+}
+
 /** A whole run as data: its cluster, the operations of its clients, and its faults. */
 export interface Plan {
   readonly v: number;
   readonly seed: string;
+  /** A branch is simulated with the seed of its trunk. Its own seed only names it. */
+  readonly trunkSeed?: string;
   readonly workload: string;
   /** Parameters that the workload needs again at replay (keys, sizes). */
   readonly workloadParams: Readonly<Record<string, number | string>>;
@@ -151,6 +164,8 @@ export interface Plan {
   readonly faults: readonly PlanFault[];
   /** Present if a model drives the nodes. The plan then has no clients, no faults and no final phase. */
   readonly behaviour?: Behaviour;
+  /** Present if a part of the system runs alone. The cluster, the knobs and the final phase then have no effect. */
+  readonly search?: PlanSearch;
   /** Final phase: heal everything, wait so long for a serving ensemble, read everything from everyone. */
   readonly final: {
     readonly settleMs: number;
@@ -180,6 +195,10 @@ export interface Plan {
   readonly zoo?: readonly string[];
 }
 
+/** False for a behaviour and for a search. Their runs have steps in place of a time axis. */
+export const isTimed = ({ behaviour, search }: Plan): boolean =>
+  (behaviour ?? search) === undefined;
+
 /** Exactly the members of `T`: a new member of a plan does not compile before it has a schema here. */
 function object<T>(members: { readonly [K in keyof T]-?: z.ZodType<T[K]> }): z.ZodType<T> {
   return z.strictObject(members) as unknown as z.ZodType<T>;
@@ -194,6 +213,7 @@ const scalar = z.union([z.number(), z.string()]);
 const planSchema = object<Plan>({
   v: z.literal(PLAN_VERSION),
   seed: z.string(),
+  trunkSeed: z.string().optional(),
   workload: z.string(),
   workloadParams: z.record(z.string(), scalar),
   cluster: z
@@ -247,6 +267,7 @@ const planSchema = object<Plan>({
         nth: count,
         withinMs: millis.optional(),
       }).optional(),
+      branch: z.string().optional(),
       isScripted: z.boolean().optional(),
       stopsClock: z.boolean().optional(),
       kind: z.string(),
@@ -273,6 +294,11 @@ const planSchema = object<Plan>({
         isForbidden: z.boolean().optional(),
       }),
     ),
+  }).optional(),
+  search: object<PlanSearch>({
+    name: z.string(),
+    cases: count.optional(),
+    path: z.array(z.number().int().nonnegative()).optional(),
   }).optional(),
   final: object<Plan['final']>({
     settleMs: millis,

@@ -16,9 +16,10 @@ export interface BugSearch {
   /**
    * - `violation`: a run reported one.
    * - `harness-error`: runs ended as harness errors. The default job would be red, but no promise is named as broken.
+   * - `not-exercised`: all plans of the default job left one of its goals unreached. The job would be red too.
    * - `missed`: all runs passed.
    */
-  readonly outcome: 'violation' | 'harness-error' | 'missed';
+  readonly outcome: 'violation' | 'harness-error' | 'not-exercised' | 'missed';
   /** Up to the first run that noticed the bug, or all; with those of earlier searches that this one continues. */
   readonly runs: number;
   /** Of wall time. */
@@ -114,6 +115,7 @@ export async function searchPlans(
   }
   for await (const { plan, result } of runAll(tasks(), options, context)) {
     runs++;
+    context.onResult?.(result);
     if (isReal && result.verdict !== 'pass') undecided ||= result.sentence;
     const finding = findingOf(plan, result);
     if (finding === undefined) continue;

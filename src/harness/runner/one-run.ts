@@ -17,6 +17,7 @@ import { hashesOf } from '../plan/printed-seed.ts';
 import type { Recording } from '../recording.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../result.ts';
 import { interpret, type RunStatus } from '../run/interpreter.ts';
+import { SearchRun } from '../search/search-run.ts';
 import type { MakeServer } from '../system.ts';
 import type { Workload } from '../workload.ts';
 import { SimulationWorld, type WireWatcher } from '../world/simulation/simulation-world.ts';
@@ -113,8 +114,14 @@ export function traceHashOf(
   return typeof end === 'string' ? null : end.traceHash;
 }
 
+/** Runs a plan without judging it. Returns undefined if the run does not end. */
+export function recordingOf(plan: Plan, workload: Workload): Recording | undefined {
+  const { end } = simulate(plan, workload, { now: () => 0, commit: null });
+  return typeof end === 'string' ? undefined : end.recording;
+}
+
 interface Simulated {
-  readonly world: World;
+  readonly world: RunFacts;
   /** A text says why the run did not end. */
   readonly end: { readonly recording: Recording; readonly traceHash: string | null } | string;
 }
@@ -134,6 +141,7 @@ function simulate(
   }: SimulatedSettings,
   hasTrialStarts = false,
 ): Simulated {
+  if (plan.search !== undefined) return search(new SearchRun(plan, workload), stepLimitMs);
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
@@ -147,6 +155,35 @@ function simulate(
   interpret(plan, world, workload, finish, signal, forks);
   const failure = driveWatched(simulation, () => end !== undefined, stepLimitMs);
   return { world, end: end ?? failure ?? 'the run did not end' };
+}
+
+function search(run: SearchRun, stepLimitMs: number): Simulated {
+  const failure = driveWatched(run, () => run.isDone, stepLimitMs);
+  const recording: Recording = {
+    ...emptyRecording(run),
+    isSimulated: true,
+    history: [
+      { index: 0, time: 0, process: 'nemesis', type: 'info', f: 'search', value: run.searched },
+    ],
+    workloadNs: [0, 1],
+  };
+  return { world: run, end: failure ?? { recording, traceHash: run.traceHash() } };
+}
+
+function emptyRecording(world: RunFacts): Recording {
+  return {
+    history: [],
+    events: new Map(),
+    files: new Map(),
+    faults: [],
+    unavailable: [],
+    exits: world.exits(),
+    logs: new Map(),
+    problems: [],
+    maxLagMs: 0,
+    workloadNs: [0, 0],
+    durationNs: world.nowNs(),
+  };
 }
 
 /** The facts about the world in a result. */
@@ -163,19 +200,7 @@ export function brokenRun(
   settings: RunSettings,
   startedMs: number,
 ): RunOutcome {
-  const recording: Recording = {
-    history: [],
-    events: new Map(),
-    files: new Map(),
-    faults: [],
-    unavailable: [],
-    exits: world.exits(),
-    logs: new Map(),
-    problems: [reason],
-    maxLagMs: 0,
-    workloadNs: [0, 0],
-    durationNs: world.nowNs(),
-  };
+  const recording: Recording = { ...emptyRecording(world), problems: [reason] };
   const crash = world.exits().find((exit) => exit.isCrash);
   const verdict: Verdict = 'harness-error';
   const evidence: Evidence = { plan, history: [], events: new Map() };
@@ -222,10 +247,8 @@ function resultOf(
 ): RunResult {
   const { now, commit } = settings;
   const { behaviour } = plan;
-  const nemesis =
-    behaviour === undefined
-      ? [...new Set(plan.faults.map((fault) => fault.kind))].sort()
-      : [`${behaviour.model}-model`];
+  const chooser = behaviour ? `${behaviour.model}-model` : plan.search?.name.replace('/', '-');
+  const nemesis = chooser ? [chooser] : [...new Set(plan.faults.map((fault) => fault.kind))].sort();
   const name = [
     ...(plan.system === undefined ? [] : [plan.system]),
     plan.workload,
@@ -257,7 +280,7 @@ function resultOf(
     faults: judgement.faults,
     goals: judgement.goals,
     ...(behaviour && { driven: [drivenIn(judgement.evidence, behaviour, world.name)] }),
-    notInjected: behaviour === undefined ? notInjectedIn(world, plan.cluster.nodes) : {},
+    notInjected: chooser === undefined ? notInjectedIn(world, plan.cluster.nodes) : {},
     replay: settings.replay ?? [commandLine('replay', 'store/latest/plan.json')],
     checkMs: judgement.checkMs,
     ...(world.environment === undefined ? {} : { environment: world.environment() }),

@@ -89,7 +89,7 @@ export function canBeSimulated(plan: Plan, system: System): boolean {
 
 /** True if the process world has all faults of the plan, on a host with every tool. */
 export function mayRunAsProcesses(plan: Plan, system: System): boolean {
-  if (controlsDisks(plan.behaviour)) return false;
+  if (controlsDisks(plan.behaviour) || plan.search !== undefined) return false;
   const support = processSupport(system);
   return kindsIn(plan, system).every(
     (kind) =>

@@ -19,6 +19,7 @@ export function checkRunnable(plan: Plan, workload: Workload): void {
       ? plan.behaviour && `No model drives the workload ${workload.name}.`
       : workload.lockstep.mistakeIn(plan);
   if (mistake !== undefined) throw planMistake('its behaviour', mistake);
+  checkSearch(plan, workload);
   const checkNode = (place: string, node: number | undefined): void => {
     const { nodes } = plan.cluster;
     if (node === undefined || (node >= 1 && node <= nodes)) return;
@@ -41,6 +42,21 @@ export function checkRunnable(plan: Plan, workload: Workload): void {
     if (!('nodes' in target) || faultKinds.get(kind)?.family === 'client') continue;
     for (const node of target.nodes) checkNode(`fault ${id}`, node);
   }
+}
+
+function checkSearch({ search, clients, faults }: Plan, { name, searches }: Workload): void {
+  if ((search ?? searches) === undefined) return;
+  const mistake = (why: string, near?: string): HarnessError =>
+    planMistake('its search', why, near);
+  if (search === undefined) throw mistake(`The workload ${name} needs the member \`search\`.`);
+  if (searches?.has(search.name) !== true) {
+    const near = nearest(search.name, [...(searches?.keys() ?? [])]);
+    throw mistake(`The workload ${name} has no search ${JSON.stringify(search.name)}.`, near);
+  }
+  if (search.cases !== undefined && search.path !== undefined)
+    throw mistake('It has both `cases` and `path`.');
+  if (clients.length + faults.length > 0)
+    throw mistake('A search cannot run beside clients or faults.');
 }
 
 /** Runs the program of the operation up to its first request, which is not sent. */

@@ -163,6 +163,14 @@ export async function requireInjectable(
       'It begins with data on the disks, or decides when they complete.',
     );
   }
+  if (world !== 'simulation' && plan.search !== undefined) {
+    throw new HarnessError(
+      'search-needs-simulation',
+      'A search cannot run on real servers.',
+      'Use --world simulation.',
+      'It decides the outcome of each file operation and each frame.',
+    );
+  }
   const nemesis = plan.faults.map(({ kind }) => kind);
   await injectableFaults(
     plan,

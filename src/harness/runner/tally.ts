@@ -153,7 +153,7 @@ function withoutDetails(detailed: RunResult): RunResult {
 }
 
 /** Goals that one run need not reach, but many runs together must. */
-function goalsReached(results: readonly RunResult[], workloads: readonly string[]): Goal[] {
+export function goalsReached(results: readonly RunResult[], workloads: readonly string[]): Goal[] {
   const counts = new Map<string, number>();
   for (const workload of workloads) {
     const own = results.filter((result) => result.workload === workload);

@@ -13,18 +13,44 @@ export interface Choices {
   visit(key: () => string): void;
   /** Adds a sentence to the story of the case. */
   note(sentence: string): void;
+  /** The same for a fault. A summary of the case has only these sentences. */
+  noteFault(sentence: string): void;
 }
 
 /** Runs one case, and throws if it fails. */
 export type Subject = (choices: Choices) => void;
 
+export function demand(condition: boolean, sentence: string): asserts condition {
+  if (!condition) throw new Error(sentence);
+}
+
+/** A subject that plans can name. */
+export interface Search {
+  readonly subject: Subject;
+  /** The property that a failed case breaks. */
+  readonly property: string;
+  /** One run of a job tries so many cases. Default: all. */
+  readonly sample?: number;
+}
+
+/** The choices do not fit the subject. That says nothing about the tested code. */
+export class ChoiceError extends Error {
+  override readonly name = 'ChoiceError';
+}
+
 export interface Case {
   /** The index of each chosen option, for `replayCase`. */
   readonly path: readonly number[];
   readonly story: readonly string[];
+  readonly faults: readonly string[];
   readonly failure?: string;
   /** True if the case ended at a state that another one has continued. */
   readonly isMerged: boolean;
+}
+
+/** The last case of a run, and the number of all. */
+export interface Searched extends Case, Pick<Search, 'property'> {
+  readonly cases: number;
 }
 
 type Choose = (depth: number, count: number, perMille?: number) => number;
@@ -36,6 +62,7 @@ const MERGED = new Error('Another case has continued this state.');
 function runCase(subject: Subject, choose: Choose, seen?: Map<string, string>): Case {
   const path: number[] = [];
   const story: string[] = [];
+  const faults: string[] = [];
   const next = (count: number, perMille?: number): number => {
     if (count === 0) throw new Error('A choice has no options.');
     const index = choose(path.length, count, perMille);
@@ -47,6 +74,10 @@ function runCase(subject: Subject, choose: Choose, seen?: Map<string, string>): 
       pick: <T>(options: readonly T[]): T => options[next(options.length)] as T,
       chance: (perMille) => next(2, perMille) === 1,
       note: (sentence) => void story.push(sentence),
+      noteFault(sentence) {
+        story.push(sentence);
+        faults.push(sentence);
+      },
       visit(keyOf) {
         if (seen === undefined) return;
         const [key, own] = [keyOf(), path.join()];
@@ -55,10 +86,11 @@ function runCase(subject: Subject, choose: Choose, seen?: Map<string, string>): 
       },
     });
   } catch (error) {
-    if (error === MERGED) return { path, story, isMerged: true };
-    return { path, story, isMerged: false, failure: messageOf(error) };
+    if (error instanceof ChoiceError) throw error;
+    if (error === MERGED) return { path, story, faults, isMerged: true };
+    return { path, story, faults, isMerged: false, failure: messageOf(error) };
   }
-  return { path, story, isMerged: false };
+  return { path, story, faults, isMerged: false };
 }
 
 export function* everyCase(subject: Subject): Generator<Case, void> {
@@ -66,7 +98,8 @@ export function* everyCase(subject: Subject): Generator<Case, void> {
   const stack: { index: number; readonly count: number }[] = [];
   const choose: Choose = (depth, count) => {
     stack[depth] ??= { index: 0, count };
-    if (stack[depth].count !== count) throw new Error('The same choices led to other options.');
+    if (stack[depth].count !== count)
+      throw new ChoiceError('The same choices led to other options.');
     return stack[depth].index;
   };
   for (;;) {
@@ -90,6 +123,8 @@ export function replayCase(subject: Subject, path: readonly number[]): Case {
   return runCase(subject, (depth, count) => {
     const index = path[depth] ?? 0;
     if (index < count) return index;
-    throw new Error(`Choice ${depth + 1} has no option ${index}: the path belongs to other code.`);
+    throw new ChoiceError(
+      `Choice ${depth + 1} has no option ${index}: the path belongs to other code.`,
+    );
   });
 }

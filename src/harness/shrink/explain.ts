@@ -86,8 +86,8 @@ export function shrinkAndExplain(
   const firstRun = { result: first, history: smallest.recording.history };
   const shrunk = shrinkPlan(plan, firstRun, failsToo, mayShrink, lockstep);
   note({ plan: shrunk.plan, isMinimal: shrunk.isMinimal });
-  // A behaviour leaves nothing to chance.
-  if (likelihoodMs === 0 || lockstep !== undefined) return known;
+  // A behaviour and a case of a search leave nothing to chance.
+  if (likelihoodMs === 0 || (lockstep ?? plan.search) !== undefined) return known;
 
   const { result, recording } = smallest;
   const follow = <Value>(

@@ -14,6 +14,7 @@ export function* likelihoods(
   plan: Plan,
   fails: (candidate: Plan) => boolean,
 ): Generator<Likelihood | undefined, void> {
+  const { trunkSeed: _, ...reseeded } = plan;
   const ids = plan.faults.map(({ id }) => id);
   const failed = new Map<string | undefined, number>();
   let known: Likelihood | undefined;
@@ -21,7 +22,7 @@ export function* likelihoods(
     const share = (left?: string): Share => ({ failed: failed.get(left) ?? 0, runs });
     for (const left of [...ids, undefined]) {
       const faults = plan.faults.filter(({ id }) => id !== left);
-      if (fails({ ...plan, seed: `${plan.seed}-${runs}`, faults }))
+      if (fails({ ...reseeded, seed: `${plan.seed}-${runs}`, faults }))
         failed.set(left, share(left).failed + 1);
       if (left === undefined)
         known = { plan: share(), without: Object.fromEntries(ids.map((id) => [id, share(id)])) };

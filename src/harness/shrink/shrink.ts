@@ -84,10 +84,9 @@ function* smallerPlans(
   lockstep?: Lockstep,
 ): Search<ShrinkResult> {
   const urgent = [endEarlier, leaveOutFaults];
-  const stages =
-    lockstep === undefined
-      ? [...urgent, leaveOutOperations, leaveOutFaults, endEarlier]
-      : [() => leaveOutSteps(smallest, lockstep)];
+  let stages = [...urgent, leaveOutOperations, leaveOutFaults, endEarlier];
+  if (lockstep !== undefined) stages = [() => leaveOutSteps(smallest, lockstep)];
+  if (smallest.plan.search !== undefined) stages = [simplifyChoices];
   let tries = 0;
   for (const [index, stage] of stages.entries()) {
     const search = stage(smallest);
@@ -112,6 +111,22 @@ function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Search<void> {
   for (let next = search.next(); next.done !== true; ) {
     const fails = yield* isStillFailing(smallest, { ...smallest.plan, behaviour: next.value });
     next = search.next(fails ? cut().steps.length : undefined);
+  }
+}
+
+/** Keeps only the case that failed. The first option of a choice is the simplest, so each choice then tries that one. */
+function* simplifyChoices(smallest: Smallest): Search<void> {
+  const { name = '' } = smallest.plan.search ?? {};
+  const taken = (): readonly number[] => factsOf(smallest.run).notes('search')[0]?.value.path ?? [];
+  const planWith = (path: readonly number[]): Plan => ({
+    ...smallest.plan,
+    search: { name, path },
+  });
+  yield* isStillFailing(smallest, planWith(taken()));
+  for (let place = 0; place < taken().length; place++) {
+    if (taken()[place] === 0) continue;
+    if (yield* isStillFailing(smallest, planWith(taken().slice(0, place)))) return;
+    yield* isStillFailing(smallest, planWith(taken().with(place, 0)));
   }
 }
 

@@ -39,9 +39,14 @@ export type Injection =
       readonly node: number;
       /** The node gets SIGTERM instead, and must end without an error within so many milliseconds. Nodes of a running cluster ignore it. */
       readonly graceMs?: number;
+      /** A simulated node takes no further step. Otherwise it may end in the middle of its next one. */
+      readonly isAtOnce?: boolean;
     }
   /** As kill, and the machine's caches are lost, torn or reordered too. */
-  | { readonly action: 'power-loss'; readonly node: number }
+  | { readonly action: 'power-loss'; readonly node: number; readonly isAtOnce?: boolean }
+  /** The next such item waits for `release`, and so do the later ones of its connection or file. */
+  | { readonly action: 'hold-back'; readonly node: number; readonly item: HeldItem }
+  | { readonly action: 'release'; readonly node: number }
   /** Every flush of this node takes longer by `delayMs`. 0 ends it. */
   | { readonly action: 'slow-disk'; readonly node: number; readonly delayMs: number }
   /** Removes the node from its cluster. Its process goes on to run. */
@@ -60,6 +65,9 @@ export type Injection =
     }
   | DiskInjection
   | ClientInjection;
+
+/** A message to another node, a message from one, or the completion of a flush. */
+export type HeldItem = 'sent' | 'received' | 'flush';
 
 /** `full`: ENOSPC where a file would grow or be created. `write`, `flush`: EIO for each of these. */
 export type DiskFailure = 'full' | 'write' | 'flush';
@@ -107,6 +115,8 @@ export type Probe =
   /** Does the node react to a connection that takes the way of its clients? */
   | { readonly probe: 'clients'; readonly node: number }
   | { readonly probe: 'process'; readonly node: number }
+  /** Which item of the node waits? */
+  | { readonly probe: 'held'; readonly node: number }
   /** How long does a flush take? */
   | { readonly probe: 'disk'; readonly node: number }
   /** How does an append with a flush fail on the node's disk? */
@@ -133,6 +143,7 @@ export type ProbeResult =
    */
   | { readonly probe: 'link'; readonly state: 'open' | 'blocked' | 'unknown' }
   | { readonly probe: 'clients'; readonly state: 'open' | 'blocked' | 'unknown' }
+  | { readonly probe: 'held'; readonly state: HeldItem | 'nothing' | 'unknown' }
   | { readonly probe: 'loss'; readonly percent: number }
   /** Infinite if the packet was lost. */
   | { readonly probe: 'delay' | 'disk'; readonly delayMs: number }
@@ -175,6 +186,7 @@ export type Expectation =
     }
   /** The same for a flush. */
   | { readonly probe: 'disk'; readonly node: number; readonly delayMs: number }
+  | { readonly probe: 'held'; readonly node: number; readonly state: HeldItem | 'nothing' }
   /** The link loses about this share of the probes; with 0, none. */
   | { readonly probe: 'loss'; readonly from: number; readonly to: number; readonly percent: number }
   | { readonly probe: 'clients'; readonly node: number; readonly state: 'open' | 'blocked' }
@@ -239,6 +251,8 @@ interface Row {
   readonly isOfMachine?: true;
   /** Its probe needs a server that runs, or many samples, so its verification gets more time. */
   readonly isSlowToVerify?: true;
+  /** It waits for an action of its victim. If none comes, the fault does not count, and that is not an error. */
+  readonly mayMiss?: true;
 }
 
 const table = {
@@ -293,6 +307,14 @@ const table = {
     probe: 'disk',
     healed: [{ probe: 'disk', delayMs: 0 }],
     isOfMachine: true,
+  },
+  'hold-back': {
+    effect: 'delay',
+    apply: 'hold-back',
+    undo: 'release',
+    probe: 'held',
+    healed: [{ probe: 'held', state: 'nothing' }],
+    mayMiss: true,
   },
   'fail-disk': {
     effect: 'disk',

@@ -33,7 +33,7 @@ const realNow = performance.now.bind(performance);
 
 /** Works like `world.drive`, but also returns when a step takes more than `limitMs` of real time. */
 export function driveWatched(
-  world: DrivenWorld,
+  world: Pick<DrivenWorld, 'drive' | 'isResumable' | 'nowNs'>,
   isDone: () => boolean,
   limitMs: number,
 ): string | undefined {

@@ -1,4 +1,5 @@
 /** Saves the runs of a job that are kept in full, and describes each group of its failures. */
+
 import { commandLine } from '../../build/installation.ts';
 import {
   type FailureGroup,
@@ -6,6 +7,7 @@ import {
   propertyOf,
   type ShrunkFailure,
 } from '../../harness/judge/failure-groups.ts';
+import { isTimed } from '../../harness/plan/plan.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import type { RunResult } from '../../harness/result.ts';
 import type { FinishedRun } from '../../harness/runner/context.ts';
@@ -64,10 +66,9 @@ export function saveFailures(
     ...(propertyOf(run.result) !== property && { property: propertyOf(run.result) }),
     size: sizeOf(plan),
     isMinimal,
-    needs:
-      plan.behaviour === undefined
-        ? describeLikelihood(run.result)
-        : [`shrunk to ${sizeOf(plan)}; ${run.result.reasons[1]}`],
+    needs: isTimed(plan)
+      ? describeLikelihood(run.result)
+      : [`shrunk to ${sizeOf(plan)}; ${run.result.reasons[1]}`],
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;

@@ -122,6 +122,7 @@ function saveMany(
     ...limitsOf(results),
     ...claimed,
     ...(job?.lockstep && { lockstep: job.lockstep }),
+    ...(job?.searches && { searches: job.searches }),
     exitCode,
     paths: {
       ...pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),

@@ -12,7 +12,9 @@ export interface ShrunkRun extends ShrinkResult {
   readonly run: FinishedRun;
 }
 
-export function sizeOf({ clients, faults, behaviour }: Plan): string {
+export function sizeOf({ clients, faults, behaviour, search }: Plan): string {
+  if (search?.path !== undefined) return '1 case';
+  if (search !== undefined) return search.cases ? counted(search.cases, 'case') : 'all cases';
   if (behaviour !== undefined) return counted(behaviour.steps.length, 'step');
   const operations = clients.reduce((sum, { ops }) => sum + ops.length, 0);
   return `${counted(faults.length, 'fault')} and ${counted(operations, 'operation')}`;

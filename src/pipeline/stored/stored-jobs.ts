@@ -54,7 +54,12 @@ const JOB = common.extend({
   claims: list({ id: text, title: text, verdict, sentence: text }).optional(),
   job: z
     .object({ tolerance: tables, models: list({}), times: list({}), notes: texts })
-    .extend({ lockstep: z.object({ title: text, verdict, sentence: text }).optional() })
+    .extend({
+      lockstep: z.object({ title: text, verdict, sentence: text }).optional(),
+      searches: z
+        .object({ title: text, verdict, sentence: text, unreached: z.array(text) })
+        .optional(),
+    })
     .extend({
       modelRuns: list({
         model: text,

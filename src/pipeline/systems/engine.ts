@@ -17,6 +17,7 @@ import { registryProcesses } from '../../systems/registry/system.ts';
 import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import { lockstep } from '../../systems/zookeeper/lockstep/workload.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
+import { search } from '../../systems/zookeeper/searches.ts';
 
 export interface CommandEngine extends ZooKeeperEngine {
   /** `serverFile`: the bundle of the registry's server. */
@@ -35,6 +36,7 @@ export const engine: CommandEngine = {
     new Map([
       ...workloads,
       [lockstep.name, lockstep] as const,
+      [search.name, search] as const,
       [mixed.name, mixed] as const,
       [production.name, production] as const,
       [tolerance.name, compared] as const,

@@ -3,6 +3,7 @@
 import type { Checker } from '../../checker/checker.ts';
 import type { Evidence as AnyEvidence } from '../../harness/evidence.ts';
 import { HarnessError } from '../../harness/harness-error.ts';
+import { holdBack } from '../../harness/nemesis/hold-back.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import type {
   AnsweringSystem,
@@ -116,13 +117,12 @@ export const zookeeper: AnsweringSystem = {
       ...(exceptions.size === 0 ? {} : { exceptions }),
     };
   },
-  faults: [reconfig, snapshot, wrongLearner],
+  faults: [reconfig, snapshot, wrongLearner, holdBack],
   features,
   drill: restoreDrill,
   needsMajority: true,
   hasObservers: true,
   readsDurableStates,
-  hasTrialStarts: true,
   causes: serverCheckers as readonly Checker<Evidence>[],
   checkers: zookeeperCheckers,
   goals: zookeeperGoals,

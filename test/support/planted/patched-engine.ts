@@ -93,7 +93,7 @@ function engineIn(modules: ReadonlyMap<string, Module>): Engine & typeof OneRun 
 
 /** The checkers take half of the time of a run. Those of the harness stay, and report a server that crashes. */
 function withoutCheckers({ system, ...workload }: Workload): Workload {
-  const { examine: _, measure: __, hasTrialStarts: ___, ...rest } = system;
+  const { examine: _, measure: __, ...rest } = system;
   return { ...workload, checkers: [], system: { ...rest, causes: [], checkers: [], goals: [] } };
 }
 

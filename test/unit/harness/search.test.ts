@@ -17,7 +17,7 @@ test('a complete search takes each combination once, and a path repeats its case
   const cases = [...everyCase(words)];
   expect(cases.map(told)).toEqual(['ax', 'ay', 'bx', 'by', 'bIt broke.', 'cx', 'cy']);
   expect(cases.map(({ path }) => replayCase(words, path))).toEqual(cases);
-  expect(replayCase(words, [3]).failure).toContain('Choice 1 has no option 3');
+  expect(() => replayCase(words, [3])).toThrow('Choice 1 has no option 3');
 });
 
 test('a sample depends only on its seed, and can reach each case', () => {
@@ -39,8 +39,8 @@ test('a state is continued once, with all its choices', () => {
 
 test('a subject that is not deterministic fails', () => {
   const options = [1];
-  const cases = [...everyCase((choices) => options.push(choices.pick([0, ...options])))];
-  expect(cases.at(-1).failure).toBe('The same choices led to other options.');
+  const cases = everyCase((choices) => options.push(choices.pick([0, ...options])));
+  expect(() => [...cases]).toThrow('The same choices led to other options.');
 });
 
 test('the search has every outcome that a random power loss gives to a write', () => {

@@ -18,7 +18,7 @@ const resultOf = (verdict, ...names) => ({
 });
 const real = resultOf('pass', 'durability');
 
-test.each(['idle-servers', 'crash-points', 'durable-reports', 'lonely-leaders'])(
+test.each(['idle-servers', 'timely-service', 'durable-reports', 'lonely-leaders'])(
   'real servers neither refute a finding of %s nor are offered for it',
   (name) => {
     const earlier = resultOf('violation', name);
@@ -31,7 +31,7 @@ test.each(['idle-servers', 'crash-points', 'durable-reports', 'lonely-leaders'])
 );
 
 test('one checker that also judges real servers is enough', () => {
-  const earlier = resultOf('violation', 'crash-points', 'durability');
+  const earlier = resultOf('violation', 'timely-service', 'durability');
   expect(unjudgedFinding(earlier, [resultOf('pass'), real])).toBeUndefined();
   expect(replayCommands('run', { faults: [] }, earlier).join()).toContain('--world process');
 });

@@ -88,9 +88,9 @@ function reasonLines(summary: Summary, { isVerbose, hidesNotes }: SummaryStyle):
   ];
 }
 
-function claimLines({ claims = [], lockstep }: Summary): string[] {
+function claimLines({ claims = [], lockstep, searches }: Summary): string[] {
   return claims
-    .concat(lockstep ?? [])
+    .concat(lockstep ?? [], searches ?? [])
     .map(
       ({ verdict, title, sentence }) => `${verdictWords[verdict]}  ${title}: ${indented(sentence)}`,
     );

@@ -8,6 +8,7 @@
  * are system calls and survive a kill. A new directory has a name too: until its parent is flushed, a loss of
  * power may take it with all that it contains.
  */
+
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
 import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
@@ -19,6 +20,7 @@ import {
   type ServerFiles,
 } from '../world.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
+import type { Gate } from './gate.ts';
 import { SimulatedFile } from './simulated-file.ts';
 
 type Complete = (operation: FileOperationId, result: FileResult) => void;
@@ -39,6 +41,7 @@ export interface DiskOptions {
   /** Range of a flush, microseconds; everything else costs a fraction of it. */
   readonly flushLatencyUs: readonly [number, number];
   readonly chances: LossChances;
+  readonly gate?: Gate;
   /**
    * Called when a file was created, renamed, removed or shortened. During the call, `filesBelow` returns what a loss of power
    * leaves if this change alone survives of all that was not flushed.
@@ -89,11 +92,16 @@ export class SimulatedDisk {
     let atUs = queue.nowUs + this.#latencyUs(request);
     for (const path of paths) atUs = Math.max(atUs, this.#busyUntilUs.get(path) ?? 0);
     for (const path of paths) this.#busyUntilUs.set(path, atUs);
-    const scheduled = queue.at(atUs, () => {
+    const finish = (): void => {
+      // The process may have ended while the gate held the operation.
+      if (this.#queued.get(operation) !== queued) return;
+      const item = isFlush(request) ? 'flush' : undefined;
+      if (this.#options.gate?.holds(item, paths, finish) === true) return;
       this.#queued.delete(operation);
       complete(operation, this.perform(request));
-    });
-    this.#queued.set(operation, { request, scheduled });
+    };
+    const queued = { request, scheduled: queue.at(atUs, finish) };
+    this.#queued.set(operation, queued);
   }
 
   /** Carries out a request at once, for a caller that decides the order itself. */
@@ -230,8 +238,7 @@ export class SimulatedDisk {
 
   #latencyUs(request: FileRequest): number {
     const { prng } = this.#options;
-    const isFlush = request.kind === 'flush' || request.kind === 'flush-directory';
-    if (isFlush) return this.drawFlushUs();
+    if (isFlush(request)) return this.drawFlushUs();
     return prng.int(CACHED_LATENCY_US[0], CACHED_LATENCY_US[1]);
   }
 
@@ -335,6 +342,8 @@ export class SimulatedDisk {
 }
 
 const done: FileResult = { ok: true };
+
+const isFlush = ({ kind }: FileRequest): boolean => kind === 'flush' || kind === 'flush-directory';
 
 function failure(error: FileError, path: string): FileResult {
   return { ok: false, error, message: `${error}: ${path}` };

@@ -10,11 +10,13 @@
  *   - `drained` reports bytes that the window took, so that credit returns only as the receiver reads.
  *   - Chunks are cut at random boundaries, and latencies are drawn from the stream of their link.
  */
+
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
 import type { Narration } from '../narrator.ts';
 import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
+import type { Gate } from './gate.ts';
 
 /** Why a connection ended. `EOF`: the other end closed it in good order. */
 export type CloseCode = 'EOF' | 'ECONNRESET' | 'ECONNREFUSED' | 'EHOSTUNREACH' | 'ETIMEDOUT';
@@ -52,6 +54,8 @@ export interface Machine {
   /** Called once, when the machine has sent data. */
   onSent?: (() => void) | undefined;
   readonly listeners: Map<number, Accept>;
+  /** It holds only segments between two machines that both have one. */
+  readonly gate?: Gate | undefined;
   readonly narration?: Narration | undefined;
 }
 
@@ -565,7 +569,8 @@ export class Socket {
     const latencyUs = this.#network.latencyUs(this.machine, this.remote);
     this.#lastArrivalUs = Math.max(this.#lastArrivalUs, queue.nowUs + latencyUs);
     this.#watched('sent', segment);
-    queue.at(this.#lastArrivalUs, () => {
+    const travel = (): void => {
+      if (this.#isHeld(segment, travel)) return;
       if (this.#stalled.length > 0 || this.#network.isBlocked(this.machine, this.remote)) {
         if (this.#stalled.length === 0) this.#stalledSinceUs = queue.nowUs;
         this.#stalled.push(segment);
@@ -574,7 +579,17 @@ export class Socket {
         return;
       }
       this.#arrive(segment);
-    });
+    };
+    queue.at(this.#lastArrivalUs, travel);
+  }
+
+  #isHeld({ kind }: Segment, resume: () => void): boolean {
+    const [from, to] = [this.machine.gate, this.remote.gate];
+    if (from === undefined || to === undefined) return false;
+    return (
+      from.holds(kind === 'data' ? 'sent' : undefined, [this], resume) ||
+      to.holds(kind === 'data' ? 'received' : undefined, [this], resume)
+    );
   }
 
   #watched(step: Parameters<WatchSegment>[0], segment: Segment): void {

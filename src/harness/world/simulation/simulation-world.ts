@@ -40,6 +40,7 @@ import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
 import { DiskTrouble } from './disk-trouble.ts';
 import { EventQueue } from './event-queue.ts';
+import { Gate } from './gate.ts';
 import type { Stage } from './host.ts';
 import { type Machine, Network, type WatchSegment } from './network.ts';
 import { type ServerClock, ServerHost } from './server-host.ts';
@@ -75,6 +76,7 @@ interface Node {
   readonly sid: number;
   readonly machine: Machine;
   readonly disk: SimulatedDisk;
+  readonly gate: Gate;
   readonly trouble: DiskTrouble;
   readonly clock: ServerClock;
   incarnation: number;
@@ -170,7 +172,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     this.#clientPort = Object.values(system.ports)[0] ?? 0;
     this.#addresses = addressesOf(system, plan.cluster.nodes);
     this.#maxEvents = maxEvents;
-    const streams = new RandomStreams(plan.seed);
+    const streams = new RandomStreams(plan.trunkSeed ?? plan.seed);
     this.streams = streams;
     const queue = new EventQueue();
     if (options.hasTrialStarts === true) this.#crashPoints = new CrashPoints(queue, DATA_DIR);
@@ -198,15 +200,17 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     }
   }
 
-  #addMachine(name: string, address: string): Machine {
-    const machine: Machine = { name, address, isPowered: true, listeners: new Map() };
+  #addMachine(name: string, address: string, gate?: Gate): Machine {
+    const machine: Machine = { name, address, gate, isPowered: true, listeners: new Map() };
     this.#stage.network.addMachine(machine);
     return machine;
   }
 
   #addNode(sid: number): void {
     const { knobs } = this.#plan;
+    const gate = new Gate();
     const disk = new SimulatedDisk({
+      gate,
       queue: this.#stage.queue,
       prng: this.streams.stream(`disk/${sid}`),
       flushLatencyUs: rangeUs(knobs.simulation.diskLatencyMs),
@@ -215,7 +219,8 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     });
     this.#nodes.set(sid, {
       sid,
-      machine: this.#addMachine(`${sid}`, addressOf(sid)),
+      machine: this.#addMachine(`${sid}`, addressOf(sid), gate),
+      gate,
       disk,
       trouble: this.#troubleOf(sid, disk),
       clock: {
@@ -453,14 +458,14 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       },
       kill: {
         ...ofProcess,
-        apply: ({ node, graceMs }, done) => {
-          if (graceMs === undefined) this.#kill(this.#node(node), false, done);
+        apply: ({ node, graceMs, isAtOnce }, done) => {
+          if (graceMs === undefined) this.#kill(this.#node(node), false, done, isAtOnce);
           else this.#stopCleanly(this.#node(node), graceMs, done);
         },
       },
       'power-loss': {
         ...ofProcess,
-        apply: ({ node }, done) => this.#kill(this.#node(node), true, done),
+        apply: ({ node, isAtOnce }, done) => this.#kill(this.#node(node), true, done, isAtOnce),
       },
       pause: {
         apply: (injection, done) => this.#signal(injection, done),
@@ -482,6 +487,12 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
           const flushUs = this.#node(node).disk.drawFlushUs();
           queue.after(flushUs, () => done({ probe, delayMs: flushUs / 1000 }));
         },
+      },
+      'hold-back': {
+        apply: atOnce(({ node, item }) => this.#node(node).gate.close(item)),
+        undo: atOnce(({ node }) => this.#node(node).gate.open()),
+        probe: ({ probe, node }, done) =>
+          this.#soon(() => done({ probe, state: this.#node(node).gate.held ?? 'nothing' })),
       },
       'fail-disk': {
         apply: atOnce(({ node, failure }) => {
@@ -768,7 +779,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     });
   }
 
-  #kill(node: Node, losesPower: boolean, done: (error?: string) => void): void {
+  #kill(node: Node, losesPower: boolean, done: Done, isAtOnce = false): void {
     const { life } = node;
     const finish = (error?: string): void => {
       if (losesPower) {
@@ -781,6 +792,7 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       finish(losesPower ? undefined : `server ${node.sid} does not run`);
       return;
     }
+    if (isAtOnce) life.end();
     life.kill(() => {
       node.life = undefined;
       if (!losesPower) {

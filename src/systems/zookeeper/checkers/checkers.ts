@@ -10,7 +10,6 @@ import { hasJournal, sessionsOf } from '../facts/sessions.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { complaints } from './complaints.ts';
 import { checkWireConformance } from './conformance.ts';
-import { crashPoints } from './crash-points.ts';
 import { ALL_EVENTS, QUORUM_WIRES } from './define.ts';
 import { endedSessions } from './ended-sessions.ts';
 import { keptConnections, lonelyLeaders } from './exact-time.ts';
@@ -27,8 +26,8 @@ import { resumedSessions } from './resumed-sessions.ts';
 import { sessionWrites } from './session-writes.ts';
 import { silentPartners } from './silent-partners.ts';
 import { checkTapClients } from './tap-clients.ts';
-import { timelyFlushes, timelyService } from './timely.ts';
-import { acceptedClients, joinedLearners } from './turned-away.ts';
+import { timelyService } from './timely.ts';
+import { joinedLearners } from './turned-away.ts';
 import { undamagedFiles } from './undamaged-files.ts';
 
 export const contractCheckers = checkersOf<Evidence>(
@@ -109,7 +108,7 @@ const ofWires = needing<Evidence>(
 export const zookeeperCheckers: readonly Checker<Evidence>[] = [
   ...contractCheckers,
   ...[sessionWrites, resumedSessions, endedSessions, refusedSessions, grantedTimeouts],
-  ...[minorityWrites, timelyFlushes, lonelyLeaders, silentPartners, timelyService, joinedLearners],
-  ...[acceptedClients, keptConnections, idleServers, complaints, exceptions, undamagedFiles],
-  ...[crashPoints, purge, whoServed(wordOf()), ...conformance, ...ofWires, paxos],
+  ...[minorityWrites, lonelyLeaders, silentPartners, timelyService, joinedLearners],
+  ...[keptConnections, idleServers, complaints, exceptions, undamagedFiles],
+  ...[purge, whoServed(wordOf()), ...conformance, ...ofWires, paxos],
 ];

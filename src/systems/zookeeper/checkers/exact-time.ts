@@ -12,7 +12,6 @@ import { overlaps, type Span } from '../../../harness/facts/spans.ts';
 import type { Timeline } from '../../../harness/facts/timeline.ts';
 import { recoveryPhase } from '../../../harness/judge/recovery-phase.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
-import { longestBackoffUs } from '../../../harness/world/simulation/network.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { roleEndsDuring, termsOf } from '../facts/terms.ts';
@@ -158,12 +157,12 @@ const NOTICED_NS = 1e9;
  * although the fault has ended. Returns true if that happened just before `timeNs`.
  */
 function hasEndedInBackoff(evidence: Evidence, timeNs: number): boolean {
-  return factsOf(evidence).timeline.faults.some(({ effects, held }) => {
-    if (!effects.includes('cut') || held.until > timeNs) return false;
-    const silentNs = held.until + 1000 * longestBackoffUs((held.until - held.from) / 1000);
-    const from = Math.max(held.until, timeNs - NOTICED_NS);
-    return roleEndsDuring(evidence, { from, until: Math.min(silentNs, timeNs) }).length > 0;
-  });
+  return factsOf(evidence)
+    .timeline.backoffs()
+    .some(({ from, until }) => {
+      const span = { from: Math.max(from, timeNs - NOTICED_NS), until: Math.min(until, timeNs) };
+      return roleEndsDuring(evidence, span).length > 0;
+    });
 }
 
 /**

@@ -137,6 +137,7 @@ function* waitsOfLeader(events: readonly TimedEvent[], mayBacklog: boolean): Gen
 function wasDelayed({ faults }: Timeline, wait: Span): boolean {
   return faults.some(({ open, injections }) =>
     injections.some((one) => {
+      if (one.action === 'hold-back') return overlaps(open, wait);
       // What began before the heal is still slow.
       const lateNs = 'delayMs' in one ? FLUSHES_OF_WRITE * one.delayMs * 1e6 : undefined;
       return lateNs !== undefined && overlaps({ ...open, until: open.until + lateNs }, wait);

@@ -1,86 +1,29 @@
 /**
- * Promises about progress that only a simulation can judge: there every delay has a cause in the plan. A server makes
- * durable what it has logged, also if nothing follows. And a server that is connected to a quorum serves.
+ * The rule of progress: servers that no open fault touches, and that are a connected quorum, commit within a bound. Only a simulation
+ * can judge it, because there every delay has a cause in the plan.
  */
-
 import { formatTime } from '../../../checker/report.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
-import type { Timeline } from '../../../harness/facts/timeline.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
+import { clientText } from '../contract/journal/journal.ts';
+import { isWriteOp } from '../contract/transactions.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
+import { sessionsOf } from '../facts/sessions.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
-import { FLUSHES_OF_WRITE } from './lost-connection.ts';
 
-/** The slowest random disk needs a third of it for a new log file and a group of entries. */
-const FLUSH_LIMIT_MS = 3000;
-
-/** A script may stall a disk for longer than a random fault does. */
-function flushLimitMs({ faults }: Timeline): number {
-  const delaysMs = faults
-    .flatMap(({ injections }) => injections)
-    .map((one) => (one.action === 'slow-disk' ? one.delayMs : 0));
-  return Math.max(FLUSH_LIMIT_MS, FLUSHES_OF_WRITE * Math.max(0, ...delaysMs));
+/** Work was due at these servers all the time, and none of it was done. */
+interface Wait extends Span {
+  readonly nodes: readonly number[];
+  /** It completes "… from T to T". */
+  readonly text: string;
 }
 
-/** After a role, a server either flushes its log and keeps its memory, or gives the open writes up and reads its disk back. */
-function readsBackAfter(own: readonly TimedEvent[], index: number): boolean {
-  const next = own.find(({ act }, at) => at > index && (act === 'Recovered' || act === 'Retained'));
-  return next?.act === 'Recovered';
-}
-
-/**
- * Counts the ticks of a server in which its log got no further. A paused server has no ticks.
- */
-export const timelyFlushes = defineChecker(
-  {
-    name: 'timely-flushes',
-    promise: 'a server makes durable what it has logged, also if nothing follows: in simulation',
-    layer: 'disk',
-    needs: [SIMULATION],
-    items: 'flushed transactions',
-    good: 'No transaction waited',
-  },
-  (evidence, findings) => {
-    const { timeline } = factsOf(evidence);
-    const limitTicks = Math.ceil(flushLimitMs(timeline) / evidence.plan.cluster.tickTimeMs);
-    for (const [node, own] of evidence.events) {
-      let flushed = '';
-      let life = -1;
-      let ticks = 0;
-      let isReadingBack = false;
-      for (const [index, { act, post, incarnation, time = 0 }] of own.entries()) {
-        if (act === 'TxnFlushed') findings.looked++;
-        else if (act === 'RoleEnded') isReadingBack = readsBackAfter(own, index);
-        else if (act === 'Recovered') isReadingBack = false;
-        const isWaiting = !isReadingBack && post.lastLogged !== post.lastFlushed;
-        if (!isWaiting || post.lastFlushed !== flushed || incarnation !== life) ticks = 0;
-        else if (act === 'ClockTicked') ticks++;
-        flushed = post.lastFlushed;
-        life = incarnation;
-        if (act !== 'ClockTicked' || ticks !== limitTicks) continue;
-        findings.add({
-          kind: 'log-not-flushed',
-          message:
-            `server ${node} did not make its log durable beyond ${post.lastFlushed} for ${limitTicks} ticks until ` +
-            `${formatTime(time)}, although transactions up to ${post.lastLogged} waited and its disk worked`,
-          entries: [],
-          time,
-          nodes: [node],
-        });
-      }
-    }
-  },
-);
-
-/**
- * How long a server may need until it serves. It may first have to give up a leader that found no quorum (`initLimit`), or
- * one that was lost in silence (`syncLimit`). In some hundred runs without a bug no server needed a third of this.
- */
-function serviceLimitMs({ cluster }: Plan): number {
+/** A server may first have to give up a leader that was lost in silence (`syncLimit`), and one that found no quorum (`initLimit`). */
+function boundMs({ cluster }: Plan): number {
   const { initLimit, syncLimit, tickTimeMs } = ensembleOf(cluster);
   return (initLimit + 2 * syncLimit) * tickTimeMs + 2000;
 }
@@ -88,58 +31,112 @@ function serviceLimitMs({ cluster }: Plan): number {
 export const timelyService = defineChecker(
   {
     name: 'timely-service',
-    promise: 'a server that is connected to a quorum serves within a limit: in simulation',
+    promise:
+      'servers that no fault touches, and that are a connected quorum, commit and answer within a bound: in simulation',
     layer: 'progress',
     needs: [SIMULATION],
-    items: 'waits for a leader',
-    good: 'Every server soon served',
+    items: 'times with a healthy quorum',
+    good: 'It always made progress',
   },
   (evidence, findings) => {
-    if (evidence.plan.cluster.nodes === 1) return;
-    const limitNs = serviceLimitMs(evidence.plan) * 1e6;
-    for (const { node, from, until } of calmWaits(evidence)) {
+    const boundNs = 1e6 * boundMs(evidence.plan);
+    const { timeline } = factsOf(evidence);
+    const ofServers = [...evidence.events.values()].flatMap((own) => [...waitsOfServer(own)]);
+    const ofClients = [...waitsOfClients(evidence, boundNs / 2)];
+    const waits = [
+      ...ofServers,
+      ...ofClients.flatMap((wait) =>
+        timeline.withoutFaults(wait, ['client']).map((span) => ({ ...wait, ...span })),
+      ),
+    ];
+    for (const calm of timeline.calms(quorumsOf(evidence).first)) {
       findings.looked++;
-      if (until - from <= limitNs) continue;
-      findings.add({
-        kind: 'server-does-not-serve',
-        message:
-          `server ${node} did not serve from ${formatTime(from)} to ${formatTime(until)}, although a quorum ran and ` +
-          'was connected all the time',
-        entries: [],
-        time: from + limitNs,
-        nodes: [node],
-      });
+      for (const { nodes, text, ...wait } of waits) {
+        const [from, until] = [Math.max(wait.from, calm.from), Math.min(wait.until, calm.until)];
+        if (until - from <= boundNs || nodes.some((node) => calm.touched.has(node))) continue;
+        findings.add({
+          kind: 'server-does-not-serve',
+          message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time`,
+          entries: [],
+          time: from + boundNs,
+          nodes,
+        });
+      }
     }
   },
 );
 
-/** The times in which a server did not serve, although it ran and a quorum was connected. */
-function* calmWaits(evidence: Evidence): Generator<Span & { readonly node: number }> {
-  const endNs = evidence.history.at(-1)?.time ?? 0;
-  const calms = factsOf(evidence).timeline.calms(quorumsOf(evidence).first);
-  for (const [node, own] of evidence.events) {
-    for (const wait of waitsIn(own, endNs)) {
-      for (const calm of calms) {
-        const from = Math.max(wait.from, calm.from);
-        const until = Math.min(wait.until, calm.until);
-        if (!calm.stopped.has(node) && from < until) yield { node, from, until };
-      }
-    }
+/** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */
+function* waitsOfServer(events: readonly TimedEvent[]): Generator<Wait> {
+  let isServing = false;
+  let wait: Wait | undefined;
+  for (const { act, post, node, time = 0 } of events) {
+    if (act === 'RoleEnded' || post.role === 'looking') isServing = false;
+    if (act === 'LearnerActivated' || act === 'LeaderEstablished' || post.role === 'standalone')
+      isServing = true;
+    if (act !== 'ClockTicked') continue;
+    const due = isServing ? backlogOf(post) : 'did not serve';
+    const text = `server ${node} ${due}`;
+    if (wait !== undefined && wait.text !== text) yield wait;
+    const from = wait?.text === text ? wait.from : time;
+    wait = due === undefined ? undefined : { from, until: time, nodes: [node], text };
+  }
+  if (wait !== undefined) yield wait;
+}
+
+function backlogOf({
+  lastLogged,
+  lastFlushed,
+  lastApplied,
+}: TimedEvent['post']): string | undefined {
+  const isBehind = (zxid: string): boolean => BigInt(zxid) < BigInt(lastLogged);
+  if (isBehind(lastFlushed)) return `flushed nothing after ${lastFlushed}`;
+  return isBehind(lastApplied) ? `committed nothing after ${lastApplied}` : undefined;
+}
+
+/** A request or a handshake of a client. Its `text` names the series to which it belongs. */
+interface Attempt extends Wait {
+  readonly isAnswered: boolean;
+}
+
+/** From the clients' journal, which trusts no server. */
+function* attemptsOf(evidence: Evidence): Generator<Attempt> {
+  const handshakes = new Map<string, Omit<Wait, 'until'>>();
+  for (const record of evidence.sessions ?? []) {
+    const { type, client, time } = record;
+    const begun = handshakes.get(client);
+    handshakes.delete(client);
+    if (begun !== undefined) yield { ...begun, until: time, isAnswered: type !== 'disconnected' };
+    if (type !== 'connecting') continue;
+    const { node = 0 } = record;
+    handshakes.set(client, {
+      from: time,
+      nodes: [node],
+      text: `server ${node} accepted no client`,
+    });
+  }
+  for (const { op, startTime: from, isAnswered, connection } of sessionsOf(evidence).calls) {
+    const { node = 0, client, end } = connection;
+    const [until, nodes] = [end?.time ?? from, [node]];
+    if (isWriteOp(op))
+      yield { from, until, nodes, isAnswered, text: `server ${node} answered no write` };
+    yield { from, until, nodes, isAnswered, text: `${clientText(client)} got no answer` };
   }
 }
 
-/** From the start of a server, or the end of its role, until it serves. */
-function waitsIn(events: readonly TimedEvent[], endNs: number): readonly Span[] {
-  const waits: Span[] = [];
-  let from: number | undefined;
-  let life = -1;
-  for (const { act, incarnation, time = 0 } of events) {
-    if (incarnation !== life || act === 'RoleEnded') from = time;
-    life = incarnation;
-    if (from === undefined || (act !== 'LearnerActivated' && act !== 'LeaderEstablished')) continue;
-    waits.push({ from, until: time });
-    from = undefined;
+/** Joins the unanswered attempts of each series. An answer ends the wait, and so does a pause in which no client tries. */
+function* waitsOfClients(evidence: Evidence, pauseNs: number): Generator<Wait> {
+  const open = new Map<string, Wait>();
+  for (const attempt of attemptsOf(evidence)) {
+    const { text, isAnswered } = attempt;
+    const earlier = open.get(text);
+    if (earlier !== undefined && (isAnswered || attempt.from - earlier.until > pauseNs)) {
+      yield earlier;
+      open.delete(text);
+    }
+    if (isAnswered) continue;
+    const { from, nodes } = open.get(text) ?? attempt;
+    open.set(text, { ...attempt, from, nodes: [...new Set([...nodes, ...attempt.nodes])] });
   }
-  if (from !== undefined) waits.push({ from, until: endNs });
-  return waits;
+  yield* open.values();
 }

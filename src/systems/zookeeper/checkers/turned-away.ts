@@ -1,5 +1,5 @@
 /**
- * A leader that has taken a server, and a server that has taken a client, do not turn it away without a reason. A mistake in a
+ * A leader that has taken a server does not turn it away without a reason. A mistake in a
  * handshake shows only so: both sides try again until they succeed, and no data is wrong.
  */
 
@@ -8,11 +8,8 @@ import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Effect } from '../../../harness/facts/faults.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
-import type { Connection } from '../contract/journal/call.ts';
-import { clientText } from '../contract/journal/journal.ts';
 import { causeOf } from '../facts/causes.ts';
-import type { Evidence, TimedEvent } from '../facts/evidence.ts';
-import { callsOn, sessionsOf } from '../facts/sessions.ts';
+import type { Evidence } from '../facts/evidence.ts';
 import type { Stay } from '../facts/terms.ts';
 import { staysOf, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
@@ -110,64 +107,4 @@ function hasLostSource({ events }: Evidence, { node, from, until }: Stay): boole
     );
     return begin >= 0 && during.slice(begin).some(({ act }) => act === 'RoleEnded');
   });
-}
-
-/** One server may have a reason to close a connection at once, and a client that moves fast may give it one. */
-const REFUSALS = 3;
-
-/** A client whose connections are all closed before the first answer can do nothing, however often it tries. */
-export const acceptedClients = defineChecker(
-  {
-    name: 'accepted-clients',
-    promise: 'a client that servers accept gets answers, unless a fault parts them: in simulation',
-    layer: 'progress',
-    needs: [SIMULATION],
-    items: 'connections',
-    good: 'No client was turned away',
-  },
-  (evidence, findings) => {
-    /** By client: its last connections, as long as all of them were refused. */
-    const refusals = new Map<string, readonly Connection[]>();
-    for (const connection of sessionsOf(evidence).connections) {
-      const { client, node = 0, time, timeoutMs, end } = connection;
-      const calls = callsOn(evidence, connection);
-      const isServed = calls.some(({ isAnswered }) => isAnswered);
-      if (!isServed && end === undefined) continue;
-      findings.looked++;
-      const until = end?.time ?? Infinity;
-      // A client leaves a server that is silent for two thirds of the session timeout. A write that waits for a quorum is silence.
-      const isRefused = !isServed && calls.length > 0 && until - time < 0.5 * timeoutMs * 1e6;
-      const isExcused = isRefused && hasLostRole(evidence.events.get(node) ?? [], time, until);
-      if (isExcused) findings.excuse('the server restarted, or its role ended');
-      const last =
-        isRefused && !isExcused
-          ? [...(refusals.get(client) ?? []), connection].slice(-REFUSALS)
-          : [];
-      refusals.set(client, last);
-      if (last.length < REFUSALS) continue;
-      const from = last[0]?.time ?? 0;
-      if (hadFault(evidence, { from, until }, ['client'])) {
-        findings.excuse(FAULT);
-        continue;
-      }
-      const nodes = last.map((one) => one.node ?? 0);
-      findings.add({
-        kind: 'client-turned-away',
-        message:
-          `servers ${nodes.join(', ')} accepted ${clientText(client)} one after the other from ${formatTime(from)} on, and each ` +
-          'closed the connection without an answer',
-        entries: [],
-        time: until,
-        nodes: [...new Set(nodes)],
-      });
-    }
-  },
-);
-
-/** The client may see the loss a moment later. */
-function hasLostRole(events: readonly TimedEvent[], fromNs: number, untilNs: number): boolean {
-  return events.some(
-    ({ act, time = 0 }) =>
-      (act === 'RoleEnded' || act === 'Recovered') && time >= fromNs - 1e9 && time <= untilNs,
-  );
 }

@@ -22,6 +22,8 @@ import {
 } from '../scenarios/job-scenario.ts';
 import { ensembleScenario, restartsScenario } from '../scenarios/production.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
+import { trunkScenarios } from '../scenarios/trunks.ts';
+import { branchSlice, hasSearches, searchSlice } from './searched.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
@@ -47,7 +49,8 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   const own = isSimulated
     ? planned(...aimedScenarios).filter(isAsked)
     : planned(restartsScenario(request), ensembleScenario(request));
-  return [...planned(mixedScenario), ...fromModels, ...own];
+  const trunks = hasSearches(request, draw) ? planned(...trunkScenarios(draw.seed)) : [];
+  return [...planned(mixedScenario), ...fromModels, ...own, ...trunks];
 }
 
 /** The behaviours have crashes, cuts and timeouts, so they run only if the request allows such faults. */
@@ -151,6 +154,9 @@ export function jobEnsembles(request: JobRequest, world: WorldName): Ensemble[] 
 
 /** The plan with this seed among those that the job lists for a world. The random plans are not listed. */
 export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan | undefined {
+  const index = Number.parseInt(seed.slice(seedOf(draw, '000').length), 16);
+  if (seed === seedOf(draw, idOf('search', index))) return searchSlice(request, draw).planAt(index);
+  if (seed === seedOf(draw, idOf('branch', index))) return branchSlice(request, draw).planAt(index);
   const behaviour = behavioursOf(request, draw).find(({ id }) => seedOf(draw, id) === seed);
   if (behaviour !== undefined) return planOf(behaviour.draw(), draw, request);
   const plans = [

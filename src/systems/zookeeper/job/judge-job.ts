@@ -15,6 +15,7 @@ import { judgeClaims, placeOf } from './claims.ts';
 import { familiesOf, missingModelFaults } from './job-list.ts';
 import { type CheckedModels, describeModels, judgeLockstep } from './models.ts';
 import type { RealPart } from './real-part.ts';
+import { judgeSearches } from './searched.ts';
 import type { SimulatedPart } from './simulated-part.ts';
 
 export interface JobParts {
@@ -88,6 +89,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     job: {
       tolerance: tolerance.tables,
       lockstep: judgeLockstep(results),
+      searches: simulated && judgeSearches(results, simulated.branches),
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,

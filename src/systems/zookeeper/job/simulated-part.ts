@@ -2,6 +2,7 @@
 
 import { formatCount } from '../../../base/counted.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import { openPool } from '../../../harness/runner/context.ts';
 import { Meter } from '../../../harness/runner/meter.ts';
 import { runAll } from '../../../harness/runner/run-all.ts';
@@ -20,15 +21,17 @@ import {
   type JobRequest,
   type ScenarioPlan,
 } from '../scenarios/job-scenario.ts';
-import type { SimulatedList } from './default-plans.ts';
+import { morePlans, type SimulatedList } from './default-plans.ts';
 import { jobEnsembles, PORTFOLIO_RUNS } from './job-list.ts';
 import type { Lane } from './lane.ts';
+import type { Slice } from './searched.ts';
 import { type Ensemble, observe } from './tolerance.ts';
 
 type Listed = Pick<ScenarioPlan, 'plan'> & Partial<ScenarioPlan>;
 
 export interface SimulatedPart {
   readonly checked: readonly CheckedItem[];
+  readonly branches: Slice;
   readonly tally: PortfolioTally;
   readonly modelRuns: readonly ModelRun[];
   readonly observations: readonly Observation[];
@@ -37,6 +40,7 @@ export interface SimulatedPart {
 /** The self-check takes as long as this many runs. */
 const SELF_CHECK_WEIGHT = 30;
 const BEHAVIOUR_WEIGHT = 0.2;
+const SEARCH_WEIGHT = 0.4;
 
 /** The job's report shows the steps of these runs. Of the behaviours it shows the first walk and the duel. */
 function isCompared({ scenario, plan }: Listed, place: number): boolean {
@@ -47,16 +51,18 @@ function isCompared({ scenario, plan }: Listed, place: number): boolean {
 /** `checks` is undefined if the job has no self-check. */
 export async function runSimulatedPart(
   request: JobRequest,
-  { aimed, lockstep, grid, random }: SimulatedList,
+  list: SimulatedList,
   checks: SelfCheckRuns | undefined,
   lane: Lane,
 ): Promise<SimulatedPart> {
+  const { aimed, lockstep, grid, searches, branches, random } = list;
   const ensembles = jobEnsembles(request, 'simulation');
   const isWhole = request.isFromModel !== true;
   const listedRuns = aimed.length + ensembles.length + (isWhole ? grid.length + PORTFOLIO_RUNS : 0);
   const weight =
     listedRuns +
     BEHAVIOUR_WEIGHT * lockstep.length +
+    SEARCH_WEIGHT * (searches.count + branches.count) +
     (checks === undefined ? 0 : SELF_CHECK_WEIGHT);
   const meter = new Meter(lane.context, weight, isWhole ? request.budgetMs : 0);
   const { context } = meter;
@@ -132,10 +138,12 @@ export async function runSimulatedPart(
       await simulate('workloads × faults', grid.length, (index) => ({
         plan: (grid[index] as SimulatedList['grid'][number])(),
       }));
-      const nextRandom = (): Listed => ({ plan: random.next().value });
-      await simulate('random plans', PORTFOLIO_RUNS, nextRandom);
+      for (const [part, { count, planAt }] of Object.entries({ searches, branches }))
+        await simulate(part, count, (index) => ({ plan: planAt(index) as Plan }), SEARCH_WEIGHT);
+      await simulate('random plans', PORTFOLIO_RUNS, () => ({ plan: random.next().value }));
+      const more = morePlans(list);
       if (request.budgetMs !== undefined && !lane.isOver)
-        await simulate('more random plans', Number.POSITIVE_INFINITY, nextRandom);
+        await simulate('more plans', Number.POSITIVE_INFINITY, () => ({ plan: more.next().value }));
     }
   } catch (error) {
     if (!context.signal.aborted) throw error;
@@ -145,6 +153,7 @@ export async function runSimulatedPart(
   return {
     checked,
     tally: tally.close({ coverage: 0, planned: begun }),
+    branches,
     modelRuns,
     observations,
   };

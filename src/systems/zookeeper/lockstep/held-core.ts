@@ -19,7 +19,7 @@ interface HeldCoreOptions {
   readonly files: ServerFiles;
   readonly holdsDisk: boolean;
   readonly makeCore: MakeCore;
-  readonly hash: TraceHash;
+  readonly hash?: TraceHash;
   readonly onEvent: (event: ProtocolEvent) => void;
   readonly onExit: (code: number, reason: string, isCrash: boolean) => void;
 }
@@ -80,6 +80,17 @@ export class HeldCore {
     return held;
   }
 
+  /** The time of the next timer. */
+  get dueMs(): number {
+    return Math.min(...this.#timers.values());
+  }
+
+  /** Moves the server's clock, and fires the timers that are due. */
+  advance(nowMs: number): void {
+    this.#nowMs = nowMs;
+    for (const [timer, atMs] of this.#timers) if (atMs <= nowMs) this.fire(timer);
+  }
+
   /** Moves the server's clock to this timer and fires it, if it is set. */
   fire(timer: string): void {
     // A late timer sets itself again, to give other input a turn.
@@ -130,7 +141,7 @@ export class HeldCore {
   }
 
   #carryOut(effect: ServerEffect): void {
-    this.#options.hash.value(effect);
+    this.#options.hash?.value(effect);
     switch (effect.type) {
       case 'file':
         this.disk.request(effect);

@@ -7,7 +7,7 @@ import { messageOf } from '../../../base/thrown.ts';
 import { lockstepChecker } from '../../../harness/judge/lockstep.ts';
 import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
-import type { Workload } from '../../../harness/workload.ts';
+import { type Workload, withoutClients } from '../../../harness/workload.ts';
 import { Server } from '../../../server/core/server.ts';
 import { paxos } from '../checkers/paxos.ts';
 import { zookeeperNodes } from '../nodes/nodes.ts';
@@ -23,6 +23,7 @@ const optionalPaxos: typeof paxos = {
 };
 
 export const lockstep: Workload = {
+  ...withoutClients,
   name: 'lockstep',
   title: 'The servers take the steps of a model, one by one',
   system: {
@@ -40,14 +41,6 @@ export const lockstep: Workload = {
     },
     shorten,
   },
-  plan: () => ({ clients: [], workloadParams: {} }),
-  *setup() {},
-  operation() {
-    throw new Error('A behaviour of a model has no operations.');
-  },
-  final: () => [],
-  owedKinds: [],
-  checkers: [],
 };
 
 function mistakeIn({ behaviour, cluster, clients, faults }: Plan): string | undefined {

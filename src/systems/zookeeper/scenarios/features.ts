@@ -6,7 +6,6 @@ import type { ScriptStep } from '../../../harness/generate/script.ts';
 import type { FaultKind } from '../../../harness/nemesis/fault-kind.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { OBSERVER_MASTER_PORT } from '../nodes/cluster.ts';
-import { drawChange } from '../nodes/operator/reconfig.ts';
 import { drawWeights } from '../nodes/weights.ts';
 
 /** Settings that go with any feature, so that features also meet each other. */
@@ -22,7 +21,7 @@ const sparesVoters = ({ family, needs }: FaultKind): boolean =>
   family !== 'members' && !needs.includes('damage');
 
 /** The scripts count on these timeouts. */
-const brisk = { tickTimeMs: 200, initLimit: 5, syncLimit: 3 };
+export const brisk = { tickTimeMs: 200, initLimit: 5, syncLimit: 3 };
 
 /** All victims come back at once. */
 export const powerLoss: ScriptStep = { fault: 'power-loss', params: { staggerMs: 0 } };
@@ -36,23 +35,23 @@ const reconfiguration: Scenario = {
   admits: sparesVoters,
 };
 
+const dense: Scenario = {
+  name: 'dense faults',
+  why: 'Each fault comes while the ensemble still recovers from the ones before it.',
+  nodes: [3, 3, 5],
+  timeLimitMs: 8000,
+  calm: 3,
+  nemesisIntervalMs: 200,
+  simulation: fastDisks,
+  settings: (prng) => ({ ...companions(prng), ...brisk }),
+  faults: ['kill', 'power-loss', 'hold-back'],
+};
+
 /** The order decides which seed gets which scenario. */
 export const features: readonly Scenario[] = [
   reconfiguration,
   reconfiguration,
-  {
-    name: 'interrupted reconfigurations',
-    why: 'All servers crash while a change is under way. Disks differ, so the moments are spread widely.',
-    nodes: [3, 3, 5],
-    timeLimitMs: 5000,
-    settings: companions,
-    script: ({ prng }) =>
-      [4, 30, 150].map((latestMs, index) => {
-        const { target, ...change } = drawChange(prng);
-        const params = { ...change, crashAfterMs: prng.int(0, latestMs) };
-        return { fault: 'reconfig', target, params, atMs: 500 + 1000 * index, forMs: 2000 };
-      }),
-  },
+  dense,
   {
     name: 'observers behind followers',
     why: 'Followers synchronize the observers and forward their requests.',
@@ -166,44 +165,15 @@ export const features: readonly Scenario[] = [
     settings: companions,
     faults: ['damage-flip', 'damage-truncate'],
   },
+  dense,
   {
-    name: 'a wiped disk',
-    why: 'A server loses its disk, and then twice its power while it heals.',
-    nodes: [3],
-    timeLimitMs: 6000,
-    settings: companions,
-    script({ prng }) {
-      const target = prng.int(1, 3);
-      const loss = (): ScriptStep => {
-        const afterMs = prng.int(10, prng.pick([100, 400, 1200]));
-        return { ...powerLoss, target, afterMs, forMs: 400 };
-      };
-      return [{ fault: 'damage-wipe', target, atMs: 1500, forMs: 3500, during: [loss(), loss()] }];
-    },
-  },
-  {
-    name: 'a log that is cut by several files',
-    why: 'The leader logs writes alone, in a new file for each flush. It then has to remove these files, and may lose power meanwhile.',
-    workloads: ['tree', 'register', 'unique-ids'],
-    nodes: [3],
-    timeLimitMs: 4000,
-    simulation: fastDisks,
-    settings: (prng) => ({
-      ...companions(prng),
-      ...brisk,
-      logSizeLimitBytes: 100,
-      commitLogCount: 500,
-    }),
-    script({ prng }) {
-      const atMs = prng.int(500, 1000);
-      const when = { act: prng.pick(['SyncReceived', 'Truncated']), withinMs: 1500 };
-      const cut = { fault: 'partition-one-way', params: { direction: 'from' } };
-      const steps: ScriptStep[] = [
-        { ...cut, target: 'leader', atMs, forMs: 1800 },
-        { ...powerLoss, target: 'reporter', atMs: atMs + 1800, when, forMs: 300 },
-      ];
-      return prng.chance(500) ? steps : steps.slice(0, 1);
-    },
+    name: 'long faults',
+    why: 'Each fault outlasts the bound within which the other servers have to commit.',
+    nodes: [3, 3, 5],
+    timeLimitMs: 30_000,
+    calm: 10,
+    nemesisIntervalMs: 10_000,
+    settings: (prng) => ({ ...companions(prng), ...brisk }),
   },
   {
     name: 'a stalled disk',

@@ -43,6 +43,9 @@ export interface ScenarioPlan {
 }
 
 const groups = {
+  trunk: '001',
+  branch: '002',
+  search: '003',
   duel: '004',
   mutant: '005',
   tolerance: '006',

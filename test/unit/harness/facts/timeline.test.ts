@@ -93,19 +93,22 @@ test('a one-way cut makes sides, and a bridge does not', () => {
   expect(sides(cut(1, 3), cut(3, 1))).toBeUndefined();
 });
 
-test('it is calm while a minority is down, and not while a link has a fault', () => {
+test('it is calm while a minority has a fault, and not before the retransmissions after a cut', () => {
   const calms = (fault) => timelineOf({ at, ...fault }).calms(three);
   expect(calms({ injections: [kill(1)], nodes: [1] })).toContainEqual({
     from: 11,
     until: 20,
-    stopped: new Set([1]),
+    touched: new Set([1]),
   });
   const around = [
     { from: 0, until: 10 },
     { from: 22, until: 100 },
   ];
   expect(calms({ injections: [kill(1), kill(2)], nodes: [1, 2] })).toMatchObject(around);
-  expect(calms({ injections: [cut(1, 2)] })).toMatchObject(around);
+  expect(calms({ injections: [cut(1, 2)], nodes: [1] }).at(-1)).toMatchObject({
+    until: 21,
+    touched: new Set([1]),
+  });
   expect(calms({ hasSteps: true })).toMatchObject(around);
   expect(calms({ injections: [{ action: 'set-clock', node: 1 }] })).toHaveLength(1);
 });

@@ -116,7 +116,10 @@ describe('release 5786800', () => {
 describe('release ca8249e8', () => {
   test.each(['lock', 'maelstrom'])('every checker of the run %s judges it again', async (name) => {
     const run = unpack('ca8249e8', `runs/${name}`);
-    const then = checkersWith('pass', new RunDirectory(run).readResult());
+    const successors = { 'timely-flushes': 'timely-service', 'accepted-clients': 'timely-service' };
+    const then = checkersWith('pass', new RunDirectory(run).readResult()).map(
+      (one) => successors[one] ?? one,
+    );
     expect(then.length).toBeGreaterThan(1);
     expect(checkersWith('pass', await check(run))).toEqual(expect.arrayContaining(then));
   });

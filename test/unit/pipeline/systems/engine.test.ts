@@ -41,7 +41,8 @@ describe('engine', () => {
     const seen = new Set<string>();
     for (const name of workloads.keys()) {
       const plan = name === 'lockstep' ? oneCommit : planOf(name, []);
-      const { result } = simulate({ plan, keep: 'never' });
+      const search = name === 'search' ? { name: 'client/lock', cases: 1 } : undefined;
+      const { result } = simulate({ plan: { ...plan, search }, keep: 'never' });
       for (const { checker } of result.checks) seen.add(checker);
     }
     // Only a partition makes a minority.

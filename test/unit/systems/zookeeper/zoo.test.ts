@@ -9,6 +9,7 @@ import { projectRoot } from '../../../../src/build/installation.ts';
 import { HarnessError } from '../../../../src/harness/harness-error.ts';
 import { checkersIn } from '../../../../src/harness/judge/judge.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
+import { search } from '../../../../src/systems/zookeeper/searches.ts';
 import {
   aimedEntries,
   parseZooEntry,
@@ -22,7 +23,7 @@ import { mixed } from '../../../../workloads/mixed/workload.ts';
 import { production } from '../../../../workloads/production/workload.ts';
 
 const zoo = readZoo();
-const checkers = checkersIn([...workloads.values(), production]).map(({ name }) => name);
+const checkers = checkersIn([...workloads.values(), production, search]).map(({ name }) => name);
 
 function changedFiles(entry: ZooEntry): Array<{ source: string; patched: string }> {
   const patches = patchesOf([entry]);

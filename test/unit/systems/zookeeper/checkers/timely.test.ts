@@ -9,10 +9,7 @@ import {
 } from '../../../../../src/systems/zookeeper/checkers/exceptions.ts';
 import { grantedTimeouts } from '../../../../../src/systems/zookeeper/checkers/granted-timeouts.ts';
 import { knownOnWire } from '../../../../../src/systems/zookeeper/checkers/known-bugs.ts';
-import {
-  timelyFlushes,
-  timelyService,
-} from '../../../../../src/systems/zookeeper/checkers/timely.ts';
+import { timelyService } from '../../../../../src/systems/zookeeper/checkers/timely.ts';
 import { faultOf, simulated } from './evidence.ts';
 
 const cluster = {
@@ -22,65 +19,77 @@ const plan = { cluster, faults: [] };
 const kindsIn = (results: readonly CheckResult[]): readonly string[] =>
   results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind));
 
-test('a log that waits for nothing is reported, and not one that is written', () => {
-  const kinds = (flushed: (tick: number) => string) => {
-    const events = Array.from({ length: 10 }, (_, tick) => {
-      const post = { lastLogged: '0x1000000ff', lastFlushed: flushed(tick) };
-      return { act: 'ClockTicked', time: tick * 5e8, incarnation: 1, durable: {}, post };
-    });
-    const first = { ...events[0], act: 'TxnFlushed' };
-    return kindsIn(
-      timelyFlushes.check({
-        plan,
-        history: [],
-        events: new Map([[1, [first, ...events]]]),
-      } as never),
+describe('the rule of progress', () => {
+  const idle = { role: 'following', lastLogged: '0x9', lastFlushed: '0x9', lastApplied: '0x9' };
+  const fault = (nodes, ...injections) => ({ ...faultOf(2000, 20_000, ...injections), nodes });
+  const kill = (node) => ({ action: 'kill', node });
+  const said = (faults, more) =>
+    timelyService
+      .check(simulated(cluster, faults, { events: new Map(), isSimulated: true, ...more }))
+      .flatMap(({ anomalies }) => anomalies.map(({ message }) => message.split(' from ')[0]));
+  /** Server 1 has this state at each tick from 1 s on, and reports `act` before it. */
+  const ofServer = (ticks, act, postAt, faults = []) => {
+    const events = Array.from({ length: ticks }, (_, tick) =>
+      [act, 'ClockTicked'].map((one) => ({
+        act: one,
+        node: 1,
+        time: (2 + tick) * 5e8,
+        post: { ...idle, ...postAt(tick) },
+      })),
     );
+    return said(faults, { events: new Map([[1, events.flat()]]) });
   };
-  expect(kinds(() => '0x100000001')).toEqual(['log-not-flushed']);
-  expect(kinds((tick) => `0x10000000${tick}`)).toEqual([]);
-});
+  const electing = (ticks, ...faults) => ofServer(ticks, 'RoleEnded', () => ({}), faults);
 
-test.each([
-  ['RoleEnded ticks Recovered', []],
-  ['RoleEnded ticks Retained', ['log-not-flushed']],
-  ['RoleEnded ticks', ['log-not-flushed']],
-  ['RoleEnded Recovered ticks', ['log-not-flushed']],
-])('a log does not wait while its server reads the disk back: %s', (steps, kinds) => {
-  const post = { lastLogged: '0x100000002', lastFlushed: '0x100000001' };
-  const own = `TxnFlushed ${steps}`
-    .split(' ')
-    .flatMap((act) => (act === 'ticks' ? Array(10).fill('ClockTicked') : act))
-    .map((act) => ({ act, incarnation: 1, durable: {}, post }));
-  expect(kindsIn(timelyFlushes.check({ plan, history: [], events: new Map([[1, own]]) }))).toEqual(
-    kinds,
-  );
-});
-
-describe('a server that starts', () => {
-  /** Server 1 starts at 1 s and serves at `servesMs`. */
-  const kinds = (servesMs: number, faults: readonly object[] = []) => {
-    const events = [
-      { act: 'Recovered', time: 1e9, incarnation: 1, durable: {} },
-      { act: 'LearnerActivated', time: servesMs * 1e6, incarnation: 1 },
-    ];
-    return kindsIn(
-      timelyService.check(simulated(cluster, faults, { events: new Map([[1, events]]) })),
-    );
-  };
-  const fault = (...injections) => faultOf(2000, 20_000, ...injections);
-  const kill = (node: number) => ({ action: 'kill', node });
-
-  test('soon serves', () => {
-    expect(kinds(3000)).toEqual([]);
-    expect(kinds(20_000)).toEqual(['server-does-not-serve']);
+  test('counts a series of failed elections as one wait', () => {
+    expect(electing(8)).toEqual([]);
+    expect(electing(40)).toEqual(['server 1 did not serve']);
   });
 
-  test('has time while a quorum is missing, and while it is cut off', () => {
-    expect(kinds(21_000, [fault(kill(2), kill(3))])).toEqual([]);
-    expect(kinds(21_000, [fault({ action: 'cut', from: 1, to: 2 })])).toEqual([]);
-    expect(kinds(21_000, [fault(kill(1))])).toEqual([]);
-    expect(kinds(21_000, [fault(kill(3))])).toEqual(['server-does-not-serve']);
+  test.each([kill(3), { action: 'cut', from: 3, to: 1 }, { action: 'slow-disk', node: 3 }])(
+    'holds while a minority has the fault $action',
+    (injection) => {
+      expect(electing(40, fault([3], injection))).toEqual(['server 1 did not serve']);
+    },
+  );
+
+  test('requires nothing without a quorum, or of a server with a fault', () => {
+    expect(electing(40, fault([2, 3], kill(2), kill(3)))).toEqual([]);
+    expect(electing(40, fault([1], kill(1)))).toEqual([]);
+  });
+
+  test.each([
+    ['lastFlushed', 'flushed'],
+    ['lastApplied', 'committed'],
+  ])('requires that %s moves while it is behind', (name, verb) => {
+    const serving = (zxidAt) =>
+      ofServer(40, 'LearnerActivated', (tick) => ({ [name]: zxidAt(tick) }));
+    expect(serving(() => '0x1')).toEqual([`server 1 ${verb} nothing after 0x1`]);
+    expect(serving((tick) => `0x${tick >> 3}`)).toEqual([]);
+  });
+
+  const connected = { type: 'connected', timeoutMs: 4000 };
+  const asked = (xid, op) => ({ type: 'request', xid, request: { op, path: '/a', version: -1 } });
+  const answered = { type: 'reply', xid: 1, zxid: 1, reply: {} };
+  test.each([
+    ['server 1 accepted no client', []],
+    ['client 1 got no answer', [connected, asked(1, 'sync')]],
+    ['server 1 answered no write', [connected, asked(1, 'sync'), answered, asked(2, 'delete')]],
+  ])('reports that %s while the client keeps trying', (text, records) => {
+    const trying = (everyNs, ...faults) => {
+      const all = [
+        { type: 'connecting', session: '', lastZxidSeen: 0, node: 1 },
+        ...records,
+        { type: 'disconnected' },
+      ];
+      const sessions = Array.from({ length: 8 }, (_, turn) =>
+        all.map((one) => ({ ...one, client: 'client/1/0', time: (1 + turn) * everyNs })),
+      );
+      return said(faults, { sessions: sessions.flat() });
+    };
+    expect(trying(1e9)).toEqual([text]);
+    expect(trying(3e9)).toEqual([]);
+    expect(trying(1e9, fault([], { action: 'disconnect', client: 1 }))).toEqual([]);
   });
 });
 

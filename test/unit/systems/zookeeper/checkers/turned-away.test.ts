@@ -1,11 +1,8 @@
-/** Servers and clients that were accepted and lost their connections, without a fault. */
+/** Servers that were accepted and lost their connections, without a fault. */
 
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../../../../src/checker/verdict.ts';
-import {
-  acceptedClients,
-  joinedLearners,
-} from '../../../../../src/systems/zookeeper/checkers/turned-away.ts';
+import { joinedLearners } from '../../../../../src/systems/zookeeper/checkers/turned-away.ts';
 import type { Evidence } from '../../../../../src/systems/zookeeper/facts/evidence.ts';
 import { faultOf, simulated } from './evidence.ts';
 
@@ -102,43 +99,5 @@ describe('a server that has joined its leader', () => {
 
   test('may be refused before it has joined', () => {
     expect(check(joining(5100, 'EpochKnown'))).toEqual([]);
-  });
-});
-
-describe('a client that was accepted', () => {
-  const refused = (ms: number, node: number, more: readonly object[] = []): readonly Timed[] =>
-    [
-      { type: 'connecting', session: '', lastZxidSeen: 0, node },
-      { type: 'connected', timeoutMs: 4000 },
-      { type: 'request', xid: 1, request: { op: 'sync', path: '/' } },
-      ...more,
-      { type: 'disconnected' },
-    ].map((record, index) => [ms + index, { client: 'client/1/0', ...record }]);
-  const check = (
-    records: readonly Timed[],
-    faults: readonly object[] = [],
-    own: readonly Timed[] = [],
-  ) => {
-    const events = { 1: [[1, { act: 'Recovered' }], ...own] as readonly Timed[] };
-    return kindsOf(acceptedClients.check(evidenceOf(events, { sessions: timed(records), faults })));
-  };
-  const three = [...refused(5000, 1), ...refused(5100, 2), ...refused(5200, 1)];
-
-  test('is answered by one of three servers', () => {
-    expect(check(three)).toEqual(['client-turned-away']);
-    const answered = refused(5100, 2, [{ type: 'reply', xid: 1, zxid: 1, reply: {} }]);
-    expect(check([...refused(5000, 1), ...answered, ...refused(5200, 1)])).toEqual([]);
-  });
-
-  test('may leave a server that is silent', () => {
-    const last = refused(5200, 1).slice(0, -1);
-    const left: Timed = [7300, { client: 'client/1/0', type: 'disconnected' }];
-    expect(check([...refused(5000, 1), ...refused(5100, 2), ...last, left])).toEqual([]);
-  });
-
-  test('may lose its connections by a fault, or because a server gave up', () => {
-    expect(check(three, [faultOf(5150, 6000, { action: 'disconnect', client: 1 })])).toEqual([]);
-    expect(check(three, [faultOf(5150, 6000, { action: 'set-clock', client: 1 })])).toHaveLength(1);
-    expect(check(three, [], [[5201, { act: 'RoleEnded' }]])).toEqual([]);
   });
 });

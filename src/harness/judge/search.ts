@@ -1,0 +1,27 @@
+/** Reports the outcome of a plan's search. */
+import { counted } from '../../base/counted.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
+import type { PlanSearch } from '../plan/plan.ts';
+
+export const searchChecker: Checker<Evidence> = {
+  name: 'search',
+  promise: 'every case of a search ends as its oracle requires',
+  layer: 'contract',
+  check: (evidence) =>
+    factsOf(evidence)
+      .notes('search')
+      .map(({ value: { property, cases, failure }, index }) => {
+        const asked = evidence.plan.search as PlanSearch;
+        const result = { checker: 'search', property, looked: cases, items: 'cases' };
+        if (failure === undefined) {
+          const all = (asked.cases ?? asked.path) === undefined ? 'all ' : '';
+          const summary = `${all}${counted(cases, 'case')} of the search ${asked.name} passed`;
+          return { ...result, verdict: 'pass', summary, anomalies: [] };
+        }
+        const message = `${failure.replace(/\.$/, '')} (search ${asked.name})`;
+        const anomalies = [{ kind: 'case-failed', message, entries: [index] }];
+        return { ...result, verdict: 'violation', summary: message, anomalies };
+      }),
+};

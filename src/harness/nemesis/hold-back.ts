@@ -1,0 +1,29 @@
+/** The fault that delays one message or one flush. A system whose cores are simulated can list it among its own. */
+import type { HeldItem } from '../world/primitives.ts';
+import type { FaultKind } from './fault-kind.ts';
+
+const items: readonly HeldItem[] = ['sent', 'received', 'flush'];
+
+export const holdBack: FaultKind = {
+  name: 'hold-back',
+  family: 'own',
+  lane: 'disk',
+  title: 'one message between servers, or one flush, is held back while all else goes on',
+  needs: ['hold-back'],
+  allowed: { item: items },
+  minNodes: 1,
+  isSpecial: true,
+  maxHoldMs: 1500,
+  draw: (prng, { nodes }) => ({
+    target: { pick: 'any' },
+    params: { item: nodes === 1 ? 'flush' : prng.pick(items) },
+  }),
+  effect({ victims, params }) {
+    const item = params.item as HeldItem;
+    return {
+      nodes: victims,
+      injections: victims.map((node) => ({ action: 'hold-back', node, item })),
+      expectations: victims.map((node) => ({ probe: 'held', node, state: item })),
+    };
+  },
+};

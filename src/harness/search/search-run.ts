@@ -1,0 +1,69 @@
+/** Runs the cases of a plan's search. The run is then stored, replayed, shrunk and reported like any other. */
+
+import type { Plan, PlanSearch } from '../plan/plan.ts';
+import type { Workload } from '../workload.ts';
+import { TraceHash } from '../world/simulation/trace-hash.ts';
+import {
+  type Case,
+  ChoiceError,
+  everyCase,
+  replayCase,
+  type Searched,
+  type Subject,
+  sampleCases,
+} from './search.ts';
+
+function* casesOf(subject: Subject, { cases, path }: PlanSearch, seed: string): Generator<Case> {
+  if (path !== undefined) yield replayCase(subject, path);
+  else yield* cases === undefined ? everyCase(subject) : sampleCases(subject, seed, cases);
+}
+
+/** It stands in for the world of the run. Each step is one case, and the first failure is the last step. */
+export class SearchRun {
+  readonly name = 'simulation';
+  readonly isResumable = true;
+  readonly missing = new Map<never, string>();
+  isDone = false;
+  searched: Searched;
+  readonly #cases: Generator<Case>;
+  readonly #hash = new TraceHash();
+
+  constructor({ search, seed }: Plan, { searches }: Workload) {
+    const named = search && searches?.get(search.name);
+    if (search === undefined || named === undefined)
+      throw new Error(`No search is called ${search?.name}.`);
+    const { subject, property } = named;
+    this.#cases = casesOf(subject, search, seed);
+    this.searched = { property, cases: 0, path: [], story: [], faults: [], isMerged: false };
+  }
+
+  drive(isDone: () => boolean): string | undefined {
+    try {
+      while (!isDone()) this.#step();
+      return undefined;
+    } catch (error) {
+      if (error instanceof ChoiceError) return error.message;
+      throw error;
+    }
+  }
+
+  #step(): void {
+    const next = this.#cases.next();
+    this.isDone = next.done === true || next.value.failure !== undefined;
+    if (next.done === true) return;
+    this.#hash.value(next.value.story);
+    this.searched = { ...this.searched, ...next.value, cases: this.searched.cases + 1 };
+  }
+
+  traceHash(): string {
+    return this.#hash.hex();
+  }
+
+  nowNs(): number {
+    return 0;
+  }
+
+  exits(): readonly never[] {
+    return [];
+  }
+}
