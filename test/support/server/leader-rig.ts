@@ -17,6 +17,7 @@ import { Replica } from '../../../src/server/core/replica/replica.ts';
 import { Storage } from '../../../src/server/core/storage/storage.ts';
 import { Follower } from '../../../src/server/core/zab/follower.ts';
 import { Leader } from '../../../src/server/core/zab/leader.ts';
+import { MasterChoice } from '../../../src/server/core/zab/observer-master.ts';
 import { OpCode } from '../../../src/wire/client.ts';
 import { encode, int } from '../../../src/wire/jute.ts';
 import {
@@ -187,6 +188,7 @@ export class FollowerRig extends RoleRig {
   constructor() {
     super();
     this.follower = new Follower({
+      masters: new MasterChoice(),
       context: this.context,
       replica: this.replica,
       clientPort: this.clientPort,

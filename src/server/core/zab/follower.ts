@@ -44,7 +44,7 @@ import { isSuccessor } from '../storage/replay.ts';
 import { FollowedMembers } from './followed-members.ts';
 import type { Healing } from './healing.ts';
 import { LeaderRequests } from './leader-requests.ts';
-import { chooseMaster, ObserverMaster } from './observer-master.ts';
+import { type MasterChoice, ObserverMaster } from './observer-master.ts';
 import { PacketConnection } from './packet-connection.ts';
 import { type ReceivedProposal, ReceivedProposals } from './proposal.ts';
 import { ReceivedSnapshot } from './received-snapshot.ts';
@@ -87,6 +87,8 @@ export class Follower implements Role, ServingRole {
   #awaited: { readonly zxid: Zxid; readonly done: () => void } | undefined;
   #connection: PacketConnection | undefined;
   #snapshot: ReceivedSnapshot | undefined;
+  readonly #masters: MasterChoice;
+  #masterName: string;
   #observerMaster: ObserverMaster | undefined;
   #phase: Phase = 'connecting';
   #isEnded = false;
@@ -108,6 +110,7 @@ export class Follower implements Role, ServingRole {
     readonly clientPort: ClientPort;
     readonly membership: Membership;
     readonly leader: number;
+    readonly masters: MasterChoice;
     readonly healing?: Healing | undefined;
     readonly onEnd: EndRole;
     readonly onActivated: (epoch: number) => void;
@@ -124,6 +127,8 @@ export class Follower implements Role, ServingRole {
       ...options,
     });
     this.#onEnd = options.onEnd;
+    this.#masters = options.masters;
+    this.#masterName = `leader ${options.leader}`;
     this.#onActivated = options.onActivated;
   }
 
@@ -156,7 +161,7 @@ export class Follower implements Role, ServingRole {
   // --- connection ------------------------------------------------------------------------------
 
   #dial(): void {
-    const master = chooseMaster(this.#context, this.#membership, this.#leader);
+    const master = this.#masters.next(this.#context, this.#membership, this.#leader);
     if (master === undefined) {
       this.#end(
         'leader-not-member',
@@ -164,6 +169,7 @@ export class Follower implements Role, ServingRole {
       );
       return;
     }
+    if (master.sid !== this.#leader) this.#masterName = `follower ${master.sid}`;
     this.#attempts++;
     const id = this.#context.dial(master.host, master.quorumPort);
     this.#connection = new PacketConnection(this.#context, id);
@@ -225,7 +231,7 @@ export class Follower implements Role, ServingRole {
     if (silentMs >= limitMs) {
       const [code, what] = this.#isThrottled
         ? (['disk-stalled', 'the disk of this server flushed nothing'] as const)
-        : (['leader-silent', `leader ${this.#leader} was silent`] as const);
+        : (['leader-silent', `${this.#masterName} was silent`] as const);
       this.#end(code, `${what} for ${silentMs} ms`, { silentMs });
       return;
     }

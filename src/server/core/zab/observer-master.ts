@@ -21,22 +21,28 @@ import { PacketConnection } from './packet-connection.ts';
 
 const TIMER = HeartbeatTimer.observerMaster;
 
-/**
- * The address at which a learner finds the history of `leader`. With `observerMasterPort`, that is any follower for an observer. The next
- * call may choose another one.
- */
-export function chooseMaster(
-  { config, prng }: CoreContext,
-  membership: Membership,
-  leader: number,
-): Pick<ServerAddress, 'host' | 'quorumPort'> | undefined {
-  const { observerMasterPort: quorumPort } = config;
-  const { active, isObserver } = membership;
-  const followers = active.voters.filter((sid) => sid !== leader);
-  if (!isObserver || quorumPort === undefined || followers.length === 0)
-    return membership.find(leader);
-  const { host } = active.members.get(prng.pick(followers)) as ServerAddress;
-  return { host, quorumPort };
+/** Chooses the server from which a learner gets the history. It outlives the learner's roles. */
+export class MasterChoice {
+  #last: number | undefined;
+
+  /**
+   * With `observerMasterPort`, an observer takes the followers in turn, from a random one on. So it does not wait twice in a row for one
+   * that is down. Other learners take `leader`.
+   */
+  next(
+    { config, prng }: CoreContext,
+    membership: Membership,
+    leader: number,
+  ): ServerAddress | undefined {
+    const { observerMasterPort: quorumPort } = config;
+    const { active, isObserver } = membership;
+    const followers = active.voters.filter((sid) => sid !== leader);
+    if (!isObserver || quorumPort === undefined || followers.length === 0)
+      return membership.find(leader);
+    const place = followers.indexOf(this.#last ?? leader);
+    this.#last = place < 0 ? prng.pick(followers) : followers[(place + 1) % followers.length];
+    return { ...(active.members.get(this.#last as number) as ServerAddress), quorumPort };
+  }
 }
 
 export class ObserverMaster implements LeaderSide {

@@ -22,6 +22,7 @@ import { Election, type Vote } from './election/election.ts';
 import { Follower } from './follower.ts';
 import { Healing } from './healing.ts';
 import { Leader } from './leader.ts';
+import { MasterChoice } from './observer-master.ts';
 import { readOnlyRole } from './read-only-role.ts';
 import type { EndRole, Role } from './role.ts';
 
@@ -34,6 +35,7 @@ export class Peer {
   readonly #replica: Replica;
   readonly #clientPort: ClientPort;
   readonly #membership: Membership;
+  readonly #masters = new MasterChoice();
   readonly #election: Election;
   #role: Role | undefined;
   #roleName: RoleName = 'looking';
@@ -160,6 +162,7 @@ export class Peer {
       this.#election.settle(this.#roleName, vote);
       this.#role = new Follower({
         leader: vote.leader,
+        masters: this.#masters,
         healing,
         onActivated: (epoch) => this.#joined(epoch),
         ...common,
