@@ -61,3 +61,17 @@ test('a failed search is shrunk to one case with the fault that it needs', () =>
     faults: [expect.stringContaining('the reply to setData')],
   });
 });
+
+test('no event is lost if the connection breaks between two requests that set watches again', () => {
+  const find = 'this.#requests.awaited?.xid !== Xid.setWatches';
+  const unfixed = simulatorWith([
+    { file: 'src/client/core/session-machine.ts', find, replacement: 'true' },
+  ]);
+  const name = 'client-pairs/one-shot-watch';
+  const { failure, path } = unfixed({ ...plans[0], search: { name, cases: 3000 } }, true).history[0]
+    .value;
+  expect(failure).toContain('Its watch gave no event');
+  expect(simulatorWith([])({ ...plans[0], search: { name, path } }, true).result.verdict).toBe(
+    'pass',
+  );
+});

@@ -97,6 +97,8 @@ export class SessionMachine {
   #password: Uint8Array = new Uint8Array(16);
   #negotiatedTimeoutMs: number;
   #lastZxidSeen: bigint = ZXID_ZERO;
+  /** All watches have got their events up to this zxid. It stays behind while only some of them are set again. */
+  #watchedZxid: bigint = ZXID_ZERO;
   #lastContactMs = 0;
   #lastSentMs = 0;
   #lastAnsweredSendMs = 0;
@@ -425,10 +427,10 @@ export class SessionMachine {
     setTimer(context, 'ping', context.now + this.#pingIntervalMs);
     setTimer(context, 'read', context.now + this.#readTimeoutMs);
     for (const request of this.#identities.known) this.#sendAuth(context, undefined, request);
-    // Send the watches before any request: the server must report what changed since lastZxidSeen before it
+    // Send the watches before any request: the server must report what changed since `watchedZxid` before it
     // sends newer replies.
     for (const batch of this.#listener.watchBatches()) {
-      const relativeZxid = this.#lastZxidSeen;
+      const relativeZxid = this.#watchedZxid;
       const body = { relativeZxid, ...this.#chroot.watches(batch) };
       this.#listener.observed?.({
         type: 'requested',
@@ -590,6 +592,7 @@ export class SessionMachine {
     this.#requests.answered();
     if (header.zxid > this.#lastZxidSeen) this.#lastZxidSeen = header.zxid;
     this.#lastAnsweredSendMs = Math.max(this.#lastAnsweredSendMs, head.sentMs);
+    if (this.#requests.awaited?.xid !== Xid.setWatches) this.#watchedZxid = this.#lastZxidSeen;
     if (queued === undefined || answer === undefined) return;
     const { token, request } = queued;
     const server = this.#host?.server;
