@@ -19,7 +19,7 @@ export function chooseFates(choices: Choices, loss: Loss): Fates {
   let mayTear = typeof loss === 'function';
   const noted = <const T extends string>(subject: string, fates: readonly T[]): T => {
     const fate = choices.pick(fates);
-    choices.note(`${subject} is ${fate}.`);
+    choices.noteFault(`${subject} is ${fate}.`);
     return fate;
   };
   return {
@@ -35,7 +35,7 @@ export function chooseFates(choices: Choices, loss: Loss): Fates {
       if (form === 'sectors') return { form, prefixBytes: 0 };
       const prefixBytes = choices.pick((loss as Offsets)(sizeBytes));
       const rest = form === 'size' ? ', and so does the new size' : '';
-      choices.note(`${prefixBytes} of its ${sizeBytes} bytes survive${rest}.`);
+      choices.noteFault(`${prefixBytes} of its ${sizeBytes} bytes survive${rest}.`);
       return { form, prefixBytes };
     },
     isSectorKept: () => noted('Its next sector', ['lost', 'kept']) === 'kept',
@@ -70,7 +70,9 @@ export function damageFile(
   const usedBytes = usedBytesOf(bytes);
   const at = kind === 'is removed' ? 0 : choices.pick(offsets(usedBytes));
   const damaged = damages[kind](bytes, at);
-  choices.note(`${name} ${kind}${damaged === undefined ? '' : ` at byte ${at} of ${usedBytes}`}.`);
+  choices.noteFault(
+    `${name} ${kind}${damaged === undefined ? '' : ` at byte ${at} of ${usedBytes}`}.`,
+  );
   if (damaged === undefined) files.delete(name);
   else files.set(name, damaged);
   return at;

@@ -36,7 +36,11 @@ export class FrameFaults {
   constructor(choices: Choices, count: number) {
     this.#choices = choices;
     this.#left = count;
-    this.#outagesMs = [ONE_BEAT_MS, ...(count === 1 ? [10 * BEAT_MS] : []), EXPIRY_MS];
+    this.#outagesMs = [
+      ONE_BEAT_MS,
+      EXPIRY_MS,
+      ...(count === 1 ? [10 * BEAT_MS, 2 * SESSION_MS] : []),
+    ];
   }
 
   end(): void {

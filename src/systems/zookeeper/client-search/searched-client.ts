@@ -1,4 +1,5 @@
 /** The real client core, with a connection that delivers one frame at a time. */
+
 import type { ConnectionId } from '../../../base/core.ts';
 import { ClientCore } from '../../../client/core/client-core.ts';
 import type {
@@ -9,6 +10,7 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import type { SessionObservation } from '../../../client/core/session-observation.ts';
+import { demand } from '../../../harness/search/search.ts';
 import type { HeldConnection } from '../../../harness/world/held-network.ts';
 import type { EventQueue, Scheduled } from '../../../harness/world/simulation/event-queue.ts';
 import { Xid } from '../../../wire/client/frames.ts';
@@ -136,6 +138,12 @@ export class SearchedClient {
   }
 
   #open(connection: ConnectionId): void {
+    const { state, lastContactMs } = this.session;
+    const silentMs = this.#site.queue.nowUs / 1000 - lastContactMs;
+    demand(
+      state !== 'disconnected' || silentMs <= (4 * SESSION_MS) / 3,
+      `The client has kept its session after ${silentMs} ms without contact.`,
+    );
     this.#link = {
       connection,
       server: this.#site.connect(),

@@ -51,32 +51,32 @@ const reads = {
   getChildren: ['nodeChildrenChanged', 'nodeDeleted'],
 } as const;
 
-/** The client has a second watch that never fires, so it sets its watches again in two requests. */
+/** The client also watches the parent. So one change may have two events, and two requests set the watches again. */
 export const oneShotWatch: Play = (bench) => {
   const read = bench.choices.pick(['exists', 'getData', 'getChildren']);
   const type = bench.choices.pick(reads[read]);
   if (type !== 'nodeCreated') bench.ask(zk.create(NODE));
   const made = write(bench, [type]);
   bench.test('watcher');
-  bench.start({ name: 'watcher' }, function* (self) {
-    const idle = yield* retried(zk, () => zk.getData(DIR, true));
-    const answers: Watched<Answer>[] = [];
+  bench.start({ name: 'watcher' }, function* () {
+    const isOfParent = type === 'nodeCreated' || type === 'nodeDeleted';
+    const watches = new Map<Watched<Answer>, string>();
+    const parent = yield* retried(zk, () => zk.getChildren(DIR, true));
+    watches.set(parent, isOfParent ? `nodeChildrenChanged ${DIR}` : 'no event');
     yield* codeOf(
       retried(zk, function* () {
-        answers.push(yield* zk[read](NODE, true));
+        watches.set(yield* zk[read](NODE, true), `${type} ${NODE}`);
       }),
     );
-    for (const { watch, zxid: setAt } of answers) {
-      bench.note(self, `watches by ${read}`);
-      yield* beats(1.5);
-      // The event has to come before any reply that shows its change.
-      yield* retried(zk, () => zk.exists(DIR));
+    yield* beats(1.5);
+    // An event has to come before any reply that shows its change.
+    yield* retried(zk, () => zk.exists(DIR));
+    for (const [{ watch, zxid }, event] of watches) {
       const fired = yield* zk.awaitWatch(watch, 0);
-      const due = (made[0]?.zxid ?? 0n) > setAt ? `${type} ${NODE}` : 'no event';
+      const due = (made[0]?.zxid ?? 0n) > zxid ? event : 'no event';
       const got = fired === undefined ? 'no event' : `${fired.type} ${fired.path}`;
       demand(got === due, `Its watch gave ${got} instead of ${due}.`);
     }
-    demand((yield* zk.awaitWatch(idle.watch, 0)) === undefined, 'An idle watch has fired.');
   });
   bench.run();
 };

@@ -9,11 +9,11 @@ import {
   type Offsets,
   usedBytesOf,
 } from '../../../harness/search/disk-outcomes.ts';
+import { demand } from '../../../harness/search/search.ts';
 import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
 import { crc32 } from '../../../wire/checksum.ts';
 import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
 import { baseOf, countWhole, namesOf } from './kept-files.ts';
-import { demand } from './oracle.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 export const WITNESS = 'data/version-2/witness';
@@ -144,7 +144,7 @@ export function removeAll(server: SearchedServer): void {
 export function tryNewerFormat({ choices, machine, process }: SearchedServer): void {
   const [original, files] = [machine.files, machine.files];
   const prefix = choices.pick(['witness', 'log.', 'snapshot.']);
-  choices.note(`A newer release has written ${prefix}*.`);
+  choices.noteFault(`A newer release has written ${prefix}*.`);
   files.delete(WITNESS);
   for (const name of namesOf(files, prefix)) {
     const bytes = (files.get(name) as Uint8Array).with(VERSION_AT, 3);

@@ -1,9 +1,11 @@
 /** Judges the bytes that a procedure sets aside, and the history that a salvage must keep. */
+
 import { textOfBytes } from '../../../base/latin1.ts';
 import { usedBytesOf } from '../../../harness/search/disk-outcomes.ts';
+import { demand } from '../../../harness/search/search.ts';
 import type { ServerFiles } from '../../../harness/world/world.ts';
 import { LOG_HEADER_SIZE_BYTES, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
-import { demand, type Oracle } from './oracle.ts';
+import type { Oracle } from './oracle.ts';
 import { loggedBytesOf } from './storage-process.ts';
 
 const WITH_DATA = /\.[1-9a-f][0-9a-f]*(\.gz)?$/;

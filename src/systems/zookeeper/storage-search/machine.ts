@@ -2,12 +2,11 @@
 import type { FileRequest, FileResult } from '../../../base/file.ts';
 import { Prng } from '../../../base/prng.ts';
 import { chooseFates, type Loss } from '../../../harness/search/disk-outcomes.ts';
-import type { Choices } from '../../../harness/search/search.ts';
+import { type Choices, demand } from '../../../harness/search/search.ts';
 import { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { ServerFiles } from '../../../harness/world/world.ts';
-import { demand } from './oracle.ts';
 
 export const ROOT = '/disk';
 
@@ -83,7 +82,7 @@ export class Machine {
       demand(!this.files.has(nameOf(target)), `The server removed or replaced ${target}.`);
     }
     if (this.#isFaultPoint(request) && this.#choices.chance(faultPerMille(request))) {
-      this.#choices.note(`The next operation is ${kind} of ${path}.`);
+      this.#choices.noteFault(`The next operation is ${kind} of ${path}.`);
       this.#faulted = request;
       if (this.#fault === 'crash') throw ENDED;
       return this.#fail(request);
@@ -105,7 +104,7 @@ export class Machine {
 
   /** After a failed flush, Linux keeps the pages readable and marks them as clean. */
   #fail({ kind, path }: FileRequest): FileResult {
-    this.#choices.note('It fails.');
+    this.#choices.noteFault('It fails.');
     if (kind === 'flush' && !UNREAD.test(path)) {
       const medium = this.durableFiles.get(nameOf(path));
       const stale = new Map<number, number>();
@@ -142,7 +141,7 @@ export class Machine {
       this.losePower(loss);
       return 'power-loss';
     }
-    this.#choices.note('The process is killed.');
+    this.#choices.noteFault('The process is killed.');
     if (interrupted?.kind === 'flush') {
       // The writes reach the page cache, but not the medium.
       this.#disk.failure = 'flush';
@@ -167,7 +166,7 @@ export class Machine {
   }
 
   losePower(loss: Loss = 'total'): void {
-    this.#choices.note('The power is lost.');
+    this.#choices.noteFault('The power is lost.');
     const [fates, total] = [chooseFates(this.#choices, loss), chooseFates(this.#choices, 'total')];
     this.#disk.losePower(fates, (path) => (UNREAD.test(path) ? total : fates));
     for (const [name, stale] of this.#stale) {

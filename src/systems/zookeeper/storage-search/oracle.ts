@@ -1,15 +1,13 @@
 /** The oracle of the search: a plain list of the transactions that the storage was given, and how many it has acknowledged. */
+
 import { epochOf, formatHex, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
+import { demand } from '../../../harness/search/search.ts';
 import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 
 export interface Entry {
   readonly zxid: Zxid;
   /** No two entries have the same text, even if they have the same zxid. */
   readonly text: string;
-}
-
-export function demand(condition: boolean, sentence: string): asserts condition {
-  if (!condition) throw new Error(sentence);
 }
 
 export const endOf = (entries: readonly Entry[]): Zxid => entries.at(-1)?.zxid ?? ZXID_ZERO;

@@ -1,6 +1,6 @@
 /** Calls the procedures of the storage in the order in which the roles of a server do, and shows each result to the oracle. */
 import { epochOf, formatHex, nextZxid, ZXID_ZERO, type Zxid, zxidOf } from '../../../base/zxid.ts';
-import type { Choices } from '../../../harness/search/search.ts';
+import { type Choices, demand } from '../../../harness/search/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { CommittedTxn } from '../../../server/core/storage/committed-log.ts';
 import { type Salvaged, salvageDirectory } from '../../../server/core/storage/damaged-directory.ts';
@@ -12,7 +12,7 @@ import type { RecoveryResult, StorageResult } from '../../../server/core/storage
 import { COMPLAINTS_OF_DAMAGE } from '../checkers/undamaged-files.ts';
 import { demandKept, namesOf } from './kept-files.ts';
 import { Machine } from './machine.ts';
-import { demand, type Entry, endOf, Oracle } from './oracle.ts';
+import { type Entry, endOf, Oracle } from './oracle.ts';
 import { entryOf, StorageProcess } from './storage-process.ts';
 
 export class SearchedServer {

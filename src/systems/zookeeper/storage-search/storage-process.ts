@@ -1,7 +1,9 @@
 /** The real storage and database of one server process, without the rest of the server. */
+
 import type { FileEffect } from '../../../base/file.ts';
 import { bytesOfText, textOfBytes } from '../../../base/latin1.ts';
 import { zxidFrom } from '../../../base/zxid.ts';
+import { demand } from '../../../harness/search/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect } from '../../../server/core/context/seam.ts';
 import { ServerContext } from '../../../server/core/context/server-context.ts';
@@ -11,7 +13,7 @@ import { OPEN_ACL, OpCode } from '../../../wire/client.ts';
 import { encodeLogEntry } from '../../../wire/storage.ts';
 import { decodeTxn, encodeTxn, type Txn } from '../../../wire/txn.ts';
 import type { Machine } from './machine.ts';
-import { demand, type Entry } from './oracle.ts';
+import type { Entry } from './oracle.ts';
 
 const OPERATIONS_MAX = 10_000;
 
