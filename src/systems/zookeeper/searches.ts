@@ -10,9 +10,13 @@ import { storageSearches } from './storage-search/searches.ts';
 function named(
   part: string,
   subjects: ReadonlyMap<string, Subject>,
-  about: Omit<Search, 'subject'> & { readonly property: Property },
+  property: Property,
+  sampleOf?: (name: string) => number,
 ): [string, Search][] {
-  return Array.from(subjects, ([name, subject]) => [`${part}/${name}`, { subject, ...about }]);
+  return Array.from(subjects, ([name, subject]) => [
+    `${part}/${name}`,
+    { subject, property, ...(sampleOf && { sample: sampleOf(name) }) },
+  ]);
 }
 
 export const search: Workload = {
@@ -27,8 +31,10 @@ export const search: Workload = {
     measure: (_, [check]) => ({ cases: check?.looked ?? 0 }),
   },
   searches: new Map([
-    ...named('client', clientSearches(1), { property: 'Client broken' }),
-    ...named('client-pairs', clientSearches(2), { property: 'Client broken', sample: 60 }),
-    ...named('storage', storageSearches, { property: 'Recovery from disk broken', sample: 250 }),
+    ...named('client', clientSearches(1), 'Client broken'),
+    ...named('client-pairs', clientSearches(2), 'Client broken', () => 60),
+    ...named('storage', storageSearches, 'Recovery from disk broken', (name) =>
+      name === 'damage' ? 700 : 250,
+    ),
   ]),
 };

@@ -149,6 +149,9 @@ export const failover: Play = (bench) => {
   bench.run();
 };
 
+/** A barrier stays closed for so long that the session of a waiting client may expire before. */
+const LONG_BEATS = 80;
+
 export const plainBarrier: Play = (bench) => {
   const path = `${DIR}/gate`;
   let isClosed = false;
@@ -158,7 +161,7 @@ export const plainBarrier: Play = (bench) => {
     isClosed = true;
     yield* beats(2);
     yield* retried(zk, () => zk.setData(path, 'still closed'));
-    yield* beats(1);
+    yield* beats(LONG_BEATS);
     isClosed = false;
     yield* barrier.openBarrier(zk, path);
   });
@@ -185,7 +188,7 @@ export const doubleBarrier: Play = (bench) => {
     if (!hasEntered) return;
     const present = [...stages.values()].filter((stage) => stage !== 'absent');
     demand(present.length === 3, `It entered with ${present.length} of 3 members.`);
-    yield* beats(1 + beat);
+    yield* beats(beat === 1 ? LONG_BEATS : 1 + beat);
     stages.set(self, 'leaving');
     if (!(yield* abortable(self, barrier.leaveDoubleBarrier(zk, DIR, { id: self.name })))) return;
     for (const [other, stage] of stages)
