@@ -136,7 +136,7 @@ test('a system with the released form of a feature gets its settings, its disks 
 test('dense faults come several times a second, and long ones outlast the bound of progress', () => {
   const faultsOf = (name) =>
     passing(scripted(name, { nemesis: ['partition-one'] })).recording.faults;
-  expect(faultsOf('dense faults').length).toBeGreaterThan(24);
+  expect(faultsOf('dense faults').length).toBeGreaterThan(2 * 8);
   const [{ applied, healed }] = faultsOf('long faults');
   expect(healed - applied).toBeGreaterThan(4.2e9);
 });

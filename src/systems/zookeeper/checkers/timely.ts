@@ -2,6 +2,7 @@
  * The rule of progress: servers that no open fault touches, and that are a connected quorum, commit within a bound. Only a simulation
  * can judge it, because there every delay has a cause in the plan.
  */
+
 import { formatTime } from '../../../checker/report.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
@@ -9,9 +10,11 @@ import type { Span } from '../../../harness/facts/spans.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
+import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { sessionsOf } from '../facts/sessions.ts';
+import { roleEndsDuring } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 
@@ -42,7 +45,9 @@ export const timelyService = defineChecker(
     const boundNs = 1e6 * boundMs(evidence.plan);
     const { timeline } = factsOf(evidence);
     const ofServers = [...evidence.events.values()].flatMap((own) => [...waitsOfServer(own)]);
-    const ofClients = [...waitsOfClients(evidence, boundNs / 2)];
+    const ofClients = [...waitsOfClients(evidence, boundNs / 2)].filter(
+      (wait) => !hasUsedUpEpoch(evidence, wait),
+    );
     const waits = [
       ...ofServers,
       ...ofClients.flatMap((wait) =>
@@ -65,6 +70,15 @@ export const timelyService = defineChecker(
     }
   },
 );
+
+/** The servers have then committed a whole epoch. A client may have met only the elections between such epochs. */
+function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
+  // An epoch that ends early in the wait does not explain its rest.
+  return roleEndsDuring(evidence, {
+    from: Math.max(from, until - 1e6 * boundMs(evidence.plan)),
+    until,
+  }).some((end) => causeOf(end)?.code === 'zxids-used-up');
+}
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */
 function* waitsOfServer(events: readonly TimedEvent[]): Generator<Wait> {
