@@ -194,7 +194,7 @@ export const doubleBarrier: Play = (bench) => {
     for (const [other, stage] of stages)
       demand(stage !== 'inside' || !bench.isAlive(other), `It left before ${other.name}.`);
   }
-  bench.test(...(firstMs > 2 * BEAT_MS ? ['a', 'c'] : ['a']));
+  bench.test('a', firstMs > 2 * BEAT_MS ? 'c' : 'b');
   const actors = ['a', 'b', 'c'].map((name, beat) =>
     bench.start({ name, beat }, (self) => takePart(self, beat)),
   );
