@@ -75,10 +75,17 @@ test.each(refutations.slice(0, sized(1, 6)))(
   },
 );
 
-test('no run that passed answers for a job whose violation is in a pattern', async () => {
-  const job = await runMainJob('--from-model --runs 1 --zoo quorum-rounded-up --world simulation');
-  expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
+const ROUNDED_UP = '--from-model --zoo quorum-rounded-up --world simulation';
+
+test('a majority that does not serve during a cut breaks the rule of progress', async () => {
+  const job = await runMainJob(`${ROUNDED_UP} --nemesis partition`);
   expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
+  expect(job.result.failures[0].sentence).toContain('although a quorum without a fault ran');
+});
+
+test('no run that passed answers for a job whose violation is in a pattern', async () => {
+  const job = await runMainJob(`${ROUNDED_UP} --nemesis crash`);
+  expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
   expect(job.result.failures[0].circumstance).toMatch(/^at \S+ s one fault was open: pattern/);
   const faults = job.result.failures[0].circumstance.match(/\(.*?\)/g);
   expect(faults).toEqual([...new Set(faults)]);
