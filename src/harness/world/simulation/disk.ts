@@ -327,13 +327,11 @@ export class SimulatedDisk {
   #flushDirectory(path: string): FileResult {
     if (!this.#directories.has(path)) return failure('not-found', path);
     this.#durableFiles = undefined;
-    const touches = (change: NameChange): boolean =>
-      directoryOf(change.path) === path ||
-      (change.kind === 'rename' && directoryOf(change.to) === path);
+    const due = changesFlushedWith(path, this.#changes);
     for (const change of this.#changes) {
-      if (touches(change)) applyChange(this.#durableNames, change);
+      if (due.has(change)) applyChange(this.#durableNames, change);
     }
-    this.#changes = this.#changes.filter((change) => !touches(change));
+    this.#changes = this.#changes.filter((change) => !due.has(change));
     for (const directory of this.#newDirectories) {
       if (directoryOf(directory) === path) this.#newDirectories.delete(directory);
     }
@@ -370,6 +368,19 @@ function flushedBelow(
       file.durable.read(0, maxBytesOf(file)),
     ]),
   );
+}
+
+/** The changes in a directory, and the earlier ones of the same names. Otherwise a later flush could bring an old name back. */
+function changesFlushedWith(directory: string, changes: readonly NameChange[]): Set<NameChange> {
+  const due = new Set<NameChange>();
+  const names = new Set<string>();
+  for (const change of changes.toReversed()) {
+    const paths = change.kind === 'rename' ? [change.path, change.to] : [change.path];
+    if (!paths.some((path) => names.has(path) || directoryOf(path) === directory)) continue;
+    due.add(change);
+    for (const path of paths) names.add(path);
+  }
+  return due;
 }
 
 function applyChange(names: Map<string, SimulatedFile>, change: NameChange): void {

@@ -3,6 +3,7 @@ import type { FileOperationId, FileRequest, FileResult } from '../../../../../sr
 import { prngStream } from '../../../../../src/base/prng.ts';
 import { SimulatedDisk } from '../../../../../src/harness/world/simulation/disk.ts';
 import { EventQueue } from '../../../../../src/harness/world/simulation/event-queue.ts';
+import { Gate } from '../../../../../src/harness/world/simulation/gate.ts';
 
 const DIR = '/data/version-2';
 const LOG = `${DIR}/log.1`;
@@ -11,11 +12,14 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 let queue: EventQueue;
 let disk: SimulatedDisk;
 let nextOperation: number;
+let gate: Gate;
 
 function makeDisk(seed: string, lostPerMille = 500, tornPerMille = 300): void {
   queue = new EventQueue();
   nextOperation = 1;
+  gate = new Gate();
   disk = new SimulatedDisk({
+    gate,
     queue,
     prng: prngStream(seed, 'disk/1'),
     flushLatencyUs: [1000, 5000],
@@ -248,4 +252,34 @@ test('a file that is written, cut, flushed and lost in any order has the bytes o
       expect([...(disk.filesBelow('/data').get('version-2/log.1') ?? [])]).toEqual(content);
     }
   }
+});
+
+test.each(['abc', 'acb', 'bac', 'bca', 'cab', 'cba'])(
+  'a file that moved through three directories has one name after their flushes in the order %s',
+  (order) => {
+    perform(
+      ...[...order].map((name) => ({ kind: 'list', path: `/data/${name}` })),
+      { kind: 'flush-directory', path: '/data' },
+      { kind: 'create', path: '/data/a/x' },
+      { kind: 'rename', path: '/data/a/x', to: '/data/b/x' },
+      { kind: 'rename', path: '/data/b/x', to: '/data/c/x' },
+      ...[...order].map((name) => ({ kind: 'flush-directory', path: `/data/${name}` })),
+    );
+    disk.losePower();
+    expect([...disk.filesBelow('/data').keys()]).toEqual(['c/x']);
+  },
+);
+
+test('a flush that is held back delays the later operations on its file, and no others', () => {
+  perform(...makeLog);
+  gate.close('flush');
+  request({ kind: 'flush', path: LOG });
+  for (const text of 'ab') request({ kind: 'append', path: LOG, bytes: bytesOf(text) });
+  settle();
+  expect(perform({ kind: 'flush-directory', path: DIR })).toEqual({ ok: true });
+  expect(content(LOG)).toBe('durable ');
+  gate.open();
+  expect(content(LOG)).toBe('durable ab');
+  disk.kill();
+  expect(content(LOG)).toBe('durable ');
 });
