@@ -18,7 +18,7 @@ const step = (fault: string, more: object = { forMs: 700 }): object => ({
 const loss = step('power-loss');
 const lossDuring = (fault: string): object[] => [step(fault, { during: [loss] })];
 
-async function run(flaws, script, world): Promise<RunResult> {
+async function run(flaws, script, world, ...more): Promise<RunResult> {
   const folder = mkdtempSync(join(root, 'run-'));
   const argv = [
     'test',
@@ -28,7 +28,8 @@ async function run(flaws, script, world): Promise<RunResult> {
     '--seed',
     '1',
     '--time-limit',
-    `${1 + 2 * script.length}s`,
+    `${1 + 2 * Math.max(1, script.length)}s`,
+    ...more,
   ];
   await runDecided(folder, argv, { FLAWS: flaws, SCRIPT: JSON.stringify(script) });
   return JSON.parse(readFileSync(join(folder, 'store/latest/result.json'), 'utf8'));
@@ -42,6 +43,11 @@ test.each(['kill', 'pause'])(
 );
 
 describe.skipIf(cannotMount)('a real store', () => {
+  test('a drawn power loss waits for the first write of a slow node', async () => {
+    const result = await run('late', [], 'process', '--nemesis', 'power-loss');
+    expect(result.verdict, result.sentence).toBe('pass');
+  });
+
   const flushError = step('disk-error', { params: { operation: 'flush' }, forMs: 700 });
   test.each([
     ['lazy', 'violation', lossDuring('kill'), /lost/],

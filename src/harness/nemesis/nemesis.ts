@@ -18,7 +18,7 @@ import { injectInto } from '../world/released-world.ts';
 import type { Injection, World } from '../world/world.ts';
 import { BoundFaults } from './bound-faults.ts';
 import type { FaultEffect, FaultKind, FaultSite, FaultSteps, HeldInjection } from './fault-kind.ts';
-import { type FaultKinds, laneOf, primitivesOf, whyNoSteps } from './faults.ts';
+import { type FaultKinds, injects, laneOf, primitivesOf, whyNoSteps } from './faults.ts';
 import { Ledger, slotOf } from './ledger.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
 import { PlanClock } from './plan-clock.ts';
@@ -163,10 +163,22 @@ export class Nemesis {
   /** The workload phase begins. */
   start(): void {
     this.#world.disks?.beginWorkload();
+    this.#awaitFirstWrites();
     this.#playScript();
     for (const fault of this.#plan.faults) {
       if (fault.isScripted !== true && !this.bound.has(fault)) this.#schedule(fault);
     }
+  }
+
+  /** A power loss or damage tests nothing before its victim has written, and a slow node may take seconds for that. */
+  #awaitFirstWrites(): void {
+    if (this.#world.disks?.haveAllWritten === undefined) return;
+    const needsWrites = (fault: PlanFault): boolean =>
+      fault.isScripted !== true &&
+      !this.bound.has(fault) &&
+      injects(fault.kind, 'power-loss', 'damage');
+    if (this.#plan.faults.some(needsWrites))
+      this.#reactions.firstWrites(this.clock.stop('the first write of each node'));
   }
 
   /** A client begins the operation with this id. */

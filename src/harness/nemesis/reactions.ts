@@ -1,4 +1,4 @@
-/** Waits for the system to react: to a fault with a new leader, and to a heal with service. Each wait has a limit. */
+/** Waits for the system to react: to the workload with writes, to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
 import type { HistoryRecorder } from '../history.ts';
 import { awaitServing, probeModes } from '../world/ensemble.ts';
@@ -6,6 +6,7 @@ import type { World } from '../world/world.ts';
 
 const POLL_MS = 250;
 const ANSWERED_MS = 1500;
+const FIRST_WRITES_MS = 5000;
 /** A system that needed time to recover serves for as long again before the next fault, up to this time. */
 export const MAX_CALM_MS = 1000;
 /** After so many waits of one kind in a row have run out, the run no longer waits in that way. */
@@ -41,6 +42,18 @@ export class Reactions {
       });
     if (candidates.length === 0 || this.#missed.leaders >= MAX_MISSES) done(undefined);
     else look();
+  }
+
+  /** Calls back when all nodes have written to their mounted disks, or when the time is over. */
+  firstWrites(done: () => void): void {
+    const world = this.#world;
+    const deadlineNs = world.nowNs() + FIRST_WRITES_MS * 1e6;
+    const look = (): void =>
+      world.disks?.haveAllWritten?.((haveAll) => {
+        if (haveAll || world.nowNs() >= deadlineNs) world.schedule(0, done);
+        else world.schedule(POLL_MS, look);
+      });
+    look();
   }
 
   /** Calls back when all nodes serve and clients succeed again, or when the time is over. */

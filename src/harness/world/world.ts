@@ -106,6 +106,8 @@ export interface DiskEvent {
 export interface DiskWitness {
   /** Earlier writes do not show that a node keeps its state on its disk. */
   beginWorkload(): void;
+  /** Calls back with true if every node has written since the workload began. */
+  haveAllWritten?(done: (answer: boolean) => void): void;
   /** After a heal: why the node's last injection of this action did not meet its program. Undefined if it did. */
   whyUnmet(injection: Injection): string | undefined;
   hadNothingToDamage(node: number): boolean;

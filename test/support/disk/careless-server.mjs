@@ -9,9 +9,14 @@ const log = fs.openSync(path, 'a');
 const lines = fs.readFileSync(path, 'utf8').split('\n').slice(0, -1).map((line) => line.split(' '));
 if (flaws.includes('stops') && lines.some(([value, copy]) => value !== copy)) process.exit(1);
 const values = lines.map(([value]) => Number(value));
-createServer(({ url }, response) => {
+let warmUp;
+createServer(async ({ url }, response) => {
   const value = url.slice(1);
   if (value === '') return response.end(JSON.stringify(values));
+  if (flaws.includes('late')) {
+    warmUp ??= new Promise((done) => setTimeout(done, values.length === 0 ? 2500 : 0));
+    await warmUp;
+  }
   try {
     fs.writeSync(log, `${value} ${value}\n`);
     if (!flaws.includes('lazy')) fs.fsyncSync(log);

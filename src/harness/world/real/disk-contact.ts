@@ -29,6 +29,10 @@ export class DiskContact {
     return this.#use.refusals > this.#atStart.refusals;
   }
 
+  get hasWorked(): boolean {
+    return this.#hasWorked;
+  }
+
   /** All other members rely on the counters that were given last. */
   update(use: DiskUse): void {
     if (use.refusals > this.#use.refusals) this.unmet.delete('fail-disk');

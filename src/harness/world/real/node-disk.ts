@@ -62,15 +62,20 @@ export class NodeDisk {
   }
 
   beginWorkload(): void {
-    this.#inBackground(async () => {
+    void this.#inBackground(async () => {
       await this.#count();
       this.contact.beginWorkload();
     });
   }
 
+  async hasWorked(): Promise<boolean> {
+    await this.#inBackground(() => this.#count());
+    return this.contact.hasWorked;
+  }
+
   /** The node has ended by itself. Calls `accuse` unless its disk gave it a reason. */
   ended(reason: string, accuse: () => void): void {
-    this.#inBackground(async () => {
+    void this.#inBackground(async () => {
       await this.#count();
       const { wasRefused } = this.contact;
       const cause = wasRefused || !this.#wasDamaged ? 'error' : 'damage';
@@ -88,8 +93,8 @@ export class NodeDisk {
     this.contact.update(await this.mounted.ask('use'));
   }
 
-  #inBackground(step: () => Promise<void>): void {
-    this.#inTurn(step).catch((error: unknown) => {
+  #inBackground(step: () => Promise<void>): Promise<void> {
+    return this.#inTurn(step).catch((error: unknown) => {
       this.failure ??= messageOf(error);
     });
   }

@@ -72,6 +72,10 @@ export class RealDisks implements DiskWitness {
     for (const disk of this.#disks.values()) disk.beginWorkload();
   }
 
+  haveAllWritten(done: (answer: boolean) => void): void {
+    void this.#each((disk) => disk.hasWorked()).then((answers) => done(answers.every(Boolean)));
+  }
+
   whyUnmet(injection: Injection): string | undefined {
     const node = 'node' in injection ? injection.node : undefined;
     return node === undefined ? undefined : this.of(node)?.contact.unmet.get(injection.action);
