@@ -39,6 +39,7 @@ const bugs = {
   queue: ofZoo('take-asked-again'),
   'sequential-ids': inRecipe('unique-id', "!hasCode(error, 'ConnectionLoss') && ", ''),
   segments: inRecipe('segment', 'String(last), stat.version', 'String(last)'),
+  'large-watches': ofZoo('watches-in-one-request'),
   snowflake: ofZoo('worker-id-reused'),
 };
 

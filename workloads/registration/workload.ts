@@ -63,7 +63,7 @@ function* leave(_: PlanOperation, { memory }: OperationContext): Program<Operati
   const [oldest, ...rest] = providersOf(memory);
   if (oldest === undefined) return { type: 'fail', error: 'NotRegistered' };
   memory.set(MEMORY, rest);
-  const { outcome, zxid, isExact } = yield* withdraw(zk, oldest);
+  const { outcome, zxid, isExact } = yield* withdraw(zk, { path: oldest.path });
   const value = { name: oldest.path.slice(DIR.length + 1), isExact };
   const result = { value, zxid: formatHex(zxid) };
   return outcome === 'removed'

@@ -140,7 +140,19 @@ export function* withdrawOwn(zk: Zk, path: string): Program<void> {
   if (stat?.ephemeralOwner === sessionId) yield* withdraw(zk, { path });
 }
 
-/** After a lost answer it deletes the node again only if this session still owns it. Another provider may have the name by then. */
-export function withdraw(zk: Zk, { path }: Pick<Registration, 'path'>): Program<Removal> {
-  return removeOwn(zk, path, true);
+/**
+ * Another provider may have the name by now, so a node that another session created after `zxid` stays. After a lost answer, the node is deleted
+ * again only if this session still owns it.
+ */
+export function* withdraw(
+  zk: Zk,
+  { path, zxid }: Pick<Registration, 'path'> & Partial<Registration>,
+): Program<Removal> {
+  if (zxid !== undefined) {
+    const { stat } = yield* retried(zk, () => zk.exists(path));
+    const { sessionId } = yield* zk.session();
+    if (stat !== null && stat.czxid > zxid && stat.ephemeralOwner !== sessionId)
+      return { outcome: 'gone', zxid: zxidFrom(stat.czxid - 1n), isExact: false };
+  }
+  return yield* removeOwn(zk, path, true);
 }

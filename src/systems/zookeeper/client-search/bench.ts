@@ -19,11 +19,13 @@ import { type ClientSite, SearchedClient } from './searched-client.ts';
 /** This node exists when a case begins. */
 export const DIR = '/app';
 
+export const REQUEST_MAX_BYTES = 512;
+
 const LIMIT_MS = 90_000;
 const STEPS_MAX = 20_000;
 
 const address = { node: 1, host: 'server', clientHost: '', ports: { client: 2181 }, dial: {} };
-const config = simulatedConfig(address, [address], {
+const usual = simulatedConfig(address, [address], {
   ...drawEnsemble(1),
   tickTimeMs: TICK_MS,
   containerCheckMs: undefined,
@@ -32,6 +34,7 @@ const config = simulatedConfig(address, [address], {
   valueChunkBytes: 4096,
   firstRows: 32,
 });
+const config = { ...usual, maxFrameSizeBytes: REQUEST_MAX_BYTES };
 
 export interface Role {
   readonly name: string;

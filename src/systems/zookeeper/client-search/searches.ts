@@ -26,6 +26,7 @@ const plays: Readonly<Record<string, Play>> = {
   'sequential-ids': values.sequentialIds,
   segments: values.segments,
   snowflake: values.snowflake,
+  'large-watches': views.largeWatches,
 };
 
 /** Each case has at most `faultCount` faults. */

@@ -7,7 +7,15 @@ import * as service from '../../../client/core/recipes/registration.ts';
 import { retried } from '../../../client/core/recipes/retry.ts';
 import { type Answer, type Children, toText, type Watched, zk } from '../../../client/core/zk.ts';
 import { demand } from '../../../harness/search/search.ts';
-import { abortable, type Bench, beats, codeOf, DIR, type Play } from './bench.ts';
+import {
+  abortable,
+  type Bench,
+  beats,
+  codeOf,
+  DIR,
+  type Play,
+  REQUEST_MAX_BYTES,
+} from './bench.ts';
 import { BEAT_MS } from './frame-faults.ts';
 
 const NODE = `${DIR}/node`;
@@ -77,6 +85,19 @@ export const oneShotWatch: Play = (bench) => {
       const got = fired === undefined ? 'no event' : `${fired.type} ${fired.path}`;
       demand(got === due, `Its watch gave ${got} instead of ${due}.`);
     }
+  });
+  bench.run();
+};
+
+/** The server takes each path alone, but not two in one request. */
+export const largeWatches: Play = (bench) => {
+  const paths = ['a', 'b'].map((letter) => `${DIR}/${letter.repeat(REQUEST_MAX_BYTES / 2)}`);
+  bench.test('watcher');
+  bench.start({ name: 'watcher' }, function* () {
+    const watches: Watched<Answer>[] = [];
+    for (const path of paths) watches.push(yield* retried(zk, () => zk.exists(path, true)));
+    for (const path of paths) yield* codeOf(retried(zk, () => zk.create(path)));
+    for (const { watch } of watches) yield* zk.awaitWatch(watch);
   });
   bench.run();
 };
@@ -171,6 +192,8 @@ export const registration: Play = (bench) => {
     const registered = yield* service.register(zk, DIR, 'node', 'old');
     wasRegistered = true;
     yield* withdraws ? service.withdraw(zk, registered) : service.register(zk, DIR, 'node', 'new');
+    yield* beats(2);
+    if (withdraws) yield* service.withdraw(zk, registered);
   });
   const heir = bench.start({ name: 'heir', beat: 1 }, function* () {
     const { stat } = yield* zk.exists(NODE);
