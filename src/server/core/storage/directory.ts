@@ -81,6 +81,8 @@ function* prepare(parent: string, directory: string): Sequence<void> {
   }
 }
 
+const SNAPSHOT_NAME = /^snapshot\.([0-9a-f]+)(?:\.gz|\.snappy)?$/;
+
 export function* readCatalog(directories: Directories): Sequence<Catalog> {
   const { data, log } = directories;
   const dataNames = yield* listNames(data);
@@ -90,10 +92,10 @@ export function* readCatalog(directories: Directories): Sequence<Catalog> {
       ? []
       : [
           ...matches(data, dataNames, /^log\.([0-9a-f]+)$/),
-          ...matches(log, logNames, /^snapshot\.([0-9a-f]+)$/),
+          ...matches(log, logNames, SNAPSHOT_NAME),
         ];
   return {
-    snapshots: matches(data, dataNames, /^snapshot\.([0-9a-f]+)(?:\.gz|\.snappy)?$/),
+    snapshots: matches(data, dataNames, SNAPSHOT_NAME),
     logs: matches(log, logNames, /^log\.([0-9a-f]+)$/),
     temporaries: [
       ...matches(

@@ -83,7 +83,7 @@ export interface ReplayOptions {
   readonly context: RecoveryContext;
   /** If undefined, everything is verified and nothing is loaded. */
   readonly target: StorageTarget | undefined;
-  /** Reads the history up to here only, and never from a snapshot that may hold more. */
+  /** Reads the history up to here only. Fails if the snapshot for that may hold more. */
   readonly upTo: Zxid | undefined;
   /** Takes the first damaged place for the end of the history, instead of failing. */
   readonly endsAtDamage?: boolean;
@@ -208,7 +208,8 @@ class Replay {
       const trailer = decoder.end();
       const fuzzyUpTo = fuzzyEnd(file.zxid, trailer);
       if (this.#upTo !== undefined && !isWithin(file.zxid, fuzzyUpTo, this.#upTo)) {
-        return `it may hold transactions after ${formatHex(this.#upTo)}`;
+        // An older snapshot does not help: this one would stay, and the next recovery would load it.
+        throw new Refusal(`${file.name} may hold transactions after ${formatHex(this.#upTo)}`);
       }
       decoder.finish(file.zxid);
       this.#fuzzyUpTo = fuzzyUpTo;
