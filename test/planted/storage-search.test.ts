@@ -38,6 +38,12 @@ const safeguards = {
     ['flush of dataDir', 'crash', 'yield* flushDirectory(parent);', ''],
     ['flush above dataDir', 'crash', '!isNew', 'true'],
     ['flush of dataLogDir', 'damage-before-seal', 'log !== data'],
+    [
+      'check for misplaced compressed snapshots',
+      'other-files',
+      'logNames, SNAPSHOT_NAME',
+      'logNames, /^snapshot.(\\w+)$/',
+    ],
   ],
   'damaged-directory': [
     ['mark of damage', 'crash-in-repair', 'yield* writeWitness(data, marked);', ''],
@@ -67,6 +73,7 @@ const safeguards = {
     ['snapshot of a salvage', 'damage-before-seal', 'snapshot?.name !== kept'],
     ['salvage up to the damage', 'crash-in-repair', 'endsAtDamage: true', ''],
     ['removal of damaged session ids', 'damage', 'small.push(SESSION_IDS_NAME)', ''],
+    ['flush of dataLogDir in a salvage', 'other-files', 'yield* flushDirectory', 'void '],
   ],
   'epoch-files': [
     ['check for a raised epoch', 'damage', 'isRaised &&', 'false &&'],
@@ -75,6 +82,10 @@ const safeguards = {
     ['witnessed current epoch', 'damage', ', witness.currentEpoch)', ')'],
     ['epoch of the log', 'crash', '?? logged, logged', '?? logged'],
     ['repair of an epoch file', 'crash-in-repair', 'yield* replaceFile', 'void '],
+    ['check for a missing epoch', 'other-files', 'witness.currentEpoch > 0'],
+    ['order of the epochs', 'other-files', 'accepted < current'],
+    ['flush of a recovered epoch', 'other-files', 'yield* flushFile', 'void '],
+    ['one save at a time', 'two-procedures', 'this.#isSaving ||', ''],
   ],
   'log-end': [
     [
@@ -86,11 +97,15 @@ const safeguards = {
     ['check of the seal', 'damage-before-seal', 'sealed > lastZxid'],
     ['search without a witness', 'other-files', '!hasWitness'],
     ['search in an older format', 'other-files', 'log.previous === undefined'],
+    ['removal of an empty log', 'crash', 'entryCount === 0'],
   ],
   'log-history': [
     ['check of zxids', 'other-files', 'isSuccessor(previous, next)', 'true'],
     ['check of the previous zxid', 'damage-to-two', 'previous > last.zxid'],
     ['check of the last zxid', 'damage-to-two', '< lastFlushed', '< 0'],
+    ['check of the first zxid', 'crash-in-sync', 'first < 0'],
+    ['check for a snapshot in a gap', 'other-files', 'counterOf(next) === 1'],
+    ['check for a bad end', 'other-files', "end.reason.startsWith('bad-')"],
   ],
   recovery: [
     ['check for the mark of damage', 'crash-in-repair', "before.health === 'damaged'"],
@@ -110,6 +125,11 @@ const safeguards = {
     ['flush of the names of logs', 'disk-error', 'yield* flushDirectory(directory);', ''],
     ['removal of temporary files', 'crash-in-recovery', 'of temporaries', 'of []'],
     ['first snapshot', 'other-files', '(snapshot !== undefined) return', '(true) return'],
+    ['check for misplaced files', 'other-files', 'catalog.misplaced !== undefined'],
+    ['check that healing can go on', 'other-files', '!canHeal(config)'],
+    ['flush of the snapshot', 'other-files', 'yield* flushFile(snapshot.path)', ''],
+    ['flush of an empty dataLogDir', 'other-files', 'directories.log !== data'],
+    ['flush of the other names', 'two-procedures', 'yield* flushDirectory(directories.data);', ''],
   ],
   replay: [
     ['check of zxids', 'other-files', '!isSuccessor(this.#last, zxid)'],
@@ -117,6 +137,17 @@ const safeguards = {
     ['check that a snapshot loads', 'other-files', 'candidates.length > 0'],
     ['check of the header', 'other-files', 'sizeBytes > LOG_HEADER_SIZE_BYTES'],
     ['check of the end of a snapshot', 'damage-to-newest', 'tail[index] === byte', 'true'],
+    ['check that logs replace a snapshot', 'other-files', '(zxid > this.#last)', '(false)'],
+    ['check of the first epoch', 'other-files', 'epochOf(zxid) > 1'],
+    ['check of an older log', 'other-files', '!isNewest'],
+    ['check for a short record', 'other-files', "end.reason === 'bad-record'"],
+    ['check for a fuzzy snapshot', 'other-files', '!isWithin(file.zxid, fuzzyUpTo, this.#upTo)'],
+    [
+      'refusal at a fuzzy snapshot',
+      'other-files',
+      'throw new Refusal(`${file.n',
+      'return (`${file.n',
+    ],
   ],
   'session-id-file': [['mark of the session ids', 'crash', 'yield* replaceFile', 'void ']],
   'set-aside': [
@@ -124,6 +155,8 @@ const safeguards = {
     ['flush of the name of a copy', 'crash', 'yield* flushDirectory(place);', ''],
     ['flush of a new directory', 'damage-before-seal', 'yield* flushDirectory(parent);', ''],
     ['new number', 'crash-in-repair', 'last + 1', '1'],
+    ['flush of the new place', 'two-procedures', 'yield* flushDirectory(to);', ''],
+    ['flush of the old place', 'two-procedures', 'yield* flushDirectory(from);', ''],
   ],
   snapshots: [
     ['flush of the name', 'crash', 'yield* flushDirectory(data);', ''],
@@ -137,6 +170,8 @@ const safeguards = {
       '(yield* completeSize(file)) !== undefined',
       'true',
     ],
+    ['flush of purged snapshots', 'crash', 'yield* flushDirectory(directories.data);', ''],
+    ['flush of purged logs', 'crash', 'yield* flushDirectory(directories.log);', ''],
   ],
   storage: [
     ['log before snapshot', 'crash', 'this.lastFlushed < waiting.zxid'],
@@ -173,6 +208,7 @@ const safeguards = {
     ['stop at a failed write', 'disk-error', '!result.ok'],
     ['previous zxid', 'damage-to-two', 'encodeLogHeader(lastFlushed)', 'encodeLogHeader()'],
     ['seal', 'damage-before-seal', 'this.#sealSizeBytes > 0'],
+    ['flush at a stop', 'other-files', 'yield* flushFile(path);', ''],
   ],
   'witness-file': [
     ['checksum', 'damage-to-two', 'checksum !== checksumOf(text)'],
@@ -186,8 +222,25 @@ const safeguards = {
       'checksum !== adler32(bytes, ADLER32_EMPTY, payloadAt, payloadEnd)',
     ],
     ['checksum of the seal', 'damage-before-seal', 'bytes[index] === byte', 'true'],
+    ['end marker of a transaction', 'crash', 'bytes[offset + size - 1] !== END_OF_ENTRY'],
   ],
   'wire/snapshot': [['checksum', 'damage-to-newest', 'stored !== BigInt(this.#checksum)']],
+};
+
+/** A sample needs hundreds of cases for these safeguards. The seeds only save time: their first case fails. */
+const seeds = {
+  'copy of an unreadable snapshot': '140',
+  'flush of dataLogDir in a salvage': '311',
+  'check for a raised epoch': '642',
+  'witnessed current epoch': '318',
+  'search in an older format': '358',
+  'check for epochs without data': '239',
+  'witness at a start': '49',
+  'flush of the names of logs': '370',
+  'flush of an empty dataLogDir': '718',
+  'flush of the other names': '58',
+  'check of an older log': '522',
+  'check for a short record': '426',
 };
 
 const compiled = new Map();
@@ -218,8 +271,8 @@ function searchesWith(patches) {
 }
 
 /** The searches take turns. */
-function firstFailure(searches, rounds = 2000) {
-  const samples = Array.from(searches, (search) => sampleCases(search, '5eed', rounds));
+function firstFailure(searches, rounds, seed = '5eed') {
+  const samples = Array.from(searches, (search) => sampleCases(search, seed, rounds));
   for (let round = 0; round < rounds; round++) {
     for (const cases of samples) {
       const { failure } = cases.next().value;
@@ -235,10 +288,11 @@ test('the searches pass without a patch', () => {
 
 describe.each(Object.entries(safeguards))('%s', (name, rows) => {
   const file = `${name.includes('/') ? 'src/' : STORAGE}${name}.ts`;
-  test.for(rows)('without "%s", the search %s fails', ([, search, find, replacement = 'false']) => {
+  test.for(rows)('without "%s", the search %s fails', (row) => {
+    const [safeguard, search, find, replacement = 'false'] = row;
     const subject = searchesWith([{ file, find, replacement }]).get(search);
     expect(subject).toBeDefined();
-    expect(firstFailure([subject])).toBeDefined();
+    expect(firstFailure([subject], 4000, seeds[safeguard])).toBeDefined();
   });
 });
 

@@ -10,6 +10,7 @@ import {
   usedBytesOf,
 } from '../../../harness/search/disk-outcomes.ts';
 import { demand } from '../../../harness/search/search.ts';
+import type { ServerFiles } from '../../../harness/world/world.ts';
 import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
 import { crc32 } from '../../../wire/checksum.ts';
 import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
@@ -26,10 +27,23 @@ export const headerAndEnd: Offsets = (sizeBytes) => [
   Math.max(0, sizeBytes - LOG_SEAL_SIZE_BYTES - 1),
 ];
 
-function damage(server: SearchedServer, name: string, kind: FileDamage, offsets: Offsets): void {
-  const { choices, machine, oracle } = server;
-  const { files } = machine;
-  oracle.damagedAt[name] = damageFile(choices, files, { name, kind, offsets });
+export function damage(
+  server: SearchedServer,
+  name: string,
+  kind: FileDamage,
+  offsets: Offsets,
+): void {
+  const { files } = server.machine;
+  putDamaged(server, files, name, damageFile(server.choices, files, { name, kind, offsets }));
+}
+
+export function putDamaged(
+  { machine, oracle }: SearchedServer,
+  files: ServerFiles,
+  name: string,
+  at: number,
+): void {
+  oracle.damagedAt[name] = at;
   machine.replaceFiles(files);
   oracle.mayRefuse = true;
   oracle.salvageable = countWhole(files, oracle);
@@ -140,9 +154,10 @@ export function removeAll(server: SearchedServer): void {
   server.oracle.forgetPromises();
 }
 
-/** Gives the witness, the logs or the snapshots a newer version for one recovery, which must refuse them and not report damage. */
-export function tryNewerFormat({ choices, machine, process }: SearchedServer): void {
-  const [original, files] = [machine.files, machine.files];
+/** Gives the witness, the logs or the snapshots a newer version for one recovery. */
+export function tryNewerFormat(server: SearchedServer): void {
+  const { choices } = server;
+  const { files } = server.machine;
   const prefix = choices.pick(['witness', 'log.', 'snapshot.']);
   choices.noteFault(`A newer release has written ${prefix}*.`);
   files.delete(WITNESS);
@@ -153,11 +168,17 @@ export function tryNewerFormat({ choices, machine, process }: SearchedServer): v
   }
   const checksum = (crc32(bytesOfText('version=2')) >>> 0).toString(16);
   if (prefix === 'witness') files.set(WITNESS, bytesOfText(`version=2 checksum=${checksum}`));
+  demandRefusal(server, files);
+}
+
+/** A recovery must refuse these files, and not report damage. Then the server gets its own back. */
+export function demandRefusal({ machine, process }: SearchedServer, files: ServerFiles): void {
+  const original = machine.files;
   machine.replaceFiles(files);
   const before = machine.hash();
   const { storage, database } = process;
   const result = process.complete<RecoveryResult>((done) => storage.recover(database, done));
-  demand(!result.ok && !result.isLoss, 'The server read a newer format, or took it for damage.');
-  demand(before === machine.hash(), 'The server changed the files of a newer release.');
+  demand(!result.ok && !result.isLoss, 'The server accepted the files, or took them for damage.');
+  demand(before === machine.hash(), 'The server changed the files that it refused.');
   machine.replaceFiles(original);
 }

@@ -140,7 +140,7 @@ export function synchronize(server: SearchedServer): void {
 export const anyProcedure: Procedure = (server) =>
   server.isMember && server.choices.chance(700) ? synchronize(server) : ownProcedure(server);
 
-/** Begins a write and other work. After any of their operations, a procedure abandons them. */
+/** Begins work, alone or beside a write. After any operation, a procedure abandons all of it. */
 export function abandon(server: SearchedServer): void {
   const { choices, oracle, process } = server;
   const { storage, database } = process;
@@ -149,7 +149,7 @@ export function abandon(server: SearchedServer): void {
   server.judgesKeptFiles = false;
   server.write();
   process.isReordering = choices.pick([false, true]);
-  server.append(choices.pick([8, GROUP_BYTES + 100]));
+  server.append(...choices.pick([[], [8], [GROUP_BYTES + 100]]));
   choices.pick([
     () => storage.takeSnapshot(database, ignore),
     () => storage.saveAcceptedEpoch(++oracle.requested.acceptedEpoch, ignore),
@@ -164,6 +164,17 @@ export function abandon(server: SearchedServer): void {
     () => server.truncateToUnknown(),
     () => server.install(oracle.history),
   ])();
+}
+
+/** The next epoch arrives while one is being saved. */
+export function overlapSaves(server: SearchedServer): void {
+  const { choices, process } = server;
+  const epoch = process.storage.acceptedEpoch + 1;
+  process.isReordering = choices.pick([false, true]);
+  server.save('acceptedEpoch', epoch, () => {
+    while (!process.isIdle && !choices.chance(300)) process.run(1);
+    server.save('acceptedEpoch', epoch + 1);
+  });
 }
 
 /** Uses a server that has recovered, so that harm in its files comes to light. */

@@ -12,11 +12,15 @@ export const ROOT = '/disk';
 
 const READS: readonly FileRequest['kind'][] = ['list', 'open', 'read'];
 const FILLING: readonly FileRequest['kind'][] = ['create', 'append', 'flush'];
+const WRITES: readonly FileRequest['kind'][] = ['append', 'write-at', 'truncate'];
 const REMOVALS: readonly FileRequest['kind'][] = ['unlink', 'create', 'rename'];
 /** The server never reads temporary files and those that it has set aside, so the search does not vary their content. */
 const UNREAD = /\.tmp$|\/aside\./;
 const ENDED = new Error('The process has ended.');
 
+type Fault = 'crash' | 'kill' | 'error';
+
+const directoryOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
 const nameOf = (path: string): string => path.slice(ROOT.length + 1);
 
 /** A sample prefers the moment before a flush, which has the most outcomes. */
@@ -35,11 +39,13 @@ export class Machine {
     flushLatencyUs: [0, 0],
     chances: { lostPerMille: 0, tornPerMille: 0 },
   });
-  #fault: 'crash' | 'error' | undefined;
+  #fault: Fault | undefined;
   /** The operation that the fault has met, until the process ends. */
   #faulted: FileRequest | undefined;
   /** For a file whose flush has failed: the bytes of the medium that differ from the clean pages, by offset. */
   readonly #stale = new Map<string, Map<number, number>>();
+  /** The files and directories that lack a flush. Unlike on the simulated disk, each end of a rename needs its own. */
+  readonly #unflushed = new Set<string>();
 
   constructor(choices: Choices) {
     this.#choices = choices;
@@ -65,6 +71,43 @@ export class Machine {
 
   replaceFiles(files: ServerFiles): void {
     this.#disk.replaceFiles(ROOT, files);
+    this.#unflushed.clear();
+  }
+
+  /** Another program writes all files anew, and leaves them in the page cache. Only the configured directories are durable. */
+  copyWithoutFlush(): void {
+    this.#choices.noteFault('The files are copied without a flush.');
+    const { files } = this;
+    this.replaceFiles(new Map());
+    for (const [name, bytes] of files) {
+      const path = `${ROOT}/${name}`;
+      this.#disk.perform({ kind: 'list', path: directoryOf(path) });
+      this.#disk.perform({ kind: 'flush-directory', path: ROOT });
+      this.#disk.perform({ kind: 'create', path });
+      this.#disk.perform({ kind: 'append', path, bytes });
+    }
+  }
+
+  demandFlushed(): void {
+    const [path] = this.#unflushed;
+    demand(path === undefined, `The procedure ended without a flush of ${path}.`);
+  }
+
+  /** A temporary file may be lost, and an unread one may come back. */
+  #track({ kind, path }: FileRequest, target: string): void {
+    if (READS.includes(kind) || target.endsWith('.tmp')) return;
+    if (WRITES.includes(kind)) this.#unflushed.add(path);
+    else this.#unflushed.delete(path);
+    if (!REMOVALS.includes(kind) || (kind === 'unlink' && UNREAD.test(path))) return;
+    this.#unflushed.add(directoryOf(path)).add(directoryOf(target));
+  }
+
+  /** The next process must flush the directories that it reads. */
+  #kill(): void {
+    this.#disk.kill();
+    for (const path of this.#unflushed) {
+      if (!path.endsWith('/version-2')) this.#unflushed.delete(path);
+    }
   }
 
   /** A hash of the files and of `more`. */
@@ -84,7 +127,7 @@ export class Machine {
     if (this.#isFaultPoint(request) && this.#choices.chance(faultPerMille(request))) {
       this.#choices.noteFault(`The next operation is ${kind} of ${path}.`);
       this.#faulted = request;
-      if (this.#fault === 'crash') throw ENDED;
+      if (this.#fault !== 'error') throw ENDED;
       return this.#fail(request);
     }
     if (kind === 'rename') this.#stale.delete(nameOf(target));
@@ -92,11 +135,13 @@ export class Machine {
     if (kind === 'write-at' && stale !== undefined) {
       for (const at of request.bytes.keys()) stale.delete(request.offset + at);
     }
+    this.#track(request, target);
     return this.#disk.perform(request);
   }
 
   #isFaultPoint({ kind, path }: FileRequest): boolean {
     if (this.#fault === undefined || this.#faulted !== undefined) return false;
+    if (this.#fault === 'kill') return kind === 'flush-directory' && this.#unflushed.has(path);
     // A crash before the next operation has all outcomes of a crash before these.
     const isInvisible = READS.includes(kind) || (UNREAD.test(path) && FILLING.includes(kind));
     return this.#fault === 'error' || !isInvisible;
@@ -131,7 +176,14 @@ export class Machine {
       const kind = this.#faulted?.kind ?? 'unlink';
       demand(kind === 'unlink' || this.hasFailedRead, `The server ignored a failed ${kind}.`);
     });
-    this.#disk.kill();
+    this.#kill();
+  }
+
+  /** Kills the process before `work` flushes any change of a name, or at its end. */
+  killDuring(work: () => void): void {
+    this.#inject('kill', work);
+    this.#choices.noteFault('The process is killed.');
+    this.#kill();
   }
 
   /** Ends the process before any change that `work` makes, or after the last one. */
@@ -148,11 +200,11 @@ export class Machine {
       this.#disk.perform(interrupted);
       this.#disk.failure = undefined;
     }
-    this.#disk.kill();
+    this.#kill();
     return 'kill';
   }
 
-  #inject(fault: 'crash' | 'error', work: () => void): FileRequest | undefined {
+  #inject(fault: Fault, work: () => void): FileRequest | undefined {
     this.#fault = fault;
     try {
       work();
@@ -174,5 +226,6 @@ export class Machine {
       if (medium !== undefined) this.replaceFiles(this.files.set(name, medium));
     }
     this.#stale.clear();
+    this.#unflushed.clear();
   }
 }

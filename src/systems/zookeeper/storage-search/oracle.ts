@@ -35,6 +35,10 @@ export class Oracle {
   /** A salvage must keep at least so many transactions. */
   salvageable = 0;
 
+  get wasDamaged(): boolean {
+    return Object.keys(this.damagedAt).length > 0;
+  }
+
   /** From now on, exactly this history is durable. */
   settle(history: readonly Entry[]): void {
     this.history = history;
@@ -51,7 +55,9 @@ export class Oracle {
   salvaged(lastZxid: Zxid): void {
     const required = endOf(this.history.slice(0, this.salvageable));
     demand(lastZxid >= required, `The salvage dropped ${formatHex(required)}, which was whole.`);
-    const whole = this.history.some(({ zxid }) => zxid === lastZxid) ? this.history : this.replaced;
+    const whole = this.history.some(({ zxid }) => zxid === lastZxid)
+      ? this.history
+      : (this.incoming ?? this.replaced);
     this.settle(whole.filter(({ zxid }) => zxid <= lastZxid));
   }
 
@@ -74,6 +80,7 @@ export class Oracle {
       saved[name] = epoch;
       requested[name] = epoch;
     }
+    demand(saved.acceptedEpoch >= saved.currentEpoch, 'The current epoch was never accepted.');
     this.settle(found);
     this.mayRefuse = false;
   }

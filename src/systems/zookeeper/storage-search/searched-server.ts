@@ -10,7 +10,7 @@ import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 import { EPOCH_GAP } from '../../../server/core/storage/restored-epoch.ts';
 import type { RecoveryResult, StorageResult } from '../../../server/core/storage/storage.ts';
 import { COMPLAINTS_OF_DAMAGE } from '../checkers/undamaged-files.ts';
-import { demandKept, namesOf } from './kept-files.ts';
+import { demandKept, demandWholeLogs, namesOf } from './kept-files.ts';
 import { Machine } from './machine.ts';
 import { type Entry, endOf, Oracle } from './oracle.ts';
 import { entryOf, StorageProcess } from './storage-process.ts';
@@ -108,11 +108,12 @@ export class SearchedServer {
     oracle.served(result.replayed.map(entryOf));
     demand(result.lastZxid === endOf(found), 'The log and the tree end at different zxids.');
     const complaint = process.messages.find((message) => COMPLAINTS_OF_DAMAGE.includes(message));
-    const wasDamaged = Object.keys(oracle.damagedAt).length > 0;
-    demand(wasDamaged || !complaint, `Without damage, the server logged "${complaint}".`);
+    demand(oracle.wasDamaged || !complaint, `Without damage, the server logged "${complaint}".`);
     const afterSnapshot = found.filter(({ zxid }) => zxid > result.snapshotZxid);
     demand(result.replayed.length === afterSnapshot.length, 'The window for DIFF is incomplete.');
-    const left = [...this.machine.files.keys()].find((name) => name.endsWith('.tmp'));
+    const { files } = this.machine;
+    demandWholeLogs(files, oracle);
+    const left = [...files.keys()].find((name) => name.endsWith('.tmp'));
     demand(left === undefined, `The recovery left ${left} behind.`);
   }
 
@@ -142,6 +143,7 @@ export class SearchedServer {
     const { oracle, process } = this;
     this.choices.note('It heals.');
     demand(oracle.mayRefuse, 'The server heals without new damage.');
+    demand(this.#canHeal, 'The server heals, although its configuration forbids that.');
     const isKept = process.storage.acceptedEpoch >= oracle.saved.acceptedEpoch;
     demand(isKept, 'The healing server has forgotten its accepted epoch.');
     this.receive(0, 1);
@@ -163,6 +165,7 @@ export class SearchedServer {
     );
     this.oracle.salvaged(kept?.lastZxid ?? ZXID_ZERO);
     // A salvage is a command of its own, so its result must be durable without a start.
+    if (kept !== undefined) this.machine.demandFlushed();
     this.machine.losePower();
     if (kept !== undefined) return;
     this.choices.note('No transaction is left, so it gets an empty disk.');
@@ -245,7 +248,7 @@ export class SearchedServer {
     this.save('currentEpoch', used + gap);
   }
 
-  save(name: EpochName, epoch: number): void {
+  save(name: EpochName, epoch: number, meanwhile?: () => void): void {
     const { storage } = this.process;
     this.choices.note(`It saves the ${name} ${epoch}.`);
     this.oracle.requested[name] = epoch;
@@ -256,6 +259,7 @@ export class SearchedServer {
       };
       if (name === 'acceptedEpoch') storage.saveAcceptedEpoch(epoch, saved);
       else storage.saveCurrentEpoch(epoch, saved);
+      meanwhile?.();
     });
   }
 
@@ -329,6 +333,9 @@ export class SearchedServer {
       );
       if (txns.length > 0) this.choices.note(`It serves a learner at ${formatHex(zxid)}.`);
       this.oracle.served(txns.map(entryOf));
+      // Damage may take the beginning. The leader sees that, and sends a snapshot.
+      const continues = (txns[0]?.zxid ?? zxid) <= zxid || this.oracle.wasDamaged;
+      demand(continues, 'The transactions for a learner begin after its history.');
     }
   }
 }

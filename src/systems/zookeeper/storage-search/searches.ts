@@ -22,6 +22,7 @@ import {
   abandon,
   anyProcedure,
   goOn,
+  overlapSaves,
   overlapWrites,
   ownProcedure,
   type Procedure,
@@ -30,6 +31,7 @@ import {
   synchronize,
   writeGroup,
 } from './histories.ts';
+import { interfere } from './other-programs.ts';
 import { SearchedServer } from './searched-server.ts';
 
 /** `isLast` is false if another fault follows. */
@@ -104,6 +106,7 @@ const faults = {
   'two-procedures'(server) {
     live(server, [pasts['two epochs'], pasts['five snapshots']]);
     if (server.isMember && server.choices.chance(600)) abandon(server);
+    else if (server.isMember && server.choices.chance(150)) overlapSaves(server);
     else {
       anyProcedure(server);
       server.join();
@@ -115,9 +118,10 @@ const faults = {
     server.machine.losePower();
   },
   'other-files'(server) {
-    if (server.choices.chance(700)) {
+    if (server.choices.chance(850)) {
       live(server);
-      damageWithoutWitness(server);
+      if (server.choices.chance(600)) interfere(server);
+      else damageWithoutWitness(server);
       return;
     }
     server.config = { ...server.config, createsDatabase: false };

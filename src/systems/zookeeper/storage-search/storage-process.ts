@@ -80,6 +80,8 @@ export class StorageProcess {
     begin((result) => void results.push(result));
     this.run();
     demand(results.length === 1, `The procedure reported its end ${results.length} times.`);
+    // Otherwise a recovery must follow.
+    if (this.storage.isReady) this.#machine.demandFlushed();
     return results[0] as T;
   }
 
