@@ -16,9 +16,8 @@ const FLUSH =
 const WITNESS =
   'the next witness or sessionIds file flushes the same directory before the server rests';
 const EITHER = 'a rename is atomic, so the flush of either of its directories makes it durable';
-const AFTER_KILL = 'it needs a kill during a repair, as in storage-log-directory.test.ts';
+const AFTER_KILL = 'it needs a kill during a repair, as in storage-search.test.ts';
 const unnoticed: Readonly<Record<string, string>> = {
-  'root-directory.ts 1: fsyncSync(root)': 'it flushes `/`, which is not on the disk of a scene',
   'damaged-directory.ts 1: yield* flushDirectory(directories.log)': AFTER_KILL,
   'recovery.ts 1: yield* flushDirectory(directories.log)': AFTER_KILL,
   'recovery.ts 5: yield* flushDirectory(directories.data)': WITNESS,

@@ -2,10 +2,9 @@
 import fs, { fstatSync, statSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { flushRootIfNew } from '../../src/server/runtime/disk/root-directory.ts';
 import { runTestServer } from '../support/real-servers/running-server.ts';
 
-test('the root is flushed only for an empty directory, and a refusal does not stop the start', async () => {
+test('the root is flushed for an empty directory, and a refusal does not stop the start', async () => {
   const flushed: number[] = [];
   const spy = vi.spyOn(fs, 'fsyncSync').mockImplementation((file) => {
     flushed.push(fstatSync(file).ino);
@@ -18,7 +17,5 @@ test('the root is flushed only for an empty directory, and a refusal does not st
   });
   const server = await runTestServer({});
   onTestFinished(server.close);
-  expect(flushed.splice(0)).toContain(statSync('/').ino);
-  flushRootIfNew(server.dataDir);
-  expect(flushed).toEqual([]);
+  expect(flushed).toContain(statSync('/').ino);
 });

@@ -12,7 +12,7 @@ import type { AskServer } from './admin/admin-data-commands.ts';
 import { openHttpServers } from './admin/http-servers.ts';
 import { systemClock } from './clock.ts';
 import type { HttpSettings } from './config/http-settings.ts';
-import { flushRootIfNew } from './disk/root-directory.ts';
+import { flushFoundDirectory } from './disk/found-directory.ts';
 import { Driver } from './driver.ts';
 import { systemHost } from './host.ts';
 import { withAuditFile } from './logging/audit-file.ts';
@@ -151,7 +151,7 @@ function checkDirectory(directory: string): void {
   try {
     mkdirSync(join(directory, 'version-2'), { recursive: true });
     accessSync(join(directory, 'version-2'), constants.R_OK | constants.W_OK | constants.X_OK);
-    flushRootIfNew(join(directory, 'version-2'));
+    flushFoundDirectory(join(directory, 'version-2'));
   } catch (error) {
     throw new StartupError('DATA_DIRECTORY', ServerExitCode.dataDirectory, {
       what: `the data directory cannot be used (${directory})`,

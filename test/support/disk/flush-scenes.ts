@@ -63,6 +63,7 @@ export const scenes: readonly Scene[] = [
     change: (root) => writeFileSync(join(root, DATA, 'initialize'), ''),
     unflushed: /\/(log|snapshot)\.\w+$/,
   },
+  { name: 'copy without a flush', from: 'ahead', unflushed: /^zk/ },
   {
     name: 'torn log',
     from: 'ahead',
@@ -146,11 +147,15 @@ export class Stage {
     if (scene.rewritesMembers) mkdirSync(dirname(join(root, CONFIG)));
     const unflushed = pathsIn(root)
       .filter((name) => scene.unflushed?.test(name))
-      .map((name) => ({ path: join(root, name), bytes: readFileSync(join(root, name)) }));
-    for (const { path } of unflushed) rmSync(path);
+      .map((name) => join(root, name))
+      .map((path) => ({ path, bytes: statSync(path).isFile() && readFileSync(path) }));
+    for (const { path } of unflushed) rmSync(path, { recursive: true, force: true });
     const disk = await MountedDisk.open(root, 'strict', await bundledDisk());
     try {
-      for (const { path, bytes } of unflushed) writeFileSync(path, bytes);
+      for (const { path, bytes } of unflushed) {
+        if (bytes) writeFileSync(path, bytes);
+        else mkdirSync(path);
+      }
       const server = await this.#start(
         program,
         root,
