@@ -1,14 +1,18 @@
 /** Real programs on a mounted disk: every way to flush is honoured, and nothing stays mounted. */
+
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { Prng } from '../../../src/base/prng.ts';
 import { whyNoFuse } from '../../../src/harness/world/fuse/mount.ts';
 import { MountedDisk } from '../../../src/harness/world/fuse/mounted-disk.ts';
 import { typeScriptArguments } from '../../support/cli/programs.ts';
 import { bundledDisk, cannotMount, mountsBelow, TOTAL_LOSS } from '../../support/disk/disks.ts';
+import { drawFileCall, flushAll, listAll } from '../../support/programs/random-files.mjs';
+import { sized } from '../../support/setup/size.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-disk-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -77,6 +81,23 @@ m = mmap.mmap(f, 3); m[:] = b'old'; m.flush(); m[:] = b'new'`);
     expect(sh('mkdir many; (cd many; touch $(seq 300)); ls many | wc -l; rm -r many')).toBe(
       '300\n',
     );
+  });
+
+  test('behaves like the plain disk under random calls, with faults after full flushes', async () => {
+    const [plain, root] = ['plain', 'random'].map((name) => mkdtempSync(join(folder, name)));
+    const own = await MountedDisk.open(root, 'strict', await bundledDisk());
+    onTestFinished(() => own.close());
+    for (let seed = 1; seed <= sized(40, 2000); seed++) {
+      const prng = new Prng(seed);
+      for (let step = 0; step < 30; step++) {
+        const call = drawFileCall((options) => prng.pick(options));
+        expect(await call(root), `seed ${seed}`).toBe(await call(plain));
+      }
+      flushAll(root);
+      if (prng.chance(700)) await own.ask('losePower', seed);
+      else if (await own.ask('damage', 'flip', seed, '')) await own.ask('repair');
+      expect(listAll(root), `seed ${seed}`).toEqual(listAll(plain));
+    }
   });
 
   test('has owners and modes', () => {

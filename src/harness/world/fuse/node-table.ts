@@ -33,7 +33,7 @@ export class NodeTable {
 
   /**
    * Every file gets a new id, so the kernel drops its cached names and pages, and cannot write old pages back. This works
-   * because it never caches the names in the root.
+   * because it asks for each name again.
    */
   clear(): void {
     this.#known.clear();

@@ -11,7 +11,6 @@ import { type DiskUse, PROBE_NAME } from './commands.ts';
 import { NodeTable } from './node-table.ts';
 import {
   attributesReply,
-  CACHE_SECONDS,
   directoryEntry,
   entryReply,
   initReply,
@@ -127,8 +126,7 @@ export class Operations {
       directory: this.#directory(nodeId),
       name: namesAt(body, offset)[0],
     });
-    const entry = (inode: Inode): Buffer =>
-      entryReply(this.nodes.remember(inode), inode, nodeId === ROOT_ID ? 0 : CACHE_SECONDS);
+    const entry = (inode: Inode): Buffer => entryReply(this.nodes.remember(inode), inode);
     switch (opcode) {
       case opcodes.lookup: {
         const place = placeAt(0);

@@ -36,7 +36,7 @@ export const opcodes = {
 export const ROOT_ID = 1;
 export const MAX_WRITE_BYTES = 128 * 1024;
 export const BLOCK_BYTES = 4096;
-export const CACHE_SECONDS = 3600;
+const CACHE_SECONDS = 3600;
 const REQUEST_HEADER_BYTES = 40;
 const REPLY_HEADER_BYTES = 16;
 const BIG_WRITES = 1 << 5;
@@ -126,8 +126,9 @@ export function attributesReply(inode: Inode): Buffer {
 }
 
 /** `nameSeconds`: how long the kernel may use the name without asking again. */
-export function entryReply(nodeId: number, inode: Inode, nameSeconds: number): Buffer {
-  return Buffer.concat([struct(40, [nodeId, 0, nameSeconds, CACHE_SECONDS]), attributes(inode)]);
+/** The kernel must ask for the name each time. A rename would take a longer lifetime along, also into the root. */
+export function entryReply(nodeId: number, inode: Inode): Buffer {
+  return Buffer.concat([struct(40, [nodeId, 0, 0, CACHE_SECONDS]), attributes(inode)]);
 }
 
 export function openReply(handle: number, keepsCache: boolean): Buffer {
