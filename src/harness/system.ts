@@ -213,6 +213,8 @@ export interface System {
   readonly runsOnNode?: boolean;
   /** What a power loss may do to the unflushed changes of a real node. Default: `ordered`. */
   readonly disk?: 'ordered' | 'strict';
+  /** Files that simulated programs get in the place of modules, by the names that they import. Paths start at the test file. */
+  readonly simulatedModules?: Readonly<Record<string, string | URL>> | undefined;
   /** Asks a node for its wall clock, in milliseconds since 1970, where it reports no events. */
   clock?(node: NodeAddress): Promise<number>;
   /**

@@ -2,6 +2,7 @@
  * Describes a system under test by what its owner knows: how a node runs, which role it has, and how a client library
  * connects to it.
  */
+
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from '../harness-error.ts';
@@ -17,6 +18,7 @@ import type {
   System,
 } from '../system.ts';
 import type { UsedService } from '../used-service.ts';
+import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import { checkImageMembers, imageOf, kindsOf } from './node-members.ts';
 import { ProgramClient } from './program-client.ts';
@@ -93,6 +95,8 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
    * system. `strict` keeps only what was flushed explicitly, so each new name needs a flush of its directory.
    */
   readonly disk?: 'ordered' | 'strict';
+  /** Files that simulated programs get in the place of modules, by the names that they import. Paths start at the test file. */
+  readonly simulatedModules?: Readonly<Record<string, string | URL>> | undefined;
   /** The node's wall clock, in milliseconds since 1970. Without it clocks are left alone. */
   clock?(node: Node<Port>): Promise<number>;
   /**
@@ -131,6 +135,7 @@ const members = {
   isRefusal: true,
   clock: true,
   disk: true,
+  simulatedModules: true,
   linkProbe: true,
 } as const;
 const programMembers = {
@@ -163,6 +168,11 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
   const { name, ports, role, isReady, clock, linkProbe, failoverMs } = definition;
   requireMembers(`the system ${name}`, definition, ['name', 'ports', 'program', 'open']);
   if (failoverMs !== 'never') checkMilliseconds(`the system ${name}`, 'failoverMs', failoverMs, 1);
+  checkArgument(
+    `simulatedModules of the system ${name}`,
+    definition.simulatedModules ?? {},
+    RULES.modules,
+  );
   const { disk = 'ordered' } = definition;
   checkChoice(`the system ${name}`, 'disk', disk, ['ordered', 'strict']);
   const uses = definition.uses as System['uses'];
@@ -184,6 +194,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     name,
     ports,
     disk,
+    simulatedModules: definition.simulatedModules,
     cluster(nodes) {
       warn(definition);
       return { nodes, tickTimeMs: 100 };

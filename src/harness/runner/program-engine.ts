@@ -1,4 +1,5 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
+import { dirname } from 'node:path';
 import type { MessageRecorder } from '../message-trace.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { System } from '../system.ts';
@@ -7,6 +8,7 @@ import { Audit } from '../world/programs/audit.ts';
 import type { Aliases } from '../world/programs/guest.ts';
 import { importModule } from '../world/programs/loader.ts';
 import { ProgramWorld } from '../world/programs/program-world.ts';
+import { replacements } from '../world/programs/resolve.ts';
 import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
 import { traceHashOf } from './one-run.ts';
 
@@ -34,7 +36,7 @@ export function programEngine(
         plan,
         system,
         loadSystem,
-        aliases,
+        aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
         ...(recorder === undefined ? { audit } : { recorder }),
       });
     return {

@@ -81,6 +81,10 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         );
       }
       const { ProgramWorld } = await import('../../harness/world/programs/program-world.ts');
+      (await import('../../harness/world/programs/resolve.ts')).replacements(
+        system.simulatedModules,
+        dirname(path),
+      );
       const world = new ProgramWorld({ plan, system, loadSystem: async () => system });
       world.checkCommands();
       return world;

@@ -8,6 +8,7 @@ test.each([
   ['new Map().own', 'Object.defineProperties(Map.prototype, { own: { get: () => value } })'],
   ['Math.own', "setImmediate(() => Reflect.defineProperty(Math, 'own', { value }))"],
   ["''.own", 'String.prototype.own = value'],
+  ["new (require('net').Socket)().own", "require('net').Socket.prototype.own = value"],
   ['Date.own', 'Date.own = value'],
 ])('each start has its own %s', async (member, change) => {
   const file = written(`const value = process.argv[2]; console.log(${member}); ${change};
@@ -30,4 +31,22 @@ test('an assignment in a later callback ends with the run', async () => {
 test('refuses to freeze a built-in class', async () => {
   const file = written('Object.freeze({});\nObject.freeze(WeakSet.prototype)');
   await expect(outputOf(file)).rejects.toThrow(`cannot be simulated, at ${file}:2.`);
+});
+
+test.each([
+  "require('http').ClientRequest.prototype.end",
+  "require('stream').Readable.prototype.own",
+  "require('http').STATUS_CODES[200]",
+  "require('events').defaultMaxListeners",
+  'TextDecoder.prototype.decode',
+  "Object.getPrototypeOf(await require('fs').promises.open('.')).sync",
+])('a change of %s ends with the run', async (member) => {
+  const file = written(`(async () => { console.log(${member} === 7); ${member} = 7 })()`);
+  expect(await outputOf(file, { runs: 2 })).toEqual(['false', 'false']);
+});
+
+test('a subscriber of a diagnostics channel ends with the run', async () => {
+  const file = written(`const channel = require('diagnostics_channel').channel('a');
+    channel.subscribe((message) => console.log(message)); channel.publish(1)`);
+  expect(await outputOf(file, { runs: 2 })).toEqual(['1', '1']);
 });

@@ -51,7 +51,7 @@ test('a pause and a kill can fall inside the write of a handle', async () => {
 });
 
 test.each([
-  "promises.stat('.', { bigint: true })",
+  'promises.unlink(import.meta.filename)',
   'fs.writeFile(import.meta.filename, "", () => {})',
   'fs.createWriteStream(import.meta.filename)',
 ])('the refusal of %s names its line', async (code) => {

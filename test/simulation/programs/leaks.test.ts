@@ -25,9 +25,21 @@ test.each([
   ['crypto.subtle.generateKey', "crypto.subtle.generateKey('Ed25519', true, ['sign'])"],
   ['MessageChannel', 'new MessageChannel()'],
   ['crypto.generateKeyPairSync', "require('crypto').generateKeyPairSync('ed25519')"],
+  ['a hook on require', "require.extensions['.x'] = () => {}"],
+  ['Module._load', "require('module')._load = () => {}"],
+  ['Module.prototype.require', 'module.constructor.prototype.require = () => {}'],
+  ['a write to', "require('fs').createWriteStream(__filename, { fs: undefined })"],
+  ['a write to', "require('fs').symlinkSync(__filename, 'a'); require('fs').truncateSync('a')"],
+  [
+    'on the simulated disk',
+    "require('fs').writeFileSync('a.json', '1'); require(process.cwd() + '/a')",
+  ],
   ['the native addon', 'require(ADDON)'],
   ['a write to', "require('fs').writeFileSync(__filename, '')"],
-  ['two runs of one seed differ', "console.log(new Event('x').timeStamp)"],
+  [
+    'two runs of one seed differ',
+    "console.log(new (require('async_hooks').AsyncResource)('a').asyncId())",
+  ],
 ])('names %s, also if the program catches the error', async (what, code) => {
   const filled = code
     .replace('PORT', `${port()}`)
@@ -60,7 +72,9 @@ test('a real server is out of reach', async () => {
     `fetch('http://127.0.0.1:${port()}').catch((e) => console.log(e.cause.code))`,
   );
   expect(await outputOf(file)).toEqual(['ECONNREFUSED']);
-  await expect(simulate({}, () => connect(port(), '127.0.0.1'))).rejects.toThrow('a real socket');
+  await expect(simulate({}, () => once(connect(port(), '127.0.0.1'), 'connect'))).rejects.toThrow(
+    'ECONNREFUSED',
+  );
 });
 
 test('names a real request of a script', async () => {
@@ -90,4 +104,32 @@ test('AsyncLocalStorage works after endless loops of promises', async () => {
   }
   const print = 'storage.run(1, setTimeout, () => console.log(storage.getStore()))';
   expect(await outputOf(written(storage + print))).toEqual(['1']);
+});
+
+test('lists all refusals of a run', async () => {
+  const file = written(
+    "setTimeout(() => require('dgram').createSocket('udp4'), 500);\nnew MessageChannel()",
+  );
+  await expect(outputOf(file)).rejects.toThrow(/MessageChannel.*:2.\n.*dgram.createSocket.*:1\./);
+});
+
+test("an error in the simulator's code is not a crash of the program", async () => {
+  const file = written('process.hrtime(null)');
+  const run = simulate({}, (sim) => sim.spawn(file, [], { mayCrash: true }) && sim.sleep(10));
+  await expect(run).rejects.toThrow("Umpire's own code failed");
+});
+
+test('a replaced module can wrap the original', async () => {
+  const os = written("export * from 'os'; export const hostname = () => 'other';", 'os.mjs');
+  const file = written("console.log(require('node:os').hostname(), require('os').type())");
+  expect(await outputOf(file, { simulatedModules: { os } })).toEqual(['other Linux']);
+  await expect(outputOf(file, { simulatedModules: { os: 'none.js' } })).rejects.toThrow(
+    'is not a file',
+  );
+});
+
+test('a wrong argument of clearImmediate does not stop the immediates of the harness', async () => {
+  expect(await outputOf(written('clearImmediate({}); setImmediate(console.log, 1)'))).toEqual([
+    '1',
+  ]);
 });

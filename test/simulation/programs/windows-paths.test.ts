@@ -35,7 +35,7 @@ test('a file URL and the target of a link may name the simulated disk', async ()
 
 test.each([
   ["path.join('Q:', 'app', 'lib', '..', 'page.html')", 'Q:/app/page.html'],
-  ["new URL('file:///Q:/app/page.html')", 'Q:/app/page.html'],
+  ["path.toNamespacedPath('Q:/app/page.html')", 'Q:/app/page.html'],
 ])('%s is a real file', async (file, real) => {
   await expect(run(`fs.writeFileSync(${file}, '');`)).rejects.toThrow(
     `a write to ${real}, outside`,

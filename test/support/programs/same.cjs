@@ -303,6 +303,79 @@ module.exports = {
       process.exitCode = 6;
     });
   },
+  timeZone() {
+    process.env.TZ = 'America/New_York';
+    const texts = ['2026-03-08T02:30', '2026-11-01T01:30', '2026-07-01', 'July 1 2026', '2026-07-01T00:00+02:00'];
+    for (const date of [new Date(2026, 2, 7, 12), ...texts.map((text) => new Date(text))]) {
+      log(date, `${date}`, date.getHours(), date.getTimezoneOffset(), date.toLocaleString('de'));
+      log(date.setDate(date.getDate() + 1), Intl.DateTimeFormat('de').format(date));
+    }
+  },
+  async subtleWithGivenKeys() {
+    const { subtle } = crypto;
+    const [data, iv] = [Buffer.alloc(32, 1), Buffer.alloc(12)];
+    const secret = await subtle.importKey('raw', data, 'AES-GCM', false, ['encrypt', 'decrypt']);
+    log(await subtle.encrypt({ name: 'AES-GCM', iv }, secret, data));
+    await subtle.decrypt({ name: 'AES-GCM', iv }, secret, data).catch(({ name }) => log(name));
+    for (const [namedCurve, id] of [['P-256', '06082a8648ce3d030107'], ['P-384', '06052b81040022'], ['P-521', '06052b81040023']]) {
+      const der = Buffer.from([0x30, 8 + id.length / 2, 2, 1, 1, 4, 1, 7, 0xa0, id.length / 2, ...Buffer.from(id, 'hex')]);
+      const key = crypto.createPrivateKey({ key: der, format: 'der', type: 'sec1' });
+      const how = { name: 'ECDSA', namedCurve, hash: 'SHA-384' };
+      const own = await subtle.importKey('jwk', key.export({ format: 'jwk' }), how, false, ['sign']);
+      const signature = Buffer.from(await subtle.sign(how, own, data));
+      fs.writeFileSync('signature', signature);
+      log(crypto.verify('sha384', data, { key, dsaEncoding: 'ieee-p1363' }, signature));
+    }
+  },
+  broadcast() {
+    const [one, other] = [new BroadcastChannel('a'), new BroadcastChannel('a')];
+    other.onmessage = ({ data }) => log(data, one.close(), other.close());
+    one.postMessage(new Map([[1, 2]]));
+  },
+  async blobStream() {
+    for await (const chunk of new Blob(['ab']).stream()) log(chunk);
+  },
+  figures() {
+    require('node:perf_hooks').monitorEventLoopDelay().enable();
+    performance.mark('a', { startTime: 1 });
+    log(performance.measure('b', { start: 'a', end: 3 }).duration, performance.eventLoopUtilization().utilization <= 1);
+    log(require('node:v8').getHeapStatistics().heap_size_limit > 0, process.resourceUsage().maxRSS > 0);
+  },
+  eventsOfProcess() {
+    process.removeAllListeners('warning');
+    for (const name of ['warning', 'uncaughtExceptionMonitor', 'uncaughtException'])
+      process.on(name, ({ message }) => log(name, message));
+    process.emitWarning('a');
+    setImmediate(() => JSON.parse(''));
+  },
+  async timeoutsOfServer() {
+    const limits = { headersTimeout: 50, requestTimeout: 100, connectionsCheckingInterval: 20 };
+    const address = await serve(http.createServer(limits, () => {}));
+    for (const rest of ['', 'Content-Length: 1\r\n\r\n']) {
+      const socket = net.connect(address).on('error', () => {});
+      socket.write(`PUT / HTTP/1.1\r\nHost: a\r\n${rest}`);
+      log(`${await once(socket, 'data')}`.slice(0, 12));
+    }
+  },
+  addressesOfBothEnds: exiting(async () => {
+    const server = net.createServer();
+    const client = net.connect(await serve(server));
+    const [[accepted]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
+    log(accepted.remoteAddress, client.localAddress, accepted.remotePort === client.localPort);
+  }),
+  unixSocket() {
+    const server = net.createServer((socket) => socket.end('a') && server.close()).listen('socket');
+    traced(net.connect('socket')).on('close', () => log(fs.existsSync('socket')));
+  },
+  immediateWithoutReference: () => log(setImmediate(log, 'never').unref().hasRef()),
+  slashAtTheEnd: () => attempt(() => fs.writeFileSync('a', ''), () => fs.writeFileSync('b/', ''), () => fs.renameSync('a', 'b/')),
+  contextOfUncaught() {
+    const storage = new (require('node:async_hooks').AsyncLocalStorage)();
+    process.on('uncaughtException', ({ code }) => log(code ?? storage.getStore()));
+    storage.run(2, setTimeout, () => JSON.parse(''));
+    void Promise.reject('text');
+    process.exitCode = 260;
+  },
   missingModule: () => import(`./${process.argv[2]}.mjs`).catch(logCode),
   esModules: async () => log((await import('./cycle-a.mjs')).default),
 };

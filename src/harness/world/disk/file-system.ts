@@ -161,7 +161,10 @@ export class FileSystem {
     this.#modified(file);
   }
 
-  setAttributes(inode: Inode, changes: Partial<Ownership & { modifiedMs: number }>): void {
+  setAttributes(
+    inode: Inode,
+    changes: Partial<Ownership & { modifiedMs: number; accessedMs: number }>,
+  ): void {
     Object.assign(inode, changes, { changedMs: this.#nowMs() });
   }
 
@@ -210,7 +213,8 @@ export class FileSystem {
 
   #attributes(usualMode: number, owner: Partial<Ownership>): Attributes {
     const { mode = usualMode, uid = 0, gid = 0 } = owner;
-    return { id: ++this.#lastId, links: 0, modifiedMs: this.#nowMs(), mode, uid, gid };
+    const bornMs = this.#nowMs();
+    return { id: ++this.#lastId, links: 0, bornMs, modifiedMs: bornMs, mode, uid, gid };
   }
 
   #newDirectory(owner: Partial<Ownership>): Directory {

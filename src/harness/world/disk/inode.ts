@@ -17,6 +17,9 @@ export interface Attributes extends Ownership {
   modifiedMs: number;
   /** The last change of its contents, names or attributes. Undefined before the first. */
   changedMs?: number;
+  readonly bornMs?: number;
+  /** Only `utimes` sets it. */
+  accessedMs?: number;
 }
 
 export interface RegularFile extends Attributes {

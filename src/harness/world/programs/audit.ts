@@ -9,7 +9,7 @@ import { HARMLESS_MAKERS } from './internals.ts';
 import { deepStack } from './place.ts';
 
 const HARMLESS =
-  /^(PROMISE|TickObject|Microtask|HTTPINCOMINGMESSAGE|HTTPCLIENTREQUEST|ZLIB|BLOBREADER|SIGNREQUEST)$/;
+  /^(PROMISE|TickObject|Microtask|HTTPINCOMINGMESSAGE|HTTPCLIENTREQUEST|ZLIB|BLOBREADER|SIGNREQUEST|Timeout|Immediate|(TCP|PIPE)(SERVER)?WRAP)$/;
 
 export class Audit {
   readonly #effects: number[] = [];
@@ -38,6 +38,7 @@ export class Audit {
       init(_id, type, _trigger, resource): void {
         const maker = runningGuest();
         if (maker === undefined || HARMLESS.test(type) || resource instanceof AsyncResource) return;
+        if (type === 'FSREQCALLBACK' && maker.options.isScript !== true) return;
         if (HARMLESS_MAKERS.test(deepStack())) return;
         maker.site.fail(
           `${maker.options.name} made a real ${type}, which cannot be simulated`,

@@ -1,22 +1,24 @@
 /** Node's built-in modules as a guest sees them. A function is refused unless this file lets it through or replaces it. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { constants } from 'node:fs';
 import process from 'node:process';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
+import { BroadcastChannel } from './broadcast-channel.ts';
 import { crypto } from './crypto.ts';
 import { dns, dnsPromises } from './dns.ts';
 import { fs, fsPromises } from './fs.ts';
-import { guest, outside, perGuest } from './guest.ts';
-import { connect, Socket } from './net.ts';
-import { consoleObject, os, performanceObject, processObject } from './process-object.ts';
+import { guest, outside, perGuest, refuse } from './guest.ts';
+import { heapFigures, os } from './machine-figures.ts';
+import { perfHooks } from './performance.ts';
+import { consoleObject, processObject } from './process-object.ts';
 import { refusal, refusing } from './refusals.ts';
-import { timerPromises, timers } from './timers.ts';
+import { timers } from './timers.ts';
 
 /** Apart from their replaced members these only compute, or act through the patches of `globals.ts`. */
-const PASSED = new Set([
+export const PASSED = new Set([
   ...['assert', 'async_hooks', 'buffer', 'constants', 'crypto', 'diagnostics_channel', 'events'],
   ...['http', 'https', 'net', 'path', 'punycode', 'querystring', 'readline', 'stream'],
-  ...['string_decoder', 'url', 'util', 'zlib'],
+  ...['fs', 'string_decoder', 'timers', 'url', 'util', 'zlib'],
 ]);
 
 class GuestStorage<T> extends AsyncLocalStorage<T> {
@@ -28,7 +30,18 @@ class GuestStorage<T> extends AsyncLocalStorage<T> {
 }
 Object.defineProperty(GuestStorage, 'name', { value: 'AsyncLocalStorage' });
 
-const { F_OK, R_OK, W_OK, X_OK } = constants;
+/** When it is imported, http2-wrapper makes such a socket only to reach a class behind it. */
+function TLSSocket(): object {
+  const handle = { _parentWrap: { constructor: refusal('TLS') } };
+  return new Proxy({}, { get: (_, key) => (key === '_handle' ? handle : refuse('TLS')) });
+}
+
+const picked = (real: object, names: RegExp): object =>
+  Object.fromEntries(
+    Object.keys(real)
+      .filter((key) => names.test(key))
+      .map((key) => [key, Reflect.get(real, key)]),
+  );
 
 const replacements: Readonly<Record<string, (real: Readonly<Record<string, unknown>>) => object>> =
   {
@@ -39,24 +52,40 @@ const replacements: Readonly<Record<string, (real: Readonly<Record<string, unkno
     crypto,
     dns: () => ({ ...dns, promises: builtin('dns/promises') }),
     'dns/promises': () => dnsPromises,
-    fs: () => ({ ...fs, F_OK, R_OK, W_OK, X_OK, promises: builtin('fs/promises') }),
+    fs: () => ({ ...fs(() => builtin('fs')), promises: builtin('fs/promises') }),
     'fs/promises': () => fsPromises,
     https: () => ({ createServer: refusal('TLS'), Server: refusal('TLS') }),
-    module: ({ isBuiltin }) => ({ isBuiltin }),
-    net: () => ({ Socket, Stream: Socket, connect, createConnection: connect }),
+    module: ({ isBuiltin }) => ({
+      isBuiltin,
+      findSourceMap(): void {},
+      enableCompileCache: () => ({ status: 0 }),
+    }),
+    tls: (real) => ({
+      ...picked(real, /^(checkServerIdentity|createSecureContext|getCiphers)$/),
+      TLSSocket,
+    }),
     os: () => os,
-    perf_hooks: () => ({ performance: performanceObject() }),
-    timers: () => ({ ...timers, promises: builtin('timers/promises') }),
-    'timers/promises': () => timerPromises,
+    perf_hooks: perfHooks,
+    timers: (real) => ({
+      ...refusing('timers', real, 0),
+      ...timers,
+      promises: builtin('timers/promises'),
+    }),
+
     tty: () => ({ isatty: () => false }),
     util: () => ({
       parseArgs: (config?: ParseArgsConfig) =>
         parseArgs({ args: processObject().argv.slice(2), ...config }),
     }),
-    v8: ({ serialize, deserialize }) => ({ serialize, deserialize }),
+    v8: (real) => ({
+      ...picked(real, /erializer?$/),
+      ...heapFigures,
+      startupSnapshot: real.startupSnapshot,
+    }),
     worker_threads: ({ markAsUncloneable }) => ({
       ...{ isMainThread: true, threadId: 0, parentPort: null, workerData: null },
       markAsUncloneable,
+      BroadcastChannel,
     }),
   };
 
@@ -64,8 +93,15 @@ const templates = new Map<string, PropertyDescriptorMap>();
 const copies = perGuest(() => new Map<string, object>());
 
 function copyOf(name: string): object {
-  // Loading it would change the harness's own event emitters.
-  if (name === 'domain') return { create: refusal('domain.create') };
+  // Loading these would change the harness's own event emitters.
+  if (name === 'domain')
+    return {
+      create: refusal('domain'),
+      createDomain: refusal('domain'),
+      Domain: refusal('domain'),
+      active: null,
+    };
+  if (name === 'repl') refuse('node:repl');
   const real = outside(() => process.getBuiltinModule(`node:${name}`)) as Record<string, unknown>;
   const isPassed = PASSED.has(name.split('/')[0] as string);
   if (isPassed && typeof real === 'function') return real;
@@ -74,12 +110,16 @@ function copyOf(name: string): object {
     outside(() => Object.getOwnPropertyDescriptors(isPassed ? real : refusing(name, real)));
   templates.set(name, template);
   const own = Object.getOwnPropertyDescriptors(replacements[name]?.(real) ?? {});
-  return Object.defineProperties({}, { ...template, ...own });
+  return Object.defineProperties(typeof real === 'function' ? refusal(`node:${name}`) : {}, {
+    ...template,
+    ...own,
+  });
 }
 
 /** `name` has no `node:`. Each guest gets a copy, so that what it adds to a module stays its own. */
 export function builtin(name: string): object {
   if (name === 'process') return processObject();
+  if (name === 'sys') return builtin('util');
   if (name === 'console') return consoleObject();
   const copy = copies().get(name) ?? copyOf(name);
   copies().set(name, copy);

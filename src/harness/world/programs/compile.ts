@@ -1,27 +1,29 @@
 /** Compiles a module once into a function that each start of a program evaluates anew. Lines keep their numbers. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 import { initSync, parse } from 'es-module-lexer';
 import { transform } from 'sucrase';
+import { EsModule, type ModuleShape } from './es-module.ts';
 import type { AnyFunction } from './patches.ts';
 import { manifestOf } from './versions.ts';
 
 export interface Compiled {
-  /** `async`: an ES module with top-level await. */
-  readonly format: 'commonjs' | 'module' | 'async';
-  /** The specifiers of its static imports. */
-  readonly imports: readonly string[];
+  /** Undefined for CommonJS. */
+  readonly shape?: ModuleShape;
   /**
    * Takes the values of `SCOPE`. For CommonJS it returns Node's usual wrapper. For an ES module it returns a generator
-   * function of `ES_PARAMETERS`, whose first step links the module and whose second step evaluates it.
+   * function, whose first step links the module and whose second step evaluates it.
    */
   readonly instantiate: (...scope: unknown[]) => AnyFunction;
   readonly digest: string;
 }
 
+/** The file has syntax that another loader would translate. The message names it. */
+export class Untranslated extends Error {}
+
 const SCOPE = ['global', 'globalThis', '$mport'];
-const ES_PARAMETERS = '$$exports, $$require, $mport_meta';
 const cache = new Map<string, { readonly stamp: string; readonly compiled: Compiled }>();
 
 export function compileFile(file: string): Compiled {
@@ -31,18 +33,22 @@ export function compileFile(file: string): Compiled {
   if (cached?.stamp === stamp) return cached.compiled;
   const source = readFileSync(file, 'utf8').replace(/^\uFEFF?(#!.*)?/, '');
   const digest = createHash('sha256').update(source).digest('hex');
-  const compiled = { ...compile(file, source), digest };
-  cache.set(file, { stamp, compiled });
-  return compiled;
+  try {
+    const compiled = { ...compile(file, source), digest };
+    cache.set(file, { stamp, compiled });
+    return compiled;
+  } catch (error) {
+    throw explained(error, file, source);
+  }
 }
 
 function compile(file: string, source: string): Omit<Compiled, 'digest'> {
   if (file.endsWith('.json'))
-    return commonJs(file, `module.exports = JSON.parse(${JSON.stringify(source)})`);
-  const code = withOwnImport(
-    file,
-    /\.[cm]?ts$/.test(file) ? rewrite(file, source, 'typescript') : source,
-  );
+    return commonJs(
+      file,
+      `try { module.exports = JSON.parse(${JSON.stringify(source)}) } catch (error) { error.message = __filename + ': ' + error.message; throw error }`,
+    );
+  const code = withOwnImport(file, /\.[cm]?ts$/.test(file) ? withoutTypes(file, source) : source);
   if (/\.c[jt]s$/.test(file)) return commonJs(file, code);
   const isModule =
     /\.m[jt]s$/.test(file) || manifestOf(file).type === 'module' || code.includes('$mport_meta');
@@ -55,22 +61,33 @@ function compile(file: string, source: string): Omit<Compiled, 'digest'> {
   }
 }
 
-const rewrite = (filePath: string, code: string, what: 'typescript' | 'imports'): string =>
-  transform(code, { transforms: [what], disableESTransforms: true, filePath }).code;
+/** Sucrase would keep decorators, and drop a namespace with all its values. */
+function withoutTypes(filePath: string, source: string): string {
+  const strip = (text: string): string =>
+    transform(text, { transforms: ['typescript'], disableESTransforms: true, filePath }).code;
+  const code = strip(source);
+  // With its body in a plain block, a namespace of types still leaves nothing.
+  const opened = source.replace(/(?<!declare\s+)\b(namespace|module) +[\w$.]+\s*\{/g, '$&}{');
+  const bare = (text: string): string => text.replace(/\/\*.*?\*\/|\/\/[^\n]*|[\s{};]/gs, '');
+  if (opened !== source && bare(strip(opened)) !== bare(code))
+    throw new Untranslated('a namespace with values');
+  return code;
+}
 
-const wrap = (filename: string, head: string, body: string): Compiled['instantiate'] =>
-  compileFunction(`return ${head}\n${body}\n}`, SCOPE, {
-    filename,
-    lineOffset: -1,
-  }) as Compiled['instantiate'];
+function wrap(filename: string, head: string, body: string): Compiled['instantiate'] {
+  // Packages hide `import()` from compilers in the text of a function.
+  const hidesImport = /\bFunction\([^()]*\bimport\s*\(/.test(body);
+  const code = `${hidesImport ? 'const { Function } = $mport; ' : ''}${head}\n${body}\n}`;
+  return compileFunction(code, SCOPE, { filename, lineOffset: -1 }) as Compiled['instantiate'];
+}
 
 export function commonJs(file: string, code: string): Omit<Compiled, 'digest'> {
-  const head = 'function (exports, require, module, __filename, __dirname) {';
-  return { format: 'commonjs', imports: [], instantiate: wrap(file, head, code) };
+  const head = 'return function (exports, require, module, __filename, __dirname) {';
+  return { instantiate: wrap(file, head, code) };
 }
 
 /** Replaces `import()` and `import.meta` with names of the same length. */
-function withOwnImport(file: string, source: string): string {
+export function withOwnImport(file: string, source: string): string {
   if (!/\bimport\s*[(./]/.test(source)) return source;
   initSync();
   let code = source;
@@ -84,36 +101,18 @@ function withOwnImport(file: string, source: string): string {
 }
 
 function esModule(file: string, source: string): Omit<Compiled, 'digest'> {
-  // Sucrase writes `require` and `exports`. The module's own uses of these words are hidden from the renaming.
-  const words = /\b(require|exports)\b/g;
-  const mark = '_0wn_';
-  const code = rewrite(file, source.replace(words, `$1${mark}`), 'imports')
-    .replace(words, (word) => `$$${word}`)
-    .replaceAll(mark, '')
-    .replace(/(?<=\$\$exports)\.('[^']*'|"[^"]*")/g, '[$1]');
-  const imports = Array.from(
-    code.matchAll(/\$\$require\((['"])(.*?)\1\)/g),
-    (match) => match[2] as string,
+  // Node.js 20 also has the earlier keyword of import attributes.
+  const { shape, head, body } = new EsModule(
+    source.replace(/(?<=\.json['"] *)assert(?= *\{)/g, 'with'),
   );
-  const head = `function* (${ES_PARAMETERS}) { 'use strict'; ${hoisted(code)} yield;`;
-  try {
-    // Outside of an async function `await (x)` would compile as a call. In a static block it is an error.
-    if (code.includes('await')) compileFunction(`(class { static {${code}\n} })`);
-    return { format: 'module', imports, instantiate: wrap(file, head, code) };
-  } catch {
-    return { format: 'async', imports, instantiate: wrap(file, `async ${head}`, code) };
-  }
+  return { shape, instantiate: wrap(file, head, body) };
 }
 
-/** Imports and exported functions exist before any module of a cycle is evaluated. */
-function hoisted(code: string): string {
-  const imports = code.match(/var [\w$]+ = (\$\$require|_interopRequire\w+)\(.*?\);/g) ?? [];
-  const functions = new Set(
-    Array.from(code.matchAll(/\bfunction[\s*]+([\w$]+)/g), ([, name]) => name),
-  );
-  const exported = [...code.matchAll(/\$\$exports\.[\w$]+ = ([\w$]+);/g)]
-    .filter(([, name]) => functions.has(name))
-    // The function of that name may be an inner one.
-    .map(([statement]) => `try { ${statement} } catch {}`);
-  return [...imports, ...exported].join(' ');
+function explained(error: unknown, file: string, source: string): unknown {
+  if (!(error instanceof SyntaxError) || file.endsWith('.json')) return error;
+  if (/\.[jt]sx$/.test(file)) return new Untranslated('JSX');
+  if (/(^|[(,{])\s*@[\w$]/m.test(source)) return new Untranslated('decorators');
+  if (/\.[cm]?ts$/.test(file))
+    return new Untranslated(`TypeScript that needs a compiler (${error.message})`);
+  return error.message.includes(file) ? error : new SyntaxError(`${error.message} in ${file}`);
 }

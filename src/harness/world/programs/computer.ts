@@ -4,13 +4,14 @@ import type { Prng } from '../../../base/prng.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
-import { HOME, textOf } from './file-calls.ts';
+import { HOME, nameOf } from './file-paths.ts';
 import { Guest, type GuestOptions, type Surroundings } from './guest.ts';
 import { runMain } from './loader.ts';
 import { raise } from './process-object.ts';
+import { setTimeZone } from './time-zone.ts';
 
 export interface ComputerOptions
-  extends Pick<GuestOptions, 'name' | 'hostname' | 'print' | 'onExit'> {
+  extends Pick<GuestOptions, 'name' | 'hostname' | 'print' | 'onExit' | 'isScript'> {
   readonly disk?: CrashRules | undefined;
   /** The computer whose machine, clock and disk it shares. */
   readonly beside?: Computer | undefined;
@@ -73,7 +74,7 @@ export class Computer {
   install(texts: Readonly<Record<string, string>> = {}): void {
     const { files } = this;
     for (const [name, text] of Object.entries(texts)) {
-      const path = posix.join(HOME, textOf(name));
+      const path = posix.join(HOME, nameOf(name));
       this.#makeFolder(posix.dirname(path));
       const place = files.locate(path);
       if (files.find(place) !== undefined) files.unlink(place);
@@ -85,7 +86,10 @@ export class Computer {
   }
 
   start(launch: Launch): void {
-    this.#boot(launch, false).post(() => runMain(launch.argv[0] as string));
+    this.#boot(launch, false).post(() => {
+      setTimeZone(`${launch.environment.TZ ?? ''}`);
+      runMain(launch.argv[0] as string);
+    });
   }
 
   /** Starts a process for code of the test, which sees the real environment variables. */
@@ -93,10 +97,10 @@ export class Computer {
     return this.#boot({ argv: [], environment: process.env }, true);
   }
 
-  /** The kernel keeps what was written, and resets the connections. */
+  /** The kernel keeps what was written, and closes the connections. */
   kill(done: () => void): void {
     const { guest } = this;
-    this.#strike(() => this.#site.network.resetAll(this.machine, this.#heldBy(guest)), done);
+    this.#strike(() => this.#site.network.closeAll(this.machine, this.#heldBy(guest)), done);
   }
 
   /** Unflushed changes may be lost, and the connections become silent. */

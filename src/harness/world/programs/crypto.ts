@@ -1,9 +1,10 @@
 /** The parts of `node:crypto` that use randomness or the thread pool. Random bytes come from the seed. */
+
 import real from 'node:crypto';
-import { promisify } from 'node:util';
-import { guest } from './guest.ts';
+import { guest, outside } from './guest.ts';
 import type { AnyFunction } from './patches.ts';
-import { refusal, refusing } from './refusals.ts';
+import { refusing } from './refusals.ts';
+import { subtle } from './subtle.ts';
 import { withCallback } from './timers.ts';
 
 /** Uniform in [0, 1), with 53 bits. */
@@ -13,6 +14,8 @@ export function randomFraction(): number {
 }
 
 function fill<T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, size?: number): T {
+  // Node checks the arguments.
+  outside(() => real.randomFillSync(target as never, offset, size));
   const view = ArrayBuffer.isView(target) ? target : new Uint8Array(target);
   const width: number = Reflect.get(view as object, 'BYTES_PER_ELEMENT') ?? 1;
   const sizeBytes = size === undefined ? view.byteLength - offset * width : size * width;
@@ -32,25 +35,22 @@ const withOptionalCallback =
   (...args) =>
     (typeof args.at(-1) === 'function' ? withCallback(work) : work)(...args);
 
-function digest(algorithm: string | { name: string }, data: Uint8Array | ArrayBuffer): ArrayBuffer {
-  const hash = real.createHash(typeof algorithm === 'string' ? algorithm : algorithm.name);
-  return new Uint8Array(
-    hash.update(ArrayBuffer.isView(data) ? data : new Uint8Array(data)).digest(),
-  ).buffer;
-}
-
 export const webcrypto = (): object => ({
-  getRandomValues: (view: ArrayBufferView) => fill(view),
+  getRandomValues: (view: ArrayBufferView) =>
+    fill(outside(() => real.getRandomValues(view as Uint8Array))),
   randomUUID,
-  subtle: { ...refusing('crypto.subtle', real.subtle), digest: promisify(withCallback(digest)) },
+  subtle: subtle(),
+  CryptoKey: Reflect.get(globalThis, 'CryptoKey'),
 });
 
 /** They draw from OpenSSL's generator, which takes no seed. */
-const UNSEEDED = /^generate|DiffieHellman|ECDH|^publicEncrypt|^encapsulate|^setEngine/;
+const UNSEEDED =
+  /^generate|DiffieHellman|ECDH|^publicEncrypt|^encapsulate|^setEngine|^setFips|UUIDv7/;
 
 export function crypto(): object {
-  const members = Object.keys(real).flatMap((name) => {
-    if (UNSEEDED.test(name)) return [[name, refusal(`crypto.${name}`)]];
+  const members = Object.keys(real).flatMap((name): [string, unknown][] => {
+    if (UNSEEDED.test(name))
+      return Object.entries(refusing('crypto', { [name]: Reflect.get(real, name) }));
     const synchronous: AnyFunction | undefined = Reflect.get(real, `${name}Sync`);
     return synchronous === undefined ? [] : [[name, withCallback(synchronous)]];
   });
@@ -60,12 +60,14 @@ export function crypto(): object {
     ...webcrypto(),
     webcrypto: webcrypto(),
     randomBytes,
-    pseudoRandomBytes: randomBytes,
+    ...{ pseudoRandomBytes: randomBytes, prng: randomBytes, rng: randomBytes },
     randomFillSync: fill,
     randomFill: withCallback(fill),
-    randomInt: withOptionalCallback((first: number, end?: number) =>
-      end === undefined ? guest().random.int(0, first - 1) : guest().random.int(first, end - 1),
-    ),
+    randomInt: withOptionalCallback((first: number, end?: number) => {
+      const [low, high] = end === undefined ? [0, first] : [first, end];
+      outside(() => real.randomInt(low, high));
+      return low + Math.floor(randomFraction() * (high - low));
+    }),
     sign: withOptionalCallback(real.sign),
     verify: withOptionalCallback(real.verify),
   };

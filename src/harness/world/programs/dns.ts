@@ -1,48 +1,60 @@
 /** `node:dns` for the host names of the simulated machines. No other name exists. */
+import real, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { guest } from './guest.ts';
 import type { AnyFunction } from './patches.ts';
-import { networkError } from './system-error.ts';
+import { errnoOf } from './system-error.ts';
 import { withCallback } from './timers.ts';
 
-export function addressOf(host: string): string | undefined {
+const { lookup: realLookup } = real;
+
+function addressOf(host: string, wantsV6: boolean): string | undefined {
   if (isIP(host) !== 0) return host;
-  return host === 'localhost' ? '127.0.0.1' : guest().site.hosts.get(host.toLowerCase());
+  if (host === 'localhost') return wantsV6 ? '::1' : '127.0.0.1';
+  return wantsV6 ? undefined : guest().site.hosts.get(host);
 }
 
-export const unknownHost = (hostname: string): Error =>
-  Object.assign(networkError('getaddrinfo', 'ENOTFOUND', hostname), { hostname });
-
-interface Found {
-  readonly address: string;
-  readonly family: number;
+function find(hostname: string, family?: LookupOptions['family']): LookupAddress {
+  const address = addressOf(`${hostname}`.toLowerCase(), family === 6 || family === 'IPv6');
+  if (address !== undefined) return { address, family: isIP(address) };
+  const facts = {
+    errno: errnoOf('EAI_NONAME'),
+    code: 'ENOTFOUND',
+    syscall: 'getaddrinfo',
+    hostname,
+  };
+  throw Object.assign(new Error(`getaddrinfo ENOTFOUND ${hostname}`), facts);
 }
 
-function find(host: string): Found {
-  const address = addressOf(host);
-  if (address === undefined) throw unknownHost(host);
-  return { address, family: isIP(address) };
-}
-
-const lookupObject = withCallback((host: string, options?: { readonly all?: boolean }) =>
-  options?.all === true ? [find(host)] : find(host),
-);
+const lookupObject = withCallback((host: string, options?: LookupOptions | number) => {
+  if (typeof options === 'number') return find(host, options);
+  return options?.all === true ? [find(host, options.family)] : find(host, options?.family);
+});
 const resolve4 = withCallback((host: string) => [find(host).address]);
 
-function lookup(...args: unknown[]): void {
-  const done = args.pop() as AnyFunction;
-  lookupObject(...args, (error: Error | null, found?: Found | Found[]) => {
+export function lookup(host: unknown, ...rest: unknown[]): void {
+  const done = rest.pop() as AnyFunction;
+  // Node checks the arguments, and asks no resolver for an address.
+  const checked = typeof host === 'string' ? '127.0.0.1' : host;
+  Reflect.apply(realLookup, real, [checked, ...rest, typeof done === 'function' ? () => {} : done]);
+  lookupObject(host, ...rest, (error: Error | null, found?: LookupAddress | LookupAddress[]) => {
     if (found === undefined || Array.isArray(found)) done(error, found);
     else done(null, found.address, found.family);
   });
 }
 
-export const dnsPromises = { lookup: promisify(lookupObject), resolve4: promisify(resolve4) };
+/** Each name has one address. */
+const order = { setDefaultResultOrder(): void {}, getDefaultResultOrder: (): string => 'verbatim' };
+
+export const dnsPromises = {
+  ...order,
+  lookup: promisify(lookupObject),
+  resolve4: promisify(resolve4),
+};
 
 export const dns: object = {
+  ...order,
   lookup: Object.assign(lookup, { [promisify.custom]: dnsPromises.lookup }),
   resolve4,
-  // Each name has one address.
-  setDefaultResultOrder(): void {},
 };

@@ -1,8 +1,11 @@
 /** Keeps apart what guests change in built-in classes, which they all share. A change is in place only while its guest runs. */
+
 import { EventEmitter } from 'node:events';
+import http from 'node:http';
+import net from 'node:net';
 
 type Key = string | symbol;
-type Snapshot = ReadonlyMap<object, ReadonlyMap<Key, PropertyDescriptor | undefined>>;
+type Snapshot = Map<object, ReadonlyMap<Key, PropertyDescriptor | undefined>>;
 
 /** A member, and its state that is not in place now. */
 interface Change {
@@ -12,9 +15,10 @@ interface Change {
 }
 
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
-const shared = new Set<object>([Math, JSON, Reflect]);
+/** The objects whose changes belong to one guest. */
+const shared = new Set<object>([Math, JSON, Reflect, Intl]);
 
-export const isShared = (object: object): boolean => shared.has(object);
+export const isShared = (object: object): boolean => beforeRun.has(object);
 
 export function shareClasses(...classes: readonly { readonly prototype: object }[]): void {
   for (const one of classes) shared.add(one).add(one.prototype);
@@ -25,11 +29,12 @@ shareClasses(
   ...[Error, TypeError, RangeError, SyntaxError, AggregateError, Map, Set, WeakMap, WeakSet],
   ...[ArrayBuffer, DataView, Uint8Array, Object.getPrototypeOf(Uint8Array), Buffer],
   ...[URL, URLSearchParams, EventEmitter, EventTarget, AbortSignal],
+  ...[net.Socket, net.Server, http.Server, http.Agent, http.IncomingMessage, http.ServerResponse],
 );
 
-const snapshot = (): Snapshot =>
+const snapshot = (objects: Iterable<object>): Snapshot =>
   new Map(
-    Array.from(shared, (object) => [
+    Array.from(objects, (object) => [
       object,
       new Map(ownKeys(object).map((key) => [key, getOwnPropertyDescriptor(object, key)])),
     ]),
@@ -61,10 +66,19 @@ function swap(changes: readonly Change[]): void {
   }
 }
 
+let beforeRun: Snapshot = new Map();
+
+/** From now on, the changes of these objects end with each run. */
+export function track(objects: Iterable<object>): void {
+  for (const [object, members] of snapshot([...objects].filter((one) => !beforeRun.has(one))))
+    beforeRun.set(object, members);
+}
+
 /** Call it before a run. The result undoes the changes that no guest has taken with it. */
-export function trackClasses(): () => void {
-  const before = snapshot();
-  return () => swap(changesSince(before));
+export function trackClasses(others: Iterable<object>): () => void {
+  beforeRun = snapshot(beforeRun.keys());
+  track([...shared, ...others]);
+  return () => swap(changesSince(beforeRun));
 }
 
 /** The changes of one guest. */
@@ -78,7 +92,7 @@ export class Extensions {
 
   /** Looks for changes in the rest of this callback. That is too slow to do for every callback. */
   watch(): void {
-    this.#before ??= snapshot();
+    this.#before ??= snapshot(shared);
   }
 
   leave(): void {

@@ -1,46 +1,47 @@
-/**
- * The single system calls of `node:fs` on the simulated disk, which holds the working directory. Other paths are real files,
- * such as the assets of a package. They can only be read.
- */
-import real from 'node:fs';
-import { posix, win32 } from 'node:path';
-import process from 'node:process';
-import { fileURLToPath } from 'node:url';
-import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
-import { type Inode, type RegularFile, walk } from '../disk/inode.ts';
-import { ENDED, guest, outside, perGuest, refuse } from './guest.ts';
+/** The functions of Node's native layer of `fs`, on the simulated disk. Node has checked most of their arguments. */
+import { constants } from 'node:fs';
+import { posix } from 'node:path';
+import { type FileSystem, FileSystemError } from '../disk/file-system.ts';
+import type { Inode } from '../disk/inode.ts';
+import { binding } from './bindings.ts';
+import {
+  close,
+  descriptorOf,
+  flush,
+  ftruncate,
+  onHost,
+  open,
+  type Position,
+  readBytes,
+  writeBytes,
+} from './descriptors.ts';
+import {
+  atPlace,
+  decoded,
+  disk,
+  hasEndSlash,
+  hostPath,
+  inodeAt,
+  nameOf,
+  noteLink,
+  type Path,
+  pathOf,
+  placeOf,
+  settings,
+  syscall,
+} from './file-paths.ts';
+import { guest } from './guest.ts';
 import type { AnyFunction } from './patches.ts';
-import { fileError } from './system-error.ts';
+import { errnoOf, fileError } from './system-error.ts';
 
-/** The working directory of every simulated program. */
-export const HOME = '/simulated';
+/** A function that makes several system calls yields between them. In its asynchronous form, anything can happen there. */
+export type Steps<T = unknown> = Generator<undefined, T, undefined>;
 
-export type Path = string | Buffer | URL;
-type Position = number | bigint | null | undefined;
+type Encoding = Parameters<typeof decoded>[1];
+type Figures = Float64Array | BigInt64Array;
 
-export interface Options {
-  readonly encoding?: BufferEncoding | null;
-  readonly flag?: string | number;
-  readonly mode?: number;
-  readonly flush?: boolean;
-  readonly recursive?: boolean;
-  readonly force?: boolean;
-  readonly withFileTypes?: boolean;
-  readonly throwIfNoEntry?: boolean;
-  readonly bigint?: boolean;
-  readonly signal?: AbortSignal | undefined;
-}
-
-interface Descriptor {
-  readonly inode: Inode;
-  readonly flags: number;
-  position: number;
-}
-
-const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
-/** Windows lacks these two, but a program can ask for them there with the flag `as`. */
-const { O_SYNC, O_DSYNC } = { O_SYNC: 1 << 20, O_DSYNC: 1 << 20, ...(real.constants as object) };
-const WRITES = O_WRONLY | O_RDWR;
+const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, X_OK } =
+  constants;
 const TYPE_BITS = {
   file: 0o100000,
   directory: 0o40000,
@@ -50,297 +51,304 @@ const TYPE_BITS = {
 };
 /** The values of libuv's `uv_dirent_type_t`. */
 const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, fifo: 4, socket: 5 };
-const FIRST_DESCRIPTOR = 20;
+const BLOCK_BYTES = 4096;
 
-const descriptors = perGuest(() => new Map<number, Descriptor>());
-const disk = (): FileSystem => guest().options.files;
-const isWindows = (): boolean => process.platform === 'win32';
+const bytesOf = (view: ArrayBufferView): Buffer =>
+  Buffer.from(view.buffer, view.byteOffset, view.byteLength);
+const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
-/** The path with `/` between its names. On Windows, a program's `node:path` writes `\`. */
-export function textOf(path: Path): string {
-  const windows = isWindows() && !(path instanceof URL && path.pathname.startsWith(HOME));
-  const text = path instanceof URL ? fileURLToPath(path, { windows }) : `${path}`;
-  return windows ? text.replaceAll('\\', '/') : text;
+function figures(values: readonly number[], isBig: boolean): Figures {
+  return isBig ? BigInt64Array.from(values, BigInt) : Float64Array.from(values);
 }
 
-function absolute(path: Path): string {
-  const text = textOf(path);
-  // The simulated disk has no drive letter and is not a network share.
-  const hasDrive = isWindows() && win32.parse(text).root.length > 1;
-  return hasDrive ? textOf(win32.normalize(text)) : posix.resolve(HOME, text);
-}
-
-export const isSimulated = (path: Path): boolean => `${absolute(path)}/`.startsWith(`${HOME}/`);
-export const bytesOf = (
-  data: string | ArrayBufferView,
-  encoding?: BufferEncoding | null,
-): Buffer =>
-  typeof data === 'string'
-    ? Buffer.from(data, encoding ?? 'utf8')
-    : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-
-/** One system call. A kill may come before it. */
-function syscall<T>(name: string, detail: unknown, work: () => T, path?: string): T {
-  if (!guest().effect(name, detail)) throw ENDED;
-  try {
-    return work();
-  } catch (error) {
-    throw error instanceof FileSystemError ? fileError(name, error.code, path) : error;
-  }
-}
-
-function placeOf(path: Path, follows = false): Place {
-  if (!isSimulated(path)) refuse(`a write to ${absolute(path)}, outside of its working directory`);
-  return disk().locate(absolute(path), follows);
-}
-
-const atPlace = <T>(name: string, path: Path, work: (place: Place) => T, follows = false): T =>
-  syscall(name, absolute(path), () => work(placeOf(path, follows)), `${path}`);
-
-export const inodeAt = (name: string, path: Path, follows = true): Inode =>
-  atPlace(name, path, (place) => disk().get(place), follows);
-
-export function descriptorOf(name: string, fd: number): Descriptor {
-  const found = descriptors().get(fd);
-  if (found === undefined) throw fileError(name, 'EBADF');
-  return found;
-}
-
-function regular(inode: Inode): RegularFile {
-  if (inode.kind !== 'file') throw new FileSystemError('EISDIR');
-  return inode;
-}
-
-function flagsOf(text: string): number {
-  const bits: Readonly<Record<string, number>> = {
-    w: O_CREAT | O_TRUNC,
-    a: O_CREAT | O_APPEND,
-    x: O_EXCL,
-    s: O_SYNC,
-  };
-  const access = text.includes('+') ? O_RDWR : text.includes('r') ? 0 : O_WRONLY;
-  return text.split('').reduce((flags, letter) => flags | (bits[letter] ?? 0), access);
-}
-
-function copyOfReal(path: string): Inode {
-  if (/^\/(proc|sys)\//.test(path)) throw fileError('open', 'ENOENT', path);
-  if (!real.statSync(path).isFile()) refuse(`the real directory or device ${path}`);
-  const scratch = new FileSystem('ordered', () => 0);
-  const file = scratch.createFile(scratch.locate('copy'));
-  scratch.write(file, 0, real.readFileSync(path));
-  return file;
-}
-
-export function open(path: Path, given?: string | number | null, mode?: number): number {
-  const flags = typeof given === 'number' ? given : flagsOf(given ?? 'r');
-  const findOrCreate = (place: Place): Inode => {
-    if (flags & O_CREAT && (flags & O_EXCL || disk().find(place) === undefined)) {
-      return disk().createFile(place, { mode: (mode ?? 0o666) & ~0o22 });
-    }
-    const found = disk().get(place);
-    if (flags & O_TRUNC) disk().truncate(regular(found), 0);
-    return flags & WRITES ? regular(found) : found;
-  };
-  const isReal = !isSimulated(path) && (flags & (WRITES | O_CREAT | O_TRUNC)) === 0;
-  const inode = isReal ? copyOfReal(absolute(path)) : atPlace('open', path, findOrCreate, true);
-  let fd = FIRST_DESCRIPTOR;
-  while (descriptors().has(fd)) fd++;
-  descriptors().set(fd, { inode, flags, position: 0 });
-  return fd;
-}
-
-export function close(fd: number): void {
-  if (!descriptors().delete(fd)) throw fileError('close', 'EBADF');
-}
-
-const isGiven = (position: Position): boolean => (position ?? -1) >= 0;
-
-export function readBytes(fd: number, sizeBytes: number, position?: Position): Buffer {
-  const opened = descriptorOf('read', fd);
-  if (opened.flags & O_WRONLY) throw fileError('read', 'EBADF');
-  const offset = isGiven(position) ? Number(position) : opened.position;
-  const bytes = syscall('read', offset, () => regular(opened.inode).data.read(offset, sizeBytes));
-  if (!isGiven(position)) opened.position += bytes.length;
-  return bytesOf(bytes);
-}
-
-export function writeBytes(fd: number, bytes: Buffer, position?: Position): number {
-  if (fd === 1 || fd === 2) {
-    guest().write(bytes.toString());
-    return bytes.length;
-  }
-  const opened = descriptorOf('write', fd);
-  if ((opened.flags & WRITES) === 0) throw fileError('write', 'EBADF');
-  if (bytes.length === 0) return 0;
-  const file = regular(opened.inode);
-  const asked = isGiven(position) ? Number(position) : opened.position;
-  const offset = opened.flags & O_APPEND ? file.data.sizeBytes : asked;
-  syscall('write', bytes, () => disk().write(file, offset, bytes));
-  if (!isGiven(position)) opened.position = offset + bytes.length;
-  if (opened.flags & (O_SYNC | O_DSYNC)) fsync(fd);
-  return bytes.length;
-}
-
-/** Offset, length and position come one by one or as an object. */
-function rangeOf(
-  view: ArrayBufferView,
-  [first, ...others]: readonly unknown[],
-): [Buffer, Position] {
-  const range =
-    typeof first === 'object' && first !== null
-      ? first
-      : { offset: first, length: others[0], position: others[1] };
-  const { offset, length, position } = range as Readonly<Record<string, number | null>>;
-  return [
-    bytesOf(view)
-      .subarray(offset ?? 0)
-      .subarray(0, length ?? undefined),
-    position,
-  ];
-}
-
-export function fsync(fd: number): void {
-  syscall('fsync', fd, () => disk().flush(descriptorOf('fsync', fd).inode));
-}
-
-export function ftruncate(fd: number, sizeBytes = 0): void {
-  const { inode, flags } = descriptorOf('ftruncate', fd);
-  if ((flags & WRITES) === 0) throw fileError('ftruncate', 'EINVAL');
-  syscall('ftruncate', sizeBytes, () => disk().truncate(regular(inode), sizeBytes));
-}
-
-function statsOf(inode: Inode, options?: Options): real.Stats {
-  if (options?.bigint === true) refuse('fs.stat with `bigint`');
-  const { id: ino, links: nlink, uid, gid, modifiedMs, changedMs = modifiedMs } = inode;
-  const size = inode.kind === 'file' ? inode.data.sizeBytes : 4096;
-  const mode = TYPE_BITS[inode.kind] | inode.mode;
-  const stats = {
-    dev: 1,
-    rdev: 0,
-    ino,
-    nlink,
+function statsOf(inode: Inode, isBig: boolean): Figures {
+  const {
+    id,
+    links,
     uid,
     gid,
-    mode,
+    modifiedMs,
+    changedMs = modifiedMs,
+    bornMs = 0,
+    accessedMs = bornMs,
+  } = inode;
+  const size =
+    inode.kind === 'file'
+      ? inode.data.sizeBytes
+      : inode.kind === 'symlink'
+        ? inode.target.length
+        : BLOCK_BYTES;
+  const times = [accessedMs, modifiedMs, changedMs, bornMs].flatMap((ms) => {
+    const seconds = Math.floor(ms / 1000);
+    return [seconds, 1000 * Math.round((ms - 1000 * seconds) * 1000)];
+  });
+  const blocks = 8 * Math.ceil(size / BLOCK_BYTES);
+  const values = [
+    1,
+    TYPE_BITS[inode.kind] | inode.mode,
+    links,
+    uid,
+    gid,
+    0,
+    BLOCK_BYTES,
+    id,
     size,
-    blksize: 4096,
-    blocks: Math.ceil(size / 512),
-  };
-  for (const name of ['atime', 'mtime', 'ctime', 'birthtime']) {
-    const ms = name === 'ctime' ? changedMs : modifiedMs;
-    Object.assign(stats, { [name]: new Date(ms), [`${name}Ms`]: ms });
-  }
-  return Object.setPrototypeOf(stats, real.Stats.prototype);
-}
-
-export function exists(path: Path, follows = true): boolean {
-  try {
-    return disk().find(placeOf(path, follows)) !== undefined;
-  } catch {
-    return false;
-  }
-}
-
-const statter =
-  (name: string, follows: boolean) =>
-  (path: Path, options?: Options): real.Stats | undefined =>
-    options?.throwIfNoEntry === false && !exists(path, follows)
-      ? undefined
-      : statsOf(inodeAt(name, path, follows), options);
-
-export function readdir(path: Path, options?: Options): unknown[] {
-  const inode = inodeAt('scandir', path);
-  if (inode.kind !== 'directory') throw fileError('scandir', 'ENOTDIR', `${path}`);
-  const entries = [...(options?.recursive === true ? walk(inode) : inode.entries)];
-  return entries
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, entry]) => {
-      if (options?.withFileTypes !== true) return name;
-      const { dir, base } = posix.parse(posix.join(textOf(path), name));
-      return Reflect.construct(real.Dirent, [base, ENTRY_TYPES[entry.kind], dir]);
-    });
-}
-
-export const mkdir = (path: Path): void =>
-  void atPlace('mkdir', path, (place) => disk().createDirectory(place));
-
-export const unlink = (path: Path): void =>
-  atPlace('unlink', path, (place) => disk().unlink(place));
-
-export const rmdir = (path: Path): void =>
-  atPlace('rmdir', path, (place) => disk().removeDirectory(place));
-
-function realpath(path: Path): string {
-  inodeAt('realpath', path);
-  const { directory, name } = placeOf(path, true);
-  const [parent = ''] = [...walk(disk().root)].find(([, inode]) => inode === directory) ?? [];
-  return posix.join('/', parent, name);
-}
-
-function readlink(path: Path): string {
-  const inode = inodeAt('readlink', path, false);
-  if (inode.kind !== 'symlink') throw fileError('readlink', 'EINVAL', `${path}`);
-  return inode.target;
+    blocks,
+    ...times,
+  ];
+  // `realpath` reads the last result from here.
+  if (!isBig) binding('fs').statValues.set(values);
+  return figures(values, isBig);
 }
 
 /** For calls that change nothing. */
-const orReal =
-  (simulated: AnyFunction, ofHost: AnyFunction): AnyFunction =>
-  (path: Path, options?: unknown) =>
-    isSimulated(path) ? simulated(path, options) : outside(() => ofHost(absolute(path), options));
+const orHost =
+  (name: string, follows: boolean, simulated: AnyFunction): AnyFunction =>
+  (path: Path, ...args) => {
+    const host = hostPath(path, follows);
+    if (host === undefined) return simulated(path, ...args);
+    const result = onHost(name, host, () => Reflect.get(binding('fs'), name)(host, ...args));
+    // The native layer uses one array for all results.
+    return name.endsWith('stat') ? result.slice() : result;
+  };
 
-const changer = (name: string, change: AnyFunction): Record<string, AnyFunction> => ({
-  [name]: (path: Path, ...args) =>
-    disk().setAttributes(inodeAt(name, path), change(...args) as object),
-  [`f${name}`]: (fd: number, ...args) =>
-    syscall(name, fd, () =>
-      disk().setAttributes(descriptorOf(name, fd).inode, change(...args) as object),
+function statter(name: string, follows: boolean): AnyFunction {
+  const call = orHost(name, follows, (path: Path, isBig: boolean) =>
+    statsOf(inodeAt(name, path, follows), isBig),
+  );
+  return (path: Path, isBig: boolean, _, mustExist = true) => {
+    try {
+      return call(path, isBig, undefined, true);
+    } catch (error) {
+      if (mustExist || codeOf(error) !== 'ENOENT') throw error;
+      return undefined;
+    }
+  };
+}
+
+const stat = statter('stat', true);
+
+/** Returns 1 for a directory, 0 for any other file, or a negative error. */
+function kindAt(path: Path): number {
+  try {
+    const [, mode = 0] = stat(path, false) as Float64Array;
+    return Number((mode & constants.S_IFMT) === TYPE_BITS.directory);
+  } catch (error) {
+    if (codeOf(error) === undefined) throw error;
+    return errnoOf(codeOf(error) as string);
+  }
+}
+
+export const readdir = orHost(
+  'readdir',
+  true,
+  (path: Path, encoding: Encoding, hasTypes: boolean) => {
+    const inode = inodeAt('scandir', path);
+    if (inode.kind !== 'directory') throw fileError('scandir', 'ENOTDIR', `${path}`);
+    const entries = [...inode.entries].sort(([one], [other]) => (one < other ? -1 : 1));
+    const names = entries.map(([name]) => decoded(name, encoding));
+    return hasTypes ? [names, entries.map(([, { kind }]) => ENTRY_TYPES[kind])] : names;
+  },
+);
+
+function mkdir(path: Path, mode: number, name = 'mkdir'): void {
+  atPlace(name, path, (place) =>
+    disk().createDirectory(place, { mode: mode & 0o1777 & ~settings().umask }),
+  );
+}
+
+/** Returns the first directory that it made. */
+function* mkdirs(path: string, mode: number): Steps<string | undefined> {
+  const [kind, parent] = [kindAt(path), posix.dirname(`${decoded(nameOf(path))}`)];
+  if (kind === 1) return undefined;
+  const first =
+    kindAt(parent) === errnoOf('ENOENT') && parent !== path
+      ? yield* mkdirs(parent, mode)
+      : undefined;
+  yield;
+  try {
+    mkdir(path, mode);
+    return first ?? path;
+  } catch (error) {
+    if (codeOf(error) !== 'EEXIST' || kindAt(path) === 0) throw error;
+    // The name may be a link that leads nowhere.
+    inodeAt('mkdir', path);
+    return first;
+  }
+}
+
+function withFile<T>(
+  target: Path | number,
+  flags: number,
+  mode: number,
+  use: (fd: number) => T,
+): T {
+  const fd = typeof target === 'number' ? target : open(target, flags, mode);
+  try {
+    return use(fd);
+  } finally {
+    if (fd !== target) close(fd);
+  }
+}
+
+function* copyFile(from: Path, to: Path, how: number): Steps<void> {
+  const fds: number[] = [];
+  try {
+    if (how & COPYFILE_FICLONE_FORCE) throw fileError('ioctl', 'ENOTSUP');
+    fds.push(open(from, O_RDONLY));
+    yield;
+    fds.push(open(to, O_WRONLY | O_CREAT | (how & COPYFILE_EXCL ? O_EXCL : 0)));
+    const [source, target] = fds as [number, number];
+    const [original, copy] = fds.map((fd) => descriptorOf('fstat', fd).inode) as [Inode, Inode];
+    if (original === copy) return;
+    ftruncate(target, 0);
+    disk().setAttributes(copy, { mode: original.mode });
+    yield;
+    // libuv removes a copy that has failed.
+    if (original.kind === 'directory') unlink(to);
+    writeBytes(target, readBytes(source, Infinity));
+  } catch (error) {
+    const code = codeOf(error);
+    throw code === undefined ? error : fileError('copyfile', code, `${from}`, `${to}`);
+  } finally {
+    for (const fd of fds) close(fd);
+  }
+}
+
+const unlink = (path: Path): void => atPlace('unlink', path, (place) => disk().unlink(place));
+const rmdir = (path: Path): void =>
+  atPlace('rmdir', path, (place) => disk().removeDirectory(place));
+
+function remove(path: Path): void {
+  try {
+    const inode = inodeAt('rm', path, false);
+    for (const name of inode.kind === 'directory' ? [...inode.entries.keys()] : [])
+      remove(decoded(`${nameOf(path)}/${name}`, 'buffer'));
+    (inode.kind === 'directory' ? rmdir : unlink)(path);
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  }
+}
+
+type Change = (first: number, second: number) => Parameters<FileSystem['setAttributes']>[1];
+
+/** The calls for a path, for a symbolic link itself, and for a descriptor. */
+function changers(name: string, change: Change, call = name): Record<string, AnyFunction> {
+  const of =
+    (find: AnyFunction): AnyFunction =>
+    (target, first: number, second: number) =>
+      disk().setAttributes(find(target) as Inode, change(first, second));
+  return {
+    [name]: of((path: Path) => inodeAt(call, path)),
+    [`l${name}`]: of((path: Path) => inodeAt(`l${call}`, path, false)),
+    [`f${name}`]: of((fd: number) =>
+      syscall(`f${call}`, fd, () => descriptorOf(`f${call}`, fd).inode),
     ),
-});
+  };
+}
 
-export const existsSync = orReal((path: Path) => exists(path), real.existsSync);
+function readBuffers(fd: number, views: readonly ArrayBufferView[], position: Position): number {
+  const bytes = bytesOf(
+    readBytes(
+      fd,
+      views.reduce((sum, view) => sum + view.byteLength, 0),
+      position,
+    ),
+  );
+  return views.reduce((offset, view) => offset + bytes.copy(bytesOf(view), 0, offset), 0);
+}
 
-/** By their names without `Sync`. */
+const partOf = (view: ArrayBufferView, offset: number | null, length: number | null): Buffer =>
+  bytesOf(view)
+    .subarray(offset ?? 0)
+    .subarray(0, length ?? undefined);
+
+/** By their names in the native layer, in any supported version. */
 export const fileCalls: Readonly<Record<string, AnyFunction>> = {
-  open,
-  close,
-  fsync,
-  fdatasync: fsync,
-  ftruncate,
-  unlink,
-  read(fd: number, view: ArrayBufferView, ...range: unknown[]): number {
-    const [target, position] = rangeOf(view, range);
-    return readBytes(fd, target.length, position).copy(target);
+  ...{ open, close, ftruncate, unlink, rmdir, readdir, readBuffers, copyFile, stat },
+  fsync: (fd: number) => flush('fsync', fd),
+  fdatasync: (fd: number) => flush('fdatasync', fd),
+  read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: Position) =>
+    readBuffers(fd, [partOf(view, offset, length)], position),
+  writeBuffer: (
+    fd: number,
+    view: ArrayBufferView,
+    offset: number,
+    length: number,
+    position: Position,
+  ) => writeBytes(fd, partOf(view, offset, length), position),
+  writeBuffers: (fd: number, views: ArrayBufferView[], position: Position) =>
+    writeBytes(fd, Buffer.concat(views.map(bytesOf)), position),
+  writeString: (fd: number, text: string, position: Position, encoding: string) =>
+    writeBytes(fd, Buffer.from(text, Buffer.isEncoding(encoding) ? encoding : 'utf8'), position),
+  readFileUtf8: (target: Path | number, flags: number) =>
+    withFile(target, flags, 0o666, (fd) => bytesOf(readBytes(fd, Infinity)).toString()),
+  writeFileUtf8: (target: Path | number, text: string, flags: number, mode: number) =>
+    withFile(target, flags, mode, (fd) => void writeBytes(fd, Buffer.from(text))),
+  rename(from: Path, to: Path): void {
+    const rename = (): void => {
+      const [source, target] = [placeOf(from), placeOf(to)];
+      if (hasEndSlash(to) && disk().get(source).kind !== 'directory')
+        throw new FileSystemError('ENOTDIR');
+      disk().rename(source, target);
+    };
+    syscall('rename', [from, to], rename, from, to);
   },
-  write: (fd: number, data: string | ArrayBufferView, ...rest) =>
-    typeof data === 'string'
-      ? writeBytes(fd, bytesOf(data, rest[1] as BufferEncoding), rest[0] as Position)
-      : writeBytes(fd, ...rangeOf(data, rest)),
-  writev: (fd: number, views: Uint8Array[], position: Position) =>
-    writeBytes(fd, Buffer.concat(views), position),
-  rename: (from: Path, to: Path) =>
-    atPlace('rename', from, (place) => disk().rename(place, placeOf(to))),
-  link: (from: Path, to: Path) =>
-    atPlace('link', from, (place) => disk().link(placeOf(to), disk().get(place))),
-  symlink: (target: Path, path: Path) =>
-    void atPlace('symlink', path, (place) => disk().createSymlink(place, textOf(target))),
-  mkdtemp(prefix: string): string {
-    const path = prefix + bytesOf(guest().random.bytes(3)).toString('hex');
-    mkdir(path);
-    return path;
+  link(from: Path, to: Path): void {
+    const link = (): void => {
+      const [inode, place] = [disk().get(placeOf(from)), placeOf(to)];
+      if (disk().find(place) !== undefined) throw new FileSystemError('EEXIST');
+      disk().link(place, inode);
+    };
+    syscall('link', [from, to], link, from, to);
   },
-  fstat: (fd: number, options?: Options) => statsOf(descriptorOf('fstat', fd).inode, options),
-  stat: orReal(statter('stat', true), real.statSync),
-  lstat: orReal(statter('lstat', false), real.lstatSync),
-  access: orReal((path: Path) => void inodeAt('access', path), real.accessSync),
-  readdir: orReal(readdir, real.readdirSync),
-  realpath: orReal(realpath, real.realpathSync),
-  readlink: orReal(readlink, real.readlinkSync),
-  ...changer('chmod', (mode: number | string) => ({
-    mode: (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777,
-  })),
-  ...changer('chown', (uid: number, gid: number) => ({ uid, gid })),
-  ...changer('utimes', (_, time: Date | number) => ({
-    modifiedMs: time instanceof Date ? time.getTime() : time * 1000,
-  })),
+  symlink(target: Path, path: Path): void {
+    noteLink(nameOf(target));
+    syscall(
+      'symlink',
+      path,
+      () => disk().createSymlink(placeOf(path), nameOf(target)),
+      target,
+      path,
+    );
+  },
+  mkdir: (path: Path, mode: number, isRecursive: boolean) =>
+    isRecursive ? mkdirs(Buffer.from(path).toString(), mode) : mkdir(path, mode),
+  mkdtemp(prefix: Path, encoding: Encoding): string | Buffer {
+    const name = nameOf(prefix) + bytesOf(guest().random.bytes(3)).toString('hex');
+    mkdir(decoded(name, 'buffer'), 0o700, 'mkdtemp');
+    return decoded(name, encoding);
+  },
+  rmSync: remove,
+  lstat: statter('lstat', false),
+  fstat: (fd: number, isBig: boolean) => statsOf(descriptorOf('fstat', fd).inode, isBig),
+  statfs(path: Path, isBig: boolean): Figures {
+    stat(path, false);
+    const counts = Array.from({ length: 6 }, () => 2 ** 24);
+    return figures([0xef53, BLOCK_BYTES, ...counts], isBig);
+  },
+  existsSync: (path: Path) => kindAt(path) >= 0,
+  // Some versions pass the native layer itself first.
+  internalModuleStat: (...args) => kindAt(args.at(-1) as Path),
+  access: orHost('access', true, (path: Path, wanted: number) => {
+    const { kind, mode } = inodeAt('access', path);
+    if (wanted & X_OK && kind === 'file' && (mode & 0o111) === 0)
+      throw fileError('access', 'EACCES', `${path}`);
+  }),
+  realpath: orHost('realpath', true, (path: Path, encoding: Encoding) => {
+    inodeAt('realpath', path);
+    return decoded(pathOf(placeOf(path, true)), encoding);
+  }),
+  readlink: orHost('readlink', false, (path: Path, encoding: Encoding) => {
+    const inode = inodeAt('readlink', path, false);
+    if (inode.kind !== 'symlink') throw fileError('readlink', 'EINVAL', `${path}`);
+    return decoded(inode.target, encoding);
+  }),
+  ...changers('chmod', (mode) => ({ mode: mode & 0o7777 })),
+  ...changers('chown', (uid, gid) => ({ ...(uid >= 0 && { uid }), ...(gid >= 0 && { gid }) })),
+  ...changers(
+    'utimes',
+    (read, written) => ({ accessedMs: 1000 * read, modifiedMs: 1000 * written }),
+    'utime',
+  ),
 };

@@ -1,180 +1,219 @@
-/** `node:fs` and `node:fs/promises`: the callbacks, promises and streams around the simulated file calls. */
+/** Puts the simulated file calls below Node's own `fs`, in their three forms. No option of `fs` can then reach a real file. */
+
 import real from 'node:fs';
-import { createInterface } from 'node:readline';
-import { promisify } from 'node:util';
-import { existsSync, fileCalls } from './file-calls.ts';
-import { type Form, type Stepped, type Steps, steppedCalls } from './file-steps.ts';
-import { guest } from './guest.ts';
-import type { AnyFunction } from './patches.ts';
+import { join } from 'node:path';
+import { promisify, types } from 'node:util';
+import { binding, type NativeRequest, reportRead } from './bindings.ts';
+import { close, open, readBytes } from './descriptors.ts';
+import { track } from './extensions.ts';
+import { fileCalls, readdir, type Steps } from './file-calls.ts';
+import { hostPath, type Path } from './file-paths.ts';
+import { guest, outside } from './guest.ts';
+import type { AnyFunction, Patches } from './patches.ts';
 import { callSite, onBehalfOf } from './place.ts';
-import { requireCallback } from './timers.ts';
+import { refusal } from './refusals.ts';
+import { errnoOf } from './system-error.ts';
+import { withCallback } from './timers.ts';
 
 const FLUSH_US = [500, 8000] as const;
-const READ_BYTES = 16_384;
+/** Node reads whole files in pieces of this size. */
+const PIECE_BYTES = 512 * 1024;
+const TAKES_DESCRIPTOR = /^(close|f.*|read|readBuffers|write(Buffers?|String))$/;
 
-/** These calls answer with a count and with the caller's buffer. Promises use these names for the two. */
-const transfers: Readonly<Record<string, readonly [string, string]>> = {
-  read: ['bytesRead', 'buffer'],
-  write: ['bytesWritten', 'buffer'],
-  writev: ['bytesWritten', 'buffers'],
-};
+function* stepsOf(call: AnyFunction, args: readonly unknown[]): Steps {
+  const result = call(...args);
+  return types.isGeneratorObject(result) ? yield* result as Steps : result;
+}
 
-const atOnce =
-  (call: Stepped): AnyFunction =>
-  (...args) => {
-    const steps = call(...args);
-    for (;;) {
-      const { done, value } = steps.next();
-      if (done === true) return value;
+/** Each step is a request to the thread pool. */
+function inPool(
+  name: string,
+  call: AnyFunction,
+  args: readonly unknown[],
+  done: AnyFunction,
+): void {
+  const owner = guest();
+  const steps = stepsOf(call, args);
+  const mayBeRefused =
+    !TAKES_DESCRIPTOR.test(name) && args.some((one) => typeof one === 'string' && hostPath(one));
+  const site = mayBeRefused ? callSite() : undefined;
+  const advance = (): unknown => {
+    let step: IteratorResult<undefined>;
+    try {
+      step = onBehalfOf(site, () => steps.next());
+    } catch (error) {
+      owner.failIfOwn(error);
+      return owner.guard(() => done(error));
     }
+    if (step.done !== true) return owner.later(advance);
+    return step.value === undefined ? done(null) : done(null, step.value);
   };
+  owner.later(advance, name.endsWith('sync') ? FLUSH_US : undefined);
+}
 
-/** Each system call is a request to the thread pool. */
-const stepByStep =
-  (call: Stepped): AnyFunction =>
-  (...args) => {
-    const done = requireCallback(args.pop());
-    const owner = guest();
-    const site = callSite();
-    const steps = call(...args);
-    let hasReturned = false;
-    const finish = (...outcome: unknown[]): void =>
-      owner[hasReturned ? 'guard' : 'later'](() => done(...outcome));
-    const advance = (how: 'next' | 'throw', given?: unknown): void => {
-      let step: ReturnType<Steps['next']>;
-      try {
-        step = onBehalfOf(site, () => steps[how](given));
-      } catch (error) {
-        finish(error);
-        return;
-      }
-      if (step.done === true) finish(null, step.value);
-      else if (typeof step.value === 'object') {
-        step.value.then(
-          (value) => advance('next', value),
-          (error: unknown) => advance('throw', error),
-        );
-      } else owner.later(() => advance('next'), step.value === 'flush' ? FLUSH_US : undefined);
-    };
-    advance('next');
-    hasReturned = true;
-  };
+/** The native layer checks these arguments itself. It is asked with no file. */
+function checkNatively(name: string, [first, second, third]: readonly unknown[]): void {
+  const isWithin = (value: unknown, high: number): boolean =>
+    Number.isInteger(value) && Number(value) >= 0 && Number(value) <= high;
+  const native = binding('fs');
+  if (TAKES_DESCRIPTOR.test(name) && !isWithin(first, 2 ** 31 - 1))
+    outside(() => native.fstat(first, false, undefined, false));
+  if (name === 'access' && !isWithin(second ?? 0, 7)) outside(() => native.access('', second));
+  if (name === 'copyFile' && !isWithin(third ?? 0, 7))
+    outside(() => native.copyFile('', '', third));
+}
 
-function asynchronous(name: string, call: AnyFunction): AnyFunction {
-  const start = stepByStep(function* (...args) {
-    yield name.endsWith('sync') ? 'flush' : undefined;
-    return call(...args);
-  });
-  if (name === 'close') return (fd: number, done = () => {}) => start(fd, done);
-  const fields = transfers[name];
-  if (fields === undefined) return start;
-  const transfer: AnyFunction = (fd: number, ...args) => {
-    const done = args.pop() as AnyFunction;
-    if (name === 'read' && !ArrayBuffer.isView(args[0]))
-      args.unshift(
-        (args[0] as { buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(READ_BYTES),
-      );
-    start(fd, ...args, (error: unknown, count = 0) => done(error, count, args[0]));
+/** A request among the arguments asks for a callback, and a symbol for a promise. */
+function inAllForms(name: string, call: AnyFunction): AnyFunction {
+  const { kUsePromises, FSReqCallback } = binding('fs');
+  return (...args) => {
+    checkNatively(name, args);
+    const at = args.findIndex((one) => one === kUsePromises || one instanceof FSReqCallback);
+    if (at < 0) {
+      const steps = stepsOf(call, args);
+      for (let step = steps.next(); ; step = steps.next())
+        if (step.done === true) return step.value;
+    }
+    const rest = at === args.length - 1 ? args.slice(0, at) : args.with(at, undefined);
+    if (args[at] === kUsePromises) return promisedInPool(name, call, rest);
+    const request = args[at] as NativeRequest & { readonly context?: Reading };
+    if (name === 'fstat' && request.context !== undefined) redirect(request.context);
+    return inPool(name, call, rest, (...outcome) => request.oncomplete?.(...outcome));
   };
-  const promised = (...args: unknown[]): Promise<object> =>
-    new Promise((resolve, reject) => {
-      transfer(...args, (error: unknown, count: number, data: unknown) =>
-        error ? reject(error) : resolve({ [fields[0]]: count, [fields[1]]: data }),
-      );
+}
+
+const promisedInPool = promisify(inPool);
+
+/** The state of one call of `fs.readFile`. */
+interface Reading {
+  readonly fd: number;
+  readonly size: number;
+  readonly buffer: Buffer;
+  readonly buffers: Uint8Array[];
+  readonly signal?: AbortSignal;
+  readonly isUserFd: boolean;
+  pos: number;
+  read(): void;
+  close(error?: unknown): void;
+}
+
+/** Its methods keep the native functions that they saw first. Node's own ones still report an abort, and build the result. */
+function redirect(reading: Reading): void {
+  const [abort, finish] = [reading.read.bind(reading), reading.close.bind(reading)];
+  const took = (error: unknown, bytes: Uint8Array): unknown => {
+    if (error) return reading.close(error);
+    if (reading.size === 0) reading.buffers.push(bytes);
+    else reading.buffer.set(bytes, reading.pos);
+    reading.pos += bytes.length;
+    return bytes.length === 0 || reading.pos === reading.size ? reading.close() : reading.read();
+  };
+  reading.read = () => {
+    const { fd, size, pos, signal } = reading;
+    if (signal?.aborted === true) abort();
+    else inPool('read', readBytes, [fd, Math.min(PIECE_BYTES, (size || Infinity) - pos)], took);
+  };
+  reading.close = (error) => {
+    if (reading.isUserFd) return finish(error);
+    inPool('close', close, [reading.fd], (failure) => {
+      Object.assign(reading, { isUserFd: true, err: error ?? failure });
+      finish();
     });
-  return Object.assign(transfer, { [promisify.custom]: promised });
+  };
 }
 
-const calls = Object.entries(fileCalls);
-const callbacksOf = (form: Form): Record<string, AnyFunction> =>
-  Object.fromEntries([
-    ...calls.map(([name, call]) => [name, asynchronous(name, call)]),
-    ...Object.entries(steppedCalls(form)).map(([name, call]) => [name, stepByStep(call)]),
-  ]);
-const callbacks = callbacksOf('callback');
-const behindPromises = callbacksOf('promise');
-const promised = (name: string): ((...args: unknown[]) => Promise<unknown>) =>
-  promisify(behindPromises[name] as AnyFunction) as () => Promise<unknown>;
-
-/** Node's own streams accept the functions that they call. */
-function streamClass(Real: typeof real.ReadStream | typeof real.WriteStream): AnyFunction {
-  function Stream(
-    this: unknown,
-    path: unknown,
-    given?: string | { fd?: number | { fd: number } },
-  ): unknown {
-    const options = typeof given === 'string' ? { encoding: given, fd: undefined } : { ...given };
-    const fd = typeof options.fd === 'object' ? options.fd?.fd : options.fd;
-    const site = callSite();
-    const open: AnyFunction = (...args) =>
-      onBehalfOf(site, () => Reflect.get(callbacks, 'open')(...args));
-    const stream = this instanceof Real ? this : Object.create(Stream.prototype);
-    Reflect.apply(Real, stream, [path, { fs: { ...callbacks, open }, ...options, fd }]);
-    return stream;
-  }
-  Object.setPrototypeOf(Stream.prototype, Real.prototype);
-  return Object.defineProperty(Stream, 'name', { value: Real.name });
-}
-
-const ReadStream = streamClass(real.ReadStream);
-const WriteStream = streamClass(real.WriteStream);
-
-function fileHandle(fd: number): object {
-  const pending = new Set<Promise<unknown>>();
-  const request = (call: string, args: unknown[]): Promise<unknown> => {
-    const answer = promised(call)(handle.fd, ...args);
-    pending.add(answer);
-    return answer.finally(() => pending.delete(answer));
-  };
-  const close = async (): Promise<void> => {
-    if (handle.fd === -1) return;
-    handle.fd = -1;
-    if (pending.size > 0) await Promise.allSettled(pending);
-    await promised('close')(fd);
-  };
-  const fs = { ...callbacks, close: (_: number, done: AnyFunction) => close().then(done, done) };
+/** The native object below a `FileHandle`. In Node.js 20, `readableWebStream` reads from it like from a socket. */
+function openFileHandle(path: Path, flags: number, mode: number): object {
+  const fd = open(path, flags, mode);
+  let isOpen = true;
   const handle = {
     fd,
-    close,
-    [Symbol.asyncDispose]: close,
-    createReadStream: (options?: object) => ReadStream(undefined, { ...options, fd, fs }),
-    createWriteStream: (options?: object) => WriteStream(undefined, { ...options, fd, fs }),
-    readLines: (options?: object): object =>
-      createInterface({
-        input: handle.createReadStream(options) as real.ReadStream,
-        crlfDelay: Infinity,
+    onread: undefined,
+    getAsyncId: (): number => 0,
+    close: (): Promise<unknown> => promisedInPool('close', close, [fd]),
+    readStart: (): void =>
+      inPool('read', readBytes, [fd, 64 * 1024], (_, bytes?: Uint8Array) => {
+        if (isOpen) reportRead(handle, bytes?.length || errnoOf('EOF'), bytes);
+        isOpen &&= Boolean(bytes?.length);
       }),
+    readStop(): void {},
+    shutdown(): number {
+      isOpen = false;
+      return 1;
+    },
   };
-  const add = (method: string, call: string): boolean =>
-    Reflect.set(handle, method, (...args: unknown[]) => request(call, args));
-  for (const name of ['read', 'write', 'writev', 'readFile', 'writeFile', 'appendFile'])
-    add(name, name);
-  for (const name of ['sync', 'datasync', 'stat', 'truncate', 'chmod', 'chown', 'utimes'])
-    add(name, `f${name}`);
   return handle;
 }
 
+export function patchFiles(patches: Patches): void {
+  const native = binding('fs');
+  const calls: typeof fileCalls = { ...fileCalls, openFileHandle };
+  for (const [name, member] of Object.entries(native)) {
+    if (typeof member !== 'function' || /^[A-Z]/.test(name)) continue;
+    const simulated = inAllForms(name, calls[name] ?? refusal(`fs.${name}`));
+    const ofHost = patches.method(native, name, (...args): unknown =>
+      guest().options.isScript === true ? ofHost.apply(native, args) : simulated(...args),
+    );
+  }
+}
+
+/** The native layer of directories is out of reach, so Node's `Dir` gets a handle that lists all entries at once. */
+function opendirSync(path: string, options?: real.OpenDirOptions): real.Dir {
+  // This checks the arguments and the directory.
+  real.readdirSync(path, options?.encoding);
+  const entriesOf = (folder: string): unknown[] => {
+    const [names, kinds] = readdir(real.realpathSync(folder), options?.encoding, true) as [
+      unknown[],
+      number[],
+    ];
+    return names.flatMap((name, at) => [name, kinds[at]]);
+  };
+  const lists = [entriesOf(path)].filter(({ length }) => length > 0);
+  const handle = {
+    read: inAllForms('readdir', () => lists.pop() ?? null),
+    close: inAllForms('closedir', () => {}),
+  };
+  const dir = Reflect.construct(real.Dir, [handle, path, options]);
+  dir.readSyncRecursive = ({ parentPath, name }: real.Dirent): void =>
+    dir.processReadResult(join(parentPath, name), entriesOf(join(parentPath, name)));
+  return dir;
+}
+
+/** The stream calls the guest's functions, which a package may have wrapped. A refusal of its file names the line that made it. */
+const streamMaker =
+  (make: AnyFunction, own: () => object): AnyFunction =>
+  (...args) => {
+    const stream = make(...args) as real.WriteStream;
+    const [site, construct] = [callSite(), stream._construct?.bind(stream)];
+    stream._construct = (done) => onBehalfOf(site, () => construct?.(done));
+    for (const key of Object.getOwnPropertySymbols(stream))
+      if (Reflect.get(stream, key) === real) Reflect.set(stream, key, own());
+    return stream;
+  };
+
+/** These use other native layers. */
+const refused = (...names: readonly string[]): object =>
+  Object.fromEntries(names.map((name) => [name, refusal(`fs.${name}`)]));
+
 export const fsPromises: object = {
-  ...Object.fromEntries(
-    Object.keys(callbacks)
-      .filter((name) => name in real.promises)
-      .map((name) => [name, promised(name)]),
-  ),
-  open: async (...args: unknown[]) => fileHandle((await promised('open')(...args)) as number),
+  ...refused('cp', 'watch'),
+  opendir: promisify(withCallback(opendirSync)),
+  /** No module exports the class of the result. */
+  async open(...args: Parameters<typeof real.promises.open>): Promise<object> {
+    const handle = await real.promises.open(...args);
+    track([Object.getPrototypeOf(handle)]);
+    return handle;
+  },
 };
 
-export const fs: object = {
-  ...callbacks,
-  ...Object.fromEntries(calls.map(([name, call]) => [`${name}Sync`, call])),
-  ...Object.fromEntries(
-    Object.entries(steppedCalls('sync')).map(([name, call]) => [`${name}Sync`, atOnce(call)]),
-  ),
-  existsSync,
-  exists: (path: string, done: AnyFunction) => guest().later(() => done(existsSync(path))),
-  Dirent: real.Dirent,
-  Stats: real.Stats,
-  ReadStream,
-  WriteStream,
-  createReadStream: ReadStream,
-  createWriteStream: WriteStream,
-};
+/** `own` returns the guest's copy of the module. */
+export const fs = (own: () => object): object => ({
+  ...refused('cp', 'cpSync', 'watch', 'watchFile', 'openAsBlob'),
+  opendirSync,
+  opendir(path: string, ...rest: unknown[]): void {
+    // This checks the path at once.
+    real.access(path, () => {});
+    withCallback(opendirSync)(path, ...rest);
+  },
+  createReadStream: streamMaker(real.createReadStream, own),
+  createWriteStream: streamMaker(real.createWriteStream, own),
+});

@@ -6,6 +6,7 @@ export const ownGlobals = perGuest(() => new Map<string | symbol, unknown>());
 
 /** The names that existed before the run, and those that have been given an accessor since. */
 const known = new Set<string>();
+let original: ReadonlySet<string> = new Set();
 
 function setOwn(key: string | symbol, value: unknown): true {
   ownGlobals().set(key, value);
@@ -25,11 +26,25 @@ function setOwn(key: string | symbol, value: unknown): true {
 export const globalObject = perGuest((): object => {
   const own = ownGlobals();
   const isShared = (key: string | symbol): boolean => typeof key === 'string' && !own.has(key);
-  const proxy = new Proxy(
+  const proxy: object = new Proxy(
     {},
     {
       get: (_, key) => (isShared(key) ? Reflect.get(globalThis, key) : own.get(key)),
-      has: (_, key) => (isShared(key) ? Reflect.get(globalThis, key) !== undefined : own.has(key)),
+      has: (_, key) => own.has(key) || original.has(key as string),
+      ownKeys: (): (string | symbol)[] => [...new Set([...original, ...own.keys()])],
+      getOwnPropertyDescriptor(target, key): PropertyDescriptor | undefined {
+        if (Object.hasOwn(target, key) || !(key in proxy))
+          return Reflect.getOwnPropertyDescriptor(target, key);
+        const enumerable =
+          Reflect.getOwnPropertyDescriptor(globalThis, key)?.enumerable || own.has(key);
+        // Node loads some values only when they are read.
+        return {
+          get: () => Reflect.get(proxy, key),
+          set: (value) => setOwn(key, value),
+          enumerable,
+          configurable: true,
+        };
+      },
       set: (_, key, value) => setOwn(key, value),
       deleteProperty: (target, key) =>
         Reflect.deleteProperty(target, key) && (own.delete(key) || true),
@@ -49,12 +64,12 @@ export function adoptUndeclared(): void {
 
 /** Call it before a run. The result removes all globals that the run has added. */
 export function trackGlobals(): () => void {
-  const before = new Set(Object.getOwnPropertyNames(globalThis));
+  original = new Set(Object.getOwnPropertyNames(globalThis));
   known.clear();
-  for (const key of before) known.add(key);
+  for (const key of original) known.add(key);
   return () => {
     for (const key of Object.getOwnPropertyNames(globalThis)) {
-      if (!before.has(key)) Reflect.deleteProperty(globalThis, key);
+      if (!original.has(key)) Reflect.deleteProperty(globalThis, key);
     }
   };
 }

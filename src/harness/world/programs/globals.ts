@@ -1,21 +1,24 @@
 /** Points the globals and the shared parts of Node at the running guest. Other code still gets the real ones. */
-import http from 'node:http';
-import https from 'node:https';
-import net from 'node:net';
 import process from 'node:process';
 import { HarnessError } from '../../harness-error.ts';
+import { BroadcastChannel } from './broadcast-channel.ts';
 import { randomFraction, webcrypto } from './crypto.ts';
-import { isShared, shareClasses, trackClasses } from './extensions.ts';
-import { HOME } from './file-calls.ts';
+import { isShared, shareClasses } from './extensions.ts';
+import { settings } from './file-paths.ts';
+import { patchFiles } from './fs.ts';
 import { ownGlobals, trackGlobals } from './global-object.ts';
 import { guest, perGuest, refuse, runningGuest } from './guest.ts';
-import { patchCompression, patchDateHeader } from './internals.ts';
+import { patchHttp } from './http.ts';
+import { patchCompression } from './internals.ts';
 import { fetchModule } from './loader.ts';
-import { connect, listen } from './net.ts';
+import { patchSockets } from './net.ts';
 import type { AnyFunction, Patches } from './patches.ts';
-import { consoleObject, environment, performanceObject, processObject } from './process-object.ts';
+import { PerformanceObserver, performanceObject } from './performance.ts';
+import { consoleObject, environment, processObject } from './process-object.ts';
 import { refusal } from './refusals.ts';
-import { requireCallback, Timeout, timers } from './timers.ts';
+import { trackShared } from './shared-state.ts';
+import { fromLocal, parseLocal } from './time-zone.ts';
+import { patchTimers, requireCallback, timers } from './timers.ts';
 
 const RealDate = Date;
 const nowMs = (): number => runningGuest()?.dateMs() ?? RealDate.now();
@@ -23,14 +26,27 @@ const nowMs = (): number => runningGuest()?.dateMs() ?? RealDate.now();
 function GuestDate(...args: unknown[]): Date | string {
   if (new.target === undefined) return new RealDate(nowMs()).toString();
   const target = new.target === GuestDate ? RealDate : new.target;
-  return Reflect.construct(RealDate, args.length === 0 ? [nowMs()] : args, target);
+  const [first] = args.length === 0 ? [nowMs()] : args;
+  if (args.length > 1)
+    return Reflect.construct(
+      RealDate,
+      [fromLocal(Reflect.apply(RealDate.UTC, null, args))],
+      target,
+    );
+  return Reflect.construct(
+    RealDate,
+    [typeof first === 'string' ? parseLocal(first) : first],
+    target,
+  );
 }
 Object.assign(GuestDate, {
   prototype: Date.prototype,
   now: nowMs,
-  parse: Date.parse,
+  parse: parseLocal,
   UTC: Date.UTC,
 });
+for (const key of Object.keys(GuestDate))
+  Object.defineProperty(GuestDate, key, { enumerable: false });
 Object.defineProperty(GuestDate, 'name', { value: 'Date' });
 
 /** The garbage collector must decide nothing, so weak references hold. */
@@ -72,8 +88,16 @@ const sharedValues: Readonly<Record<string, unknown>> = {
   WeakRef: StrongRef,
   FinalizationRegistry: IdleRegistry,
   MessageChannel: refusal('MessageChannel'),
-  BroadcastChannel: refusal('BroadcastChannel'),
-  PerformanceObserver: refusal('PerformanceObserver'),
+  BroadcastChannel,
+  PerformanceObserver,
+  File: new Proxy(File, {
+    construct: (Real, [parts, name, options], target) =>
+      Reflect.construct(
+        Real,
+        [parts, name, { ...options, lastModified: options?.lastModified ?? nowMs() }],
+        target,
+      ),
+  }),
   queueMicrotask: (action: AnyFunction) => void Promise.resolve().then(guarded(action)),
   fetch: (...args: unknown[]) => (Reflect.get(fetchModule(), 'fetch') as AnyFunction)(...args),
 };
@@ -138,7 +162,7 @@ function patchClocks(patches: Patches): void {
   patches.method(AbortSignal, 'timeout', (ms: number): AbortSignal => {
     const controller = new AbortController();
     const text = 'The operation was aborted due to timeout';
-    new Timeout(() => controller.abort(new DOMException(text, 'TimeoutError')), ms).unref();
+    timers.setTimeout(() => controller.abort(new DOMException(text, 'TimeoutError')), ms).unref();
     return controller.signal;
   });
   const { prototype } = Intl.DateTimeFormat;
@@ -151,7 +175,13 @@ function patchClocks(patches: Patches): void {
   const toParts = patches.method(prototype, 'formatToParts', function (date = nowMs()): unknown {
     return toParts.call(this, date);
   });
-  patchDateHeader(patches);
+  // An event has the time at which it is first asked for it.
+  const stamps = new WeakMap<object, number | undefined>();
+  patches.define(Event.prototype, 'timeStamp', {
+    get(): number | undefined {
+      return stamps.set(this, stamps.get(this) ?? runningGuest()?.uptimeMs()).get(this);
+    },
+  });
 }
 
 type Constructor = new (...args: unknown[]) => object;
@@ -175,15 +205,6 @@ function patchWebAssembly(patches: Patches): void {
     const module = compile(code as Uint8Array);
     return { module, instance: new wasm.Instance(module, imports) };
   });
-}
-
-function patchNetwork(patches: Patches): void {
-  const { globalAgent } = http;
-  patches.atEnd(() => Object.assign(http, { globalAgent }));
-  patches.method(net.Server.prototype, 'listen', listen);
-  patches.method(http.Agent.prototype, 'createConnection', connect);
-  patches.method(https.Agent.prototype, 'createConnection', refusal('TLS'));
-  patches.method(net.Socket.prototype, 'connect', refusal('a real socket'));
 }
 
 /** Every change of a built-in class must be one that can be undone. */
@@ -217,7 +238,9 @@ function patchDefinitions(patches: Patches): void {
     [Reflect, 'preventExtensions'],
   ] as const) {
     const lock = patches.method(holder, name, (object: object): unknown =>
-      isShared(object) ? refuse(`${name}() on a built-in class`) : lock(object),
+      isShared(object) && Object.isExtensible(object)
+        ? refuse(`${name}() on a built-in class`)
+        : lock(object),
     );
   }
 }
@@ -227,7 +250,10 @@ export function patchGlobals(patches: Patches): void {
   patchVariables(patches);
   patchClocks(patches);
   patchWebAssembly(patches);
-  patchNetwork(patches);
+  patchTimers(patches);
+  patchSockets(patches);
+  patchHttp(patches);
+  patchFiles(patches);
   patchCompression(patches, (action) => guest().later(action));
   patches.method(Math, 'random', randomFraction);
   for (const name of ['wait', 'waitAsync'])
@@ -240,19 +266,25 @@ export function patchGlobals(patches: Patches): void {
     );
   }
   // Node's own modules use the real `process`.
-  patches.method(process, 'cwd', () => HOME);
+  patches.method(process, 'cwd', () => settings().cwd);
   const nextTick = patches.method(process, 'nextTick', (action: AnyFunction, ...args): unknown =>
     nextTick(guarded(action, args)),
   );
   patches.method(process, 'emit', (event: string, error: unknown, promise: unknown): true => {
     if (event === 'unhandledRejection' || event === 'uncaughtException')
       guest().uncaught(error, event, promise);
+    else if (event === 'warning' || event === 'rejectionHandled')
+      guest().guard(() => processObject().emit(event, error));
     return true;
+  });
+  // Node gives most of its warnings once in a real process, so they would depend on earlier runs.
+  const warn = patches.method(process, 'emitWarning', (warning, type): void => {
+    if (/MaxListenersExceeded|TimeoutOverflow/.test(`${type ?? warning}`)) warn(warning, type);
   });
   // The guest's `process.env` is a proxy, which V8 does not clone.
   const clone = patches.method(globalThis, 'structuredClone', (value, options): unknown =>
     clone(value === environment() ? { ...environment() } : value, options),
   );
   patchDefinitions(patches);
-  patches.atEnd(trackClasses());
+  trackShared(patches);
 }

@@ -2,6 +2,7 @@
  * A guest is one simulated Node process: its event loop, clocks, randomness and end. One callback runs at a time, and its
  * ticks and promises are drained before the next. So a plain variable tells to which guest any running code belongs.
  */
+
 import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import http from 'node:http';
@@ -14,8 +15,15 @@ import { Extensions } from './extensions.ts';
 import type { HookGuard } from './hook-guard.ts';
 import { drainTicks } from './internals.ts';
 import type { AnyFunction } from './patches.ts';
+import { isOwnError } from './place.ts';
 
 type Action = () => void;
+type Referenced = { hasRef(): boolean };
+
+function anyHasRef(handles: Iterable<Referenced>): boolean {
+  for (const handle of handles) if (handle.hasRef()) return true;
+  return false;
+}
 
 /** Modules by specifier: the path of a file, or exports that all guests share with the harness. */
 export type Aliases = ReadonlyMap<string, string | object>;
@@ -32,6 +40,8 @@ export interface Surroundings extends Stage {
   readonly hooks: HookGuard;
   /** Ends the run without a verdict. The place in the running program is added. */
   fail(what: string, next: string): void;
+  /** The same, but the run goes on for a while to find other refusals. */
+  refuse(what: string): void;
   /** Told of every effect. `text` is output, which is not in the trace hash because it may hold paths. */
   witness(who: string, kind: string, text?: string): void;
 }
@@ -56,6 +66,8 @@ export interface GuestOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** It runs code of the test, and goes on when it is idle or has crashed. */
   readonly isResident: boolean;
+  /** The script of `simulate` keeps the real files. */
+  readonly isScript?: boolean;
   /** The processes that run on its machine. */
   processes(): readonly Guest[];
   wallMs(): number;
@@ -109,12 +121,14 @@ export function perGuest<T>(make: (owner: Guest) => T): () => T {
   };
 }
 
-/** Ends the run, also if the program catches the error. */
+class Refusal extends Error {}
+
+/** Fails the run, also if the program catches the error. */
 export function refuse(what: string): never {
   const { site, options, isDead } = guest();
   const text = `${options.name} uses ${what}, which cannot be simulated`;
-  if (!isDead) site.fail(text, 'Real processes can run it: use umpire test with --world process.');
-  throw new Error(text);
+  if (!isDead) site.refuse(text);
+  throw new Refusal(text);
 }
 
 export class Guest {
@@ -123,8 +137,10 @@ export class Guest {
   readonly random: Prng;
   /** The base of its `process`. */
   readonly events: EventEmitter & { exitCode?: number } = new EventEmitter();
-  /** Timers, sockets and requests that keep it alive. */
+  /** Sockets and requests that keep it alive. */
   readonly references = new Set<object>();
+  readonly timers = new Set<Referenced>();
+  readonly immediates = new Map<Referenced, Action>();
   readonly state = new Map<object, unknown>();
   readonly startUs: number;
   readonly held: Held = new WeakSet();
@@ -136,7 +152,7 @@ export class Guest {
   awaitsMain = false;
   isDead = false;
   usesAsyncStorage = false;
-  readonly #phases = { timers: [] as Action[], io: [] as Action[], check: [] as Action[] };
+  readonly #phases = { timers: [] as Action[], io: [] as Action[], close: [] as Action[] };
   readonly #turns: Prng;
   #agent = new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
   #isPaused = false;
@@ -166,10 +182,15 @@ export class Guest {
 
   /** Keeps the present context of `AsyncLocalStorage` for a later call. */
   bind<F extends AnyFunction>(action: F): F {
-    return this.usesAsyncStorage ? (AsyncResource.bind(action, 'Simulated') as F) : action;
+    if (!this.usesAsyncStorage) return action;
+    // A handler of uncaught errors has the context too.
+    return AsyncResource.bind(
+      (...args: unknown[]) => this.guard(() => action(...args)),
+      'Simulated',
+    ) as F;
   }
 
-  post(action: Action, phase: 'timers' | 'io' | 'check' = 'io'): void {
+  post(action: Action, phase: 'timers' | 'io' | 'close' = 'io'): void {
     if (this.isDead) return;
     this.#phases[phase].push(action);
     this.#wake();
@@ -212,12 +233,36 @@ export class Guest {
     }
   }
 
+  /** Ends the run without a verdict if the simulator is the cause of an error. */
+  failIfOwn(error: unknown): void {
+    const { name, isScript } = this.options;
+    if (
+      error instanceof Error &&
+      Reflect.get(error, 'code') === 'ERR_VM_DYNAMIC_IMPORT_CALLBACK_MISSING'
+    )
+      this.site.refuse(`${name} uses import() in evaluated text, which cannot be simulated`);
+    else if (isScript !== true && isOwnError(error))
+      this.site.fail(
+        `Umpire's own code failed in a call of ${name}: ${error.stack}`,
+        'Check the arguments of that call, and use --world process.',
+      );
+  }
+
   uncaught(error: unknown, origin: string, promise?: unknown): void {
-    if (this.isDead || error === ENDED) return;
+    if (this.isDead || error === ENDED || error instanceof Refusal) return;
+    this.failIfOwn(error);
     let fatal = error;
     try {
       if (origin === 'unhandledRejection' && this.events.emit(origin, error, promise)) return;
-      if (this.events.emit('uncaughtException', error, origin)) return;
+      if (origin === 'unhandledRejection' && !Object.hasOwn(Object(error), 'stack')) {
+        const text = `The promise rejected with the reason ${inspect(error)}.`;
+        fatal = Object.assign(new Error(text), {
+          name: 'UnhandledPromiseRejection',
+          code: 'ERR_UNHANDLED_REJECTION',
+        });
+      }
+      this.events.emit('uncaughtExceptionMonitor', fatal, origin);
+      if (this.events.emit('uncaughtException', fatal, origin)) return;
     } catch (again) {
       fatal = again;
     }
@@ -237,7 +282,10 @@ export class Guest {
     this.end();
     // A handler of `exit` may set another code.
     const { exitCode } = this.events;
-    this.options.onExit(exitCode === before ? exit : { ...exit, code: Number(exitCode ?? 0) });
+    this.options.onExit({
+      ...exit,
+      code: (exitCode === before ? exit.code : Number(exitCode ?? 0)) & 0xff,
+    });
   }
 
   /** Calls the handlers of `exit`, at most once. */
@@ -289,14 +337,23 @@ export class Guest {
   }
 
   #turn(): void {
-    const { timers, io, check } = this.#phases;
+    const { timers, io, close } = this.#phases;
     // A real loop may stand in either phase when both have work, as after a pause.
     const isTimersFirst = timers.length > 0 && (io.length === 0 || this.#turns.chance(500));
-    for (const phase of isTimersFirst ? [timers, io, check] : [io, check, timers]) {
-      for (const action of phase.splice(0)) this.#enter(action);
+    if (isTimersFirst) this.#enterAll(timers);
+    // An immediate without a reference runs only in a loop that turns for another reason.
+    const wasAlive = this.hasStarted && io.length > 0;
+    this.#enterAll(io);
+    if (this.immediates.size > 0 && (wasAlive || !this.#isIdle())) {
+      const due = [...this.immediates.values()];
+      this.immediates.clear();
+      this.#enterAll(due);
     }
+    this.#enterAll(close);
+    if (!isTimersFirst) this.#enterAll(timers);
     const code = (): number => Number(this.events.exitCode ?? 0);
     if (this.#isIdle()) this.#enter(() => this.events.emit('beforeExit', code()));
+    if (!this.isDead && anyHasRef(this.immediates.keys())) this.#wake();
     if (!this.#isIdle()) return;
     if (this.awaitsMain) this.events.exitCode ??= UNSETTLED_AWAIT_CODE;
     const reason = this.awaitsMain
@@ -306,8 +363,14 @@ export class Guest {
   }
 
   #isIdle(): boolean {
-    const { io, check } = this.#phases;
-    return this.references.size + io.length + check.length === 0 && !this.options.isResident;
+    const { io, close } = this.#phases;
+    if (this.references.size + io.length + close.length > 0 || this.options.isResident)
+      return false;
+    return !anyHasRef(this.timers) && !anyHasRef(this.immediates.keys());
+  }
+
+  #enterAll(phase: Action[]): void {
+    for (const action of phase.splice(0)) this.#enter(action);
   }
 
   #enter(action: Action): void {

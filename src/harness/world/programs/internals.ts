@@ -1,50 +1,39 @@
-/** Everything undocumented that the simulation uses of Node.js, and the check that this version has it. */
+/** Undocumented functions of Node.js, and the check that this version has all that the simulation uses. */
+
 import http from 'node:http';
 import Module from 'node:module';
-import net from 'node:net';
 import { dirname } from 'node:path';
 import process from 'node:process';
-import type { Duplex } from 'node:stream';
 import zlib from 'node:zlib';
 import { HarnessError } from '../../harness-error.ts';
+import { binding } from './bindings.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 
 const hidden = process as unknown as {
   _tickCallback(): void;
   _fatalException(error: Error): void;
-  binding(name: 'natives'): Readonly<Record<string, string>>;
 };
-
-interface Parser {
-  readonly socket?: { readonly remotePort: number };
-  remove(): void;
-  close(): void;
-}
-
-interface ServerInternals {
-  _handle: object;
-  _connections: number;
-  _emitCloseIfDrained(): void;
-}
 
 /** Runs all ticks and promise reactions, and reports unhandled rejections. */
 export const drainTicks = (): void => hidden._tickCallback();
 
 /** The source of `fetch` and `WebSocket`, as a CommonJS module. */
-export const fetchSource = (): string =>
-  hidden.binding('natives')['internal/deps/undici/undici'] ?? '';
+export const fetchSource = (): string => binding('natives')['internal/deps/undici/undici'] ?? '';
+
+const loader = Module as unknown as {
+  _nodeModulePaths(folder: string): string[];
+  _resolveFilename(specifier: string, parent: Module, isMain: boolean, options?: object): string;
+};
+
+export const modulePaths = (folder: string): string[] => loader._nodeModulePaths(folder);
 
 /** As `require.resolve`, but without the hooks that a test runner has registered for its own modules. */
-export function resolveRequired(specifier: string, from: string): string {
-  const loader = Module as unknown as {
-    _nodeModulePaths(folder: string): string[];
-    _resolveFilename(specifier: string, parent: Module): string;
-  };
-  const paths = loader._nodeModulePaths(dirname(from));
-  return loader._resolveFilename(
-    specifier,
-    Object.assign(new Module(from), { filename: from, paths }),
-  );
+export function resolveRequired(specifier: string, from: string, options?: object): string {
+  const parent = Object.assign(new Module(from), {
+    filename: from,
+    paths: modulePaths(dirname(from)),
+  });
+  return loader._resolveFilename(specifier, parent, false, options);
 }
 
 /** A terminated callback leaves its async context open, and Node would abort. Its handler of exceptions closes them. */
@@ -53,73 +42,8 @@ export function closeAsyncContexts(patches: Patches): void {
   hidden._fatalException(new Error('terminated'));
 }
 
-/** A native HTTP parser would keep all objects of an ended process alive. */
-export function releaseParser(socket: Duplex): void {
-  const { parser } = socket as { parser?: Partial<Parser> | null };
-  parser?.remove?.();
-  parser?.close?.();
-}
-
-export function reviveStream(stream: Duplex): void {
-  (stream as Duplex & { _undestroy(): void })._undestroy();
-}
-
-/** Makes a real server object believe that it listens. */
-export function giveHandle(
-  server: net.Server,
-  address: net.AddressInfo,
-  handle: Readonly<Record<'close' | 'ref' | 'unref', () => void>>,
-): void {
-  const getsockname = (out: object): number => {
-    Object.assign(out, address);
-    return 0;
-  };
-  (server as unknown as ServerInternals)._handle = { ...handle, getsockname };
-  if (Reflect.get(server, '_unref') === true) handle.unref();
-}
-
-/** `server.close()` then waits for the socket. */
-export function countConnection(server: net.Server, socket: Duplex): void {
-  const inner = server as unknown as ServerInternals;
-  inner._connections++;
-  socket.once('close', () => {
-    inner._connections--;
-    inner._emitCloseIfDrained();
-  });
-}
-
-/** An HTTP server starts a real interval when it listens, and lists its connections in the order of memory addresses. */
-export function detachHttpServer(server: net.Server): void {
-  const portOf = ({ socket }: Parser): number => socket?.remotePort ?? 0;
-  for (const key of Object.getOwnPropertySymbols(server)) {
-    const member = Reflect.get(server, key);
-    if (key.description?.endsWith('connectionsCheckingInterval')) member?.close();
-    if (key.description !== 'http.server.connections') continue;
-    for (const name of ['all', 'idle']) {
-      const list: () => Parser[] = member[name].bind(member);
-      member[name] = () => list().sort((a, b) => portOf(a) - portOf(b));
-    }
-  }
-}
-
 /** Real resources that these functions of Node make never call a program. */
-export const HARMLESS_MAKERS = /setupConnectionsTracking|Sync \(node:|internal\/process\/execution/;
-
-/** Node takes the `Date` header from a clock that no global reaches. */
-export function patchDateHeader(patches: Patches): void {
-  const store = patches.method(
-    http.OutgoingMessage.prototype,
-    '_storeHeader',
-    function (this: http.ServerResponse, firstLine: string, headers: object | null): unknown {
-      if (!this.sendDate) return store.call(this, firstLine, headers);
-      const names = Array.isArray(headers) ? headers.flat() : Object.keys(headers ?? {});
-      const hasDate = names.some((name) => /^date$/i.test(name));
-      this.sendDate = false;
-      const date = hasDate ? '' : `Date: ${new Date().toUTCString()}\r\n`;
-      return store.call(this, firstLine + date, headers);
-    },
-  );
-}
+export const HARMLESS_MAKERS = /Sync \(node:|internal\/process\/execution/;
 
 let codecs: readonly object[] | undefined;
 
@@ -154,11 +78,18 @@ const needs: Readonly<Record<string, () => boolean>> = {
   'process._tickCallback': () => '_tickCallback' in process,
   'process._fatalException': () => '_fatalException' in process,
   'the resolver of require': () => '_resolveFilename' in Module && '_nodeModulePaths' in Module,
-  'the source of fetch': () => 'binding' in process && fetchSource() !== '',
+  'the source of fetch': () => fetchSource() !== '',
   'OutgoingMessage._storeHeader': () => '_storeHeader' in http.OutgoingMessage.prototype,
-  'Socket._undestroy': () => '_undestroy' in net.Socket.prototype,
-  'the fields of net.Server': () =>
-    ['_handle', '_connections', '_emitCloseIfDrained'].every((name) => name in new net.Server()),
+  'the handles of sockets': () =>
+    [binding('tcp_wrap').TCP, binding('pipe_wrap').Pipe].every(
+      ({ prototype }) => 'onread' in prototype,
+    ) && 'streamBaseState' in binding('stream_wrap'),
+  'the native layer of fs': () =>
+    ['kUsePromises', 'FSReqCallback', 'statValues'].every((name) => name in binding('fs')),
+  'the fields of timers': () =>
+    ['this._idleStart = null', 'this._argv = args'].every((text) =>
+      binding('natives')['internal/timers']?.includes(text),
+    ),
   'the handles of zlib': () =>
     codecPrototypes().every((one) => 'init' in one && 'writeSync' in one),
 };
@@ -166,12 +97,28 @@ let lacking: readonly string[] | undefined;
 
 /** Throws if a simulation cannot begin here and now. It leaves no tick of the caller behind. */
 export function checkInternals(): void {
-  lacking ??= Object.entries(needs).flatMap(([name, has]) => (has() ? [] : name));
+  if (!(http.globalAgent instanceof Object)) {
+    throw new HarnessError(
+      'not-simulated',
+      'Programs can be simulated in node:test and vitest, but not under Jest or in another context of node:vm.',
+      'Use node:test, or vitest with its default pool.',
+      "Such a context has other globals than Node's own modules.",
+    );
+  }
+  // Node makes these streams at their first use, which must not be that of a guest.
+  void [process.stdout, process.stderr];
+  lacking ??= Object.entries(needs).flatMap(([name, has]) => {
+    try {
+      return has() ? [] : name;
+    } catch {
+      return name;
+    }
+  });
   if (lacking.length > 0) {
     throw new HarnessError(
       'not-simulated',
       `Node.js ${process.version} cannot simulate programs.`,
-      'Use Node.js 20 or 24, or --world process.',
+      'Use Node.js 20, 22 or 24, or --world process.',
       `It lacks ${lacking.join(', ')}.`,
     );
   }

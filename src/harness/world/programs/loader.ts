@@ -1,31 +1,26 @@
 /** Gives each guest its own instance of every module, CommonJS or ES, so that a restart forgets all state. */
-import { isBuiltin } from 'node:module';
-import { dirname } from 'node:path';
+
+import { existsSync } from 'node:fs';
+import { isBuiltin, createRequire as realRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { builtin } from './builtins.ts';
-import { type Compiled, commonJs, compileFile } from './compile.ts';
+import { type Compiled, commonJs, compileFile, Untranslated, withOwnImport } from './compile.ts';
+import { HOME } from './file-paths.ts';
 import { adoptUndeclared, globalObject } from './global-object.ts';
 import { guest, outside, perGuest, refuse } from './guest.ts';
-import { fetchSource } from './internals.ts';
+import { fetchSource, modulePaths, resolveRequired } from './internals.ts';
+import { type Exports, Linked, type Reader } from './linking.ts';
 import type { AnyFunction } from './patches.ts';
 import { processObject } from './process-object.ts';
+import { refusal } from './refusals.ts';
 import { type Condition, resolveModule } from './resolve.ts';
-
-type Exports = Record<string, unknown>;
 
 interface CommonModule {
   readonly filename: string;
   exports: unknown;
   loaded: boolean;
-}
-
-/** A module as `import` sees it. */
-interface Linked {
-  readonly namespace: Exports;
-  readonly dependencies: Linked[];
-  /** Returns a promise if the module has top-level await. */
-  run(): unknown;
-  outcome?: { readonly pending?: Promise<unknown> | undefined } | { readonly error: unknown };
+  readonly children: CommonModule[];
 }
 
 interface Registry {
@@ -35,26 +30,48 @@ interface Registry {
 }
 
 const registry = perGuest((): Registry => {
-  const getBuiltinModule = (id: string): unknown => (isBuiltin(id) ? requireModule(id) : undefined);
+  const getBuiltinModule = (id: string): unknown =>
+    isBuiltin(id) ? requireModule(idOf(id, '', 'require')) : undefined;
   Object.assign(processObject(), { getBuiltinModule });
   return { required: Object.create(null), linked: new Map() };
 });
 
-const isFile = (id: string): boolean => !isBuiltin(id) && !guest().site.aliases.has(id);
+const isFile = (id: string): boolean =>
+  !isBuiltin(id) && typeof guest().site.aliases.get(id) !== 'object';
+
+/** Modules are resolved and compiled from the real files. */
+function refuseOnDisk(specifier: string, from: string): void {
+  const path =
+    specifier.startsWith('.') && from.startsWith(HOME)
+      ? join(from.replace(/[^/]*$/, ''), specifier)
+      : specifier.replace(/^file:\/\/|\?.*/g, '');
+  if (path.startsWith(`${HOME}/`) && ['', '.js', '.json'].some((end) => existsSync(path + end)))
+    refuse(`the module ${path} on the simulated disk`);
+}
 
 /** A path, or the name of a built-in or shared module. */
 function idOf(specifier: string, from: string, condition: Condition): string {
-  const alias = guest().site.aliases.get(specifier);
-  if (typeof alias === 'string') return alias;
+  const alias = guest().site.aliases.get(`${specifier}`.replace(/^node:/, ''));
+  // A replacement can import the module that it replaces.
+  if (typeof alias === 'string' && alias !== from) return alias;
+  refuseOnDisk(`${specifier}`, from);
   return isFile(specifier) ? outside(() => resolveModule(specifier, from, condition)) : specifier;
 }
 
 function compiledOf(file: string): Compiled {
+  if (file.startsWith('node:'))
+    throw Object.assign(new Error(`No such built-in module: ${file}`), {
+      code: 'ERR_UNKNOWN_BUILTIN_MODULE',
+    });
   if (file.endsWith('.node')) refuse(`the native addon ${file}`);
   if (file.startsWith('data:')) refuse('a module in a data: URL');
-  const compiled = outside(() => compileFile(file));
-  guest().site.sources.set(file, compiled.digest);
-  return compiled;
+  try {
+    const compiled = outside(() => compileFile(file));
+    guest().site.sources.set(file, compiled.digest);
+    return compiled;
+  } catch (error) {
+    throw error instanceof Untranslated ? refuse(`${error.message} in ${file}`) : error;
+  }
 }
 
 function instantiate(compiled: Pick<Compiled, 'instantiate'>, file: string): AnyFunction {
@@ -62,44 +79,103 @@ function instantiate(compiled: Pick<Compiled, 'instantiate'>, file: string): Any
     await new Promise<void>((wake) => guest().later(wake));
     return await importModule(idOf(`${specifier}`, file, 'import'));
   };
+  const make = (args: string[]): object =>
+    new Function(
+      '$mport',
+      `return ${outside(() => withOwnImport(file, `${new Function(...args)}`))}`,
+    )(importLater);
+  importLater.Function = new Proxy(Function, {
+    construct: (_, args) => make(args),
+    apply: (_, __, args) => make(args),
+  });
   guest().extensions.watch();
   return compiled.instantiate(globalObject(), globalObject(), importLater);
 }
 
+/** Node's own loader does not run, so a hook on it would have no effect. */
+function withoutHooks<T extends object>(name: string, object: T): T {
+  return new Proxy(object, {
+    defineProperty: (_, key) => refuse(`a hook on require (${name}.${String(key)})`),
+  });
+}
+
+const moduleClass = perGuest((): object => {
+  const own = Object.assign(refusal('new Module'), builtin('module'));
+  const Module = withoutHooks('Module', own);
+  Object.assign(own, {
+    ...{ Module, createRequire, _cache: registry().required, _nodeModulePaths: modulePaths },
+    _extensions: withoutHooks('require.extensions', Reflect.get(own, '_extensions')),
+    prototype: withoutHooks('Module.prototype', { require: refusal('Module.prototype.require') }),
+    syncBuiltinESMExports(): void {
+      for (const [id, module] of registry().linked) if (isBuiltin(id)) module.run();
+    },
+  });
+  return Module;
+});
+
 function createRequire(from: string | URL): AnyFunction {
   const file = `${from}`.startsWith('file:') ? fileURLToPath(from) : `${from}`;
   const { required, main = '' } = registry();
-  const resolve = (specifier: string): string => idOf(specifier, file, 'require');
-  const require = (specifier: string): unknown => requireModule(resolve(specifier), file);
-  return Object.assign(require, { resolve, cache: required, main: required[main], extensions: {} });
+  const resolve = (specifier: string, options?: { paths?: string[] }): string =>
+    options?.paths === undefined
+      ? idOf(specifier, file, 'require')
+      : outside(() => resolveRequired(specifier, file, options));
+  resolve.paths = (specifier: string): string[] | null =>
+    outside(() => realRequire(file).resolve.paths(specifier));
+  const require = (specifier: string): unknown => {
+    try {
+      return requireModule(resolve(specifier), file);
+    } catch (error) {
+      guest().failIfOwn(error);
+      throw error;
+    }
+  };
+  const extensions: unknown = Reflect.get(moduleClass(), '_extensions');
+  return Object.assign(require, { resolve, cache: required, main: required[main], extensions });
 }
 
 function requireModule(id: string, from = ''): unknown {
   if (isBuiltin(id)) {
     const name = id.replace('node:', '');
-    return name === 'module' ? Object.assign(builtin(name), { createRequire }) : builtin(name);
+    return name === 'module' ? moduleClass() : builtin(name);
   }
   if (!isFile(id)) return guest().site.aliases.get(id);
   const known = registry().required[id];
   if (known !== undefined) return known.exports;
   const compiled = compiledOf(id);
-  if (compiled.format === 'commonjs') return runCommonJs(compiled, id, from);
+  if (compiled.shape === undefined) return runCommonJs(compiled, id, from);
   const linked = link(id);
-  if (evaluate(linked) === undefined) return linked.namespace['module.exports'] ?? linked.namespace;
-  const error = new Error(`require() cannot load ${id}, which has top-level await`);
-  throw Object.assign(error, { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+  if (linked.awaits()) {
+    const error = new Error(`require() cannot load ${id}, which has top-level await`);
+    throw Object.assign(error, { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+  }
+  void linked.evaluate();
+  const namespace = linked.namespace();
+  const needsMark = 'default' in namespace && !('__esModule' in namespace);
+  const marked = needsMark
+    ? linked.makeNamespace({ __esModule: { enumerable: true, value: true } })
+    : namespace;
+  const exports = namespace['module.exports'] ?? marked;
+  registry().required[id] = { filename: id, exports, loaded: true, children: [] };
+  return exports;
 }
 
 function runCommonJs(compiled: Pick<Compiled, 'instantiate'>, file: string, from: string): unknown {
   const { required } = registry();
-  const module: CommonModule = { filename: file, exports: {}, loaded: false };
+  const module: CommonModule = { filename: file, exports: {}, loaded: false, children: [] };
   required[file] = module;
+  required[from]?.children.push(module);
+  const isMain = file === registry().main;
+  if (isMain) Object.assign(processObject(), { mainModule: module });
   const require = createRequire(file);
   Object.assign(module, {
-    id: file,
+    id: isMain ? '.' : file,
     path: dirname(file),
-    paths: [],
-    parent: required[from],
+    paths: modulePaths(dirname(file)),
+    parent: isMain ? null : required[from],
+    constructor: moduleClass(),
+    isPreloading: false,
+    load: refusal('module.load'),
     require,
   });
   try {
@@ -120,49 +196,56 @@ function runCommonJs(compiled: Pick<Compiled, 'instantiate'>, file: string, from
   return module.exports;
 }
 
-function exposeCommonJs(namespace: Exports, exports: unknown): void {
-  for (const key of Object.keys(exports ?? {})) {
-    if (key === 'default' || key === '__esModule') continue;
-    Object.defineProperty(namespace, key, {
-      enumerable: true,
-      get: () => (exports as Exports)[key],
-    });
-  }
-  Object.assign(namespace, { default: exports });
+/** An import has the value that the export had when the module ended. Getters wait for their first use, because some print warnings. */
+function linkCommonJs(module: Linked, id: string): void {
+  const values = new Map<string, Reader>();
+  module.run = () => {
+    const exports = requireModule(id) as Exports;
+    for (const [name, { value, get }] of Object.entries(
+      Object.getOwnPropertyDescriptors(exports ?? {}),
+    ))
+      if (Object.prototype.propertyIsEnumerable.call(exports, name))
+        values.set(name, get ? () => exports[name] : () => value);
+    for (const name of values.set('default', () => exports).keys())
+      module.readers.set(name, () => values.get(name)?.());
+  };
+  module.isOpen = isFile(id);
+  if (!module.isOpen) void module.evaluate();
 }
 
+/** The `id` of an ES module may be a URL with a query, which makes another instance. */
 function link(id: string): Linked {
   const { linked, main } = registry();
   const known = linked.get(id);
   if (known !== undefined) return known;
-  const compiled = isFile(id) ? compiledOf(id) : undefined;
-  const namespace: Exports = Object.defineProperty({}, '__esModule', { value: true });
-  const module: Linked = {
-    namespace,
-    dependencies: [],
-    run: () => exposeCommonJs(namespace, requireModule(id)),
-  };
+  const file = id.startsWith('file:') ? fileURLToPath(id) : id;
+  const compiled = isFile(file) ? compiledOf(file) : undefined;
+  const module = new Linked(compiled?.shape, (specifier) => link(idOf(specifier, file, 'import')));
   linked.set(id, module);
-  if (compiled === undefined || compiled.format === 'commonjs') return module;
-  const dependency = (specifier: string): Linked => link(idOf(specifier, id, 'import'));
-  try {
-    module.dependencies.push(...compiled.imports.map(dependency));
-  } catch (error) {
-    module.outcome = { error };
-    throw error;
+  if (compiled?.shape === undefined) {
+    linkCommonJs(module, file);
+    return module;
   }
-  const url = pathToFileURL(id).href;
+  const url = file === id ? pathToFileURL(id).href : id;
   const resolve = (specifier: string): string => {
+    if (isBuiltin(specifier)) return specifier.replace(/^(node:)?/, 'node:');
     if (specifier.startsWith('.')) return new URL(specifier, url).href;
-    return isFile(specifier) ? pathToFileURL(idOf(specifier, id, 'import')).href : specifier;
+    return isFile(specifier) ? pathToFileURL(idOf(specifier, file, 'import')).href : specifier;
   };
-  const meta = { url, filename: id, dirname: dirname(id), main: id === main, resolve };
-  const steps = instantiate(compiled, id)(
-    namespace,
-    (name: string) => dependency(name).namespace,
-    meta,
-  ) as Iterator<void>;
+  const meta = { url, filename: file, dirname: dirname(file), main: id === main, resolve };
+  const exchange = (exports: [string, Reader][]): Reader[] => {
+    for (const [name, reader] of exports) module.readers.set(name, reader);
+    try {
+      return module.link(/\.[cm]?ts$/.test(file));
+    } catch (error) {
+      // An asynchronous generator would turn it into a rejection.
+      module.outcome = { error };
+      return [];
+    }
+  };
+  const steps = instantiate(compiled, file)(exchange, meta) as Iterator<void>;
   steps.next();
+  if (module.outcome !== undefined && 'error' in module.outcome) throw module.outcome.error;
   module.run = () => {
     guest().extensions.watch();
     return steps.next();
@@ -170,35 +253,18 @@ function link(id: string): Linked {
   return module;
 }
 
-/** Evaluates a module once, after its dependencies. Returns a promise while any of them awaits. */
-function evaluate(module: Linked): Promise<unknown> | undefined {
-  if (module.outcome === undefined) {
-    // A cycle that comes back here goes on without waiting.
-    module.outcome = {};
-    try {
-      const awaited = module.dependencies.flatMap((one) => evaluate(one) ?? []);
-      const result =
-        awaited.length === 0 ? module.run() : Promise.all(awaited).then(() => module.run());
-      module.outcome = { pending: result instanceof Promise ? result : undefined };
-    } catch (error) {
-      module.outcome = { error };
-    }
-  }
-  if ('error' in module.outcome) throw module.outcome.error;
-  return module.outcome.pending;
-}
-
 export async function importModule(id: string): Promise<Exports> {
-  const module = link(id);
-  await evaluate(module);
-  return module.namespace;
+  // The generator of a module with top-level await takes one promise reaction to reach its `yield`.
+  const module = await link(id);
+  await module.evaluate();
+  return module.namespace();
 }
 
 /** Does what `node FILE` does. */
 export function runMain(path: string): void {
   const file = idOf(path, path, 'require');
   registry().main = file;
-  if (compiledOf(file).format === 'commonjs') requireModule(file);
+  if (compiledOf(file).shape === undefined) requireModule(file);
   else {
     const owner = guest();
     owner.awaitsMain = true;

@@ -1,353 +1,147 @@
-/** `node:net` on the simulated network. Node's real streams, `http` and `fetch` run on top of it. */
+/** Gives Node's own sockets and servers simulated handles. Each real handle is closed before it has a socket of the system. */
+import dns from 'node:dns';
+import { isIPv6, type Server, type Socket } from 'node:net';
+import type { Accept } from '../simulation/network.ts';
+import { covered, freePort, isTaken, keyOf, keyOfFile, teller } from './addresses.ts';
+import { binding } from './bindings.ts';
+import { lookup } from './dns.ts';
+import { socketFileAt } from './file-paths.ts';
+import { guest, refuse, runningGuest } from './guest.ts';
+import type { AnyFunction, Patches } from './patches.ts';
+import { SocketHandle } from './socket-handle.ts';
+import { errnoOf } from './system-error.ts';
 
-import type { AddressInfo, Server } from 'node:net';
-import process from 'node:process';
-import { Duplex } from 'node:stream';
-import type { Accept, CloseCode, SocketOwner, Socket as Wire } from '../simulation/network.ts';
-import { addressOf, unknownHost } from './dns.ts';
-import { type Guest, guest, perGuest, refuse } from './guest.ts';
-import {
-  countConnection,
-  detachHttpServer,
-  giveHandle,
-  releaseParser,
-  reviveStream,
-} from './internals.ts';
-import { networkError } from './system-error.ts';
-import { Timeout } from './timers.ts';
+/** Without a port, `address` is the path of a Unix socket. */
+type Bound = readonly [address: string, port?: number, flags?: number];
 
-type Done = (error?: Error | null) => void;
-
-interface Options {
-  readonly host?: string | undefined;
-  readonly port?: number | string | undefined;
-  readonly path?: string | null;
-  readonly timeout?: number;
-  readonly allowHalfOpen?: boolean;
-  readonly signal?: AbortSignal | undefined;
-  readonly fd?: number;
-  readonly onread?: object;
+interface NativeHandle {
+  onconnection?: AnyFunction | undefined;
+  bound?: Bound;
+  close(): void;
 }
 
-/** As long as Linux repeats a SYN. */
-const CONNECT_TIMEOUT_MS = 127_000;
-const LOOPBACK = new Set(['127.0.0.1', '::1']);
-const WILDCARDS = new Set(['0.0.0.0', '::']);
-const ports = perGuest(() => ({ next: 40_000 }));
+const IPV6_ONLY = 1;
 
-/** A listener on the loopback address has a key that no other machine can dial. */
-const privateKey = (port: number): number => -port;
+class ListenerHandle {
+  onconnection: AnyFunction | undefined;
+  getsockname: AnyFunction | undefined;
+  readonly #owner = guest();
+  readonly #bound: Bound;
+  #keys: readonly number[] = [];
 
-function optionsOf([first, second]: readonly unknown[]): Options {
-  const host = typeof second === 'string' ? second : undefined;
-  const port = typeof first === 'function' ? undefined : (first as Options['port']);
-  const options: Options = typeof first === 'object' && first !== null ? first : { port, host };
-  if (options.path || (typeof first === 'string' && Number.isNaN(Number(first))))
-    refuse('a Unix socket');
-  if (options.fd !== undefined || options.onread !== undefined)
-    refuse('a socket with `fd` or `onread`');
-  return options;
-}
-
-export class Socket extends Duplex {
-  connecting = false;
-  bytesRead = 0;
-  bytesWritten = 0;
-  timeout: number | undefined;
-  localAddress: string | undefined;
-  localPort: number | undefined;
-  remoteAddress: string | undefined;
-  remotePort: number | undefined;
-  remoteFamily = 'IPv4';
-  readonly #owner: Guest;
-  #wire: Wire | undefined;
-  #idle: Timeout | undefined;
-  #unsentBytes = 0;
-  #onSent: Done | undefined;
-  #hasEnded = false;
-  #hasRef = true;
-  readonly #release = (): void => releaseParser(this);
-
-  constructor({ allowHalfOpen = false, signal }: Options = {}, owner = guest()) {
-    super({ allowHalfOpen, emitClose: false, signal });
-    this.#owner = owner;
+  constructor({ bound = ['0.0.0.0', 0], onconnection }: NativeHandle) {
+    this.#bound = bound;
+    this.onconnection = onconnection;
   }
 
-  /** The kernel accepts at once, also for a paused process. The program learns of it in its next turn. */
-  static accept(
-    owner: Guest,
-    server: Server,
-    localPort: number,
-    wire: Wire,
-    remote: string,
-  ): SocketOwner {
-    const socket = new Socket({ allowHalfOpen: Reflect.get(server, 'allowHalfOpen') }, owner);
-    const [remoteAddress, remotePort] = remote.split(':');
-    Object.assign(socket, { server, localPort, remoteAddress, remotePort: Number(remotePort) });
-    socket.#wire = wire;
-    owner.held.add(wire);
-    owner.post(() => {
-      if (!server.listening) {
-        socket.resetAndDestroy();
-        return;
-      }
-      countConnection(server, socket);
-      server.emit('connection', socket);
-    });
-    return socket.#follow(() => wire);
-  }
-
-  connect(...args: unknown[]): this {
-    const options = optionsOf(args);
-    const [host, port] = [options.host || 'localhost', Number(options.port)];
-    if (!(port >= 0 && port < 65_536)) {
-      const error = new RangeError(`Port should be >= 0 and < 65536. Received ${options.port}.`);
-      throw Object.assign(error, { code: 'ERR_SOCKET_BAD_PORT' });
-    }
-    if (typeof args.at(-1) === 'function') this.once('connect', args.at(-1) as Done);
-    if (this.destroyed) reviveStream(this);
-    this.#hasEnded = false;
-    this.#unsentBytes = 0;
-    this.connecting = true;
-    if (!this.#owner.effect('connect', `${host}:${port}`)) return this;
-    const address = addressOf(host);
-    if (address === undefined) this.#owner.later(() => this.destroy(unknownHost(host)));
-    else this.#dial(address, port);
-    return this;
-  }
-
-  #dial(address: string, port: number): void {
-    const { machine, site } = this.#owner.options;
-    const isLocal = LOOPBACK.has(address) || WILDCARDS.has(address);
-    const key = isLocal && machine.listeners.has(privateKey(port)) ? privateKey(port) : port;
-    Object.assign(this, { remoteAddress: address, remotePort: port, localPort: ports().next++ });
-    const target = isLocal ? machine.address : address;
-    const follower = this.#follow(() => wire);
-    const wire: Wire = site.network.dial(machine, target, key, CONNECT_TIMEOUT_MS, follower);
-    this.#wire = wire;
-    this.#owner.held.add(wire);
-  }
-
-  /** Turns the events of a connection into callbacks of the guest. */
-  #follow(wire: () => Wire): SocketOwner {
+  listen(): number {
     const owner = this.#owner;
-    this.localAddress = owner.options.machine.address;
-    if (this.#hasRef) owner.references.add(this);
-    owner.site.cleanups.add(this.#release);
-    const deliver = owner.bind((action: () => void): void => {
-      if (this.destroyed || this.#wire !== wire()) return;
-      this.#idle?.refresh();
-      action();
+    if (!owner.effect('listen', this.#bound) || this.#keys.length > 0) return 0;
+    const error = this.#bind();
+    if (error < 0) return error;
+    const report = owner.bind((handle: SocketHandle) => {
+      handle.asyncReset();
+      if (this.#keys.length === 0) handle.reset(() => {});
+      else this.onconnection?.(0, handle);
     });
-    const post = (action: () => void): void => owner.post(() => deliver(action));
-    return {
-      established: () =>
-        post(() => {
-          this.connecting = false;
-          this.emit('connect');
-          this.emit('ready');
-        }),
-      received: (bytes) =>
-        post(() => {
-          wire().consumed(bytes.length);
-          this.bytesRead += bytes.length;
-          if (!this.push(Buffer.from(bytes))) wire().pause();
-        }),
-      drained: (sizeBytes) => {
-        this.#unsentBytes -= sizeBytes;
-        if (this.#unsentBytes === 0 && this.#onSent !== undefined) post(() => this.#sent());
-      },
-      ended: () => post(() => this.#ended()),
-      closed: (_, code) => post(() => this.#closed(code)),
+    // The kernel accepts at once, also for a paused process. The program learns of it in its next turn.
+    const accept: Accept = (wire) => {
+      const handle = new SocketHandle(owner);
+      owner.post(() => report(handle));
+      return handle.accept(wire, isIPv6(this.#bound[0]));
     };
+    for (const key of this.#keys) owner.options.machine.listeners.set(key, accept);
+    owner.held.add(accept);
+    this.ref();
+    return 0;
   }
 
-  #sent(error?: Error | null): void {
-    const done = this.#onSent;
-    this.#onSent = undefined;
-    done?.(error);
-  }
-
-  #ended(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.push(null);
-    this.read(0);
-  }
-
-  #closed(code: CloseCode): void {
-    if (this.connecting) {
-      const why = code === 'EOF' ? 'ECONNRESET' : code;
-      this.destroy(networkError('connect', why, this.remoteAddress, this.remotePort));
-    } else if (code === 'EOF' && this.#unsentBytes === 0) {
-      this.#owner.references.delete(this);
-      this.#ended();
-    } else this.destroy(networkError('read', 'ECONNRESET'));
-  }
-
-  override _read(): void {
-    if (!this.#owner.isDead) this.#wire?.resume();
-  }
-
-  override _writev(chunks: { chunk: Buffer }[], done: Done): void {
-    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'binary', done);
-  }
-
-  override _write(bytes: Buffer, encoding: BufferEncoding, done: Done): void {
-    if (this.connecting) {
-      this.#onSent = done;
-      this.once('connect', () => {
-        if (this.#onSent !== done) return;
-        this.#onSent = undefined;
-        this._write(bytes, encoding, done);
-      });
-      return;
+  #bind(): number {
+    const { machine } = this.#owner.options;
+    const [address, asked, flags = 0] = this.#bound;
+    if (asked === undefined) {
+      const id = socketFileAt(address, 'bind');
+      if (id >= 0) this.#keys = [keyOfFile(id)];
+      return id;
     }
-    if (!this.#owner.effect('send', bytes)) return;
-    const wire = this.#wire;
-    if (wire === undefined || wire.isEnded) {
-      done(wire === undefined || this.#hasEnded ? networkError('write', 'EPIPE') : null);
-      return;
-    }
-    this.bytesWritten += bytes.length;
-    this.#unsentBytes += bytes.length;
-    wire.send(bytes);
-    wire.pump();
-    this.#idle?.refresh();
-    if (this.#unsentBytes === 0) done();
-    else this.#onSent = done;
+    const port = asked || freePort(machine);
+    const addresses = covered(machine, address, (flags & IPV6_ONLY) !== 0);
+    if (addresses.length === 0) return errnoOf('EADDRNOTAVAIL');
+    if (isTaken(machine, addresses, port))
+      return flags > IPV6_ONLY ? refuse('two listeners with reusePort') : errnoOf('EADDRINUSE');
+    this.#keys = addresses.map((one) => keyOf({ address: one, port }));
+    this.getsockname = teller({ address, port });
+    return 0;
   }
 
-  override _final(done: Done): void {
-    if (this.connecting) this.once('connect', () => this._final(done));
-    else if (this.#owner.effect('shutdown')) {
-      this.#wire?.shutDown();
-      this.#owner.post(done);
-    }
+  close(): void {
+    if (this.#keys.length === 0 || !this.#owner.effect('close')) return;
+    const [address, port] = this.#bound;
+    if (port === undefined) socketFileAt(address, 'unlink');
+    for (const key of this.#keys) this.#owner.options.machine.listeners.delete(key);
+    this.#keys = [];
+    this.unref();
   }
 
-  override _destroy(error: Error | null, done: Done): void {
-    // The constructor of streams destroys at once if its signal is aborted, before the fields exist.
-    if (!(#owner in (this as object))) {
-      process.nextTick(done, error);
-      return;
-    }
-    const owner = this.#owner;
-    if (!owner.effect('close')) return;
-    this.connecting = false;
-    this.#idle?.close();
-    this.#wire?.close();
-    owner.references.delete(this);
-    if (this.#onSent !== undefined) this.#sent(error ?? networkError('write', 'ECANCELED'));
-    done(error);
-    owner.post(() => {
-      owner.site.cleanups.delete(this.#release);
-      this.emit('close', Boolean(error));
-    }, 'check');
+  ref(): void {
+    this.#owner.references.add(this);
   }
 
-  setTimeout(ms: number, listener?: () => void): this {
-    if (this.destroyed) return this;
-    this.timeout = ms;
-    this.#idle?.close();
-    this.#idle = ms > 0 ? new Timeout(() => this.emit('timeout'), ms).unref() : undefined;
-    if (listener === undefined) return this;
-    return ms > 0 ? this.once('timeout', listener) : this.off('timeout', listener);
-  }
-
-  destroySoon(): void {
-    if (this.writable) this.end();
-    if (this.writableFinished) this.destroy();
-    else this.once('finish', () => this.destroy());
-  }
-
-  resetAndDestroy(): this {
-    if (this.#owner.effect('reset')) this.#wire?.reset();
-    return this.destroy();
-  }
-
-  ref(): this {
-    this.#hasRef = true;
-    if (this.#wire?.isEnded === false) this.#owner.references.add(this);
-    return this;
-  }
-
-  unref(): this {
-    this.#hasRef = false;
+  unref(): void {
     this.#owner.references.delete(this);
-    return this;
   }
 
-  setNoDelay(): this {
-    return this;
-  }
-
-  setKeepAlive(): this {
-    return this;
-  }
-
-  address(): Partial<AddressInfo> {
-    const { localAddress: address, localPort: port = 0 } = this;
-    return address === undefined ? {} : { address, family: 'IPv4', port };
-  }
-
-  get pending(): boolean {
-    return this.#wire === undefined || this.connecting || this.destroyed;
-  }
-
-  get readyState(): string {
-    if (this.connecting) return 'opening';
-    if (this.readable) return this.writable ? 'open' : 'readOnly';
-    return this.writable ? 'writeOnly' : 'closed';
+  fchmod(): never {
+    refuse('readableAll or writableAll of a Unix socket');
   }
 }
 
-export function connect(...args: unknown[]): Socket {
-  const options = optionsOf(args);
-  const socket = new Socket(options);
-  if (options.timeout) socket.setTimeout(options.timeout);
-  return socket.destroyed ? socket : socket.connect(...args);
-}
-
-/** Replaces the method of `net.Server`, so that `http.Server` inherits it. */
-export function listen(this: Server, ...args: unknown[]): Server {
-  const owner = guest();
-  const { listeners, address: own } = owner.options.machine;
-  const options = optionsOf(args);
-  const isTaken = (one: number): boolean => listeners.has(one) || listeners.has(privateKey(one));
-  while (isTaken(ports().next)) ports().next++;
-  const port = Number(options.port) || ports().next++;
-  const address = addressOf(options.host || '0.0.0.0') ?? `${options.host}`;
-  if (typeof args.at(-1) === 'function') this.once('listening', args.at(-1) as Done);
-  if (!owner.effect('listen', port)) return this;
-  const key = LOOPBACK.has(address) ? privateKey(port) : port;
-  const isOwn = address === own || LOOPBACK.has(address) || WILDCARDS.has(address);
-  if (!isOwn || isTaken(port)) {
-    const error = networkError('listen', isOwn ? 'EADDRINUSE' : 'EADDRNOTAVAIL', address, port);
-    process.nextTick(() => this.emit('error', error));
-    return this;
-  }
-  const accept: Accept = (wire, remote) => Socket.accept(owner, this, port, wire, remote);
-  listeners.set(key, accept);
-  owner.held.add(accept);
-  owner.references.add(this);
-  giveHandle(
-    this,
-    { address, family: 'IPv4', port },
-    {
-      ref: () => owner.references.add(this),
-      unref: () => owner.references.delete(this),
-      close: () => {
-        if (owner.effect('close')) listeners.delete(key);
-        owner.references.delete(this);
-      },
-    },
+/** Node keeps a closing handle until the real event loop turns, so it must not keep the objects of the run. */
+function replace<T extends object>(native: NativeHandle, simulated: T): T {
+  const key = Object.getOwnPropertySymbols(native).find(
+    (one) => one.description === 'owner_symbol',
   );
-  options.signal?.addEventListener('abort', () => this.close());
-  process.nextTick(() => {
-    if (!this.listening) return;
-    owner.guard(() => this.emit('listening'));
-    detachHttpServer(this);
-  });
-  return this;
+  const owner: Socket | Server = Reflect.get(native, key as symbol);
+  Reflect.set(simulated, key as symbol, owner);
+  Reflect.set(owner, '_handle', simulated);
+  Reflect.set(native, key as symbol, undefined);
+  native.close();
+  return simulated;
+}
+
+export function patchSockets(patches: Patches): void {
+  const { TCP } = binding('tcp_wrap');
+  // `resetAndDestroy` checks the class.
+  Object.setPrototypeOf(SocketHandle.prototype, TCP.prototype);
+  for (const { prototype } of [TCP, binding('pipe_wrap').Pipe]) {
+    const base: object = Object.getPrototypeOf(prototype);
+    // A socket sets this member before any other use of its handle.
+    patches.define(prototype, 'onread', {
+      set(this: NativeHandle, onread: AnyFunction): void {
+        const owner = runningGuest();
+        if (owner === undefined) Reflect.set(base, 'onread', onread, this);
+        else replace(this, new SocketHandle(owner)).onread = onread;
+      },
+    });
+    for (const name of ['bind', 'bind6']) {
+      patches.method(
+        prototype,
+        name,
+        function (this: NativeHandle, address: string, port?: number, flags?: number): number {
+          this.bound = prototype === TCP.prototype ? [address, port ?? 0, flags ?? 0] : [address];
+          return 0;
+        },
+      );
+    }
+    patches.method(prototype, 'listen', function (this: NativeHandle): number {
+      return replace(this, new ListenerHandle(this)).listen();
+    });
+    for (const name of ['open', 'connect', 'connect6']) {
+      patches.method(prototype, name, function (this: NativeHandle): never {
+        this.close();
+        refuse('a socket with `fd`, or a real socket');
+      });
+    }
+  }
+  patches.method(dns, 'lookup', lookup);
 }

@@ -3,16 +3,18 @@
 /** One of Node's overloaded functions. As the type of a method, it accepts functions with narrower parameters. */
 export type AnyFunction = { method(this: unknown, ...args: unknown[]): unknown }['method'];
 
+type Running = () => { failIfOwn(error: unknown): void } | undefined;
+
 export class Patches {
-  /** True while a simulated process runs. */
-  readonly #isInside: () => boolean;
+  /** Returns the simulated process that runs. */
+  readonly #running: Running;
   readonly #undo: (() => void)[] = [];
 
-  constructor(isInside: () => boolean) {
-    this.#isInside = isInside;
+  constructor(running: Running) {
+    this.#running = running;
   }
 
-  define(object: object, key: string, member: PropertyDescriptor): void {
+  define(object: object, key: PropertyKey, member: PropertyDescriptor): void {
     const before = Object.getOwnPropertyDescriptor(object, key);
     this.atEnd(() => {
       if (before === undefined) Reflect.deleteProperty(object, key);
@@ -22,11 +24,18 @@ export class Patches {
   }
 
   /** Only simulated processes get the replacement. Returns the real method. */
-  method(object: object, key: string, simulated: AnyFunction): AnyFunction {
+  method(object: object, key: PropertyKey, simulated: AnyFunction): AnyFunction {
     const real = Reflect.get(object, key) as AnyFunction;
-    const isInside = this.#isInside;
+    const running = this.#running;
     function value(this: unknown, ...args: unknown[]): unknown {
-      return (isInside() ? simulated : real).apply(this, args);
+      const caller = running();
+      if (caller === undefined) return real.apply(this, args);
+      try {
+        return simulated.apply(this, args);
+      } catch (error) {
+        caller.failIfOwn(error);
+        throw error;
+      }
     }
     this.define(object, key, { writable: true, value });
     return real;

@@ -20,7 +20,7 @@ export function callSite(): Error {
 export const deepStack = (): string => callSite().stack ?? '';
 
 /** A refusal during `work` names the line of `site`. */
-export function onBehalfOf<T>(site: Error, work: () => T): T {
+export function onBehalfOf<T>(site: Error | undefined, work: () => T): T {
   const before = asker;
   asker = site;
   try {
@@ -41,4 +41,12 @@ export function placeInProgram(): string | undefined {
   const [first] = places;
   const own = places.find((place) => !place.includes('node_modules'));
   return own === undefined || own === first ? first : `${first}, called from ${own}`;
+}
+
+/** True for an error that V8 has raised in the simulator's own code. The errors that Node would give there have codes. */
+export function isOwnError(error: unknown): error is Error {
+  if (!(error instanceof TypeError || error instanceof ReferenceError) || 'code' in error)
+    return false;
+  const [, place = ''] = /^ +at (?:.*? \()?(.+)$/m.exec(`${error.stack}`) ?? [];
+  return OWN_FOLDERS.some((folder) => place.startsWith(folder));
 }

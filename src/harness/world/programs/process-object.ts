@@ -1,19 +1,47 @@
-/** What a guest learns about itself and its machine: `process`, `console`, `performance` and `node:os`. */
+/** What a guest learns about itself: `process` and `console`. */
 import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
+import { realpathSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
-import { performance } from 'node:perf_hooks';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { types } from 'node:util';
-import { HOME } from './file-calls.ts';
+import { settings } from './file-paths.ts';
 import { ENDED, guest, perGuest, refuse } from './guest.ts';
+import { PLATFORM, processFigures } from './machine-figures.ts';
 import type { AnyFunction } from './patches.ts';
 import { refusal, refusing } from './refusals.ts';
+import { fileError } from './system-error.ts';
+import { setTimeZone } from './time-zone.ts';
 
-/** On every host, because the simulated disk needs the flushes of directories that programs leave out on Windows. */
-const PLATFORM = 'linux';
-const MEMORY = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 0, arrayBuffers: 0 };
-const REFUSED = ['abort', 'chdir', 'dlopen', 'loadEnvFile', 'resourceUsage', 'setgid', 'setuid'];
+const { emitWarning } = real;
+/** The harness may have these only because of the way in which it was started. */
+const OF_PARENT = ['send', 'disconnect'];
+
+/** Each function of the real object is refused, unless the guest gets one of its own. */
+const refused: object = Object.fromEntries(
+  Object.entries(Object.getOwnPropertyDescriptors(real))
+    .filter(
+      ([name, { value }]) =>
+        typeof value === 'function' &&
+        !(name in EventEmitter.prototype) &&
+        !OF_PARENT.includes(name),
+    )
+    .map(([name]) => [name, refusal(`process.${name}`)]),
+);
+
+function chdir(path: string): void {
+  const target = realpathSync.native(path);
+  if (!statSync(target).isDirectory()) throw fileError('chdir', 'ENOTDIR', settings().cwd, path);
+  settings().cwd = target;
+}
+
+function umask(next?: number | string): number {
+  const before = settings().umask;
+  settings().umask =
+    (typeof next === 'string' ? Number.parseInt(next, 8) : (next ?? before)) & 0o777;
+  return before;
+}
 
 function output(fd: number): Writable {
   const stream = new Writable({
@@ -42,13 +70,19 @@ export function raise(signal: NodeJS.Signals): void {
 
 /** `process.env` turns every value into a string. */
 export const environment = perGuest((owner): object => {
-  const variables = new Proxy(
-    {},
-    { set: (target, name, value) => Reflect.set(target, name, `${value}`) },
+  const given = Object.entries(owner.options.environment).filter(
+    ([, value]) => value !== undefined,
   );
-  for (const [name, value] of Object.entries(owner.options.environment))
-    if (value !== undefined) Reflect.set(variables, name, value);
-  return variables;
+  return new Proxy(Object.fromEntries(given.map(([name, value]) => [name, `${value}`])), {
+    set(target, name, value): boolean {
+      if (name === 'TZ') setTimeZone(`${value}`);
+      return Reflect.set(target, name, `${value}`);
+    },
+    deleteProperty(target, name): boolean {
+      if (name === 'TZ') setTimeZone('');
+      return Reflect.deleteProperty(target, name);
+    },
+  });
 });
 
 export const processObject = perGuest((owner) => {
@@ -57,8 +91,8 @@ export const processObject = perGuest((owner) => {
   let pid = owner.random.int(100, 30_000);
   while (runs(pid)) pid++;
   owner.pid = pid;
-  const refused = Object.fromEntries(REFUSED.map((name) => [name, refusal(`process.${name}`)]));
-  return Object.assign(owner.events, refused as object, {
+  owner.events.on('warning', (warning) => owner.write(`(node:${pid}) ${warning}\n`));
+  return Object.assign(owner.events, refused, processFigures, {
     ...{ version, versions, release, features, config, arch, execPath, pid },
     platform: PLATFORM,
     [Symbol.toStringTag]: 'process',
@@ -71,16 +105,25 @@ export const processObject = perGuest((owner) => {
     stdin: Readable.from([]),
     stdout: output(1),
     stderr: output(2),
-    cwd: () => HOME,
-    umask: () => 0o22,
-    getuid: () => 0,
-    getgid: () => 0,
+    cwd: () => settings().cwd,
+    chdir,
+    umask,
+    exitCode: owner.events.exitCode,
+    domain: null,
+    debugPort: 9229,
+    moduleLoadList: [],
+    allowedNodeEnvironmentFlags: real.allowedNodeEnvironmentFlags,
+    report: refusing('process.report', real.report),
+    ...('finalization' in real && {
+      finalization: refusing('process.finalization', real.finalization as object),
+    }),
+    sourceMapsEnabled: false,
+    setSourceMapsEnabled(): void {},
+    hasUncaughtExceptionCaptureCallback: () => false,
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(uptimeNs()) }),
     uptime: () => uptimeNs() / 1e9,
-    memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
     nextTick: (action: AnyFunction, ...args: unknown[]) => real.nextTick(action, ...args),
-    emitWarning: (warning: unknown) => owner.write(`Warning: ${warning}\n`),
+    emitWarning,
     kill(target: number | string, signal: NodeJS.Signals | 0 = 'SIGTERM'): true {
       if (!runs(Number(target))) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH' });
       if (signal === 0) return true;
@@ -114,43 +157,11 @@ export const consoleObject = perGuest((owner): object => {
   const time = (label = 'default'): void => void starts.set(label, owner.uptimeMs());
   const timeLog = (label = 'default', ...data: unknown[]): void =>
     own.log(`${label}: ${(owner.uptimeMs() - (starts.get(label) ?? 0)).toFixed(3)}ms`, ...data);
-  return Object.assign(own, { Console, time, timeLog, timeEnd: timeLog });
+  // These act only in an inspector.
+  for (const name of ['profile', 'profileEnd', 'timeStamp']) Reflect.set(own, name, () => {});
+  const forTools = {
+    context: () => own,
+    createTask: () => ({ run: (work: () => unknown) => work() }),
+  };
+  return Object.assign(own, forTools, { Console, time, timeLog, timeEnd: timeLog });
 });
-
-export const performanceObject = perGuest((owner): object => ({
-  ...refusing('performance', performance, 0),
-  now: () => owner.uptimeMs(),
-  timeOrigin: owner.dateMs() - owner.uptimeMs(),
-  // `fetch` reports to it, and no observer can exist.
-  markResourceTiming(): void {},
-}));
-
-export const os: object = {
-  hostname: () => guest().options.hostname,
-  tmpdir: () => `${HOME}/tmp`,
-  homedir: () => HOME,
-  userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: HOME, shell: null }),
-  platform: () => PLATFORM,
-  arch: () => real.arch,
-  type: () => 'Linux',
-  release: () => '6.1.0',
-  endianness: () => 'LE',
-  uptime: () => guest().site.queue.nowUs / 1e6,
-  loadavg: () => [0, 0, 0],
-  totalmem: () => 2 ** 32,
-  freemem: () => 2 ** 31,
-  availableParallelism: () => 1,
-  cpus: () => [
-    { model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
-  ],
-  networkInterfaces: () => ({
-    eth0: [
-      {
-        address: guest().options.machine.address,
-        family: 'IPv4',
-        mac: '02:00:00:00:00:01',
-        internal: false,
-      },
-    ],
-  }),
-};

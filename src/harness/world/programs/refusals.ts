@@ -9,14 +9,24 @@ export function refusal(what: string): AnyFunction {
   };
 }
 
+/** The names of its own members, and of those that it has from its classes. */
+function membersOf(object: object | null): string[] {
+  if (object === null || object === Object.prototype) return [];
+  if (typeof object === 'function') return Object.keys(object);
+  const own = Object.getOwnPropertyNames(object).filter((key) => key !== 'constructor');
+  return [...own, ...membersOf(Object.getPrototypeOf(object))];
+}
+
 /** A copy with the same data, in which every function is refused. */
 export function refusing(name: string, real: object, depth = 2): Record<string, unknown> {
   const copy: Record<string, unknown> = {};
-  for (const key in real) {
-    // Reading these prints a warning.
-    if (name === 'fs' && key.endsWith('_OK')) continue;
+  for (const key of membersOf(real)) {
     const value: unknown = Reflect.get(real, key);
-    if (typeof value === 'function') copy[key] = refusal(`${name}.${key}`);
+    if (typeof value === 'function')
+      copy[key] = Object.assign(
+        refusal(`${name}.${key}`),
+        depth > 0 && refusing(`${name}.${key}`, value, depth - 1),
+      );
     else if (typeof value !== 'object' || value === null || Array.isArray(value)) copy[key] = value;
     else if (depth > 0) copy[key] = refusing(`${name}.${key}`, value, depth - 1);
   }

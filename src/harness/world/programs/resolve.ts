@@ -1,8 +1,10 @@
 /** Finds the file of a module by Node's rules. As in test files, `./a` and `./a.js` may also mean `./a.ts`. */
-import { existsSync } from 'node:fs';
+
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
+import { HarnessError } from '../../harness-error.ts';
 import { resolveRequired } from './internals.ts';
 
 export type Condition = 'import' | 'require';
@@ -21,10 +23,30 @@ function search(specifier: string, from: string, condition: Condition): string {
     if (condition === 'require') return resolveRequired(specifier, from);
     const conditions = new Set(['node', 'import', 'module-sync']);
     const url = moduleResolve(specifier, pathToFileURL(from), conditions);
-    return url.protocol === 'file:' ? fileURLToPath(url) : url.href;
+    return url.protocol === 'file:' && url.search + url.hash === '' ? fileURLToPath(url) : url.href;
   } catch (error) {
     const typed = resolve(dirname(from), specifier.replace(/(?:\.([cm]?)js)?$/, '.$1ts'));
     if (specifier.startsWith('.') && existsSync(typed)) return typed;
     throw error;
   }
+}
+
+/** The entries of `simulatedModules`, with names without `node:`. Relative paths start at `folder`. */
+export function replacements(
+  modules: Readonly<Record<string, string | URL>> | undefined,
+  folder: string,
+): [string, string][] {
+  return Object.entries(modules ?? {}).map(([name, given]) => {
+    const file = `${given}`.startsWith('file:')
+      ? fileURLToPath(given)
+      : resolve(folder, `${given}`);
+    if (statSync(file, { throwIfNoEntry: false })?.isFile())
+      return [name.replace(/^node:/, ''), realpathSync(file)];
+    throw new HarnessError(
+      'not-simulated',
+      `simulatedModules replaces ${name} by ${file}, which is not a file.`,
+      'Give the path or the URL of a file.',
+      `A relative path starts at ${folder}.`,
+    );
+  });
 }

@@ -8,6 +8,7 @@ export type Rule = readonly [string, (value: unknown) => boolean];
 
 const isRecord = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !(Symbol.iterator in value);
+const isPath = (value: unknown): boolean => typeof value === 'string' || value instanceof URL;
 const isWord = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
 const isWithin = (value: unknown, low: number, high: number): boolean =>
   typeof value === 'number' && value >= low && value <= high;
@@ -25,7 +26,11 @@ export const RULES = {
   offset: ['a number of milliseconds', Number.isFinite],
   condition: ['a function', (value) => typeof value === 'function'],
   flag: ['true or false', (value) => typeof value === 'boolean'],
-  file: ['a path or a file URL', (value) => typeof value === 'string' || value instanceof URL],
+  file: ['a path or a file URL', isPath],
+  modules: [
+    'an object of paths or file URLs',
+    (value) => isRecord(value) && Object.values(value).every(isPath),
+  ],
   args: [
     'an array of strings (options come third)',
     (value) => Array.isArray(value) && value.every(isWord),
@@ -38,6 +43,7 @@ const OPTIONS: Readonly<Record<'simulate' | 'spawn', Readonly<Record<string, Rul
     seed: ['a string', isWord],
     limitMs: whole(1),
     callbackLimitMs: whole(1),
+    simulatedModules: RULES.modules,
   },
   spawn: {
     host: [

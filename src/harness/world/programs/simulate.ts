@@ -1,4 +1,5 @@
 /** Runs a script of a test in the simulation, once for each seed. The script is a guest too. */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers';
@@ -10,6 +11,7 @@ import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
 import { type Guest, outside } from './guest.ts';
+import { replacements } from './resolve.ts';
 import { CheckedPrng, checkArgument, checkOptions, RULES } from './script-arguments.ts';
 import { Site } from './site.ts';
 import { computerOf, type SimulatedProgram, spawnProgram } from './spawned.ts';
@@ -26,6 +28,8 @@ export interface SimulateOptions {
   readonly limitMs?: number;
   /** Real time after which one callback counts as an endless loop. Default: 30 seconds. */
   readonly callbackLimitMs?: number;
+  /** Files that programs get in the place of modules, by the names that they import. */
+  readonly simulatedModules?: Readonly<Record<string, string | URL>>;
 }
 
 /** The options of `Simulation.spawn`. */
@@ -146,7 +150,17 @@ export function tryScript<T>(
   audit?: Audit,
 ): Promise<ScriptRun<T> | ScriptFailure> {
   return inNewTurn(() =>
-    runScript(new Site({ ...options, knobs: KNOBS, audit }), options, script, printed),
+    runScript(
+      new Site({
+        ...options,
+        knobs: KNOBS,
+        audit,
+        aliases: new Map(replacements(options.simulatedModules, process.cwd())),
+      }),
+      options,
+      script,
+      printed,
+    ),
   );
 }
 
@@ -169,6 +183,7 @@ function runScript<T>(
   };
   const main = new Computer(site, {
     name: 'the script',
+    isScript: true,
     hostname: 'test',
     print(line) {
       printed.push(line);

@@ -38,6 +38,14 @@ export interface SiteOptions {
 const SLICE_MS = 100;
 /** Real time between the limit and the termination, in which the hooks are turned off. */
 const GRACE_MS = 400;
+/** A run goes on for so much simulated time after its first refusal. */
+const AFTER_REFUSAL_US = 5e6;
+const REFUSALS_MAX = 20;
+
+function withPlace(what: string): string {
+  const place = runningGuest() && outside(placeInProgram);
+  return place === undefined ? what : `${what}, at ${place}`;
+}
 
 export class Site implements Surroundings {
   readonly streams: RandomStreams;
@@ -51,6 +59,8 @@ export class Site implements Surroundings {
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly #options: SiteOptions;
+  /** Several processes may meet one refusal. It is listed for the first. */
+  readonly #refusals = new Map<string, string>();
   #failure: string | undefined;
   #events = 0;
 
@@ -71,9 +81,15 @@ export class Site implements Surroundings {
   }
 
   fail(what: string, next: string): void {
-    if (this.#failure !== undefined) return;
-    const place = runningGuest() && outside(placeInProgram);
-    this.#failure = `${what}${place === undefined ? '' : `, at ${place}`}. ${next}`;
+    this.#failure ??= `${withPlace(what)}. ${next}`;
+  }
+
+  refuse(what: string): void {
+    if (this.#failure !== undefined || this.#refusals.size === REFUSALS_MAX) return;
+    const text = withPlace(what);
+    const key = text.slice(text.indexOf(' uses '));
+    if (this.#refusals.size === 0) this.queue.after(AFTER_REFUSAL_US, () => this.fail(what, ''));
+    if (!this.#refusals.has(key)) this.#refusals.set(key, text);
   }
 
   witness(who: string, kind: string, text?: string): void {
@@ -89,7 +105,7 @@ export class Site implements Surroundings {
     checkInternals();
     const { audit, callbackLimitMs = STEP_LIMIT_MS } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
-    const patches = new Patches(() => runningGuest() !== undefined);
+    const patches = new Patches(runningGuest);
     const hook = audit?.watchResources();
     if (hook !== undefined) this.hooks.add(hook);
     const limitMs = Math.ceil(callbackLimitMs) + SLICE_MS;
@@ -111,6 +127,8 @@ export class Site implements Surroundings {
       this.cleanups.clear();
       this.queue.clear();
     }
+    if (this.#refusals.size > 0)
+      this.#failure = `${[...this.#refusals.values()].join('.\n')}. Use umpire test with --world process, or replace the module by simulatedModules.`;
     if (audit !== undefined) audit.failure = this.#failure;
     return this.#failure;
   }

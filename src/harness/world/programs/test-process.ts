@@ -1,12 +1,12 @@
 /** The guest that evaluates the test file anew for a run. As in the real worlds, all clients and `role` share one process. */
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { inspect } from 'node:util';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ClientLibrary, NodeAddress, System } from '../../system.ts';
 import { LibraryClient } from '../real/library-client.ts';
 import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../world.ts';
 import type { Guest } from './guest.ts';
-import { connect } from './net.ts';
 
 const ROLE_MS = 2000;
 const READY_MS = 10_000;
@@ -42,7 +42,7 @@ export function ask<T>(
 }
 
 async function acceptsConnections({ host, ports }: NodeAddress): Promise<Mode> {
-  const socket = connect({ host, port: Object.values(ports)[0] });
+  const socket = connect({ host, port: Object.values(ports)[0] as number });
   await once(socket, 'connect');
   socket.destroy();
   return 'equal';

@@ -1,168 +1,170 @@
-/** `node:timers` and `node:timers/promises` on the simulated clock. */
-import type { TimerOptions } from 'node:timers';
-import { promisify } from 'node:util';
+/**
+ * Fires Node's own timers and immediates by the simulated clock, also those that Node's modules make. A run is synchronous, so the
+ * real event loop never gets to them. They are cleared when it ends.
+ */
+import process from 'node:process';
+import real from 'node:timers';
+import { inspect } from 'node:util';
 import type { Scheduled } from '../simulation/event-queue.ts';
-import { guest, perGuest } from './guest.ts';
-import type { AnyFunction } from './patches.ts';
-import { abortError } from './system-error.ts';
+import { type Guest, guest, outside, runningGuest } from './guest.ts';
+import type { AnyFunction, Patches } from './patches.ts';
 
-/** The timers that the program has converted to numbers. A number is the index plus one. */
-const numbered = perGuest((): Timeout[] => []);
+const { setTimeout, setInterval, setImmediate, clearTimeout, clearInterval, clearImmediate } = real;
+/** A test runner may have replaced the global ones. */
+export const timers = {
+  ...{ setTimeout, setInterval, setImmediate, clearTimeout, clearInterval },
+  /** With any other object Node miscounts its immediates, and then those of the harness never run. */
+  clearImmediate(immediate?: NodeJS.Immediate): void {
+    if (immediate?._onImmediate) clearImmediate(immediate);
+  },
+};
 
-export function requireCallback(callback: unknown): AnyFunction {
-  if (typeof callback === 'function') return callback as AnyFunction;
-  const error = new TypeError('The "callback" argument must be of type function');
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
+const ALARM = Symbol('alarm');
+/** The numbers of the harness's own timers stay below this one. */
+const FIRST_NUMBER = 2 ** 40;
+
+interface Timeout extends Omit<NodeJS.Timeout, '_onTimeout'> {
+  [ALARM]?: Alarm;
+  _idleTimeout: number;
+  _onTimeout: AnyFunction | null;
+  readonly _timerArgs?: unknown[];
+  readonly _repeat: number | null;
+  readonly _destroyed: boolean;
 }
 
-export class Timeout {
-  readonly #owner = guest();
-  readonly #action: () => void;
-  readonly #ms: number;
-  readonly #repeats: boolean;
+interface Immediate extends NodeJS.Immediate {
+  readonly _destroyed: boolean;
+}
+
+/** The place of one timer in the simulated queue. */
+class Alarm {
+  startMs = 0;
+  number: number | undefined;
+  readonly #owner: Guest;
+  readonly #timer: Timeout;
+  readonly #fire: () => void;
   #entry: Scheduled | undefined;
-  #hasRef = true;
-  #isClosed = false;
-  #number: number | undefined;
 
-  constructor(callback: AnyFunction, ms: number, args: unknown[] = [], repeats = false) {
-    requireCallback(callback);
-    this.#action = this.#owner.bind(() => callback.apply(this, args));
-    this.#ms = ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1;
-    this.#repeats = repeats;
-    this.refresh();
-  }
-
-  refresh(): this {
-    const owner = this.#owner;
-    if (this.#isClosed || !owner.effect('timer', this.#ms)) return this;
-    const fire = (): void => {
-      if (this.#entry !== entry) return;
-      this.#setEntry(undefined);
-      if (this.#repeats) this.refresh();
-      this.#action();
-    };
-    const entry = owner.site.queue.after(this.#ms * 1000, () => owner.post(fire, 'timers'));
-    return this.#setEntry(entry);
-  }
-
-  close(): this {
-    this.#isClosed = true;
-    return this.#setEntry(undefined);
-  }
-
-  ref(): this {
-    return this.#setRef(true);
-  }
-
-  unref(): this {
-    return this.#setRef(false);
+  constructor(owner: Guest, timer: Timeout) {
+    this.#owner = owner;
+    this.#timer = timer;
+    this.#fire = owner.bind(() => this.#call());
   }
 
   hasRef(): boolean {
-    return this.#hasRef;
+    return !this.#timer._destroyed && this.#timer.hasRef();
   }
 
-  [Symbol.toPrimitive](): number {
-    this.#number ??= numbered().push(this);
-    return this.#number;
-  }
-
-  #setEntry(entry: Scheduled | undefined): this {
+  arm(): void {
+    const owner = this.#owner;
+    const ms = Math.trunc(this.#timer._idleTimeout);
+    this.startMs = Math.floor((owner.site.queue.nowUs - owner.startUs) / 1000);
     this.#entry?.cancel();
-    this.#entry = entry;
-    return this.#setRef(this.#hasRef);
-  }
-
-  #setRef(hasRef: boolean): this {
-    this.#hasRef = hasRef;
-    this.#owner.references[hasRef && this.#entry !== undefined ? 'add' : 'delete'](this);
-    return this;
-  }
-}
-
-interface Handle {
-  close(): unknown;
-  ref(): Handle;
-  unref(): Handle;
-  hasRef(): boolean;
-}
-
-function immediate(callback: AnyFunction, ...args: unknown[]): Handle {
-  requireCallback(callback);
-  let isDue = true;
-  guest().post(
-    guest().bind(() => isDue && callback(...args)),
-    'check',
-  );
-  const handle: Handle = {
-    close() {
-      isDue = false;
-    },
-    ref: () => handle,
-    unref: () => handle,
-    hasRef: () => isDue,
-  };
-  return handle;
-}
-
-function clear(timer: Partial<Handle> | number | string | null | undefined): void {
-  (typeof timer === 'object' ? timer : numbered()[Number(timer) - 1])?.close?.();
-}
-
-function waitFor<T>(
-  start: (wake: () => void) => Handle,
-  value: T,
-  { signal, ref }: TimerOptions = {},
-): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      handle.close();
-      reject(abortError(signal));
-    };
-    const handle = start(() => {
-      signal?.removeEventListener('abort', abort);
-      resolve(value);
+    owner.timers.add(this);
+    owner.site.cleanups.add(this.#retire);
+    const entry = owner.site.queue.after(ms * 1000, () => {
+      if (this.#timer._destroyed || owner.isDead) this.#retire();
+      else owner.post(() => this.#entry === entry && this.#fire(), 'timers');
     });
-    if (ref === false) handle.unref();
-    if (signal?.aborted === true) abort();
-    else signal?.addEventListener('abort', abort);
-  });
+    this.#entry = entry;
+    owner.effect('timer', ms);
+  }
+
+  #call(): void {
+    const timer = this.#timer;
+    this.#entry = undefined;
+    try {
+      if (!timer._destroyed && timer._onTimeout)
+        Reflect.apply(timer._onTimeout, timer, timer._timerArgs ?? []);
+    } finally {
+      if (timer._repeat && timer._onTimeout && timer._idleTimeout !== -1) {
+        timer._idleTimeout = timer._repeat;
+        this.arm();
+      } else if (this.#entry === undefined) this.#retire();
+    }
+  }
+
+  /** Takes the timer out of Node's lists, but `refresh` can start it again. */
+  readonly #retire = (): void => {
+    const timer = this.#timer;
+    const { _onTimeout, _idleTimeout } = timer;
+    this.#owner.timers.delete(this);
+    this.#owner.site.cleanups.delete(this.#retire);
+    timer._onTimeout = this.#retire;
+    clearTimeout(timer as NodeJS.Timeout);
+    Object.assign(timer, { _onTimeout, _idleTimeout });
+  };
 }
 
-export const sleep = <T = void>(ms: number, value?: T, options?: TimerOptions): Promise<T> =>
-  waitFor((wake) => new Timeout(wake, ms), value as T, options);
+function adoptImmediate(owner: Guest, immediate: Immediate, args: unknown[] = []): void {
+  const clear = (): void => clearImmediate(immediate);
+  const call = (): void => {
+    const { _destroyed, _onImmediate } = immediate;
+    owner.site.cleanups.delete(clear);
+    clear();
+    if (!_destroyed) Reflect.apply(_onImmediate, immediate, args);
+  };
+  owner.site.cleanups.add(clear);
+  owner.immediates.set(immediate, owner.bind(call));
+}
 
-const nextTurn = (value?: unknown, options?: TimerOptions): Promise<unknown> =>
-  waitFor(immediate, value, options);
+/** A timer and an immediate that are cleared already. */
+export function sampleTimers(): readonly [timeout: object, immediate: object] {
+  const immediate = setImmediate(() => {});
+  clearImmediate(immediate);
+  return [setTimeout(() => {}).close(), immediate];
+}
 
-export const timerPromises = {
-  setTimeout: sleep,
-  setImmediate: nextTurn,
-  async *setInterval(ms: number, value?: unknown, options?: TimerOptions): AsyncGenerator {
-    for (let dueMs = guest().uptimeMs() + ms; ; dueMs += ms) {
-      yield await sleep(Math.ceil(dueMs - guest().uptimeMs()), value, options);
+const setOwn = (object: object, key: string, value: unknown): unknown =>
+  Object.defineProperty(object, key, {
+    value,
+    writable: true,
+    enumerable: true,
+    configurable: true,
+  });
+
+export function patchTimers(patches: Patches): void {
+  const [ofTimeout, ofImmediate] = sampleTimers().map(Object.getPrototypeOf);
+  // Node sets this member to null in the constructor, and to the time whenever the timer starts.
+  patches.define(ofTimeout, '_idleStart', {
+    get(this: Timeout): number | undefined {
+      return this[ALARM]?.startMs;
+    },
+    set(this: Timeout, value: number | null): void {
+      const owner = runningGuest();
+      if (this[ALARM] !== undefined) this[ALARM].arm();
+      else if (owner === undefined) setOwn(this, '_idleStart', value);
+      else this[ALARM] = new Alarm(owner, this);
+    },
+  });
+  patches.define(ofImmediate, '_argv', {
+    set(this: Immediate, args: unknown[] | undefined): void {
+      const owner = runningGuest();
+      if (owner === undefined) setOwn(this, '_argv', args);
+      else adoptImmediate(owner, this, args);
+    },
+  });
+  // Node shows the asynchronous id of a timer, and takes it for its number. That id depends on earlier runs.
+  let lastNumber = FIRST_NUMBER;
+  const toNumber = patches.method(ofTimeout, Symbol.toPrimitive, function (this: Timeout): unknown {
+    const alarm = this[ALARM];
+    const id = Object.getOwnPropertySymbols(this).find((key) => key.description === 'asyncId');
+    if (alarm !== undefined && id !== undefined) {
+      alarm.number ??= ++lastNumber;
+      Reflect.set(this, id, alarm.number);
     }
-  },
-  scheduler: {
-    wait: (ms: number, options?: TimerOptions) => sleep(ms, undefined, options),
-    yield: nextTurn,
-  },
-};
+    return toNumber.call(this);
+  });
+  patches.method(ofTimeout, inspect.custom, () => '[Timeout]');
+}
 
-const starter =
-  (repeats: boolean) =>
-  (callback: AnyFunction, ms: number, ...args: unknown[]): Timeout =>
-    new Timeout(callback, ms, args, repeats);
+export const sleep = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
-export const timers: Readonly<Record<string, AnyFunction>> = {
-  setTimeout: Object.assign(starter(false), { [promisify.custom]: sleep }),
-  setInterval: starter(true),
-  setImmediate: Object.assign(immediate, { [promisify.custom]: nextTurn }),
-  clearTimeout: clear,
-  clearInterval: clear,
-  clearImmediate: clear,
-};
+/** Throws Node's own error for any other value. */
+export function requireCallback(callback: unknown): AnyFunction {
+  if (typeof callback !== 'function') outside(() => process.nextTick(callback as AnyFunction));
+  return callback as AnyFunction;
+}
 
 /** Turns a synchronous function into one that calls back a little later. */
 export function withCallback(work: AnyFunction): AnyFunction {
@@ -173,6 +175,7 @@ export function withCallback(work: AnyFunction): AnyFunction {
       try {
         outcome = [null, work(...args)];
       } catch (error) {
+        guest().failIfOwn(error);
         outcome = [error];
       }
       guest().guard(() => done(...outcome));

@@ -31,8 +31,11 @@ export interface SocketOwner {
   drained(sizeBytes: number): void;
   /** `reason` is for people, and `code` for programs. */
   closed(reason: string, code: CloseCode): void;
-  /** The other end sends no more, but still reads. An owner without this method gets `closed`. */
-  ended?(): void;
+  /**
+   * Present if the owner plays the kernel of a program, and cuts its chunks itself. It gets `ended` for a FIN, and can write until a
+   * reset comes. Its close drops the bytes that wait for the window, and is a reset if it has unread ones.
+   */
+  readonly kernel?: { hasUnread(): boolean; ended(): void };
 }
 
 export type Accept = (socket: Socket, remote: string) => SocketOwner;
@@ -49,7 +52,7 @@ export interface Machine {
   isUnplugged?: boolean;
   /** Its own system knows that it is cut off, and refuses to connect. */
   isOffline?: boolean;
-  /** Its connections to itself are fast, and no fault reaches them. */
+  /** Its connections to itself take no time, and no fault reaches them. */
   readonly hasLoopback?: boolean;
   /** Called once, when the machine has sent data. */
   onSent?: (() => void) | undefined;
@@ -95,7 +98,6 @@ export function longestBackoffUs(cutUs: number): number {
 const WINDOW_BYTES = 256 * 1024;
 const RETRANSMISSION_US = 200_000;
 const MAX_BACKOFF_US = 8_000_000;
-const LOOPBACK_US = 30;
 const SYN_RETRY_US = 1_000_000;
 const MAX_SOCKETS_PER_MACHINE = 4096;
 /** How often a segment that is on its way when its connection breaks arrives in part. */
@@ -175,8 +177,8 @@ export class Network {
   }
 
   /** The process of a machine ended; its kernel resets what it had open. */
-  resetAll(machine: Machine, held?: Held): void {
-    for (const socket of this.#release(machine, held)) if (!socket.isAbandoned) socket.reset();
+  resetAll(machine: Machine): void {
+    for (const socket of this.#release(machine, undefined)) if (!socket.isAbandoned) socket.reset();
   }
 
   /** The process of a machine exited; its kernel closes what it had open. */
@@ -317,7 +319,7 @@ export class Network {
   }
 
   latencyUs(from: Machine, to: Machine): number {
-    if (from === to && from.hasLoopback === true) return LOOPBACK_US;
+    if (from === to && from.hasLoopback === true) return 0;
     const [low, high] = this.#options.latencyUs;
     const latencyUs = this.stream(from, to).int(low, high);
     if (this.#delaysUs.size === 0) return latencyUs;
@@ -477,6 +479,9 @@ export class Socket {
 
   /** Graceful: what was sent is delivered first. The owner hears nothing more. */
   close(): void {
+    const kernel = this.owner?.kernel;
+    if (kernel?.hasUnread() === true) this.reset();
+    if (kernel !== undefined) this.#output.length = 0;
     if (this.isEnded) {
       this.#network.forget(this);
       return;
@@ -518,11 +523,21 @@ export class Socket {
   /** The process died: what it had not handed over is gone, what is on its way arrives, then a reset. */
   reset(): void {
     const wasOpen = this.isOpen;
-    this.breakOff();
+    if (this.owner?.kernel === undefined) this.breakOff();
     this.isEnded = true;
     this.#output.length = 0;
     this.#network.forget(this);
     if (wasOpen) this.#transmit({ kind: 'reset' });
+  }
+
+  /** Sends a probe of keep-alive, unless data waits for its retransmission. Returns false if no answer comes. */
+  keepAlive(): boolean {
+    const [network, peer] = [this.#network, this.#peer];
+    if (peer === undefined || this.#stalled.length > 0) return true;
+    if (network.isBlocked(this.machine, this.remote) || network.isCut(this.remote, this.machine))
+      return false;
+    if (peer.isAbandoned && !peer.isEnded) peer.#transmit({ kind: 'reset' });
+    return true;
   }
 
   pause(): void {
@@ -635,13 +650,11 @@ export class Socket {
 
   #read(segment: Segment): void {
     if (segment.kind !== 'data') {
-      if (segment.isHalfClose === true) {
-        if (this.owner?.ended !== undefined) {
-          this.owner.ended();
-          return;
-        }
-        this.#transmit({ kind: 'fin' });
+      if (this.owner?.kernel !== undefined) {
+        this.owner.kernel.ended();
+        return;
       }
+      if (segment.isHalfClose === true) this.#transmit({ kind: 'fin' });
       this.#end('closed by the other end', 'EOF');
       return;
     }
@@ -650,7 +663,9 @@ export class Socket {
       this.consumed(bytes.length);
       return;
     }
-    const at = this.#network.splitAt(this.remote, this.machine, bytes.length);
+    const at = this.owner.kernel
+      ? bytes.length
+      : this.#network.splitAt(this.remote, this.machine, bytes.length);
     this.owner.received(at === bytes.length ? bytes : bytes.subarray(0, at));
     if (at < bytes.length) this.owner?.received(bytes.subarray(at));
   }

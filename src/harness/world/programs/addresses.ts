@@ -1,0 +1,49 @@
+/** The addresses of a simulated machine. Its listeners have numbers as keys, and other machines can dial only the positive ones. */
+import { isIPv6 } from 'node:net';
+import type { Machine } from '../simulation/network.ts';
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+const PORTS = 2 ** 16;
+const [FIRST_EPHEMERAL, LAST_EPHEMERAL] = [40_000, 60_999];
+const lastPorts = new WeakMap<Machine, number>();
+
+/** The other machines have the addresses of 127.100.0.0/16, and services those of 127.200.0.0/16. */
+export const isLoopback = (address: string): boolean => /^(127\.(?![12]00\.)|::1$)/.test(address);
+
+export const withoutMapping = (address: string): string => address.replace(/^::ffff:(?=.*\.)/i, '');
+
+export const keyOf = ({ address, port }: Endpoint): number =>
+  address === '::1' ? -PORTS - port : isLoopback(address) ? -port : port;
+
+/** The key of a Unix socket, by the number of its file. */
+export const keyOfFile = (id: number): number => -2 * PORTS - id;
+
+/** The addresses at which a socket with this one is reached. There are none if the machine does not have it. */
+export function covered(machine: Machine, address: string, isV6Only = false): readonly string[] {
+  const ofV4 = [machine.address, '127.0.0.1'];
+  if (address === '0.0.0.0') return ofV4;
+  if (address === '::') return isV6Only ? ['::1'] : [...ofV4, '::1'];
+  return [withoutMapping(address)].filter((one) => one === machine.address || isLoopback(one));
+}
+
+export const isTaken = (machine: Machine, addresses: readonly string[], port: number): boolean =>
+  addresses.some((address) => machine.listeners.has(keyOf({ address, port })));
+
+export function freePort(machine: Machine): number {
+  const last = lastPorts.get(machine) ?? LAST_EPHEMERAL;
+  const port = last === LAST_EPHEMERAL ? FIRST_EPHEMERAL : last + 1;
+  lastPorts.set(machine, port);
+  return isTaken(machine, covered(machine, '::'), port) ? freePort(machine) : port;
+}
+
+/** The function `getsockname` or `getpeername` of a handle. */
+export const teller =
+  ({ address, port }: Endpoint) =>
+  (out: object): number => {
+    Object.assign(out, { address, family: isIPv6(address) ? 'IPv6' : 'IPv4', port });
+    return 0;
+  };
