@@ -10,7 +10,7 @@ const lines = fs.readFileSync(path, 'utf8').split('\n').slice(0, -1).map((line) 
 if (flaws.includes('stops') && lines.some(([value, copy]) => value !== copy)) process.exit(1);
 const values = lines.map(([value]) => Number(value));
 let warmUp;
-createServer(async ({ url }, response) => {
+async function answer({ url }, response) {
   const value = url.slice(1);
   if (value === '') return response.end(JSON.stringify(values));
   if (flaws.includes('late')) {
@@ -25,4 +25,5 @@ createServer(async ({ url }, response) => {
   }
   values.push(Number(value));
   response.end('0');
-}).listen(Number(port), host);
+}
+createServer((...args) => void answer(...args)).listen(Number(port), host);

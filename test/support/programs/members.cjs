@@ -23,7 +23,7 @@ function walk(path, object, depth) {
   }
 }
 
-fs.promises.open(__filename).then((handle) => {
+void fs.promises.open(__filename).then((handle) => {
   // The simulation refuses the import of `repl`. That of `domain` changes other objects.
   for (const name of new Set([...builtinModules, 'node:test']))
     if (!/^(_|repl|domain|process)/.test(name)) walk(name, require(name), 2);

@@ -26,7 +26,12 @@ interface Descriptor {
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
 /** Windows lacks these. */
-const { O_SYNC = 0, O_DSYNC = 0, O_DIRECTORY = 0, O_NOFOLLOW = 0 } = real.constants;
+const {
+  O_SYNC = 0,
+  O_DSYNC = 0,
+  O_DIRECTORY = 0,
+  O_NOFOLLOW = 0,
+} = real.constants as Partial<typeof real.constants>;
 const WRITES = O_WRONLY | O_RDWR;
 /** No real file has such a descriptor. */
 const FIRST_DESCRIPTOR = 1_000_000;

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { isBuiltin, createRequire as realRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { compileFunction } from 'node:vm';
 import { builtin } from './builtins.ts';
 import { type Compiled, commonJs, compileFile, Untranslated, withOwnImport } from './compile.ts';
 import { HOME } from './file-paths.ts';
@@ -79,11 +80,10 @@ function instantiate(compiled: Pick<Compiled, 'instantiate'>, file: string): Any
     await new Promise<void>((wake) => guest().later(wake));
     return await importModule(idOf(`${specifier}`, file, 'import'));
   };
-  const make = (args: string[]): object =>
-    new Function(
-      '$mport',
-      `return ${outside(() => withOwnImport(file, `${new Function(...args)}`))}`,
-    )(importLater);
+  const make = (args: string[]): object => {
+    const text = withOwnImport(file, `${Reflect.construct(Function, args)}`);
+    return compileFunction(`return ${text}`, ['$mport'])(importLater);
+  };
   importLater.Function = new Proxy(Function, {
     construct: (_, args) => make(args),
     apply: (_, __, args) => make(args),
@@ -255,7 +255,7 @@ function link(id: string): Linked {
 
 export async function importModule(id: string): Promise<Exports> {
   // The generator of a module with top-level await takes one promise reaction to reach its `yield`.
-  const module = await link(id);
+  const module = await Promise.resolve(link(id));
   await module.evaluate();
   return module.namespace();
 }
