@@ -206,7 +206,7 @@ describe('registration', () => {
     const data = (): string | null => toText(fake.nodes.get(`${DIR}/a`)?.data ?? null);
     expect(fake.run(1, register(zk, DIR, 'a', 'newer'))).toEqual(entry);
     expect(data()).toBe('newer');
-    fake.fates = ['lost-after'];
+    fake.fates = ['ok', 'lost-after'];
     const removed = fake.run(1, withdraw(zk, entry));
     expect(removed).toMatchObject({ outcome: 'removed', isExact: false });
     expect(fake.run(1, withdraw(zk, entry))).toMatchObject({ outcome: 'gone' });
