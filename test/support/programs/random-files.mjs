@@ -24,7 +24,11 @@ export function drawFileCall(pick) {
     append: (path) => of('appendFile')(path, text),
     read: (path) => of('readFile')(path, 'utf8'),
     mkdir: (path) => of('mkdir')(path, 0o750),
-    mkdirs: async (_, __, root) => typeof (await of('mkdir')(`${root}/d/e`, { recursive: true })),
+    // Below a link that leads nowhere, Node's forms give different errors.
+    mkdirs: async (_, __, root) => {
+      const isLink = fs.lstatSync(`${root}/d`, { throwIfNoEntry: false })?.isSymbolicLink();
+      return typeof (await (isLink ? forms.sync : of)('mkdir')(`${root}/d/e`, { recursive: true }));
+    },
     rename: of('rename'),
     // The result for a directory depends on its size, which each file system chooses.
     copy: (path, to) => fs.statSync(path).isFile() && of('copyFile')(path, to),

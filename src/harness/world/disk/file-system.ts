@@ -143,6 +143,9 @@ export class FileSystem {
     for (let at: Directory | undefined = to.directory; at !== undefined; at = at.parent) {
       if (at === inode) throw new FileSystemError('EINVAL');
     }
+    for (let at: Directory | undefined = from.directory; at !== undefined; at = at.parent) {
+      if (at === replaced) throw new FileSystemError('ENOTEMPTY');
+    }
     if (replaced !== undefined) checkRemoval(replaced, inode.kind === 'directory');
     this.#change([from.directory, from.name, undefined], [to.directory, to.name, inode]);
   }
