@@ -14,6 +14,8 @@ type FollowerInfoReceived = Extract<ProtocolEvent, { readonly act: 'FollowerInfo
 
 interface Made {
   readonly event: Connected;
+  /** The round of the election that began the role. */
+  readonly round: number;
   isAnswered: boolean;
   /** The leader has read its ACKEPOCH and begun to synchronize it. */
   isSynchronized: boolean;
@@ -21,6 +23,7 @@ interface Made {
 
 interface Heard {
   readonly event: FollowerInfoReceived;
+  readonly round: number;
   isAcknowledged: boolean;
 }
 
@@ -58,7 +61,9 @@ export class Connections {
 
   #collect(list: readonly ProtocolEvent[]): void {
     let open: Made | undefined;
+    let round = 0;
     for (const event of list) {
+      if (event.act === 'Elected') round = event.args.round;
       if (open !== undefined && showsAnswer(event, open.event)) {
         open.isAnswered = true;
         this.#answered.add(open.event);
@@ -66,10 +71,10 @@ export class Connections {
       if (event.act === 'Retained' || event.act === 'Recovered') open = undefined;
       if (open !== undefined && event.act === 'SyncReceived') open.isSynchronized = true;
       if (event.act === 'Connected') {
-        open = { event, isAnswered: false, isSynchronized: false };
+        open = { event, round, isAnswered: false, isSynchronized: false };
         this.#link(event.node, event.args.leader).made.push(open);
       } else if (event.act === 'FollowerInfoReceived') {
-        this.#link(event.args.from, event.node).heard.push({ event, isAcknowledged: false });
+        this.#link(event.args.from, event.node).heard.push({ event, round, isAcknowledged: false });
       } else if (event.act === 'EpochAckReceived') {
         const last = this.#link(event.args.from, event.node).heard.at(-1);
         if (last !== undefined) last.isAcknowledged = true;
@@ -115,6 +120,8 @@ const mayPair = (one: Made, other: Heard): boolean =>
 
 /** A certain pair outweighs any number of possible ones. */
 const CERTAIN = 1e6;
+/** Among as many pairs, those within one election are likelier. A power of two keeps the sums exact. */
+const SAME_ROUND = 2 ** -12;
 
 /**
  * Pairs as many events as possible, in the order of both sides. Of equally good solutions, takes the one with
@@ -128,7 +135,7 @@ function pairsOf({ made, heard }: Link): ReadonlyMap<Heard, Made> {
     const [one, other] = [made[i] as Made, heard[j] as Heard];
     if (!mayPair(one, other)) return -1;
     const weight = 1 + (one.isAnswered ? CERTAIN : 0) + (other.isAcknowledged ? CERTAIN : 0);
-    return weight + at(i + 1, j + 1);
+    return weight + (one.round === other.round ? SAME_ROUND : 0) + at(i + 1, j + 1);
   };
   for (let i = made.length - 1; i >= 0; i--) {
     const row = best[i] as Float64Array;
