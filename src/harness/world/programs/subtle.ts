@@ -89,7 +89,10 @@ function seededSignature(digest: ArrayBuffer, given: webcrypto.CryptoKey): Array
   const name = `${key.asymmetricKeyDetails?.namedCurve}`;
   const [order, curve] = [ORDERS[name] as bigint, real.createECDH(name)];
   const hex = (value: bigint): string => value.toString(16).padStart(2 * secret.length, '0');
-  const k = 1n + (numberOf(guest().random.bytes(secret.length)) % (order - 1n));
+  // Whoever knows this number can compute the key, and seeds are public. So it also depends on the key and the message.
+  const salt = guest().random.bytes(secret.length);
+  const bytes = real.hkdfSync('sha512', secret, salt, new Uint8Array(digest), secret.length + 16);
+  const k = 1n + (numberOf(new Uint8Array(bytes)) % (order - 1n));
   curve.setPrivateKey(hex(k), 'hex');
   const r = numberOf(curve.getPublicKey().subarray(1, 1 + secret.length)) % order;
   const z = numberOf(new Uint8Array(digest).subarray(0, secret.length));
