@@ -24,7 +24,7 @@ export function* decodeChunks(chunks: Iterable<Uint8Array>): Generator<string> {
     } catch {
       // The chunk may begin in the middle of a character.
       const lenient = new TextDecoder(encoding).decode(bytes).replace(/^\uFFFD+/, '');
-      line += lineEndsIn(lenient.slice(0, Math.max(0, lenient.indexOf('\uFFFD'))));
+      line += lineEndsIn(lenient.slice(0, lenient.indexOf('\uFFFD') + 1));
       throw new EncodingError(
         `line ${line} has bytes that are not ${encoding}; save the file as UTF-8`,
       );
@@ -51,8 +51,9 @@ function encodingOf([a, b, c, d]: Uint8Array): Encoding {
   return (a === 0xfe && b === 0xff) || a === 0 ? 'UTF-16BE' : 'UTF-8';
 }
 
+/** Lines end with LF, CRLF or CR. A CR at the very end is not counted, because the next chunk may begin with LF. */
 export function lineEndsIn(text: string): number {
   let count = 0;
   for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count++;
-  return count;
+  return text.includes('\r') ? count + (text.match(/\r(?=[^\n])/g)?.length ?? 0) : count;
 }

@@ -34,9 +34,10 @@ export {
   stackModel,
 } from './models/containers.ts';
 export { counterModel, sequenceModel } from './models/counter.ts';
+export { defineModel, type NondeterministicModel } from './models/define-model.ts';
 export { lintModel, operationsOf } from './models/lint.ts';
 export { fencedLockModel, mutexModel, semaphoreModel, sharedLockModel } from './models/locks.ts';
-export { callOf, defineModel, type Model } from './models/model.ts';
+export { callOf, type Model } from './models/model.ts';
 export { casRegisterModel, multiRegisterModel, registerModel } from './models/register.ts';
 export { modelByName } from './models/registry.ts';
 export { operationsIn, pairOperations } from './pairing.ts';

@@ -283,7 +283,7 @@ class Zones {
     const why =
       this.#to[earlier] === this.#from[later]
         ? `${value} was read before it was written`
-        : `an earlier value was still read or written after the operations on ${value} had ended`;
+        : `an earlier value was still read or written after the operations on ${this.#show((this.#to[later] || this.#from[later]) as number)} had ended`;
     return this.#refute([...this.#chainTo(earlier), ...this.#chainTo(later)], why);
   }
 

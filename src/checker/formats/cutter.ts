@@ -43,6 +43,7 @@ export class Lines {
 }
 
 const NEWLINE = 0x0a;
+const RETURN = 0x0d;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const OPEN = 0x7b;
@@ -61,6 +62,7 @@ export class JsonObjects {
   /** Number of open braces. */
   #depth = 0;
   #isInText = false;
+  #isAfterReturn = false;
   #array: 'possible' | 'none' | 'open' | 'over' = 'possible';
 
   constructor(use: UsePiece) {
@@ -80,7 +82,8 @@ export class JsonObjects {
         else if (code === BACKSLASH) at++;
         continue;
       }
-      if (code === NEWLINE) this.#line++;
+      if (code === RETURN || (code === NEWLINE && !this.#isAfterReturn)) this.#line++;
+      this.#isAfterReturn = code === RETURN;
       if (code === OPEN) {
         if (depth === 0) {
           from = at;

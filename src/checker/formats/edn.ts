@@ -134,7 +134,7 @@ export class EdnReader {
 
   #take(): string {
     const char = this.#text.charAt(this.#at++);
-    if (char === '\n') this.#line++;
+    if (char === '\n' || (char === '\r' && this.#peek() !== '\n')) this.#line++;
     return char;
   }
 
@@ -142,7 +142,7 @@ export class EdnReader {
   #skipSpace(): void {
     for (let char = this.#peek(); char !== ''; char = this.#peek()) {
       if (char === ';') {
-        while (this.#peek() !== '' && this.#peek() !== '\n') this.#at++;
+        while (!['', '\n', '\r'].includes(this.#peek())) this.#at++;
       } else if (char === '#' && this.#text.startsWith('#_', this.#at)) {
         this.#at += 2;
         const flaw = this.#flaw;

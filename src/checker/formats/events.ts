@@ -215,8 +215,13 @@ function isFinal(fields: Fields, line: number): boolean {
   return marks.includes(true) || (typeof fields.op === 'string' && /(^|\.)final/.test(fields.op));
 }
 
+/** Some recorders write [key, from, to] for [key, [from, to]]. */
+export const isKeyedCas = (f: unknown, value: unknown): value is readonly unknown[] =>
+  f === 'cas' && Array.isArray(value) && value.length === 3;
+
 function split(event: Draft, line: number): void {
   if (isNothing(event.value)) return;
+  if (isKeyedCas(event.f, event.value)) event.value = [event.value[0], event.value.slice(1)];
   if (!isPair(event.value)) {
     if (event.type === 'fail' || event.type === 'info') return;
     throw new HistoryFormatError(

@@ -3,8 +3,8 @@ import { HistoryFormatError } from '../history/builder.ts';
 import { EdnError, readEdn } from './edn.ts';
 import type { Fields } from './events.ts';
 
-/** The name of a logger ends with ` - `, `: ` or a space. `history.txt` has none. */
-const START = String.raw`(?:^\s*|\bjepsen\.[\w.-]+(?::|\s+-)?\s+)`;
+/** The name of a logger ends with ` - `, `: ` or a space. `history.txt` has none. Some forks then print `[ nanoseconds ]`. */
+const START = String.raw`(?:^\s*|\bjepsen\.[\w.-]+(?::|\s+-)?\s+)(?:\[\s*\d+\s*\]\s*)?`;
 const eventLine = new RegExp(
   String.raw`${START}(-?\d+|:[\w-]+)\s+:(\w+)\s+(:\S+|nil)\s*(.*)$`,
   's',
@@ -17,7 +17,7 @@ const colours = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, 'g');
 const types = ['invoke', 'ok', 'fail', 'info'];
 
 export function isJepsenLog(beginning: string): boolean {
-  return /^[ \t]*(\d+|:nemesis)\s+:\w+\s|(INFO|WARN).{0,200}jepsen\.\w|jepsen\.[\w.]+\s+-\s/m.test(
+  return /^[ \t]*(\[\s*\d+\s*\]\s*)?(\d+|:nemesis)\s+:\w+\s|(INFO|WARN).{0,200}jepsen\.\w|jepsen\.[\w.]+\s+-\s/m.test(
     beginning,
   );
 }

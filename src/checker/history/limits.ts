@@ -1,4 +1,4 @@
-/** Limits of one event in a file. `docs/reference/histories.md` states them. */
+/** Limits of one event in a file. `docs/reference/checkers.md` states them. */
 export const MAX_DEPTH = 1024;
 export const TOO_DEEP = `its values are nested too deeply; the limit is ${MAX_DEPTH} levels`;
 

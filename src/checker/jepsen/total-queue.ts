@@ -101,7 +101,7 @@ function judgeTotalQueue(
   const excuses = isRedelivered ? { dequeue: 0, drain: 0 } : unanswered;
   judgeMissing(findings, [...flows.values()], excuses, isLeftUndrained(operations));
   for (const [name, flow] of flows) judgeFlow(findings, name, flow, isOnce);
-  return findings.result('total-queue', 'values', 'Every acknowledged value came out');
+  return findings.result('total-queue', 'attempted values', 'Every acknowledged value came out');
 }
 
 /** An empty queue may answer a dequeue with null, or with nothing. */

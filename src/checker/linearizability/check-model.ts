@@ -1,7 +1,9 @@
 /** The linearizability of paired operations as one check of a run: every violation in one sentence. */
+
 import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/model.ts';
+import { describeOp } from '../models/model.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
 import { checkLinearizable, type LinearizabilityOptions, type PartitionResult } from './check.ts';
@@ -74,7 +76,7 @@ function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
   const entry = blocked.operation.completion ?? blocked.operation.invoke;
   const together = core
     .filter((call) => call !== blocked)
-    .map((call) => `${model.describe(call)} (${clientOf(call.operation.invoke)})`);
+    .map((call) => `${describeOp(model, call)} (${clientOf(call.operation.invoke)})`);
   const why = reasons[0] === undefined ? '' : `${reasons[0]}: `;
   // The operations before the blocked one say most.
   const others = together.length - MAX_NAMED;
@@ -84,7 +86,7 @@ function anomalyOf(part: PartitionResult, model: Model): Anomaly | undefined {
   return {
     kind: 'non-linearizable',
     message:
-      `${why}${model.describe(blocked)} of ${clientOf(entry)}${on(key)}, answered ` +
+      `${why}${describeOp(model, blocked)} of ${clientOf(entry)}${on(key)}, answered ` +
       `${whenAndWhere(entry)}, fits no order of the operations${against}`,
     entries: core.flatMap(({ operation }) => {
       const { invoke, completion } = operation;

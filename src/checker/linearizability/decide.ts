@@ -6,6 +6,7 @@
  * Every verdict has evidence. A valid verdict has an order that the validator has replayed. An invalid verdict has a
  * core that a second engine has refuted again.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { FastResult, Witness } from '../fast/fast-path.ts';
 import { type History, NEVER } from '../history/columns.ts';
@@ -16,6 +17,7 @@ import { Engines, type ExactEngine } from './engines.ts';
 import { type CoreExplanation, explain } from './explain.ts';
 import type { Reductions } from './jit.ts';
 import type { EngineResult } from './problem.ts';
+import { unwritten } from './unwritten.ts';
 import { validateLinearization } from './validate-linearization.ts';
 
 /** The options of `check`. */
@@ -180,10 +182,11 @@ class PartCheck {
     const { engine = 'auto' } = this.#options;
     if (engine !== 'auto' && engine !== 'fast') return;
     let message = 'the model has no fast path';
-    for (const path of this.#model.fastPaths ?? []) {
+    const own = this.#model.fastPaths ?? [];
+    for (const path of [...own, ...unwritten(this.#model)]) {
       const found: FastResult = path.check(this.#part.history);
       if (found.verdict === 'not-applicable') {
-        message = `${path.name}: ${found.why}`;
+        if (own.includes(path)) message = `${path.name}: ${found.why}`;
         continue;
       }
       const common = this.#common(path.name, 0, 0);

@@ -1,7 +1,9 @@
 /** Writes verdicts as text and as JSON. */
+
 import { formatCount } from '../../base/counted.ts';
 import { type History, NEVER } from '../history/columns.ts';
 import type { Model } from '../models/model.ts';
+import { describeOp } from '../models/model.ts';
 import type { HistoryVerdict, PartVerdict, Violation } from './decide.ts';
 import { drawOperations } from './draw.ts';
 import type { CoreExplanation } from './explain.ts';
@@ -55,7 +57,7 @@ function describeCore(
   model: Model,
   others: string,
 ): readonly string[] {
-  const name = (row: number): string => model.describe(history.op(row));
+  const name = (row: number): string => describeOp(model, history.op(row));
   const lines = [
     core.length === 1
       ? `This operation is impossible, ${others}:`
@@ -75,7 +77,7 @@ function describeCore(
 function foundBy(engine: string, explanation: CoreExplanation | undefined): string {
   const { confirmedBy, isIrreducible = false } = explanation ?? {};
   const second = confirmedBy === undefined ? 'not confirmed' : `confirmed by ${confirmedBy}`;
-  return `Found by ${engine}, ${second}${isIrreducible ? '; nothing of it can be spared' : ''}.`;
+  return `Found by ${engine}, ${second}${isIrreducible ? '; this set is minimal' : ''}.`;
 }
 
 /** The history for a violation's witness: its reads do not show the values that were left out. */
@@ -103,7 +105,7 @@ export function verdictJson<State>(
       process: history.processOf(row),
       key: history.keyOf(row),
       ...history.op(row),
-      text: model.describe(shown.op(row)),
+      text: describeOp(model, shown.op(row)),
       start: history.start[row],
       end: end === NEVER ? null : end,
     };

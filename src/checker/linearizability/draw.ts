@@ -1,7 +1,9 @@
 /** A few operations as lanes over time, for a terminal: `├ write 1 ┤`. */
+
 import { type History, NEVER } from '../history/columns.ts';
 import { compareProcesses } from '../history/processes.ts';
 import type { Model } from '../models/model.ts';
+import { describeOp } from '../models/model.ts';
 
 /** An operation by the ranks of its events, with the width of its words. `end` is null if it has no answer. */
 interface Bar {
@@ -33,7 +35,7 @@ export function drawOperations(
   rows: readonly number[],
 ): readonly string[] {
   const { start, end } = history;
-  const label = new Map(rows.map((row) => [row, model.describe(history.op(row))]));
+  const label = new Map(rows.map((row) => [row, describeOp(model, history.op(row))]));
   const bars = rows.map((row) => ({
     start: start[row] as number,
     end: end[row] === NEVER ? null : (end[row] as number),

@@ -2,8 +2,9 @@
  * Checks a claimed linearization without any code of the engines. Every completed operation must be in the
  * order exactly once. The order must respect real time, and the model must accept it.
  */
+
 import { type History, NEVER, Outcome } from '../history/columns.ts';
-import { type Model, reasonFor } from '../models/model.ts';
+import { describeOp, type Model, reasonFor } from '../models/model.ts';
 
 /** Describes what is wrong with the order (rows of the history); undefined if it is correct. */
 export function validateLinearization(
@@ -19,15 +20,15 @@ export function validateLinearization(
     const row = order[at] as number;
     if (!(row >= 0 && row < count)) return `${row} is not one of the operations`;
     const op = history.op(row);
-    if (isPlaced[row] === 1) return `${model.describe(op)} stands in the order twice`;
+    if (isPlaced[row] === 1) return `${describeOp(model, op)} stands in the order twice`;
     isPlaced[row] = 1;
     if ((end[row] as number) < latestStart) {
-      return `${model.describe(op)} ended before something began that stands before it`;
+      return `${describeOp(model, op)} ended before something began that stands before it`;
     }
     latestStart = Math.max(latestStart, start[row] as number);
     const next = model.step(state, op);
     if (next === undefined) {
-      return `${model.describe(op)} is not legal: ${reasonFor(model, state, op)}`;
+      return `${describeOp(model, op)} is not legal: ${reasonFor(model, state, op)}`;
     }
     state = next;
   }
@@ -35,7 +36,7 @@ export function validateLinearization(
     if (isPlaced[row] === 1 || end[row] === NEVER) continue;
     const op = history.op(row);
     const isSilent = outcome[row] === Outcome.fail && model.observesFailure?.(op) !== true;
-    if (!isSilent) return `${model.describe(op)} is missing`;
+    if (!isSilent) return `${describeOp(model, op)} is missing`;
   }
   return undefined;
 }

@@ -3,8 +3,9 @@
  * time allows, and the operation that stops it. This is an explanation for people; the engines give the
  * proof.
  */
+
 import { type History, NEVER } from '../history/columns.ts';
-import { type Model, reasonFor } from '../models/model.ts';
+import { describeOp, type Model, reasonFor } from '../models/model.ts';
 
 /** A legal beginning of the core that cannot continue. */
 export interface WayOut {
@@ -77,7 +78,7 @@ class Walk {
     if (this.#step(state, due) !== undefined) return [];
     for (const row of this.#maybes) {
       if ((this.#history.start[row] as number) > firstEnd || order.includes(row)) continue;
-      const name = this.#model.describe(this.#history.op(row));
+      const name = describeOp(this.#model, this.#history.op(row));
       const next = this.#step(state, row);
       if (next === undefined || found.has(name) || this.#step(next, due) === undefined) continue;
       found.set(name, { row, next });

@@ -3,8 +3,9 @@
  * the result wrong. So the author of a model runs this with the operations of a real history. It tests every
  * claim in every state that those operations reach, up to a limit.
  */
+
 import type { History, Op } from '../history/columns.ts';
-import { identify, type Model, type Primitive } from './model.ts';
+import { describeOp, identify, type Model, type Primitive } from './model.ts';
 
 export interface LintFinding {
   readonly claim: 'step' | 'identify' | 'pure' | 'overwrites' | 'impossible' | 'describe';
@@ -103,7 +104,7 @@ class Lint {
 
   /** Runs each step twice. The results must be equal, and the step must not change the old state. */
   #step(name: Primitive, state: unknown, op: Op): unknown {
-    const text = this.#model.describe(op);
+    const text = describeOp(this.#model, op);
     const next = this.#model.step(state, op);
     const again = this.#model.step(state, op);
     if (identify(this.#model, state) !== name) {
@@ -124,7 +125,7 @@ class Lint {
   }
 
   #checkDescribe(op: Op): void {
-    const text: unknown = this.#model.describe(op);
+    const text: unknown = describeOp(this.#model, op);
     if (typeof text !== 'string' || text === '') {
       this.#report('describe', op.f, `${op.f} has no words`);
     }
@@ -134,14 +135,14 @@ class Lint {
     if (this.#model.pure?.(op) !== true) return;
     const next = this.#nameOf(this.#model.step(state, op));
     if (next === undefined || next === name) return;
-    const text = this.#model.describe(op);
+    const text = describeOp(this.#model, op);
     const message = `${text} is said to be pure, but leads from ${String(name)} to ${String(next)}`;
     this.#report('pure', text, message);
   }
 
   #checkOverwrites(name: Primitive, state: unknown, later: Op, earlier: Op): void {
     if (this.#model.overwrites?.(later, earlier) !== true) return;
-    const [first, second] = [this.#model.describe(earlier), this.#model.describe(later)];
+    const [first, second] = [describeOp(this.#model, earlier), describeOp(this.#model, later)];
     const claim = `${second} is said to overwrite ${first}`;
     const between = this.#model.step(state, earlier);
     if (between === undefined) {
@@ -159,7 +160,7 @@ class Lint {
 
   #checkImpossible(name: Primitive, state: unknown, op: Op): void {
     if (this.#model.impossible?.(state, op) !== true) return;
-    const text = this.#model.describe(op);
+    const text = describeOp(this.#model, op);
     const seen = new Set([name]);
     for (const known of seen) {
       const reached = this.#states.get(known);

@@ -70,25 +70,15 @@ export interface Call extends Op {
   readonly hint?: bigint;
 }
 
-/**
- * Returns the given model. It exists so that the compiler checks the model's optional parts.
- *
- * @example
- * ```ts
- * import { defineModel } from 'umpire/checker';
- * export const account = defineModel<number>({
- *   name: 'account',
- *   init: 0,
- *   step: (balance, { f, input, output }) => {
- *     if (f === 'deposit') return balance + Number(input);
- *     return output === undefined || output === balance ? balance : undefined;
- *   },
- *   describe: ({ f, input, output }) => `${f} ${input ?? output}`,
- * });
- * ```
- */
-export function defineModel<State>(model: Model<State>): Model<State> {
-  return model;
+export function describePlainly({ f, input, output, outcome }: Op): string {
+  const request = input === undefined || input === null ? f : `${f} ${canonicalText(input)}`;
+  if (outcome !== 'ok') return `${request} (${outcome})`;
+  return output === undefined ? request : `${request} → ${canonicalText(output)}`;
+}
+
+/** A plain object from JavaScript may lack `describe`. */
+export function describeOp(model: Partial<Pick<Model, 'describe'>>, op: Op): string {
+  return model.describe === undefined ? describePlainly(op) : model.describe(op);
 }
 
 /** Converts an operation to a call. Workloads wrap it if their values have more fields than the model needs. */
@@ -129,5 +119,5 @@ export function revive(model: Model, identity: Primitive): unknown {
 export function reasonFor(model: Model, state: unknown, op: Op): string {
   if (model.reason !== undefined) return model.reason(state, op);
   const shown = String(identify(model, state)).replace(OBJECT, '');
-  return `${model.describe(op)} is not legal in state ${shown}`;
+  return `${describeOp(model, op)} is not legal in state ${shown}`;
 }

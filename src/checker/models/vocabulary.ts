@@ -218,6 +218,8 @@ export function builtIn<State>(model: Model<NoInfer<State>>): Model<State> {
   return { ...model, isBuiltIn: true };
 }
 
+export const declaredNameOf = ({ step }: Model): string | undefined => ofModels.get(step)?.name;
+
 /** A model of the user's own accepts every operation. */
 export function vocabularyOfModel({ name, step }: Model): Vocabulary {
   return { ...(ofModels.get(step) ?? { forms: {}, otherwise: { role: 'update' } }), name };

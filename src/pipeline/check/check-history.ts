@@ -65,7 +65,7 @@ export function checkHistory(
     throw new UsageError({
       code: 'bad-history',
       what: `${path} is not a history of ${checker.name} transactions: ${thrown.message}.`,
-      next: 'docs/reference/histories.md describes them.',
+      next: 'docs/reference/checkers.md describes them.',
     });
   }
   const { verdict, page } = checked;

@@ -4,14 +4,14 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { decodeChunks } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { Events, type ReadOptions } from '../../checker/formats/events.ts';
+import { Events, isKeyedCas, type ReadOptions } from '../../checker/formats/events.ts';
 import {
   detectFormat,
   type HistoryReader,
   readerInto,
 } from '../../checker/formats/read-history.ts';
 import { HistoryFormatError } from '../../checker/history/builder.ts';
-import type { History } from '../../checker/history/columns.ts';
+import type { History, Op } from '../../checker/history/columns.ts';
 import { fitHistory } from '../../checker/input/fit.ts';
 import { missingKey } from '../../checker/input/missing-key.ts';
 import { confirms, formOf, isPair, type Vocabulary } from '../../checker/models/forms.ts';
@@ -44,7 +44,7 @@ export function readHistoryFile(path: string, asked: string, options: ReadOption
   const vocabulary = vocabularyOf(model as DeclaredName);
   const history = fitHistory(read, vocabulary, !events.isOfHarness);
   if (history instanceof HistoryFormatError) {
-    const hasPairs = read.input.every((_, row) => isKeyed(read.op(row).input));
+    const hasPairs = read.input.every((_, row) => isKeyed(read.op(row)));
     throw badHistory(path, model, history, hasPairs && options.isIndependent !== true);
   }
   // A poll has no key, because it reads many logs.
@@ -60,7 +60,8 @@ export function readHistoryFile(path: string, asked: string, options: ReadOption
   return { history, model, lacksInvocations: events.lacksInvocations };
 }
 
-const isKeyed = (value: unknown): boolean => isPair(value) && !Array.isArray(value[0]);
+const isKeyed = ({ f, input }: Op): boolean =>
+  (isPair(input) || isKeyedCas(f, input)) && !Array.isArray(input[0]);
 
 function unusedAnswer(history: History, vocabulary: Vocabulary): string | undefined {
   for (let row = 0; row < history.count; row++) {
@@ -91,7 +92,7 @@ function readEvents(path: string, model: string, events: Events): History {
   throw new UsageError({
     code: 'empty-history',
     what: `${path} holds no operation.`,
-    next: 'docs/reference/histories.md describes the formats.',
+    next: 'docs/reference/checkers.md describes the formats.',
   });
 }
 
@@ -156,7 +157,7 @@ function badHistory(
     what: `${path} is not a history of a ${model}: ${error.message}.`,
     next: seemsIndependent
       ? `If the values are [key, value], add --options '{"independent": true}'.`
-      : 'docs/reference/histories.md describes the formats and the models.',
+      : 'docs/reference/checkers.md describes the formats and the models.',
   });
 }
 

@@ -9,6 +9,7 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 export class TimeBudget {
   readonly #limitMs: number;
   readonly #begun = process.cpuUsage();
+  readonly #begunMs = performance.now();
   #isSpent = false;
 
   /** The time starts at once. */
@@ -24,7 +25,10 @@ export class TimeBudget {
 
   /** A search polls its budget, so that it can report how far it got. */
   get forSearch(): Partial<Budget> {
-    return { maxSteps: Number.MAX_SAFE_INTEGER, isPastDeadline: () => this.usedMs > this.#limitMs };
+    // The clock comes first, because the processor time costs a system call.
+    const isPastDeadline = (): boolean =>
+      performance.now() - this.#begunMs > this.#limitMs && this.usedMs > this.#limitMs;
+    return { maxSteps: Number.MAX_SAFE_INTEGER, isPastDeadline };
   }
 
   /** Runs a checker that polls no budget. It is stopped when the time that is left has passed, and its verdict is `unknown`. */

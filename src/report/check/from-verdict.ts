@@ -4,6 +4,7 @@ import { NEVER } from '../../checker/history/columns.ts';
 import { type History, type HistoryVerdict, jsonText, type Model } from '../../checker/index.ts';
 import type { PartVerdict } from '../../checker/linearizability/decide.ts';
 import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
+import { describeOp } from '../../checker/models/model.ts';
 import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
 /** Operations of a witness that are drawn at most. */
@@ -44,7 +45,7 @@ class OperationDescriber {
   }
 
   text(row: number): string {
-    return this.model.describe(this.history.op(row));
+    return describeOp(this.model, this.history.op(row));
   }
 
   operation(row: number): PageOperation {

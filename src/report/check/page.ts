@@ -113,7 +113,7 @@ function violation(part: Part<'non-linearizable'>): Html {
   const beside = around.filter(({ row }) => !named.some((operation) => operation.row === row));
   const proof = [
     confirmedBy === null ? 'Not confirmed by a second engine' : `Confirmed by ${confirmedBy}`,
-    ...(isIrreducible ? ['nothing of it can be spared'] : []),
+    ...(isIrreducible ? ['this set is minimal'] : []),
   ];
   return html`<section class="part">${heading(part)}
 <p class="why">${reasons[0] ?? 'No order fits.'}</p>

@@ -33,7 +33,7 @@ describe('documents of the checkers', () => {
 
   test('name every checker of a run with its promise, in the order of the list', () => {
     const text = readFileSync('docs/reference/workloads.md', 'utf8');
-    const table = text.slice(text.indexOf('| checker | promise |')).split('\n\n')[0] ?? '';
+    const table = text.slice(text.indexOf('| checker | property |')).split('\n\n')[0] ?? '';
     const rows = checkersIn(workloads.values()).map(
       ({ name, promise, needs = [] }) =>
         `| \`${name}\` | ${promise} | ${needs.map((need) => need.description).join(', ')} |`,

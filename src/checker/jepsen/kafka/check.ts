@@ -7,7 +7,7 @@
  * missing that a poll without an answer may have returned.
  */
 
-import { formatCount } from '../../../base/counted.ts';
+import { counted, formatCount } from '../../../base/counted.ts';
 import type { Operation } from '../../history.ts';
 import { admit } from '../../input/admit.ts';
 import { Findings } from '../../report.ts';
@@ -113,7 +113,8 @@ function judge(
   if (unseen > 0) findings.count('acknowledged records after the last polled one', unseen);
   const [first] = perhapsLost;
   if (first !== undefined) {
-    const others = perhapsLost.length === 1 ? '' : ` (and ${perhapsLost.length - 1} more records)`;
+    const others =
+      perhapsLost.length === 1 ? '' : ` (and ${counted(perhapsLost.length - 1, 'more record')})`;
     const why = `a poll without an answer may have returned it${others}`;
     findings.leaveOpen(`${first.anomaly.message}; ${why}`);
   }

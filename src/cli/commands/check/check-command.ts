@@ -10,7 +10,6 @@ import { UsageError } from '../../../pipeline/errors.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import { LATEST } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
-import { checkStoredRun } from './check-stored-run.ts';
 
 export interface CheckCommandOptions {
   readonly trust?: boolean;
@@ -69,7 +68,9 @@ export function checkCommand(
     '--engine': engine === 'auto' ? undefined : engine,
   });
   // The run was judged without a limit, and a second check must be able to give the same verdict.
-  return checkStoredRun(path, options, budget === undefined ? Infinity : budgetMs, shell);
+  return import('./check-stored-run.ts').then(({ checkStoredRun }) =>
+    checkStoredRun(path, options, budget === undefined ? Infinity : budgetMs, shell),
+  );
 }
 
 function refuseUnused(subject: string, given: Readonly<Record<string, string | undefined>>): void {

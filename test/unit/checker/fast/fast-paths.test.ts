@@ -71,7 +71,7 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     'cas-register',
     'a late read',
     '0> write 1; 0<; 0> cas [1,2]; 0<; 1> read; 1< 1',
-    'after the operations on 1 had ended',
+    'after the operations on 2 had ended',
   ],
   ['counter', 'adds and reads', '0> add 1; 1> read; 1< 1; 1> read; 1< 1; 0<', undefined],
   [
