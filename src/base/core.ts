@@ -64,6 +64,8 @@ export type ConnectionEffect =
       readonly connection: ConnectionId;
       readonly host: string;
       readonly port: number;
+      /** It chooses the first address to try, if the name has several. */
+      readonly turn?: number;
       readonly timeoutMs: number;
     }
   /** The bytes belong to the world until `bytes-drained` counts them. */

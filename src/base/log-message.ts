@@ -4,6 +4,7 @@ export const LogMessage = {
   purged: 'purged',
   snapshotSkipped: 'snapshot skipped',
   digestDiffers: 'the tree differs from its digest',
+  diverged: "the tree differs from the leader's digest",
   peerDialed: 'connected to a server',
   peerAccepted: (listener: string): string => `the ${listener} port accepted a server`,
 } as const;

@@ -29,6 +29,8 @@ export type RoleEndCode =
   /** Learner: the leader proposed an epoch before the learner's own. */
   | 'earlier-epoch'
   | 'truncation-failed'
+  /** Learner: its tree differs from the leader's. */
+  | 'diverged'
   /** Learner: it has the data again that its disk had lost. */
   | 'healed'
   /** Learner: a change of the members made a voter an observer, or the reverse. */

@@ -1,9 +1,11 @@
 /** Offers the servers and the links of an ensemble by HTTP on loopback. Requests and answers are JSON. */
+
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { messageOf } from '../base/thrown.ts';
 import { EnvironmentError } from '../pipeline/errors.ts';
+import { whyFromWebPage } from '../server/runtime/net/web-pages.ts';
 import type { EmbeddedEnsemble } from '../server/tools/embedded-ensemble.ts';
 import type { Link, LostReply } from '../server/tools/link.ts';
 
@@ -117,14 +119,9 @@ function linkRoutes(ensemble: EmbeddedEnsemble): Routes {
 }
 
 async function answer(routes: Routes, request: IncomingMessage): Promise<unknown> {
-  const { method, url = '', headers } = request;
-  // Any web page can send requests to loopback.
-  if (
-    headers.origin !== undefined ||
-    !/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? '')
-  ) {
-    throw new Refusal(403, `requests must be addressed to ${HOST}, and not come from a web page`);
-  }
+  const { method, url = '' } = request;
+  const refusal = whyFromWebPage(request);
+  if (refusal !== undefined) throw new Refusal(403, refusal);
   const route = routes[`${method} ${url.replace(/\d+/, 'ID')}`];
   if (route === undefined) {
     throw new Refusal(404, `there is no ${method} ${url}, only ${Object.keys(routes).join(', ')}`);

@@ -2,6 +2,7 @@
  * Servers that run in the background on this machine. Each is found again by the file `zookeeper_server.pid` in its
  * data directory, which zkServer.sh of Apache ZooKeeper uses too.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
   closeSync,
@@ -17,6 +18,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
+import { hostPort } from '../base/host-port.ts';
 import { HarnessError } from '../harness/harness-error.ts';
 import { parseStored, type StoredFormat } from '../harness/stored-format.ts';
 import { askSocket, askText } from '../harness/world/real/probes.ts';
@@ -270,7 +272,7 @@ async function checkPorts({ config }: LocalServer): Promise<void> {
   for (const [name, host, port] of ports) {
     const problem = await portProblem(host, port);
     if (problem === undefined) continue;
-    const error = bindError(`the ${name} cannot be opened: ${host}:${port}: ${problem}`);
+    const error = bindError(`the ${name} cannot be opened: ${hostPort(host, port)}: ${problem}`);
     throw new EnvironmentError({
       code: 'port-not-free',
       what: `Server ${config.sid} cannot start: ${error.message}.`,
@@ -390,7 +392,7 @@ export async function statusOf(server: LocalServer | UnusableServer): Promise<Lo
   }
   const { host: listening, port } = clientAddressOf(server.config);
   const host = listening === '0.0.0.0' ? '127.0.0.1' : listening;
-  const address = `${host}:${port}`;
+  const address = hostPort(host, port);
   const pid = pidOf(server);
   if (pid === undefined) return { sid, address, pid, mode: 'stopped' };
   const answer =

@@ -30,6 +30,7 @@ import {
   Store,
   type StoreEntry,
 } from '../report/store-page/index.ts';
+import { whyFromWebPage } from '../server/runtime/net/web-pages.ts';
 
 export interface StoreServer {
   readonly url: string;
@@ -96,9 +97,9 @@ function answer(
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  const host = (request.headers.host ?? '').replace(/:\d+$/, '');
-  if (host !== LOOPBACK && host !== 'localhost') {
-    sendMessage(response, 403, 'This store is shown to this host only.');
+  const refusal = whyFromWebPage(request);
+  if (refusal !== undefined) {
+    sendMessage(response, 403, `This store is shown to this host only: ${refusal}.`);
     return;
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') {

@@ -1,9 +1,12 @@
 /** The registry on real ports. node:http reads each request, and the driver passes it to the core as a command. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Core, Effects } from '../base/core.ts';
+import { hostPort } from '../base/host-port.ts';
 import type { ServerEffect, ServerEvent, ServerInput } from '../base/server-core.ts';
 import { ALL_ADDRESSES } from '../server/core/context/config.ts';
 import { nodeHttp } from '../server/runtime/late-modules.ts';
+import { whyFromWebPage } from '../server/runtime/net/web-pages.ts';
 import { listenersOf, type RegistryConfig, type RegistryListener } from './core/config.ts';
 import {
   contentTypeOf,
@@ -55,13 +58,17 @@ export class HttpPorts implements Core<ServerEvent, ServerEffect> {
         this.#enqueue({
           type: 'listen-failed',
           listener,
-          reason: `${host}:${port}: ${code ?? message}`,
+          reason: `${hostPort(host, port)}: ${code ?? message}`,
         });
       })
       .listen(host === ALL_ADDRESSES ? { port } : { host, port });
   }
 
   #read(message: IncomingMessage, response: ServerResponse): void {
+    const refusal = whyFromWebPage(message, () =>
+      [this.#config, ...this.#config.peers].map(({ host }) => host),
+    );
+    if (refusal !== undefined) send(response, { status: 403, body: `${refusal}\n` });
     const chunks: Buffer[] = [];
     let sizeBytes = 0;
     message.on('data', (chunk: Buffer) => {

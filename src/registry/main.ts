@@ -67,7 +67,8 @@ function parsePeer(text: string, previous: readonly HttpBase[]): readonly HttpBa
   if (url?.protocol !== 'http:') {
     throw new InvalidArgumentError('A peer is a URL such as http://127.0.0.1:8762/eureka/v2.');
   }
-  const { hostname: host, port, pathname } = url;
+  const { hostname, port, pathname } = url;
+  const host = hostname.replace(/^\[|\]$/g, '');
   return [...previous, { host, port: Number(port || 80), path: pathname.replace(/\/$/, '') }];
 }
 

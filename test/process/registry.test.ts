@@ -90,3 +90,13 @@ test('a real port answers Expect, refuses what is not HTTP or too long, and goes
   expect(await post('{"instance": {"app": "a", "hostName": "h"}}')).toMatch(/ 100 .* 204 /s);
   expect(await ask('GET / HTTP/1.0\r\n\r\n')).toContain('"instances":1');
 });
+
+test('a web page gets no answer', async () => {
+  const [port] = await findFreePorts('127.0.0.1', 1);
+  const child = spawn(process.execPath, [serverFile, '--port', `${port}`], { stdio: 'ignore' });
+  onTestFinished(() => void child.kill());
+  const ask = async (headers) =>
+    (await fetch(`http://127.0.0.1:${port}/eureka/v2/apps`, { headers })).status;
+  await expect.poll(() => ask({ accept: 'application/json' })).toBe(200);
+  expect(await ask({ origin: 'http://page.example' })).toBe(403);
+});

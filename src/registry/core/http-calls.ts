@@ -1,4 +1,5 @@
 /** Requests of a core to HTTP servers. Each has a connection of its own. */
+
 import type {
   ConnectionEffect,
   ConnectionEvent,
@@ -7,6 +8,7 @@ import type {
   TimerEffect,
   TimerEvent,
 } from '../../base/core.ts';
+import { hostPort } from '../../base/host-port.ts';
 import { encodeRequest, HttpReader, type HttpResponse, responseOf } from './http.ts';
 
 /** Where a server listens, and the path below which its API begins. */
@@ -63,7 +65,7 @@ export class HttpCalls {
     if (open === undefined) return false;
     if (event.type === 'connection-established') {
       const { to, method, target, body, headers } = open.call;
-      const host = `${to.host}:${to.port}`;
+      const host = hostPort(to.host, to.port);
       const bytes = encodeRequest(method, host, to.path + target, body, headers);
       effects.push({ type: 'send', connection, bytes });
     } else if (event.type === 'bytes-received') {

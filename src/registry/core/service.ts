@@ -4,8 +4,10 @@
  *
  * It opens no port. Requests come from server.ts in a simulation, and from node:http in a process.
  */
+
 import { z } from 'zod';
 import type { Core, Effects } from '../../base/core.ts';
+import { hostPort } from '../../base/host-port.ts';
 import type { ServerEffect, ServerEvent } from '../../base/server-core.ts';
 import type { RegistryConfig } from './config.ts';
 import { EurekaApi } from './eureka.ts';
@@ -80,7 +82,7 @@ export class RegistryService implements Core<ServerEvent, ServerEffect> {
   }
 
   #reportAddress(): void {
-    const url = `http://${this.#config.host}:${this.#config.port}`;
+    const url = `http://${hostPort(this.#config.host, this.#config.port)}`;
     const fields = { eureka: `${url}/eureka/v2`, nacos: `${url}/nacos/v1` };
     this.#turn.effects.push({ type: 'log', level: 'info', message: 'ready for clients', fields });
   }
@@ -137,7 +139,7 @@ export class RegistryService implements Core<ServerEvent, ServerEffect> {
     const status = {
       instances: leases.size,
       isPreserving: leases.isPreserving,
-      peers: peers.map(({ host, port }) => `${host}:${port}`),
+      peers: peers.map(({ host, port }) => hostPort(host, port)),
     };
     return { status: 200, body: JSON.stringify(status) };
   }

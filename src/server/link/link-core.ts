@@ -26,6 +26,8 @@ export type LossMatch = ReplyMatch & { readonly onlySuccess?: boolean };
 export type LinkCommand =
   /** `listen` is answered when all ports are open. `keep-replies` withdraws each `lose-reply` that still waits. */
   | { readonly do: 'listen' | 'cut' | 'heal' | 'keep-replies' }
+  /** Ends all connections, and is answered with the number of those that had a session, as `ended`. */
+  | { readonly do: 'reset' }
   /** Ends a cut, and keeps a delay. */
   | { readonly do: 'join' }
   /** Answered with the number of sessions that may be `live`, and with the number of all `handshakes` so far. */
@@ -113,6 +115,14 @@ export class LinkCore implements Core<ServerEvent, ServerEffect> {
       case 'count':
         this.#answer(id, { live: `${this.#sessions.size}`, handshakes: `${this.#handshakes}` });
         return;
+      case 'reset': {
+        const open = [...this.#conversations];
+        for (const { toClient } of open) toClient.end(nowMs);
+        this.#answer(id, {
+          ended: `${open.filter(({ sessionId }) => sessionId !== undefined).length}`,
+        });
+        return;
+      }
       case 'keep-replies':
         for (const loss of this.#losses) this.#withdraw(loss);
         break;

@@ -22,8 +22,10 @@
  * If there is a trace file, all effects wait. Trace lines of a step reach the operating system before any other
  * effect of that step. So if a message or a flush is visible, its trace line survives a `kill -9`.
  */
+
 import { AssertionError, assert, unreachable } from '../../base/assert.ts';
 import type { Clocks, Core, Effects } from '../../base/core.ts';
+import { hostPort } from '../../base/host-port.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type {
   CommandAnswer,
@@ -222,7 +224,13 @@ export class Driver {
   #carryOut(effect: ServerEffect): void {
     switch (effect.type) {
       case 'dial':
-        this.#sockets.dial(effect.connection, effect.host, effect.port, effect.timeoutMs);
+        this.#sockets.dial(
+          effect.connection,
+          effect.host,
+          effect.port,
+          effect.timeoutMs,
+          effect.turn,
+        );
         break;
       case 'send':
         this.#sockets.send(effect.connection, effect.bytes);
@@ -238,7 +246,7 @@ export class Driver {
         break;
       case 'listen': {
         const { listener, host, port } = effect;
-        const address = `${host}:${port}`;
+        const address = hostPort(host, port);
         this.#options.log.write('info', `opening the ${listener} port`, { address });
         this.#sockets.listen(listener, host, port);
         break;

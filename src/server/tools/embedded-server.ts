@@ -1,5 +1,7 @@
 /** A server inside this process that a program can stop, kill and start again. */
+
 import { resolve } from 'node:path';
+import { hostPort } from '../../base/host-port.ts';
 import { defaultConfig, type ServerAddress, type ServerConfig } from '../core/context/config.ts';
 import type { LogLevel } from '../core/context/seam.ts';
 import { defaultProtocols } from '../runtime/config/tls-settings.ts';
@@ -236,7 +238,7 @@ export class ServerInProcess implements EmbeddedServer {
     return this.#config.secureClientPort ?? this.#config.clientPort;
   }
   get connectString(): string {
-    return `${this.host}:${this.port}`;
+    return hostPort(this.host, this.port);
   }
   get dataDir(): string {
     return this.#config.dataDir;

@@ -1,4 +1,5 @@
 /** The faults of a link as functions for tests. They check their arguments and send commands to the link's core. */
+import { hostPort } from '../../base/host-port.ts';
 import type { AskLink, Endpoint, LinkCommand } from '../link/link-core.ts';
 import { matchedOps, type ReplyMatch } from '../link/request-match.ts';
 
@@ -40,9 +41,7 @@ export interface RunningLink {
 }
 
 export function connectStringOf(addresses: readonly Endpoint[]): string {
-  return addresses
-    .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
-    .join(',');
+  return addresses.map(({ host, port }) => hostPort(host, port)).join(',');
 }
 
 export function linkOver(running: RunningLink, isEncrypted = false): Link {

@@ -51,7 +51,7 @@ function addServerData(server: Command, act: Act): void {
     .description(
       'make a backup file from snapshots and logs, such as those that a restore replaced',
     )
-    .argument('<directory>', 'aside.N.restore, or version-2 of a stopped server')
+    .argument('<directory>', 'aside.N.CAUSE, or version-2 of a stopped server')
     .requiredOption('--to <file>', 'the new backup')
     .option('--logs <directory>', 'the directory of the same name in dataLogDir')
     .action((directory: string, options: ExportOptions & OutputOptions) =>

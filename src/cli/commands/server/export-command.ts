@@ -38,7 +38,7 @@ export function serverExportCommand(
       code: 'unreadable-data',
       what: `The data in ${directory} cannot be exported.`,
       why: messageOf(error),
-      next: 'Give a directory aside.N.restore, aside.replaced or version-2. If it is damaged, take that of another member.',
+      next: 'Give a directory aside.N.restore, aside.N.diverged, aside.replaced or version-2. If it is damaged, take that of another member.',
     };
     throw new CommandError(text, UNREADABLE);
   }
@@ -67,6 +67,10 @@ export function serverExportCommand(
   shell.print(
     `${to} has ${nodeCount} nodes up to ${lastZxid}. The admin command restore takes it.`,
   );
+  if (resolve(directory).endsWith('.diverged'))
+    shell.print(
+      'note: if the leader had cut this log, its end is in the last aside.N.truncated before this directory. docs/server/damaged-data.md says how to add it.',
+    );
   shell.printJson({ file: to, nodeCount, lastZxid });
   return 0;
 }

@@ -15,6 +15,7 @@ import type { QuorumVerifier } from '../quorum/quorum-verifier.ts';
 import { CommittedLog } from '../storage/committed-log.ts';
 import type { Storage, StorageResult, StorageTarget } from '../storage/storage.ts';
 import { type Applied, Database } from '../tree/database.ts';
+import { Divergence } from './divergence.ts';
 import { HeldTxns } from './held-txns.ts';
 
 /** A decided transaction together with its bytes as logged and sent. */
@@ -41,6 +42,7 @@ export class Replica {
   readonly database: Database;
   readonly committedLog: CommittedLog;
   readonly storage: Storage;
+  readonly divergence: Divergence;
   /** Only members of an ensemble with read-only mode have this. */
   readonly held: HeldTxns | undefined;
   readonly #context: CoreContext;
@@ -60,6 +62,7 @@ export class Replica {
   constructor(context: CoreContext, storage: Storage) {
     this.#context = context;
     this.storage = storage;
+    this.divergence = new Divergence(context);
     const { commitLogCount, hasReadOnlyMode, servers } = context.config;
     const thresholds = thresholdsOf(context.config);
     this.database = new Database(thresholds);
@@ -172,15 +175,17 @@ export class Replica {
   saveSnapshot(zxid: Zxid, done: () => void): void {
     this.installedZxid = zxid;
     this.committedLog.reset([]);
-    this.storage.installSnapshot(this.database, (result) => {
+    const installed = (result: StorageResult): void => {
       if (!result.ok) {
         this.#context.halt(10, `the leader's snapshot cannot be saved: ${result.reason}`);
         return;
       }
       this.needsSnapshot = false;
+      this.divergence.replaced();
       this.#context.trace('SnapshotInstalled', { zxid });
       done();
-    });
+    };
+    this.storage.installSnapshot(this.database, installed, this.divergence.isFound);
   }
 
   /** Appends a transaction to the log. It is durable when storage reports so. See `Storage.append`. */
@@ -195,7 +200,8 @@ export class Replica {
     const isWatched = this.clients?.hasWatches() === true;
     const audience = { isAnswered: request !== undefined, isWatched };
     const applied = this.database.apply(decided.txn, audience);
-    if (applied.isDigestEqual === false) this.#context.metrics.counts.digestMismatchesCount++;
+    if (applied.isDigestEqual !== undefined)
+      this.divergence.compared(decided.zxid, applied.isDigestEqual, audience.isAnswered);
     this.committedLog.add({ zxid: decided.zxid, bytes: decided.bytes });
     if (this.#context.config.isTraced) this.#traceApplied(decided, applied);
     this.clients?.applied(decided, applied, request);

@@ -8,6 +8,7 @@
  * log, a server would win elections for transactions that are gone.
  * Upstream: ZKDatabase.loadDataBase, QuorumPeer.loadDataBase.
  */
+
 import { formatHex } from '../../../base/zxid.ts';
 import { LOG_HEADER_SIZE_BYTES } from '../../../wire/storage.ts';
 import { canHeal } from '../quorum/can-heal.ts';
@@ -35,7 +36,13 @@ import { readSessionIds } from './session-id-file.ts';
 import { copyAside } from './set-aside.ts';
 import { publishSnapshot, writeSnapshot } from './snapshots.ts';
 import type { RecoveryResult, StorageTarget } from './target.ts';
-import { EMPTY_WITNESS, readWitness, type Witness, writeWitness } from './witness-file.ts';
+import {
+  BY_WITNESS,
+  EMPTY_WITNESS,
+  readWitness,
+  type Witness,
+  writeWitness,
+} from './witness-file.ts';
 
 export interface Recovered {
   readonly result: RecoveryResult;
@@ -101,7 +108,7 @@ export function* recoverDirectory(
       ? `${tail.file.path} at ${tail.end.position}: ${tail.end.reason}`
       : `no log in ${directories.log}`;
     return refuse(
-      `the history was durable up to ${formatHex(before.durable)}, but ends at ${formatHex(lastZxid)} (${place})`,
+      `the history was durable up to ${formatHex(before.durable)}, but ends at ${formatHex(lastZxid)} (${place})${BY_WITNESS}`,
     );
   }
   const sessionIdsMs = yield* readSessionIds(data);
@@ -171,7 +178,7 @@ function judgeEpochs(
   const known = witness
     ? witnessedEpochs(stored, witness, outcome.lastZxid)
     : { ok: true as const, ...stored };
-  if (!known.ok) return known;
+  if (!known.ok) return { ok: false, reason: known.reason + BY_WITNESS };
   const decided = decideEpochs(known, outcome.lastZxid);
   if (decided.ok && known.current !== undefined && known.current < decided.current) {
     context.log('warn', 'the current epoch was behind the log', {

@@ -3,16 +3,17 @@
  * the file is flushed, and only then renamed. So a snapshot under its final name is complete.
  * Upstream: FileSnap.serialize, AtomicFileOutputStream, PurgeTxnLog.
  */
+
 import { LogMessage } from '../../../base/log-message.ts';
 import { epochOf, formatHex, type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { encodeSnapshotFile } from '../../../wire/storage.ts';
 import type { CoreContext } from '../context/context.ts';
 import { compressed } from './compression.ts';
 import { type Directories, readCatalog, type StoredFile, snapshotName } from './directory.ts';
-import { flushDirectory, flushFile, must, remove, type Sequence } from './disk.ts';
+import { flushDirectory, flushFile, must, remove, type Sequence, sizeOf } from './disk.ts';
 import { completeSize } from './replay.ts';
 import { isRestored } from './restored-epoch.ts';
-import { setAside, setReplacedAside } from './set-aside.ts';
+import { copyAside, setAside, setReplacedAside } from './set-aside.ts';
 import type { StorageTarget } from './target.ts';
 import { cutLogsAfter } from './truncation.ts';
 
@@ -63,7 +64,12 @@ export function* publishSnapshot(directories: Directories, zxid: Zxid): Sequence
  *    a state of the old history, or it is older than the new state and no longer read. It must not stay, because one
  *    day it could seem to continue into later transactions.
  */
-export function* replaceHistory(target: StorageTarget, directories: Directories): Sequence<Zxid> {
+export function* replaceHistory(
+  target: StorageTarget,
+  directories: Directories,
+  hasDiverged = false,
+): Sequence<Zxid> {
+  if (hasDiverged) yield* keepNamesake(directories, target.lastProcessedZxid);
   const zxid = yield* writeSnapshot(target, directories);
   yield* cutLogsAfter(yield* readCatalog(directories), zxid);
   yield* publishSnapshot(directories, zxid);
@@ -74,12 +80,26 @@ export function* replaceHistory(target: StorageTarget, directories: Directories)
   const withData = old.filter((file) => file.zxid > 0n);
   if (withData.some((file) => isRestored(epochOf(zxid), epochOf(file.zxid)))) {
     yield* setAside(directories, old, 'restore');
+  } else if (hasDiverged) {
+    yield* setAside(directories, old, 'diverged');
   } else if (withData.length > 0) {
     yield* setReplacedAside(directories, old);
   } else {
     for (const { directory, name } of old) yield* remove(directory, name);
   }
   return zxid;
+}
+
+/** The new snapshot overwrites one of the same zxid, which may be all that is left of another history. */
+function* keepNamesake(directories: Directories, zxid: Zxid): Sequence<void> {
+  for (const file of (yield* readCatalog(directories)).snapshots)
+    if (file.zxid === zxid)
+      yield* copyAside(
+        directories,
+        file,
+        { from: 0, to: (yield* sizeOf(file.path)) ?? 0 },
+        'diverged',
+      );
 }
 
 /** The minimum, as upstream: the newest snapshot may turn out to be damaged. */

@@ -362,12 +362,16 @@ export class Storage {
   }
 
   /** Makes the database, which holds a leader's snapshot, the whole history on disk. */
-  installSnapshot(target: StorageTarget, done: (result: StorageResult) => void): void {
+  installSnapshot(
+    target: StorageTarget,
+    done: (result: StorageResult) => void,
+    hasDiverged = false,
+  ): void {
     const epochs = { accepted: this.acceptedEpoch, current: this.currentEpoch };
     this.reset();
     this.#disk.whenIdle(() => {
       this.#disk.run(
-        this.#installation(target),
+        this.#installation(target, hasDiverged),
         (zxid) => {
           this.#log.restart(zxid);
           this.#acceptedEpoch.restart(epochs.accepted);
@@ -382,7 +386,7 @@ export class Storage {
     });
   }
 
-  *#installation(target: StorageTarget): Sequence<Zxid> {
+  *#installation(target: StorageTarget, hasDiverged: boolean): Sequence<Zxid> {
     const zxid = target.lastProcessedZxid;
     if (this.lastLogged > zxid) yield* keepLogsAfter(this.#directories, zxid, this.#context);
     // The old history need not contain this zxid, so it may end at any earlier one when it is cut.
@@ -391,7 +395,7 @@ export class Storage {
       const fields = { lastLogged: formatHex(this.lastLogged), snapshot: formatHex(zxid) };
       this.#context.log('warn', 'a snapshot replaces the log, which is set aside', fields);
     }
-    return yield* replaceHistory(target, this.#directories);
+    return yield* replaceHistory(target, this.#directories, hasDiverged);
   }
 
   /** Reads a snapshot that the operator has put there, and removes the file. Nothing else changes before `install`. */

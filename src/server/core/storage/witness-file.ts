@@ -14,6 +14,10 @@ import { type Disk, readAt, replaceFile, type Sequence, sizeOf } from './disk.ts
 export const WITNESS_NAME = 'witness';
 const VERSION = 1;
 
+/** It ends the reason of a refusal that rests on the witness alone. */
+export const BY_WITNESS =
+  '. The file version-2/witness shows this. Remove it only if you have changed the files on purpose and on all members, as for an older backup';
+
 /** `damaged`: the files lack something. `healing`: they were set aside, and the present ones may not be complete yet. */
 export type Health = 'intact' | 'damaged' | 'healing';
 

@@ -98,6 +98,8 @@ export class Follower implements Role, ServingRole {
   #isThrottled = false;
   /** DIFF, TRUNC or SNAP has arrived. */
   #hasSyncMode = false;
+  /** The tree must have it at NEWLEADER. Apache's leaders send none. */
+  #leaderDigest: bigint | undefined;
   #attempts = 0;
   #epoch = 0;
   #lastQueued = 0n as Zxid;
@@ -181,6 +183,9 @@ export class Follower implements Role, ServingRole {
   accepted(connection: ConnectionId): void {
     if (this.#observerMaster === undefined) this.#context.close(connection);
     else this.#observerMaster.accepted(connection);
+  }
+  hostChanged(): void {
+    this.#observerMaster?.hostChanged();
   }
   listenFailed(reason: string): void {
     this.#context.log('error', 'observers cannot follow this server', { reason });
@@ -377,8 +382,13 @@ export class Follower implements Role, ServingRole {
     });
   }
 
+  get #needsSnapshot(): boolean {
+    return this.#replica.needsSnapshot || this.#replica.divergence.asksForSnapshot(this.#epoch);
+  }
+
   #ackEpoch(currentEpoch: number): void {
-    const { needsSnapshot, storage } = this.#replica;
+    const { storage } = this.#replica;
+    const needsSnapshot = this.#needsSnapshot;
     const zxid = needsSnapshot ? ZXID_ZERO : storage.lastLogged;
     assert(
       storage.acceptedEpoch >= this.#epoch,
@@ -399,11 +409,13 @@ export class Follower implements Role, ServingRole {
       this.#end('protocol-broken', `${packetName(packet.type)} came out of turn`);
       return;
     }
+    if (!this.#hasSyncMode && packet.data?.length === 8)
+      this.#leaderDigest = new JuteReader(packet.data).long();
     this.#hasSyncMode = true;
     const zxid = zxidFrom(packet.zxid);
     switch (packet.type) {
       case PacketType.diff:
-        if (this.#replica.needsSnapshot)
+        if (this.#needsSnapshot)
           this.#end('protocol-broken', 'a DIFF came where only a snapshot helps');
         else this.#context.trace('SyncReceived', { mode: 'DIFF', zxid });
         return;
@@ -447,6 +459,7 @@ export class Follower implements Role, ServingRole {
       this.#pending.takeCommitted();
       this.#replica.log(oldest.decided);
       this.#replica.apply(oldest.decided);
+      if (this.#endsDiverged()) return;
     }
   }
 
@@ -580,6 +593,11 @@ export class Follower implements Role, ServingRole {
       this.#replica.apply(decided);
       last = decided.zxid;
     }
+    const { database, divergence, lastProcessed } = this.#replica;
+    // A leader without a transaction cannot be asked for a snapshot.
+    if (this.#leaderDigest !== undefined && lastProcessed > ZXID_ZERO)
+      divergence.compared(lastProcessed, database.treeDigest === this.#leaderDigest, true);
+    if (this.#endsDiverged()) return;
     this.#whenFlushed(last, () => {
       storage.saveCurrentEpoch(this.#epoch, () => {
         if (this.#isEnded) return;
@@ -591,6 +609,14 @@ export class Follower implements Role, ServingRole {
         done();
       });
     });
+  }
+
+  #endsDiverged(): boolean {
+    if (this.#isEnded || !this.#replica.divergence.leaves(this.#epoch)) return false;
+    this.#end('diverged', "the tree differs from the leader's, and a snapshot will replace it", {
+      successor: this.#leader,
+    });
+    return true;
   }
 
   /** The promise of the ACK of NEWLEADER. */
@@ -698,6 +724,7 @@ export class Follower implements Role, ServingRole {
       if (successor !== undefined) this.#members.commit(decided.txn, successor);
       this.#healing?.committed(decided.txn.header);
       if (this.#healing?.isConfirmed) this.#end('healed', 'this server has its data again');
+      this.#endsDiverged();
     }
   }
 

@@ -20,7 +20,7 @@ import { encode, long } from '../../../wire/jute.ts';
 import { PacketType } from '../../../wire/quorum.ts';
 import type { ClientPort } from '../clients/client-port.ts';
 import type { ServingRole } from '../clients/serving.ts';
-import { peerListenHost } from '../context/config.ts';
+import { peerListenHost, type ServerAddress } from '../context/config.ts';
 import type { CoreContext } from '../context/context.ts';
 import type { Holdings } from '../context/holdings.ts';
 import { HeartbeatTimer, Listener } from '../context/seam.ts';
@@ -164,7 +164,7 @@ export class Leader implements Role, ServingRole, LeaderSide {
     }
     this.#historyEpoch = this.#replica.storage.currentEpoch;
     this.#historyZxid = this.#replica.storage.lastLogged;
-    this.#context.listen(Listener.quorum, peerListenHost(config, self), self.quorumPort);
+    this.#listen(self);
     this.#unsubscribe = this.#replica.storage.onFlushed((zxid) => this.#flushed(zxid));
     this.#scheduleTick();
     const limitMs = config.initLimit * config.tickTimeMs;
@@ -191,6 +191,14 @@ export class Leader implements Role, ServingRole, LeaderSide {
 
   handle(event: ConnectionEvent): void {
     this.#handlers.get(event.connection)?.handle(event);
+  }
+
+  #listen(own: ServerAddress): void {
+    this.#context.listen(
+      Listener.quorum,
+      peerListenHost(this.#context.config, own),
+      own.quorumPort,
+    );
   }
 
   listenFailed(reason: string): void {
@@ -418,7 +426,13 @@ export class Leader implements Role, ServingRole, LeaderSide {
   #completeChange(): void {
     const { proposed, isChangeable } = this.#membership;
     if (!isChangeable) return;
+    const moves = proposed !== undefined && !this.#keepsAddress(proposed);
     if (proposed !== undefined) this.#activate(proposed);
+    // The connected learners stay, but every other one will dial the new address.
+    if (moves && this.#membership.isVoter) {
+      this.#context.unlisten(Listener.quorum);
+      this.#listen(this.#membership.own);
+    }
     this.#replica.showMembers(this.#membership.active);
   }
 

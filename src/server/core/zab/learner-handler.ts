@@ -217,6 +217,8 @@ export class LearnerHandler {
    */
   synchronize(sync: {
     readonly choice: SyncChoice;
+    /** Of the leader's tree. It is the data of DIFF and TRUNC, which Apache's learners ignore. */
+    readonly digest: bigint;
     /** See the event SyncChosen. */
     readonly windowStart?: Zxid | undefined;
     readonly snapshot: SnapshotView | undefined;
@@ -243,7 +245,7 @@ export class LearnerHandler {
       this.connection.synchronize(snapshotChunks(snapshot, this.#context), sync.onSnapshotSent);
     } else if (choice.mode !== 'SNAP') {
       const type = choice.mode === 'DIFF' ? PacketType.diff : PacketType.trunc;
-      this.send({ type, zxid: choice.zxid });
+      this.send({ type, zxid: choice.zxid, data: encode(long, sync.digest) });
       this.connection.synchronize(historyChunks(choice.send), () => undefined);
     }
     this.send({ type: PacketType.newLeader, zxid: zxidOf(this.#epoch, 0), data: sync.newLeader });

@@ -58,6 +58,7 @@ export class LearnerSync {
     if (snapshot !== undefined) this.#isSnapshotOpen = true;
     handler.synchronize({
       choice,
+      digest: database.treeDigest,
       windowStart: committedLog.isLimitedByBytes ? window[0]?.zxid : undefined,
       snapshot,
       ...this.#source.begin(handler),

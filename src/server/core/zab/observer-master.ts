@@ -77,11 +77,20 @@ export class ObserverMaster implements LeaderSide {
       },
     });
     requests.acceptObservers();
-    const { config } = context;
-    // A follower does not listen on the quorum port, so this is its only port for learners.
-    const host = peerListenHost(config, membership.own);
-    context.listen(Listener.quorum, host, config.observerMasterPort ?? 0);
+    this.#listen();
     this.#scheduleTick();
+  }
+
+  /** A follower does not listen on the quorum port, so this is its only port for learners. */
+  #listen(): void {
+    const { config } = this.#context;
+    const host = peerListenHost(config, this.#membership.own);
+    this.#context.listen(Listener.quorum, host, config.observerMasterPort ?? 0);
+  }
+
+  hostChanged(): void {
+    this.#context.unlisten(Listener.quorum);
+    this.#listen();
   }
 
   #members(): Uint8Array {

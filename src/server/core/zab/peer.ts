@@ -241,6 +241,7 @@ export class Peer {
   #moved(from: ServerAddress): void {
     const { own } = this.#membership;
     if (own.host !== from.host || own.electionPort !== from.electionPort) this.#election.move();
+    if (own.host !== from.host && this.#role instanceof Follower) this.#role.hostChanged();
     const { clientHost, clientPort } = own;
     if (clientPort === undefined) return;
     if (clientPort !== from.clientPort || clientHost !== from.clientHost) {

@@ -5,7 +5,7 @@ import type { RoleEndCode } from '../../../base/protocol-event.ts';
 import type { Holdings } from '../context/holdings.ts';
 import type { DecidedTxn } from '../replica/replica.ts';
 
-/** `successor`: the members have changed, and the leader that ends has named this server as the next one. */
+/** `successor`: the next leader, if it is known without an election: after a change of the members, or for a learner that comes back. */
 export type EndRole = (
   code: RoleEndCode,
   reason: string,

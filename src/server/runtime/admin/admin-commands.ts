@@ -2,8 +2,10 @@
  * Commands of the admin server, with upstream's names and fields. Each answers a JSON object.
  * Upstream: Commands.
  */
+
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { hostPort } from '../../../base/host-port.ts';
 import { counterOf, epochOf, formatHex, zxidFrom } from '../../../base/zxid.ts';
 import type { ServerAddress } from '../../core/context/config.ts';
 import type { WordTarget } from '../../core/monitoring/four-letter-words.ts';
@@ -232,10 +234,8 @@ function serverStats(status: ServerStatus): Fields {
   };
 }
 
-const addressOf = (host: string, port: number): string => `${host}:${port}`;
-
 function clientAddress({ clientHost = '0.0.0.0', clientPort }: ServerAddress): string {
-  return clientPort === undefined ? '' : addressOf(clientHost, clientPort);
+  return clientPort === undefined ? '' : hostPort(clientHost, clientPort);
 }
 
 function votingView({ config }: ServerStatus): Fields {
@@ -245,8 +245,8 @@ function votingView({ config }: ServerStatus): Fields {
       voters.map((server) => [
         server.sid,
         {
-          server_addresses: [addressOf(server.host, server.quorumPort)],
-          election_addresses: [addressOf(server.host, server.electionPort)],
+          server_addresses: [hostPort(server.host, server.quorumPort)],
+          election_addresses: [hostPort(server.host, server.electionPort)],
           client_address: clientAddress(server),
           learner_type: server.role,
         },
@@ -280,8 +280,8 @@ function zabState(status: ServerStatus): Fields {
   return {
     myid: config.sid,
     is_leader: status.mode === 'leader',
-    quorum_address: addressOf(own.host, own.quorumPort),
-    election_address: addressOf(own.host, own.electionPort),
+    quorum_address: hostPort(own.host, own.quorumPort),
+    election_address: hostPort(own.host, own.electionPort),
     client_address: clientAddress(own),
     voting: own.role === 'participant',
     last_zxid: formatHex(zxid),

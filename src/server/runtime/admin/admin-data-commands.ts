@@ -4,6 +4,7 @@
  * upstream's, but every refusal has an error status, so that no script saves it as a backup.
  * Upstream: Commands.SnapshotCommand, Commands.RestoreCommand, StreamOutputter.
  */
+
 import { createWriteStream, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -18,6 +19,7 @@ import type { CommandAnswer } from '../../core/context/seam.ts';
 import type { WordTarget } from '../../core/monitoring/four-letter-words.ts';
 import type { AdminSettings } from '../config/http-settings.ts';
 import type { ServerLog } from '../logging/log.ts';
+import { isSameHost } from '../net/web-pages.ts';
 import { toJson } from './admin-commands.ts';
 
 export interface AdminTarget extends WordTarget {
@@ -236,13 +238,6 @@ async function runCounted(
 }
 
 const addressOf = ({ remoteAddress = '' }: Socket): string => remoteAddress.replace(/^::ffff:/, '');
-
-/** A call to one of the host's own addresses comes from that address, or from a loopback address. */
-function isSameHost(socket: Socket): boolean {
-  const { remoteAddress, localAddress } = socket;
-  if (remoteAddress === undefined) return false;
-  return remoteAddress === localAddress || /^(127\.|::1$)/.test(addressOf(socket));
-}
 
 /** For the log: without the digest of the password. */
 function userOf(identity: Id | undefined): string {

@@ -3,14 +3,17 @@
  * they cost nothing until somebody asks.
  * Upstream: JettyAdminServer, PrometheusMetricsProvider.
  */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { hostPort } from '../../../base/host-port.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { ALL_ADDRESSES } from '../../core/context/config.ts';
 import type { WordTarget } from '../../core/monitoring/four-letter-words.ts';
 import type { AdminSettings, HttpSettings, MetricsSettings } from '../config/http-settings.ts';
 import { nodeHttp } from '../late-modules.ts';
 import type { ServerLog } from '../logging/log.ts';
+import { whyFromWebPage } from '../net/web-pages.ts';
 import { Identity } from '../tls/tls-ports.ts';
 import { commandNames, runCommand, toJson } from './admin-commands.ts';
 import {
@@ -48,7 +51,7 @@ export function openHttpServers(
         do: 'set admin.serverPort to a free port, or admin.enableServer=false',
       });
     const dataCommands = new AdminDataCommands(admin, target, ask, log);
-    const server = open(admin, admin.path, log, failed, (request, response) => {
+    const server = open(admin, admin.path, target, log, failed, (request, response) => {
       const asked = pathOf(request).slice(admin.path.length + 1);
       if (dataCommands.answer(asked, request, response)) return;
       if (isRead(request, response)) answerCommand(admin, target, request, response);
@@ -60,7 +63,7 @@ export function openHttpServers(
     const failed = (why: string): void =>
       onFailure(`the port for metrics cannot be opened: ${why}`);
     servers.push(
-      open(metrics, METRICS_PATH, log, failed, (request, response) => {
+      open(metrics, METRICS_PATH, target, log, failed, (request, response) => {
         if (isRead(request, response)) answerMetrics(metrics, target, request, response);
       }),
     );
@@ -104,25 +107,31 @@ function encrypt(
 function open(
   { host, port, tls }: Pick<AdminSettings, 'host' | 'port' | 'tls'>,
   path: string,
+  target: WordTarget,
   log: ServerLog,
   failed: (why: string) => void,
   answer: (request: IncomingMessage, response: ServerResponse) => void,
 ): Server {
   const server = nodeHttp().createServer((request, response) => {
     try {
-      answer(request, response);
+      const refusal = whyFromWebPage(request, () => [
+        host,
+        ...target.status().config.servers.map((one) => one.host),
+      ]);
+      if (refusal === undefined) answer(request, response);
+      else send(response, 403, 'text/plain', `${refusal}\n`);
     } catch (error) {
       log.write('error', 'a request over HTTP failed', { url: request.url, why: messageOf(error) });
       send(response, 500, 'text/plain', 'the server could not answer; its log has the reason\n');
     }
   });
   server.on('error', (error: NodeJS.ErrnoException) => {
-    failed(`${host}:${port}: ${error.code ?? error.message}`);
+    failed(`${hostPort(host, port)}: ${error.code ?? error.message}`);
   });
   server.on('listening', () => {
     const address = server.address() as AddressInfo;
     log.write('info', 'serving HTTP', {
-      url: `http${tls === undefined ? '' : 's'}://${host}:${address.port}${path}`,
+      url: `http${tls === undefined ? '' : 's'}://${hostPort(host, address.port)}${path}`,
     });
   });
   return server.listen(host === ALL_ADDRESSES ? { port } : { host, port });

@@ -99,6 +99,10 @@ export class ConfigEntries {
     return found;
   }
 
+  wasRead(key: string): boolean {
+    return this.#read.has(key);
+  }
+
   unread(): Property[] {
     return [...this.#values.values()].filter(({ key }) => !this.#read.has(key));
   }

@@ -62,8 +62,11 @@ function clientAuth(entries: ConfigEntries, key: string): TlsSettings['clientAut
 }
 
 function protocols(entries: ConfigEntries, prefix: string): TlsSettings['protocols'] {
-  const key = `${prefix}enabledProtocols`;
-  const listed = entries.text(key) ?? entries.text(`${prefix}protocol`);
+  const protocol = entries.text(`${prefix}protocol`);
+  const enabled = entries.text(`${prefix}enabledProtocols`);
+  const key = `${prefix}${enabled === undefined ? 'protocol' : 'enabledProtocols'}`;
+  // Java's contexts of these two names also speak TLS 1.2 (ZOOKEEPER-4415).
+  const listed = enabled ?? (protocol === 'TLS' || protocol === 'TLSv1.3' ? undefined : protocol);
   if (listed === undefined) return defaultProtocols;
   const wanted = listed.split(',').map((name) => name.trim());
   const places = wanted.map((name) => versions.indexOf(name as TlsVersion)).sort();
@@ -84,11 +87,7 @@ function ciphers(entries: ConfigEntries, key: string): Pick<TlsSettings, 'cipher
   const unknown = names.find((name) => !known.has(name.toLowerCase()));
   if (unknown !== undefined) {
     const why = `${key}: Node.js does not have the cipher ${unknown}`;
-    entries.fail(
-      key,
-      why,
-      'remove it; `node -p "tls.nodeTls().getCiphers()"` lists those that exist',
-    );
+    entries.fail(key, why, 'remove it; `node -p "tls.getCiphers()"` lists those that exist');
   }
   return { ciphers: names.join(':') };
 }

@@ -17,7 +17,7 @@ const noPeerTls = 'servers do not use TLS among themselves';
 const noHttps = 'the server for metrics does not use TLS';
 const noClientTls = 'no port for clients uses TLS';
 const noServerSasl =
-  'servers authenticate to each other only by password, with the settings in docs/server/security.md';
+  'servers authenticate to each other only by password, with the settings in docs/server/configuration.md';
 const noThrottling = 'this server does not limit new connections in this way';
 const tuning = 'it tunes a part of Apache ZooKeeper that this server does not have';
 
@@ -132,7 +132,7 @@ export function checkUnreadSettings(entries: ConfigEntries): void {
       entries.warn(`${entries.place(key)} is ignored: the setting is called ${spelling}`);
       continue;
     }
-    const setting = Object.hasOwn(settings, key) ? settings[key] : familyOf(key);
+    const setting = Object.hasOwn(settings, key) ? settings[key] : familyOf(key, entries);
     if (setting === undefined) {
       entries.warn(`${entries.place(key)} is ignored: ZooKeeper does not have such a setting`);
       continue;
@@ -147,7 +147,11 @@ export function checkUnreadSettings(entries: ConfigEntries): void {
   }
 }
 
-function familyOf(key: string): Unsupported | undefined {
+function familyOf(key: string, entries: ConfigEntries): Unsupported | undefined {
   const effect = families.find(([prefix]) => key.startsWith(prefix))?.[1];
+  const tlsPrefix =
+    effect === noClientTls ? 'ssl.' : effect === noPeerTls ? 'ssl.quorum.' : undefined;
+  if (tlsPrefix !== undefined && entries.wasRead(`${tlsPrefix}keyStore.location`))
+    return { effect: 'TLS is on, with the settings that docs/server/configuration.md lists' };
   return effect === undefined ? undefined : { effect };
 }

@@ -5,6 +5,7 @@
 
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { hostPort } from '../../../base/host-port.ts';
 import { LogMessage } from '../../../base/log-message.ts';
 import type { ServerLog } from '../logging/log.ts';
 import type { PeerAuth } from './peer-auth.ts';
@@ -47,5 +48,5 @@ export const remoteOf = (socket: Socket): string =>
 /** `host:port`. An IPv4 address has its usual form, even on a dual-stack listener. */
 function formatAddress(host = 'unknown', port = 0): string {
   const address = host.replace(/^::ffff:/, '');
-  return `${address.includes(':') ? `[${address}]` : address}:${port}`;
+  return hostPort(address, port);
 }

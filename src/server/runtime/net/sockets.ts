@@ -15,10 +15,12 @@
  * its timeout, and a dial to a dead server is refused, as on a real network.
  * There are no such proxies for servers that use TLS among themselves.
  */
+
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { assert } from '../../../base/assert.ts';
 import { type ConnectionId, INPUT_AFTER_PAUSE_MAX_BYTES } from '../../../base/core.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
+import { lookupInTurn } from '../../../program/address-turns.ts';
 import { ALL_ADDRESSES } from '../../core/context/config.ts';
 import type { Deliver } from '../deliver.ts';
 import { Link } from './link.ts';
@@ -164,10 +166,10 @@ export class Sockets {
     return this.#listeners.get(listener)?.listening ?? false;
   }
 
-  dial(id: ConnectionId, host: string, port: number, timeoutMs: number): void {
+  dial(id: ConnectionId, host: string, port: number, timeoutMs: number, turn?: number): void {
     assert(id % 2 === 0 && !this.#connections.has(id), 'a dial has a fresh even id', { id });
     const { isProxied, ...route } = this.#route(host, port);
-    const target = { ...route, allowHalfOpen: true, noDelay: true };
+    const target = { ...route, lookup: lookupInTurn(turn), allowHalfOpen: true, noDelay: true };
     const secure = this.#encryption?.dial(target, host);
     const authenticate = this.#peerAuth?.caller(host, port);
     const connection = this.#add(id, { isEstablished: false, isUrgent: true });

@@ -47,3 +47,15 @@ test('export explains a wrong directory and a backup that exists', () => {
   expect(exporting('version-2')()).toBe(0);
   expect(exporting('version-2')).toThrow(because('overwrites no file'));
 });
+
+test('export says where the end of a diverged history may lie', () => {
+  const aside = join(dataDir, 'aside.2.diverged');
+  cpSync(join(dataDir, 'version-2'), aside, { recursive: true });
+  const lines = [];
+  serverExportCommand(
+    aside,
+    { to: `${aside}.backup` },
+    { print: (line) => lines.push(line), printJson() {} },
+  );
+  expect(lines.at(-1)).toContain('aside.N.truncated');
+});

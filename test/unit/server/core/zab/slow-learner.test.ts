@@ -72,6 +72,7 @@ test('a history larger than any queue is sent as the learner takes it', () => {
   const bytes = new Uint8Array(1 << 20);
   const send = Array.from({ length: 1000 }, (_, index) => ({ zxid: zxidOf(1, index + 2), bytes }));
   handler.synchronize({
+    digest: 0n,
     choice: { mode: 'DIFF', zxid: zxidOf(1, 1001), send },
     snapshot: undefined,
     outstanding: [],
