@@ -11,9 +11,11 @@
  * `expired`, it cannot be continued: `renewSession` begins a new one, without the old ephemeral nodes and
  * watches. Errors are ZkErrors, with the stack of the caller.
  */
+
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import type { ConnectionOptions } from 'node:tls';
+import { hostPort } from '../base/host-port.ts';
 import { type DriverHandlers, SocketDriver } from '../program/socket-driver.ts';
 import type { Acl, ClientInfo, MultiOperation, MultiResult } from '../wire/client.ts';
 import { type ConnectString, parseConnectString } from './connect-string.ts';
@@ -44,7 +46,7 @@ import {
   type Written,
   zk,
 } from './core/zk.ts';
-import { withinMs } from './time-limit.ts';
+import { onAbort, withinMs } from './time-limit.ts';
 import { Transaction } from './transaction.ts';
 
 /** The options of `ZooKeeper.connect`. */
@@ -128,6 +130,8 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
   readonly #waiters = new Map<ProgramId, Waiter>();
   readonly #externals: ConnectOptions['externals'];
   readonly #tls: ConnectOptions['tls'];
+  /** It resolves with the call of the newest watch that is due. Later answers wait for it. */
+  #dueEvent: Promise<void> | undefined;
   #nextProgram = 1;
   #closed: Promise<void> | undefined;
   #isStopped = false;
@@ -162,7 +166,7 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
   }
 
   #openSession(): [ClientCore, SocketDriver] {
-    const core = new ClientCore(this.#options);
+    const core = new ClientCore(this.#options, undefined, true);
     const handlers: DriverHandlers = {
       programEnded: (program, outcome) => this.#waiters.get(program)?.settle(outcome),
       // Call listeners outside the driver's loop, so that a listener that throws cannot stop it.
@@ -200,8 +204,7 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
 
   #unreachable(timeoutMs: number): ZkError {
     const reasons = this.#options.hosts.map((host) => {
-      const name = host.host.includes(':') ? `[${host.host}]` : host.host;
-      return `${name}:${host.port} ${this.#core.failures.get(host) ?? 'has not answered yet'}`;
+      return `${hostPort(host.host, host.port)} ${this.#core.failures.get(host) ?? 'has not answered yet'}`;
     });
     const message = `no session with a ZooKeeper server within ${timeoutMs} ms: ${reasons.join('; ')}`;
     return new ZkError('ConnectionLoss', false, { message });
@@ -375,13 +378,25 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
       throw new TypeError(`a watch is a function, not of the type ${typeof watch}`);
     }
     const outcome = await new Promise<ProgramOutcome>((resolve) => {
-      const answered = (value: T): void => resolve({ ok: true, value });
-      // An event may arrive together with the answer, and the caller gets the answer first.
-      const fired = (event: WatchFired): void => void setImmediate(() => watch(event));
+      const answered = (value: T): void =>
+        after(this.#dueEvent, () => resolve({ ok: true, value }));
+      const fired = (event: WatchFired): void => this.#deliver(() => watch(event));
       // After the answer, the end of the program no longer changes the promise.
       this.#start(answerThenWatch(request, answered, fired, isLast), options, resolve);
     });
     return valueOf<T>(outcome, this.#answerThenWatch);
+  }
+
+  /** An event may arrive together with earlier answers, and the caller gets those first. */
+  #deliver(call: () => void): void {
+    const due = new Promise<void>((called) => {
+      setImmediate(() => {
+        if (this.#dueEvent === due) this.#dueEvent = undefined;
+        called();
+        call();
+      });
+    });
+    this.#dueEvent = due;
   }
 
   #start(
@@ -406,18 +421,22 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
     }
     const driver = this.#driver;
     const program = this.#nextProgram++ as ProgramId;
+    let earlierEvent: Promise<void> | undefined;
+    const noted = withEnd(body, () => {
+      earlierEvent = this.#dueEvent;
+    });
     const settle = (outcome: ProgramOutcome): void => {
       this.#waiters.delete(program);
-      signal?.removeEventListener('abort', abort);
-      ended(outcome);
+      stopListening?.();
+      after(earlierEvent, () => ended(outcome));
     };
     const abort = (): void => {
       driver.dispatch({ type: 'program-cancelled', program });
       settle({ ok: false, error: signal?.reason });
     };
     this.#waiters.set(program, { settle });
-    signal?.addEventListener('abort', abort, { once: true });
-    driver.dispatch({ type: 'program-submitted', program, body });
+    const stopListening = signal && onAbort(signal, abort);
+    driver.dispatch({ type: 'program-submitted', program, body: noted });
   }
 
   #sessionChanged(session: SessionView): void {
@@ -458,6 +477,19 @@ function calledBy(error: unknown, called: (...args: never[]) => unknown): unknow
 function closedOutcome(isDefinite: boolean): ProgramOutcome {
   const error = new ZkError('SessionExpired', isDefinite, { message: 'the client was closed' });
   return { ok: false, error };
+}
+
+function after(event: Promise<void> | undefined, action: () => void): void {
+  if (event === undefined) action();
+  else void event.then(action);
+}
+
+function* withEnd(body: Program<unknown>, ended: () => void): Program<unknown> {
+  try {
+    return yield* body;
+  } finally {
+    ended();
+  }
 }
 
 function* answerThenWatch<T>(

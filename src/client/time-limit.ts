@@ -1,5 +1,5 @@
-/** The longest delay that timers of Node have; a longer one would end at once. */
-const MAX_DELAY_MS = 2 ** 31 - 1;
+/** Ends calls at a time limit or at a signal. */
+import { MAX_DELAY_MS } from '../program/socket-driver.ts';
 
 /**
  * Aborts a call that does not end within a time limit, and returns what `late` returns or throws. `signal` aborts
@@ -30,15 +30,31 @@ export async function withinMs<T>(
 /** Rejects with the reason of the signal if that aborts before the call ends. The call itself goes on. */
 export async function unlessAborted<T>(signal: AbortSignal, call: () => Promise<T>): Promise<T> {
   signal.throwIfAborted();
-  let abort = (): void => undefined;
+  let stopListening = (): void => undefined;
   const aborted = new Promise<never>((_, reject) => {
-    abort = () => reject(signal.reason);
-    signal.addEventListener('abort', abort);
+    stopListening = onAbort(signal, () => reject(signal.reason));
   });
   try {
     return await Promise.race([aborted, call()]);
   } finally {
     // A signal can live as long as the process.
-    signal.removeEventListener('abort', abort);
+    stopListening();
   }
+}
+
+const actionsOf = new WeakMap<AbortSignal, Set<() => void>>();
+
+function runActions(this: AbortSignal): void {
+  for (const action of actionsOf.get(this) ?? []) action();
+}
+
+/** All calls share one listener, because Node warns of the eleventh and searches all for each new one. The result removes the action. */
+export function onAbort(signal: AbortSignal, action: () => void): () => void {
+  const actions = actionsOf.get(signal) ?? new Set();
+  actionsOf.set(signal, actions.add(action));
+  signal.addEventListener('abort', runActions);
+  return () => {
+    actions.delete(action);
+    if (actions.size === 0) signal.removeEventListener('abort', runActions);
+  };
 }

@@ -3,6 +3,7 @@
  * while ZooKeeper is away, and after the session has expired; then the directory begins a new one and reads the list again.
  */
 
+import { hostPort } from '../base/host-port.ts';
 import { Service } from '../client/index.ts';
 import type { KeptRegistration, ProgramRunner } from '../client/recipes.ts';
 import { type Balancer, weightedRandom } from './balance.ts';
@@ -154,7 +155,7 @@ export class Directory {
     for (const [name, data] of nodes) {
       const endpoint = this.#layout.read(name, data);
       if (endpoint === undefined || !accepts(endpoint)) continue;
-      const address = `${endpoint.host}:${endpoint.port}`;
+      const address = hostPort(endpoint.host, endpoint.port);
       const known = this.#providers.get(address);
       const counters = { active: 0, calls: 0, failures: 0, totalMs: 0 };
       next.set(address, Object.assign(known ?? { address, ...counters, ...endpoint }, endpoint));

@@ -7,6 +7,7 @@ import type {
   Clocks,
   ConnectionEffect,
   ConnectionEvent,
+  ConnectionId,
   TimerEffect,
   TimerEvent,
 } from '../base/core.ts';
@@ -75,6 +76,8 @@ export type ClientInput =
       readonly program: ProgramId;
       readonly body: Program<unknown>;
     }
+  /** It follows only a `dial` with `turn`. */
+  | { readonly type: 'name-resolved'; readonly dialled: ConnectionId; readonly addresses: number }
   /** The program is dropped (a CancelledError is thrown into it); a request in flight may still happen. */
   | { readonly type: 'program-cancelled'; readonly program: ProgramId }
   | { readonly type: 'external-completed'; readonly external: number; readonly value: unknown }

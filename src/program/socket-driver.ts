@@ -2,9 +2,11 @@
  * Runs a client core in real time, with node:net sockets, timers and clocks. The core is never re-entered:
  * events that arrive during a step wait in a queue.
  */
+
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import type { ConnectionId, Core } from '../base/core.ts';
+import { lookupInTurn } from './address-turns.ts';
 import type {
   ClientEffect,
   ClientEvent,
@@ -35,6 +37,8 @@ const systemClocks: DriverClocks = {
 
 /** How long a closed connection may take to deliver its last bytes. */
 const LINGER_MS = 1000;
+/** The longest delay that timers of Node have; a longer one would end at once. */
+export const MAX_DELAY_MS = 2 ** 31 - 1;
 
 export class SocketDriver {
   readonly #core: Core<ClientEvent, ClientEffect>;
@@ -96,7 +100,7 @@ export class SocketDriver {
     if (this.#isStopped) return;
     switch (effect.type) {
       case 'dial':
-        this.#dial(effect.connection, effect.host, effect.port);
+        this.#dial(effect.connection, effect.host, effect.port, effect.turn);
         break;
       case 'send':
         this.#send(effect.connection, effect.bytes);
@@ -135,13 +139,18 @@ export class SocketDriver {
   }
 
   /** The core's own connect timer bounds the attempt: it closes what takes too long. */
-  #dial(connection: ConnectionId, host: string, port: number): void {
+  #dial(connection: ConnectionId, host: string, port: number, turn: number | undefined): void {
+    const lookup = lookupInTurn(turn, (addresses) =>
+      this.dispatch({ type: 'name-resolved', dialled: connection, addresses }),
+    );
     const address = { host, port, noDelay: true };
     const tls = this.#tls;
     // Servers choose their certificate by the name. An IP address is not a name.
     const named = isIP(host) === 0 ? { servername: host } : {};
     const socket =
-      tls === undefined ? connect(address) : connectTls({ ...named, ...tls, ...address });
+      tls === undefined
+        ? connect({ lookup, ...address })
+        : connectTls({ lookup, ...named, ...tls, ...address });
     this.#sockets.set(connection, socket);
     let reason = 'closed the connection';
     socket.on(tls === undefined ? 'connect' : 'secureConnect', () =>
@@ -194,7 +203,10 @@ export class SocketDriver {
       this.#timers.delete(timer);
       this.dispatch({ type: 'timer-fired', timer });
     };
-    this.#timers.set(timer, setTimeout(fire, Math.max(0, atMs - this.nowMs())));
+    this.#timers.set(
+      timer,
+      setTimeout(fire, Math.min(MAX_DELAY_MS, Math.max(0, atMs - this.nowMs()))),
+    );
   }
 }
 

@@ -3,7 +3,9 @@
  * `isro`, on a connection of its own, at first every 100 ms and then ever more rarely.
  * Upstream: ClientCnxn.SendThread.pingRwServer.
  */
+
 import type { ConnectionEvent, ConnectionId } from '../../base/core.ts';
+import type { HostList } from './host-list.ts';
 import type { Host } from './program.ts';
 import type { StepContext } from './step-context.ts';
 
@@ -15,7 +17,7 @@ const QUESTION = new TextEncoder().encode('isro');
 const LETTERS_OF_ANSWER = 2;
 
 export interface SeekOptions {
-  nextHost(): Host;
+  readonly hosts: HostList;
   nextConnection(): ConnectionId;
   found(context: StepContext, host: Host): void;
 }
@@ -48,11 +50,19 @@ export class BetterServer {
   /** It is time to ask the next server. One that has not answered until then is given up. */
   timerFired(context: StepContext): void {
     this.#hangUp(context);
-    const host = this.#options.nextHost();
+    const { hosts } = this.#options;
+    const host = hosts.next();
     const connection = this.#options.nextConnection();
     this.#asked = { connection, host, answer: '' };
     const { host: name, port } = host;
-    context.effects.push({ type: 'dial', connection, host: name, port, timeoutMs: ANSWER_MS });
+    context.effects.push({
+      type: 'dial',
+      connection,
+      host: name,
+      port,
+      turn: hosts.turn,
+      timeoutMs: ANSWER_MS,
+    });
     this.#schedule(context);
   }
 

@@ -15,13 +15,20 @@ export class ClientCore implements Core<ClientEvent, ClientEffect> {
   readonly #programs: ProgramHost;
   readonly #session: SessionMachine;
   #changes: SessionView[] = [];
+  #context: StepContext | undefined;
 
-  /** `observed` receives all messages of the session's connections. */
-  constructor(options: ClientOptions, observed?: SessionObserver) {
+  /**
+   * `observed` receives all messages of the session's connections. With `runsAtEachEvent`, a program cannot take the next event of
+   * its watch before other programs have the answers that came earlier.
+   */
+  constructor(options: ClientOptions, observed?: SessionObserver, runsAtEachEvent = false) {
     this.#programs = new ProgramHost(observed);
     this.#session = new SessionMachine(options, {
       answered: (token, request, answer) => this.#programs.answered(token, request, answer),
-      watchEventReceived: (event) => this.#programs.watchEventReceived(event),
+      watchEventReceived: (event) => {
+        this.#programs.watchEventReceived(event);
+        if (runsAtEachEvent) this.#programs.run(this.#context as StepContext, this.#session);
+      },
       watchBatches: () => this.#programs.watches.batches(options.watchBatchCharacters),
       stateChanged: (view) => {
         this.#changes.push(view);
@@ -42,6 +49,7 @@ export class ClientCore implements Core<ClientEvent, ClientEffect> {
 
   step(event: ClientEvent, effects: Effects<ClientEffect>): void {
     const context: StepContext = { now: event.now, wallMs: event.wallMs, effects };
+    this.#context = context;
     this.#take(context, event);
     this.#programs.run(context, this.#session);
     this.#session.flush(context);
@@ -56,7 +64,7 @@ export class ClientCore implements Core<ClientEvent, ClientEffect> {
         this.#session.start(context);
         break;
       case 'program-submitted':
-        this.#programs.submitted(context, event.program, event.body);
+        this.#programs.submitted(event.program, event.body);
         break;
       case 'program-cancelled':
         this.#programs.cancelled(context, event.program, this.#session);
@@ -66,6 +74,9 @@ export class ClientCore implements Core<ClientEvent, ClientEffect> {
         break;
       case 'external-failed':
         this.#programs.externalFailed(event.external, event.error);
+        break;
+      case 'name-resolved':
+        this.#session.nameResolved(context, event.dialled, event.addresses);
         break;
       case 'timer-fired':
         if (!this.#programs.timerFired(event.timer)) {

@@ -16,6 +16,8 @@ export class HostList {
   readonly #hosts: readonly Host[];
   readonly #prng: Prng;
   readonly #reasons = new Map<Host, string>();
+  readonly #addresses = new Map<Host, number>();
+  #turn: number;
   #next = 0;
   #failures = 0;
 
@@ -23,21 +25,34 @@ export class HostList {
     assert(hosts.length > 0, 'a client needs at least one host');
     this.#prng = prngStream(seed, 'hosts');
     this.#hosts = this.#prng.shuffle(hosts);
+    this.#turn = prngStream(seed, 'addresses').int(0, 1 << 20);
   }
 
+  /** The number of servers, where each address of a name counts. */
   get size(): number {
-    return this.#hosts.length;
+    return this.#hosts.reduce((sum, host) => sum + (this.#addresses.get(host) ?? 1), 0);
+  }
+
+  /** It grows with each round, so that a name is dialled at its next address. */
+  get turn(): number {
+    return this.#turn;
+  }
+
+  resolved(host: Host, addresses: number): void {
+    this.#addresses.set(host, addresses);
   }
 
   next(): Host {
+    if (this.#next === 0) this.#turn++;
     const host = this.#hosts[this.#next] as Host;
     this.#next = (this.#next + 1) % this.#hosts.length;
     return host;
   }
 
-  /** Makes this host the next one. */
+  /** Makes this host the next one, with the address of this round. */
   prefer(host: Host): void {
     this.#next = Math.max(0, this.#hosts.indexOf(host));
+    if (this.#next === 0) this.#turn--;
   }
 
   succeeded(): void {

@@ -46,10 +46,6 @@ interface Pipeline {
   openCount: number;
 }
 
-/** Programs at one time; one more ends at once as ThrottledOp. */
-const MAX_PROGRAMS = 10_000;
-/** Watches at one time; a read that asks for one more is refused as ThrottledOp. */
-const MAX_WATCHES = 100_000;
 /** The most calls in a row that are answered at once (`now`, `session`). A program that makes more is stuck. */
 const MAX_IMMEDIATE_CALLS = 100_000;
 
@@ -61,6 +57,8 @@ export class ProgramHost {
   readonly #waiting = new Map<number, Hosted>();
   /** By the token of a single request. */
   readonly #pipelines = new Map<number, Pipeline>();
+  /** By path: the number of watches that waiting calls ask for. */
+  readonly #asked = new Map<string, number>();
   readonly #awaitingConnection = new Set<number>();
   #ready: Array<{ readonly hosted: Hosted; readonly resume: Resume }> = [];
   #nextToken = 1;
@@ -72,12 +70,7 @@ export class ProgramHost {
 
   // ----------------------------------------------------------------- events
 
-  submitted(context: StepContext, id: ProgramId, body: Program<unknown>): void {
-    if (this.#programs.size >= MAX_PROGRAMS) {
-      const error = localError('ThrottledOp', `${MAX_PROGRAMS} programs of this client run`);
-      context.effects.push({ type: 'program-ended', program: id, outcome: { ok: false, error } });
-      return;
-    }
+  submitted(id: ProgramId, body: Program<unknown>): void {
     const hosted: Hosted = { body, id, pending: undefined, watches: new Set() };
     this.#programs.set(id, hosted);
     this.#ready.push({ hosted, resume: { how: 'next', value: undefined } });
@@ -192,7 +185,7 @@ export class ProgramHost {
   #resume(token: number, resume: Resume): void {
     const hosted = this.#waiting.get(token);
     if (hosted === undefined) return;
-    this.#waiting.delete(token);
+    this.#endWait(token);
     this.#awaitingConnection.delete(token);
     this.#ready.push({ hosted, resume });
   }
@@ -243,10 +236,7 @@ export class ProgramHost {
    */
   #unwatch(context: StepContext, session: SessionMachine, path: string): void {
     if (this.watches.isWatched(path)) return;
-    for (const { pending } of this.#waiting.values()) {
-      if (pending === undefined) continue;
-      if (requestsOf(pending.call).some((request) => watchedBy(request) === path)) return;
-    }
+    if (this.#asked.has(path)) return;
     session.submit(context, this.#nextToken++, { op: 'removeWatches', path, type: 'any' });
   }
 
@@ -267,9 +257,9 @@ export class ProgramHost {
       case 'request': {
         // Register the wait first, because a close may be answered from within `submit`.
         this.#wait(hosted, token, call);
-        const refusal = this.#refusal(call.request) ?? session.submit(context, token, call.request);
+        const refusal = session.submit(context, token, call.request);
         if (refusal === undefined) return WAITING;
-        this.#waiting.delete(token);
+        this.#endWait(token);
         hosted.pending = undefined;
         return { how: 'throw', error: refusal };
       }
@@ -315,16 +305,10 @@ export class ProgramHost {
     for (const index of requests.keys()) this.#pipelines.set(token + 1 + index, pipeline);
     for (const [index, request] of requests.entries()) {
       const part = token + 1 + index;
-      const refusal = this.#refusal(request) ?? session.submit(context, part, request);
+      const refusal = session.submit(context, part, request);
       if (refusal !== undefined) this.#partAnswered(pipeline, part, refusal);
     }
     return WAITING;
-  }
-
-  #refusal(request: ZkRequest): ZkError | undefined {
-    const path = watchedBy(request);
-    if (path === undefined || this.watches.size < MAX_WATCHES) return undefined;
-    return localError('ThrottledOp', `${MAX_WATCHES} watches of this client are set`, path);
   }
 
   #awaitWatch(
@@ -366,11 +350,28 @@ export class ProgramHost {
   #wait(hosted: Hosted, token: number, call: ClientCall): typeof WAITING {
     hosted.pending = { token, call };
     this.#waiting.set(token, hosted);
+    this.#countAsked(call, 1);
     return WAITING;
   }
 
-  #stopWaiting(context: StepContext, token: number): void {
+  #endWait(token: number): void {
+    const call = this.#waiting.get(token)?.pending?.call;
+    if (call !== undefined) this.#countAsked(call, -1);
     this.#waiting.delete(token);
+  }
+
+  #countAsked(call: ClientCall, change: number): void {
+    for (const request of requestsOf(call)) {
+      const path = watchedBy(request);
+      if (path === undefined) continue;
+      const count = (this.#asked.get(path) ?? 0) + change;
+      if (count === 0) this.#asked.delete(path);
+      else this.#asked.set(path, count);
+    }
+  }
+
+  #stopWaiting(context: StepContext, token: number): void {
+    this.#endWait(token);
     this.#awaitingConnection.delete(token);
     cancelCallTimer(context, token);
   }

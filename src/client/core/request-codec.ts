@@ -222,7 +222,7 @@ export function endedError({ refusal }: SessionView, path?: string): ZkError {
 
 /** An error that this side finds. */
 export function localError(
-  name: 'ConnectionLoss' | 'SessionExpired' | 'AuthFailed' | 'ThrottledOp' | 'NoWatcher',
+  name: 'ConnectionLoss' | 'SessionExpired' | 'AuthFailed' | 'NoWatcher',
   message: string,
   path?: string,
 ): ZkError {

@@ -2,6 +2,7 @@
  * The requests of one session in the order in which programs made them: those that wait for a connection, and
  * those that were sent and wait for their answers. Servers answer in the same order.
  */
+import { Queue } from '../../base/queue.ts';
 import { Xid } from '../../wire/client.ts';
 import { JUTE_MAX_BUFFER } from '../../wire/jute.ts';
 import type { Chroot } from './chroot.ts';
@@ -24,8 +25,8 @@ export interface LostRequest extends QueuedRequest {
   readonly error: ZkError;
 }
 
-/** Requests that are queued or in flight; one more is refused as ThrottledOp. */
-const MAX_REQUESTS = 10_000;
+/** Further requests stay queued, where a lost connection leaves their outcome certain. */
+const MAX_IN_FLIGHT = 10_000;
 const LENGTH_BYTES = 4;
 const LAST_XID = 0x7fffffff;
 /**
@@ -42,7 +43,9 @@ const SUSPECT_TIMES = 3;
 export class RequestFifo {
   readonly #chroot: Chroot;
   readonly #maxSizeBytes: number;
-  #queued: QueuedRequest[] = [];
+  readonly #queued = new Map<number, QueuedRequest>();
+  /** The tokens of the queued requests, and of those that were withdrawn. */
+  readonly #order = new Queue<number>();
   #inFlight: SentRequest[] = [];
   #xid = 0;
   /**
@@ -60,30 +63,30 @@ export class RequestFifo {
   /** Queues a request, or returns why it cannot be sent. */
   add(token: number, request: ZkRequest): ZkError | undefined {
     const path = pathOf(request);
-    const isFull = this.#queued.length + this.#inFlight.length >= MAX_REQUESTS;
-    if (isFull && request.op !== 'close') {
-      return localError('ThrottledOp', `${MAX_REQUESTS} requests of this client wait`, path);
-    }
     const bytes = encodeZkRequest(0, this.#chroot.request(request));
     const sizeBytes = sizeOf(bytes);
     if (sizeBytes > this.#maxSizeBytes) {
       const message = `the request has ${sizeBytes} bytes, and the limit is ${this.#maxSizeBytes} (maxRequestBytes)`;
       return new TooLargeError(message, { path, sizeBytes, limitBytes: this.#maxSizeBytes });
     }
-    this.#queued.push({ token, request, bytes });
+    this.#queued.set(token, { token, request, bytes });
+    this.#order.push(token);
     return undefined;
   }
 
   /** Removes a request that was not sent yet. */
   withdraw(token: number): void {
-    const index = this.#queued.findIndex((queued) => queued.token === token);
-    if (index >= 0) this.#queued.splice(index, 1);
+    this.#queued.delete(token);
   }
 
   /** Takes the next request to send; undefined if none waits. Identities get no xid of their own. */
   takeNext(now: number): (SentRequest & { readonly queued: QueuedRequest }) | undefined {
-    const queued = this.#queued.shift();
+    if (this.#inFlight.length >= MAX_IN_FLIGHT) return undefined;
+    let queued: QueuedRequest | undefined;
+    while (queued === undefined && this.#order.length > 0)
+      queued = this.#queued.get(this.#order.shift() as number);
     if (queued === undefined) return undefined;
+    this.#queued.delete(queued.token);
     if (queued.request.op === 'addAuth') return { queued, xid: Xid.auth, sentMs: now };
     this.#xid = this.#xid === LAST_XID ? 1 : this.#xid + 1;
     setInt(queued.bytes, LENGTH_BYTES, this.#xid);
@@ -139,8 +142,8 @@ export class RequestFifo {
 
   /** Takes what was never sent, at the end of the session. */
   takeQueued(): readonly QueuedRequest[] {
-    const queued = this.#queued;
-    this.#queued = [];
+    const queued = [...this.#queued.values()];
+    this.#queued.clear();
     return queued;
   }
 }

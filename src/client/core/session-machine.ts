@@ -133,7 +133,7 @@ export class SessionMachine {
     this.#requests = new RequestFifo(this.#chroot, options.maxRequestBytes);
     this.#negotiatedTimeoutMs = options.sessionTimeoutMs;
     this.#betterServer = new BetterServer({
-      nextHost: () => this.#hosts.next(),
+      hosts: this.#hosts,
       nextConnection: () => this.#takeConnection(),
       found: (context, host) => this.#foundBetterServer(context, host),
     });
@@ -240,6 +240,13 @@ export class SessionMachine {
     }
   }
 
+  /** Each address of a name gets its share of the time. */
+  nameResolved(context: StepContext, connection: ConnectionId, addresses: number): void {
+    if (connection !== this.#connection || this.#host === undefined) return;
+    this.#hosts.resolved(this.#host, addresses);
+    setTimer(context, 'connect', context.now + this.#shareMs);
+  }
+
   timerFired(context: StepContext, timer: string): void {
     switch (timer) {
       case 'reconnect':
@@ -312,6 +319,7 @@ export class SessionMachine {
       connection: this.#connection,
       host: host.host,
       port: host.port,
+      turn: this.#hosts.turn,
       timeoutMs,
     });
   }

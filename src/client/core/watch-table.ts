@@ -162,7 +162,8 @@ export class WatchTable {
     const hit = rule.kinds.flatMap((kind) => this.#at(kind, event.path));
     // Servers send no NodeChildrenChanged for recursive watches: it comes for another watch of this client.
     if (rule.type !== 'nodeChildrenChanged') {
-      for (const path of upwards(event.path)) hit.push(...this.#at('persistentRecursive', path));
+      for (const path of upwards(event.path))
+        for (const watch of this.#at('persistentRecursive', path)) hit.push(watch);
     }
     return this.#fireAll(hit, () => fired, isPersistent);
   }

@@ -354,19 +354,6 @@ describe('watches', () => {
     expect(batches).toHaveLength(4);
   });
 
-  it('are bounded', () => {
-    const world = new ScriptedWorld();
-    world.connect();
-    const hoarder = world.submit(
-      (function* () {
-        for (;;) yield* zk.exists('/a', true);
-      })(),
-    );
-    for (let xid = 1; xid <= 100_000; xid++) world.refuse(xid, 1n, -101);
-    expect(world.error(hoarder)).toMatchObject({ code: 'ThrottledOp', path: '/a' });
-    expect(String(world.error(hoarder))).toMatch(/watches/);
-  }, 60_000);
-
   it('of several handles on one path fire together, and die with their program', () => {
     const world = new ScriptedWorld();
     world.connect();

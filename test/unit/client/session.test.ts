@@ -509,19 +509,13 @@ describe('bounds', () => {
     expect(world.requests()).toHaveLength(1);
   });
 
-  it('refuses more than ten thousand requests or programs, definitely', () => {
+  it('holds requests back while ten thousand are in flight', () => {
     const world = new ScriptedWorld();
     world.connect();
-    for (let count = 0; count < 10_000; count++) {
-      // Sent and cancelled: nobody waits for the answer, but it is still owed.
-      world.step({ type: 'program-cancelled', program: world.submit(zk.exists('/a')) });
-    }
-    const request = world.submit(zk.exists('/more'));
-    expect(world.error(request)).toMatchObject({ code: 'ThrottledOp', definite: true });
-    expect(String(world.error(request))).toMatch(/requests/);
-    for (let count = 0; count < 10_000; count++) world.submit(zk.sleep(1000));
-    const program = world.submit(zk.now());
-    expect(String(world.error(program))).toMatch(/programs/);
+    for (let count = 0; count < 10_002; count++) world.submit(zk.exists('/a'));
+    expect(world.requests()).toHaveLength(10_000);
+    world.refuse(1, 1n, -101);
+    expect(world.requests()).toHaveLength(1);
   });
 });
 

@@ -85,9 +85,12 @@ const operations: Readonly<Record<string, Operation>> = {
   set: {
     words: '<path> <data>',
     about: 'replace the data of a node',
-    flags: { ...STAT, ...VERSION },
+    flags: { ...STAT, ...VERSION, '-b': 'the data is given as Base64' },
     run: async ({ client, signal }, [path = '', data = ''], flags) => {
-      const { stat } = await client.setData(path, data, { signal, ...versionOf(flags) });
+      const { stat } = await client.setData(path, flags.b ? fromBase64(data) : data, {
+        signal,
+        ...versionOf(flags),
+      });
       return { ...(flags.s ? { text: statText(stat) } : {}), json: { stat: statJson(stat) } };
     },
   },
@@ -345,6 +348,17 @@ function reading({ signal, watch }: OperationContext, flags: Flags) {
 
 function watched(flags: Flags, output: Output): Output {
   return flags.w ? { ...output, watches: 'once' } : output;
+}
+
+/** Node's decoder skips what it does not understand, so the result is encoded again and compared. */
+function fromBase64(text: string): Uint8Array {
+  const bytes = Buffer.from(text, 'base64');
+  const again = bytes.toString('base64');
+  if (text === again || text === again.replace(/=+$/, '')) return bytes;
+  throw wrong(
+    'The data is not Base64, so nothing was written.',
+    'Give it as `get -b` prints it, or leave -b out.',
+  );
 }
 
 function versionOf({ v }: Flags): { readonly version?: number } {

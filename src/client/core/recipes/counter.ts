@@ -3,9 +3,11 @@
  * If another client was faster, it starts again. If the answer to a write was lost, the write may have
  * counted. Then the error is thrown and the write is not repeated, because a second try could count twice.
  */
+
 import type { Zxid } from '../../../base/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import { toText, type Zk } from '../zk.ts';
+import { requireComparable } from './counter-end.ts';
 
 export interface CounterOptions {
   /** Number of tries. If another writer is faster each time, BadVersion is thrown. Default: 1000. */
@@ -45,6 +47,7 @@ export function* increment(
 function* readCounter(zk: Zk, path: string): Program<{ value: number; version: number }> {
   try {
     const { data, stat } = yield* zk.getData(path);
+    requireComparable(path, stat.version);
     return { value: counterValue(data), version: stat.version };
   } catch (error) {
     throw error instanceof ZkError ? new NotAttemptedError(error) : error;

@@ -17,9 +17,11 @@
  * the names (`LockNames`).
  * Upstream: Curator's LockInternals, kazoo's Lock, the shared locks of ZooKeeper's recipes page.
  */
+
 import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import { type Program, ZkError } from '../program.ts';
 import type { Zk } from '../zk.ts';
+import { byCreation, isAtEnd } from './counter-end.ts';
 import { hasCode, removeOwn, retried, toTheEnd } from './retry.ts';
 
 export type LockMode = 'exclusive' | 'shared';
@@ -165,7 +167,9 @@ function* statOf(zk: Zk, dir: string, { name }: Contender): Program<QueuedNode> 
 
 function* readQueue(zk: Zk, dir: string): Program<readonly Contender[]> {
   const { children } = yield* retried(zk, () => zk.getChildren(dir));
-  return inOrder(children);
+  const contenders = inOrder(children);
+  if (!contenders.some(({ sequence }) => isAtEnd(sequence))) return contenders;
+  return yield* byCreation(zk, dir, contenders);
 }
 
 /**
@@ -244,7 +248,7 @@ function isOwn({ stem }: Contender, id: string): boolean {
 /** Ten characters with leading zeros, or a negative number: the counter has 32 bits and overflows. */
 const SEQUENCE = /(?:(?<=[-_])-\d{9,10}|(?<!\d)\d{10})$/;
 
-/** Contenders in the order of their creation, also across an overflow; children without a number are left out. */
+/** Contenders in the order of their numbers; children without a number are left out. */
 function inOrder(children: readonly string[]): readonly Contender[] {
   const contenders: Contender[] = [];
   for (const name of children) {

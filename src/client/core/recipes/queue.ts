@@ -10,9 +10,11 @@
  * deletion.
  * Upstream: DistributedQueue of ZooKeeper's recipes, kazoo's Queue.
  */
+
 import type { Zxid } from '../../../base/zxid.ts';
 import type { Program } from '../program.ts';
-import { type Bytes, toBytes, type Zk } from '../zk.ts';
+import { type Bytes, part, toBytes, type Zk } from '../zk.ts';
+import { byCreation, explainingEnd, isAtEnd } from './counter-end.ts';
 import { hasCode, retried } from './retry.ts';
 
 export interface QueueItem {
@@ -30,7 +32,15 @@ export interface TakeOptions {
 
 const PREFIX = 'item-';
 
-export function* put(zk: Zk, dir: string, data: Bytes): Program<QueueItem> {
+export function put(zk: Zk, dir: string, data: Bytes): Program<QueueItem> {
+  return explainingEnd(
+    dir,
+    'take the remaining items, and go on with another path',
+    createItem(zk, dir, data),
+  );
+}
+
+function* createItem(zk: Zk, dir: string, data: Bytes): Program<QueueItem> {
   // Throws for data of a wrong type, before there is an item.
   const bytes = toBytes(data);
   const made = yield* zk.create(`${dir}/${PREFIX}`, data, { mode: 'persistentSequential' });
@@ -48,7 +58,9 @@ export function* take(
     const { children, watch } = yield* retried(zk, () => zk.getChildren(dir, timeoutMs > 0));
     const items = itemsInOrder(children);
     for (const name of items) {
-      const item = yield* takeItem(zk, dir, name);
+      const item = yield* isAtEnd(Number(name.slice(PREFIX.length)))
+        ? takeAtEnd(zk, dir)
+        : takeItem(zk, dir, name);
       if (item !== undefined) return item;
     }
     // Other clients were faster each time. There may be new items by now.
@@ -72,10 +84,37 @@ function* takeItem(zk: Zk, dir: string, name: string): Program<QueueItem | undef
   }
 }
 
+/**
+ * At the end of the counter, a new item can get the name of one that was taken. So each take changes the version of the parent, and
+ * fails if another one has done so since its reads began.
+ */
+function* takeAtEnd(zk: Zk, dir: string): Program<QueueItem | undefined> {
+  const parent = yield* retried(zk, () => zk.getData(dir));
+  const { children } = yield* retried(zk, () => zk.getChildren(dir));
+  const [first] = yield* byCreation(
+    zk,
+    dir,
+    itemsInOrder(children).map((name) => ({ name })),
+  );
+  if (first === undefined) return undefined;
+  const oldest = `${dir}/${first.name}`;
+  try {
+    const { data } = yield* retried(zk, () => zk.getData(oldest));
+    const { zxid } = yield* zk.multi([
+      part.setData(dir, parent.data, parent.stat.version),
+      part.delete(oldest),
+    ]);
+    return { ...first, data, zxid };
+  } catch (error) {
+    if (hasCode(error, 'NoNode') || hasCode(error, 'BadVersion')) return undefined;
+    throw error;
+  }
+}
+
 function itemsInOrder(children: readonly string[]): readonly string[] {
   const numbered = children.flatMap((name) => {
     const digits = /^item-(-?\d{9,})$/.exec(name)?.[1];
-    return digits === undefined ? [] : [{ name, sequence: Number(digits) }];
+    return digits === undefined ? [] : [{ name, sequence: Number(digits) >>> 0 }];
   });
   return numbered.sort((a, b) => a.sequence - b.sequence).map(({ name }) => name);
 }

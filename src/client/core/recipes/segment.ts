@@ -3,10 +3,12 @@
  * gives its numbers out without the ensemble.
  * Upstream: the segment mode of Leaf.
  */
+
 import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import type { Program } from '../program.ts';
 import type { Zk } from '../zk.ts';
 import { counterValue } from './counter.ts';
+import { requireComparable } from './counter-end.ts';
 import { hasCode, retried } from './retry.ts';
 
 /** The numbers from `first` to `last`, both included. */
@@ -28,6 +30,7 @@ export function* takeSegment(zk: Zk, path: string, size: number): Program<Segmen
   return yield* retried(zk, function* () {
     for (;;) {
       const { data, stat } = yield* zk.getData(path);
+      requireComparable(path, stat.version);
       const before = counterValue(data);
       const last = before + size;
       if (!Number.isSafeInteger(last)) throw new RangeError(`the counter ${path} is used up`);

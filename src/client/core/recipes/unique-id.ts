@@ -5,9 +5,11 @@
  * number is never used.
  * Upstream: the sequence nodes of ZooKeeper's programmer's guide.
  */
+
 import { type Zxid, zxidFrom } from '../../../base/zxid.ts';
 import type { Program } from '../program.ts';
 import type { Zk } from '../zk.ts';
+import { explainingEnd, isAtEnd, sequenceUsedUp } from './counter-end.ts';
 import { hasCode, retried } from './retry.ts';
 
 export interface UniqueId {
@@ -18,6 +20,8 @@ export interface UniqueId {
 }
 
 const PREFIX = 'id-';
+const REMEDY =
+  'go on with Segments on a new node that holds 2147483647. If this node is created again, its ids repeat';
 
 /**
  * Returns a new id. `dir` must exist. After a cancelled program or a lost answer, a child may stay until
@@ -25,7 +29,11 @@ const PREFIX = 'id-';
  */
 export function* nextId(zk: Zk, dir: string): Program<UniqueId> {
   const { path, stat } = yield* retried(zk, () =>
-    zk.create(`${dir}/${PREFIX}`, null, { mode: 'ephemeralSequential' }),
+    explainingEnd(
+      dir,
+      REMEDY,
+      zk.create(`${dir}/${PREFIX}`, null, { mode: 'ephemeralSequential' }),
+    ),
   );
   try {
     yield* zk.delete(path);
@@ -33,5 +41,7 @@ export function* nextId(zk: Zk, dir: string): Program<UniqueId> {
     // The id is valid already. If the child could not be deleted, it disappears with the session.
     if (!hasCode(error, 'ConnectionLoss') && !hasCode(error, 'NoNode')) throw error;
   }
-  return { id: path.slice(dir.length + 1 + PREFIX.length), zxid: zxidFrom(stat.czxid) };
+  const id = path.slice(dir.length + 1 + PREFIX.length);
+  if (isAtEnd(Number(id))) throw sequenceUsedUp(dir, REMEDY);
+  return { id, zxid: zxidFrom(stat.czxid) };
 }

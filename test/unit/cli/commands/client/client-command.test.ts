@@ -145,3 +145,10 @@ it('advises TLS only to those who did not ask for it', async () => {
     next: expect.stringContaining('needs no --tls-ca'),
   });
 });
+
+it('set -b takes Base64, and nothing else', async () => {
+  await act('create', '/blob');
+  await act('set', '-b', '/blob', 'AP8=');
+  expect(await act('set', '-b', '/blob', 'not base64!')).toMatch(/64$/);
+  expect(await act('get', '-b', '/blob')).toBe('AP8=');
+});
