@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { generatePlan, runSimulated } from '../../src/harness/index.ts';
 import {
   type ContainerHost,
@@ -46,6 +46,8 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
       plan,
     );
     const { host } = sandbox;
+    // The wall clock has been set forward since this process began, as after the pause of a virtual machine.
+    vi.spyOn(performance, 'timeOrigin', 'get').mockReturnValue(performance.timeOrigin - 3000);
     const inContainers = await runIn(
       new ContainerWorld({ system: zookeeper, cluster, seed: SEED, host }),
       plan,
@@ -54,6 +56,9 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
     expect(expected.length).toBeGreaterThanOrEqual(25);
     expect(resultsOf(inProcesses)).toEqual(expected);
     expect(resultsOf(inContainers)).toEqual(expected);
+    // The capture is whole: it ends with the connections that the last kills close.
+    const last = inContainers.recording.wires?.events.findLast(({ link }) => link === 'quorum');
+    expect.soft(last?.message).toBe('closed');
     for (const { result } of [simulated, inProcesses, inContainers]) {
       expect(result.checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
     }

@@ -11,6 +11,9 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { BREAK_TRIAL } from '../real/filter-breaks.ts';
 import { netemCommands } from '../real/netem.ts';
 import { SocketRelay } from '../real/socket-relay.ts';
 import {
@@ -29,6 +32,8 @@ const DATAGRAMS = 3;
 const DATAGRAM_EVERY_MS = 100;
 /** Buffer of the kernel for packets that wait for tcpdump. */
 const CAPTURE_BUFFER_KIB = 16 * 1024;
+/** The kernel holds packets back for up to a second, and tcpdump does not fetch them when it is interrupted. */
+const CAPTURE_FLUSH_MS = 1200;
 
 const hearing = createSocket('udp4');
 const relay = new SocketRelay();
@@ -131,7 +136,7 @@ async function examineNetem(): Promise<string | undefined> {
   return error?.split('\n')[0];
 }
 
-let capturing: ChildProcess | undefined;
+let capturing: { readonly tcpdump: ChildProcess; readonly lastWords: Promise<string> } | undefined;
 
 /** Answers once packets are being seen: tcpdump says so on its standard error. */
 function capture(ports: readonly number[]): Promise<string | undefined> {
@@ -140,27 +145,28 @@ function capture(ports: readonly number[]): Promise<string | undefined> {
     const options = ['-i', 'eth0', '-Q', 'out', '-n', '-U', '-s', '0', '-w', '-', '-Z', 'root'];
     const more = ['-B', String(CAPTURE_BUFFER_KIB), '--time-stamp-precision=nano', filter];
     const tcpdump = spawn('tcpdump', [...options, ...more], { stdio: ['ignore', 'pipe', 'pipe'] });
-    capturing = tcpdump;
     let words = '';
+    const lastWords = new Promise<string>((ended) =>
+      tcpdump.on('close', () => ended(words.trim())),
+    );
+    capturing = { tcpdump, lastWords };
     tcpdump.stdout.on('data', (chunk: Buffer) => say({ captured: chunk.toString('base64') }));
     tcpdump.stderr.on('data', (chunk: Buffer) => {
       words += chunk.toString();
       if (words.includes('listening on')) answered(undefined);
     });
     tcpdump.on('error', (error) => answered(error.message));
-    tcpdump.on('close', () => answered(words.trim()));
+    void lastWords.then(answered);
   });
 }
 
-/** Resolves when the last packet has been reported. */
-function endCapture(): Promise<void> {
-  const tcpdump = capturing;
+/** Resolves when the last packet has been reported, and with the reason if some are missing. */
+async function endCapture(): Promise<string | undefined> {
+  if (capturing === undefined) return undefined;
+  const { tcpdump, lastWords } = capturing;
   capturing = undefined;
-  if (tcpdump === undefined || tcpdump.exitCode !== null) return Promise.resolve();
-  return new Promise((ended) => {
-    tcpdump.on('close', () => ended());
-    tcpdump.kill('SIGINT');
-  });
+  if (!tcpdump.kill('SIGINT')) return 'tcpdump ended before the run did';
+  return /^[1-9]\d* packets? dropped by kernel/m.exec(await lastWords)?.[0];
 }
 
 async function examineCapture(): Promise<string | undefined> {
@@ -170,13 +176,15 @@ async function examineCapture(): Promise<string | undefined> {
 }
 
 async function examine(): Promise<Examination> {
-  const [netem, loss, captureMissing] = await Promise.all([
+  const [breaks, netem, loss, captureMissing] = await Promise.all([
+    run('nft', [BREAK_TRIAL]),
     examineNetem(),
     examineLoss(),
     examineCapture(),
   ]);
   return {
     ...(loss === undefined ? {} : { loss }),
+    ...(breaks === undefined ? {} : { breaks: breaks.split('\n')[0] as string }),
     ...(netem === undefined ? {} : { netem }),
     ...(captureMissing === undefined ? {} : { capture: captureMissing }),
   };
@@ -202,6 +210,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
       );
       return error === undefined ? {} : { error: `tc: ${error}` };
     }
+    case 'nft':
+      return { output: (await promisify(execFile)('nft', [request.commands])).stdout };
     case 'send':
       for (const nonce of request.nonces) {
         hearing.send(nonce, HEARING_PORT, request.host);
@@ -219,8 +229,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
       return error === undefined ? {} : { error: `tcpdump: ${error}` };
     }
     case 'capture-end':
-      await endCapture();
-      return {};
+      await sleep(CAPTURE_FLUSH_MS);
+      return { output: await endCapture() };
     case 'relay':
       return { port: await relay.carryOut(request.order) };
     case 'clocks': {

@@ -3,20 +3,26 @@
  * its own server sends; after the run the packets of all of them, ordered by the one clock of the kernel
  * below them, are put together into the connections that they were.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
+import { steadyWallNs } from '../real/probes.ts';
 import { PcapReader, type Segment } from '../wire-tap/pcap.ts';
 import { Reassembly } from '../wire-tap/reassembly.ts';
 import { type DecodeWire, type WireRecording, WireTap } from '../wire-tap/wire-tap.ts';
 import type { ContainerAgent } from './container-agent.ts';
+import { type ClockComparison, translator, wasSetBack } from './engine-clock.ts';
 
 /** Payload that is kept for the end of a run. */
 const MAX_KEPT_BYTES = 1024 * 1024 * 1024;
+const COMPARE_EVERY_MS = 250;
 
 export class Capture {
   readonly #agents: ReadonlyMap<number, ContainerAgent>;
   readonly #links: ReadonlyMap<number, string>;
   readonly #decode: DecodeWire;
   readonly #segments: Segment[] = [];
+  readonly #comparisons: ClockComparison[] = [];
+  #isOver = false;
   #keptBytes = 0;
   #failure: string | undefined;
 
@@ -44,15 +50,25 @@ export class Capture {
         return agent.capture(ports, (chunk) => capture.#read(reader, chunk));
       }),
     );
+    // The loop also ends with its agent. `recording` reports that, because it asks the same agent.
+    capture.#followClock().catch(() => {});
     return capture;
   }
 
-  /** Ends the capture. Throws if it is not reliable. */
+  /** Ends the capture. Throws if it cannot be read. If its packets or their order are in doubt, it begins with a gap. */
   async recording(worldTime: (wallNs: bigint) => number): Promise<WireRecording> {
-    await Promise.all([...this.#agents.values()].map((agent) => agent.endCapture()));
+    this.#isOver = true;
+    const losses = await Promise.all([...this.#agents.values()].map((agent) => agent.endCapture()));
+    await this.#compareClocks();
     if (this.#failure !== undefined) throw new Error(`the capture failed: ${this.#failure}`);
     let now = 0;
     const tap = new WireTap([...this.#links.values()], () => now, this.#decode);
+    const doubt = wasSetBack(this.#comparisons)
+      ? "the clock of the engine's host was set back"
+      : losses.find((loss) => loss !== undefined);
+    if (doubt !== undefined) {
+      for (const link of this.#links.values()) tap.connection(link, 1, 2).gap('forward', doubt);
+    }
     const sids = new Map([...this.#agents].map(([sid, { address }]) => [address, sid]));
     const reassembly = new Reassembly((from, to) => {
       const [dialler, acceptor] = [sids.get(hostOf(from)), sids.get(hostOf(to))];
@@ -61,12 +77,28 @@ export class Capture {
       return tap.connection(link, dialler, acceptor);
     });
     this.#segments.sort((a, b) => Number(a.timeNs - b.timeNs));
+    const translate = translator(this.#comparisons);
     for (const segment of this.#segments) {
-      now = worldTime(segment.timeNs);
+      now = Math.max(now, worldTime(translate(segment.timeNs)));
       reassembly.push(segment);
     }
     reassembly.end();
     return tap.recording();
+  }
+
+  async #followClock(): Promise<void> {
+    while (!this.#isOver) {
+      await this.#compareClocks();
+      await sleep(COMPARE_EVERY_MS, undefined, { ref: false });
+    }
+  }
+
+  /** All agents run on one kernel. */
+  async #compareClocks(): Promise<void> {
+    const [agent] = this.#agents.values();
+    const askedNs = steadyWallNs();
+    const { wallMs } = await (agent as ContainerAgent).clocks();
+    this.#comparisons.push({ askedNs, answeredNs: steadyWallNs(), wallMs });
   }
 
   #read(reader: PcapReader, chunk: Uint8Array): void {

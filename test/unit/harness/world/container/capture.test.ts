@@ -1,8 +1,12 @@
 /** Captured packets: out of order, sent twice, with a hole, cut short. */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Capture } from '../../../../../src/harness/world/container/capture.ts';
+import { translator, wasSetBack } from '../../../../../src/harness/world/container/engine-clock.ts';
 import { PcapReader, type Segment } from '../../../../../src/harness/world/wire-tap/pcap.ts';
 import { Reassembly } from '../../../../../src/harness/world/wire-tap/reassembly.ts';
 import { mergeRecordings } from '../../../../../src/harness/world/wire-tap/wire-tap.ts';
+import { decodeZooKeeper } from '../../../../../src/systems/zookeeper/nodes/wire-tap/decode.ts';
 import type {
   TapEvent,
   TapRecording,
@@ -148,6 +152,63 @@ describe('connections', () => {
       'backward gap',
       'closed',
     ]);
+  });
+});
+
+describe("the engine's clock", () => {
+  const ns = (ms) => BigInt(Math.round(ms * 1e6));
+
+  test('gives no packet a later time than its own, however far it is off or set forward', () => {
+    const within = (min, max) => fc.integer({ min, max });
+    const property = fc.property(
+      within(-1e6, 1e6),
+      within(0, 1000),
+      within(0, 5000),
+      within(0, 20),
+      (offset, jumpAt, jump, lag) => {
+        const wall = (ms) => 1e7 + 0.25 + offset + ms + (ms >= jumpAt ? jump : 0);
+        const comparisons = [-250, 0, 250, 500, 750, 1000, 1250].map((ms) => ({
+          askedNs: ns(ms),
+          answeredNs: ns(ms + 2 * lag + 1),
+          wallMs: Math.floor(wall(ms + lag + 0.5)),
+        }));
+        expect(wasSetBack(comparisons)).toBe(false);
+        const translate = translator(comparisons);
+        let last = ns(-250);
+        for (let ms = 0; ms < 1000; ms += 31.25) {
+          const time = translate(ns(wall(ms)));
+          const isBeforeJump = ms < jumpAt && jumpAt - ms <= 250;
+          expect(time).toBeLessThanOrEqual(ns(ms));
+          expect(time).toBeGreaterThanOrEqual(ns(ms - lag - 2 - (isBeforeJump ? 250 : 0)));
+          expect(time).toBeGreaterThanOrEqual(last);
+          last = time;
+        }
+      },
+    );
+    fc.assert(property);
+  });
+
+  test.each([
+    [60_000, undefined, []],
+    [-60_000, undefined, ["the clock of the engine's host was set back"]],
+    [60_000, '3 packets dropped by kernel', ['3 packets dropped by kernel']],
+  ])('moved by %i ms, with the loss %s, leaves the gaps %j', async (stepMs, loss, reasons) => {
+    let wallMs = 1e9;
+    const agent = {
+      capture: async () => {},
+      endCapture: async () => loss,
+      clocks: async () => {
+        wallMs += stepMs;
+        return { wallMs };
+      },
+    };
+    const capture = await Capture.start(
+      new Map([[1, agent]]),
+      new Map([[2888, 'quorum']]),
+      decodeZooKeeper,
+    );
+    const { events } = await capture.recording(Number);
+    expect(events.flatMap(({ reason }) => reason ?? [])).toEqual(reasons);
   });
 });
 
