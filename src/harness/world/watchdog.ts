@@ -26,8 +26,6 @@ export function endsWithin(timeout: number, work: () => void): boolean {
 
 /** Real time between two starts of the watchdog. */
 const SLICE_MS = 500;
-/** Reading the clock after every step would slow down the simulation. */
-const STEPS_PER_READING = 64;
 /** A test that calls the simulation may replace the clock with a fake one. */
 const realNow = performance.now.bind(performance);
 
@@ -39,12 +37,9 @@ export function driveWatched(
 ): string | undefined {
   if (world.isResumable !== true) return world.drive(isDone);
   let failure: string | undefined;
-  let steps = 0;
   const slice = (): void => {
     const endMs = realNow() + SLICE_MS;
-    failure = world.drive(
-      () => isDone() || (++steps % STEPS_PER_READING === 0 && realNow() >= endMs),
-    );
+    failure = world.drive(() => isDone() || realNow() >= endMs);
   };
   while (failure === undefined && !isDone()) {
     if (endsWithin(Math.ceil(limitMs) + SLICE_MS, slice)) continue;

@@ -108,6 +108,20 @@ export function describeRealWorld(name: string, open: () => World): void {
       }
     });
 
+    test('a stall of the harness at the start of a server is no drift of its clock', async () => {
+      const rig = openRig();
+      try {
+        await rig.start();
+        await rig.inject({ action: 'kill', node: 2 });
+        await rig.inject({ action: 'start', node: 2 });
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);
+        await rig.awaitServing(rigSids);
+        expect(await rig.probe({ probe: 'clock', node: 2 })).toMatchObject({ monotonicDriftMs: 0 });
+      } finally {
+        await rig.stop();
+      }
+    });
+
     test('kill -9 of all servers loses nothing that was acknowledged', async () => {
       const rig = openRig();
       try {

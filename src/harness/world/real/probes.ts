@@ -44,6 +44,20 @@ export function probeLink(
   look();
 }
 
+/** Opens a connection and ends it at once. A server that notices closes its side too. The result is infinite after silence. */
+export function roundTripMs(host: string, port: number, silenceMs: number): Promise<number> {
+  return new Promise((answered) => {
+    const startMs = performance.now();
+    const socket = connect({ host, port });
+    const finish = (isSilent: boolean) => (): void => {
+      answered(isSilent ? Infinity : performance.now() - startMs);
+      socket.destroy();
+    };
+    socket.setTimeout(silenceMs, finish(true));
+    socket.on('data', finish(false)).on('error', finish(false)).on('close', finish(false)).end();
+  });
+}
+
 /** Connects directly to the clients' port, without a proxy. */
 export function probeMode(
   host: string,
@@ -75,12 +89,6 @@ export function askSocket(
   return new Promise((answered) => socket.on('close', () => answered(text)));
 }
 
-export interface ClockReading {
-  readonly event: TracedEvent;
-  /** The harness's clocks when the event was read. */
-  readonly readMonotonicMs: number;
-}
-
 type ClockResult = Extract<ProbeResult, { probe: 'clock' }>;
 
 /** One reading of both true clocks of the kernel that a server runs on. */
@@ -90,24 +98,25 @@ export interface KernelClocks {
 }
 
 /**
- * Compares the clocks of a server with the true ones, by two events of the server since its last start.
+ * Compares the clocks of a server with the true ones, by an event that came at most `withinMs` after the reading `kernel`.
  *
  * The wall offset is exact even if the event was read late, because the event has the kernel's monotonic clock.
- * The drift is how much the difference between the monotonic clocks of server and harness has changed since the first
- * event. Its error is at most one polling interval.
+ * The drift is how far that time lies beyond the possible ones, so a stall of the harness does not count.
  */
 export function compareClocks(
-  first: ClockReading,
-  last: ClockReading,
+  event: TracedEvent,
   kernel: KernelClocks,
+  withinMs: number,
 ): ClockResult {
-  const { event } = last;
-  const wallThenMs = kernel.wallMs - (kernel.monotonicMs - event.now);
-  const distanceMs = ({ event: { now }, readMonotonicMs }: ClockReading): number =>
-    readMonotonicMs - now;
+  const passedMs = event.now - kernel.monotonicMs;
   return {
     probe: 'clock',
-    wallOffsetMs: Math.round(event.wallMs - wallThenMs),
-    monotonicDriftMs: Math.round(distanceMs(last) - distanceMs(first)),
+    wallOffsetMs: Math.round(event.wallMs - kernel.wallMs - passedMs),
+    monotonicDriftMs: Math.max(0, Math.floor(passedMs - withinMs)),
   };
+}
+
+/** The wall clock as it would be if nobody had set it since this process began, exact to a microsecond. */
+export function steadyWallNs(): bigint {
+  return BigInt(Math.round((performance.timeOrigin + performance.now()) * 1000)) * 1000n;
 }

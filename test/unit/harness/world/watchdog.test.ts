@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { generatePlan, runSimulated } from '../../../../src/harness/index.ts';
+import { driveWatched } from '../../../../src/harness/world/watchdog.ts';
 import { counter } from '../../../../workloads/counter/workload.ts';
 
 test('a core with an endless loop ends its run, and the next run has its usual trace', () => {
@@ -22,4 +23,13 @@ test('a core with an endless loop ends its run, and the next run has its usual t
   expect(result.verdict).toBe('harness-error');
   expect(result.sentence).toMatch(/did not return for 100 ms of real time, at \d+ ms of simulated/);
   expect(runSimulated(plan, counter, settings).result.traceHash).toBe(before.traceHash);
+});
+
+test('many slow steps are no endless loop', () => {
+  let steps = 0;
+  const drive = (isDone) => {
+    for (; !isDone(); steps++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  };
+  const world = { isResumable: true, nowNs: () => 0, drive };
+  expect(driveWatched(world, () => steps === 60, 5000)).toBeUndefined();
 });
