@@ -1,9 +1,11 @@
 /** The documented names of `umpire/harness`: systems, workloads, plans and runs. */
 
 export type { Prng } from '../base/prng.ts';
+export type { ClientCommand, CommandClient } from './define/command-client.ts';
 export { type ConformsToOptions, conformsTo } from './define/conforms-to.ts';
 export { defineFault, type FaultDefinition, type Strike } from './define/define-fault.ts';
 export {
+  type ComposeDefinition,
   type DefinedSystem,
   defineSystem,
   type Node,

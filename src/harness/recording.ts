@@ -28,7 +28,7 @@ export interface Recording {
   readonly files: ReadonlyMap<number, ServerFiles>;
   /** The messages on the wires, if the world taps them. */
   readonly wires?: WireRecording;
-  /** The messages up to a violation, if the run was simulated. */
+  /** The messages up to a violation, if the run was simulated or had real services. */
   readonly messageTrace?: MessageTrace | undefined;
   /** @deprecated Use `messageTrace`. */
   readonly film?: Film;

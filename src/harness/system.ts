@@ -6,6 +6,7 @@
 
 import type { Core } from '../base/core.ts';
 import type { Prng } from '../base/prng.ts';
+import type { Property } from '../base/properties.ts';
 import type { ServerEffect, ServerEvent, TracedEvent } from '../base/server-core.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { CheckResult } from '../checker/verdict.ts';
@@ -21,9 +22,11 @@ import type { Feature } from './feature.ts';
 import type { Scenario } from './generate/scenario.ts';
 import type { MessageRecorder } from './message-trace.ts';
 import type { FaultKind } from './nemesis/fault-kind.ts';
+import type { NodeProgram } from './node-program.ts';
 import type { ClusterSpec, Plan } from './plan/plan.ts';
 import type { UsedService } from './used-service.ts';
 import type { NodeAddress } from './world/node-address.ts';
+import type { Watchdog } from './world/real/watchdog.ts';
 import type { DecodeWire } from './world/wire-tap/wire-tap.ts';
 import type {
   ClientObserver,
@@ -34,7 +37,7 @@ import type {
   World,
 } from './world/world.ts';
 
-export type { NodeAddress };
+export type { NodeAddress, NodeProgram };
 
 /** Which start of a node this is. */
 export interface NodeStart {
@@ -42,26 +45,6 @@ export interface NodeStart {
   readonly count: number;
   /** The text that a fault last passed to `startNode` for this node, such as a version. It outlasts later kills. */
   readonly variant: string | undefined;
-}
-
-/** How a node runs. Its working directory is its own; what it keeps below `data` is collected after the run. */
-export interface NodeProgram {
-  /** Program and arguments; in a container, what follows the entry point of the image. */
-  readonly command: readonly string[];
-  readonly environment?: Readonly<Record<string, string>>;
-  /** Text files by their paths in the working directory, written before the first start. */
-  readonly files?: Readonly<Record<string, string>>;
-  /**
-   * The program refuses to run as root, as some databases do. Where the harness is root, the program sees itself and its
-   * files as those of the user 65534 (`nobody`). Linux only; in a container the image decides.
-   */
-  readonly refusesRoot?: boolean;
-  /** The user that runs the program and owns its directory: a name, `uid` or `uid:gid`. Processes need Linux for it. */
-  readonly user?: string | number;
-  /** Replaces the `image` of the system for this node or this start. */
-  readonly image?: string;
-  /** In a container: the absolute path at which the image keeps its data. The node's folder `data` is mounted there. */
-  readonly dataPath?: string;
 }
 
 /** What a node takes part in. Both are true by default. */
@@ -131,8 +114,23 @@ export type AskMode = (node: NodeAddress, all: readonly NodeAddress[]) => Promis
  * get the connection by an `external` call whose value is a function of it.
  */
 export interface ClientLibrary<Connection = unknown> {
-  open(node: NodeAddress, all: readonly NodeAddress[]): Promise<Connection>;
+  /** Each client is a program of its own. */
+  readonly isCommand?: true;
+  open(node: NodeAddress, all: readonly NodeAddress[], site?: ClientSite): Promise<Connection>;
   close(connection: Connection): unknown;
+}
+
+/** What a real world gives a client that is a program of its own. */
+export interface ClientSite {
+  /** The folder of the test file. */
+  readonly folder: string | undefined;
+  /** No fault has begun, so the node is no excuse for silence. */
+  readonly isOfSetup: boolean;
+  /** It kills the program at the end of the run. */
+  watchdog(): Pick<Watchdog, 'add' | 'remove'>;
+  print(line: string): void;
+  /** Reports a mistake in the test. */
+  problem(text: string): void;
 }
 
 export interface MembersOfSystem {
@@ -150,6 +148,8 @@ export interface MembersOfSystem {
 /** An operator's procedure that breaks the promises to clients by design. So it comes after all evidence was collected. */
 export interface Drill {
   readonly name: string;
+  /** What a problem breaks. Default: `Recovery from disk broken`. */
+  readonly property?: Property;
   /** A problem is a violation. */
   run(world: World, done: (problem: string | undefined) => void): void;
 }
@@ -182,6 +182,8 @@ export interface System {
   readonly kindOf?: (node: number, nodes: number) => NodeKind | undefined;
   /** The Docker image in which `program` runs. */
   readonly image?: string;
+  /** The nodes are these services of a Compose file. Its path starts at the test file. */
+  readonly compose?: { readonly file: string; readonly nodes: readonly string[] };
   /** How a node runs as a process. */
   readonly program?: MakeNodeProgram;
   /** The configuration of a simulated node, which keeps its files below `/data`. */
@@ -198,6 +200,8 @@ export interface System {
 
   /** How a node is asked for its mode. A simulation needs texts. */
   readonly questions: TextQuestions | AskMode;
+  /** Forms the cluster. It resolves with false, and does nothing, until all nodes accept connections. */
+  bootstrap?(all: readonly NodeAddress[]): Promise<boolean>;
   /** True once all nodes agree on who serves, where it takes longer than until each of them serves. */
   isReady?(all: readonly NodeAddress[]): Promise<boolean>;
   /**

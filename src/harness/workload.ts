@@ -94,6 +94,8 @@ export interface Workload {
   services?(): ReadonlyMap<string, Service>;
   /** Operation kinds that must each have succeeded at least once. */
   readonly owedKinds: readonly string[];
+  /** The same holds for each kind that the plan has. */
+  readonly requiresPlannedKinds?: true;
   /**
    * Errors of operations that sent no request to the system, such as the release of a lock that is not held.
    */
@@ -110,11 +112,11 @@ export interface Workload {
   /** Errors of operations that gave up waiting for the system. */
   readonly timeoutErrors?: readonly string[];
   /**
-   * Goals that at least one run of a portfolio should reach: for each name, a function that counts it in the
+   * Goals that at least one run of a batch should reach: for each name, a function that counts it in the
    * history.
    */
   readonly sometimes?: Readonly<Record<string, (history: Evidence['history']) => number>>;
-  /** Further goals, which depend on the plan. A run that misses an owed one is not exercised. */
+  /** Further goals, which depend on the plan. A run that misses a required one is not exercised. */
   goals?(evidence: Evidence): readonly Goal[];
   /**
    * Mistakes in the workload itself that a history shows. If there are any, the run proves nothing and the checkers do
@@ -126,6 +128,15 @@ export interface Workload {
   /** A checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
   readonly readsOutput?: boolean;
   readonly checkers: readonly Checker<Evidence>[];
+}
+
+/** The kinds of operations that must each succeed in a run of this plan. */
+export function requiredKinds(
+  { owedKinds, requiresPlannedKinds }: Workload,
+  plan: Plan,
+): readonly string[] {
+  if (requiresPlannedKinds !== true) return owedKinds;
+  return [...new Set([...owedKinds, ...plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f))])];
 }
 
 /** The other members of a workload that has `lockstep` or `searches`. */

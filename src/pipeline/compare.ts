@@ -89,7 +89,7 @@ export async function compare(
   const worst = systems.find(({ result }) => result.verdict === verdict);
   const sentence =
     verdict === 'pass'
-      ? 'Each system kept what it promises.'
+      ? 'Each system has the properties that it states.'
       : `${worst?.title}: ${worst?.result.sentence}`;
   const command = commandOf(asked);
   const stored = {

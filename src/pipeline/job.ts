@@ -138,7 +138,7 @@ export function summarizeJob(
   for (const line of job.detailsOn?.(many) ?? []) progress.detail?.(line);
   for (const line of job.remarksOn?.(many) ?? []) progress.line(line);
   const { name, again, options } = job;
-  const asked = { name: `${name} portfolio`, seed: options.seed ?? '', again, ...about };
+  const asked = { name: `${name} batch`, seed: options.seed ?? '', again, ...about };
   const summary = summarizeMany(directory, asked, many);
   if (job.world === 'simulation') writePortfolioSummary(directory, many, summary, job, about);
   return summary;

@@ -9,7 +9,7 @@ import { nothingToShrink, type ShrunkRun, sizeOf } from './stored/shrunk.ts';
 
 /** At most this share of the budget is kept for the needed faults and the moment of certainty. */
 const EXPLAINING_SHARE = 0.6;
-const TIMER_MAX_MS = 2 ** 31 - 1;
+export const TIMER_MAX_MS = 2 ** 31 - 1;
 
 /** Rejects with a UsageError if the plan does not end in a violation. */
 export async function shrinkInSimulation(

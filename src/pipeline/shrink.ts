@@ -14,7 +14,7 @@ import type { PipelineContext } from './context.ts';
 import { UsageError } from './errors.ts';
 import { shownPath } from './host.ts';
 import type { StoredPlan } from './replay.ts';
-import { shrinkInSimulation } from './shrink-plan.ts';
+import { shrinkInSimulation, TIMER_MAX_MS } from './shrink-plan.ts';
 import { isOfUser, summarizeRun } from './stored/save-run.ts';
 import type { ShrunkRun } from './stored/shrunk.ts';
 import { describeShrunk, nothingToShrink, regressionOf, sizeOf } from './stored/shrunk.ts';
@@ -64,26 +64,33 @@ async function firstRunOf(
   { path, plan, drawn }: StoredPlan,
   world: RealWorldName,
   context: RunContext,
-): Promise<FinishedRun> {
+): Promise<FinishedRun | undefined> {
   if (drawn === undefined) return loadRun(path);
   const tries = Array.from({ length: FIRST_RUNS }, () => ({ plan }));
   for await (const run of runAll(tries, { world }, context))
     if (run.result.verdict === 'violation') return run;
-  context.signal.throwIfAborted();
-  throw notRepeatable(FIRST_RUNS);
+  return undefined;
 }
 
 async function shrinkForReal(
   stored: StoredPlan,
   world: RealWorldName,
   budgetMs: number,
-  context: RunContext,
+  given: RunContext,
 ): Promise<ShrunkRun> {
-  const { plan, result, recording } = await firstRunOf(stored, world, context);
+  // The run that is under way at the end of the budget is interrupted.
+  const late = AbortSignal.timeout(Math.min(TIMER_MAX_MS, Math.ceil(budgetMs)));
+  const context = { ...given, signal: AbortSignal.any([given.signal, late]) };
+  const giveUp = (runs: number): UsageError => {
+    given.signal.throwIfAborted();
+    return late.aborted ? outOfBudget(budgetMs) : notRepeatable(runs);
+  };
+  const failed = await firstRunOf(stored, world, context);
+  if (failed === undefined) throw giveUp(FIRST_RUNS);
+  const { plan, result, recording } = failed;
   const { signal, progress } = context;
   if (result.verdict !== 'violation') throw nothingToShrink(result, 'in its first run');
   const signature = signatureOf(result);
-  const deadline = Date.now() + budgetMs;
   let smallest: FinishedRun | undefined;
   let runs = 0;
   const fails = async (candidate: Plan): Promise<FailedRun | undefined> => {
@@ -97,13 +104,21 @@ async function shrinkForReal(
     }
     return undefined;
   };
-  const mayGoOn = (): boolean =>
-    Date.now() < deadline && !signal.aborted && (smallest !== undefined || runs < FIRST_RUNS);
+  const mayGoOn = (): boolean => !signal.aborted && (smallest !== undefined || runs < FIRST_RUNS);
   const first = { result, history: recording.history };
   const shrunk = await shrinkSlowly(plan, first, fails, mayGoOn);
-  if (smallest !== undefined) return { ...shrunk, run: smallest };
-  signal.throwIfAborted();
-  throw notRepeatable(runs);
+  if (smallest !== undefined)
+    return { ...shrunk, isMinimal: shrunk.isMinimal && !signal.aborted, run: smallest };
+  throw giveUp(runs);
+}
+
+function outOfBudget(budgetMs: number): UsageError {
+  return new UsageError({
+    code: 'budget-too-small',
+    what: `The violation did not come back within the budget of ${budgetMs / 1000} s.`,
+    why: 'On real servers each try is a whole run.',
+    next: 'Raise --budget.',
+  });
 }
 
 function notRepeatable(runs: number): UsageError {

@@ -1,4 +1,5 @@
 /** docker/server/compose.yaml starts three servers. Only the base of their image and their ports are others here. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,13 +8,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { projectRoot } from '../../src/build/installation.ts';
 import { toText, ZooKeeper } from '../../src/client/index.ts';
+import { findCompose } from '../../src/harness/world/container/compose/compose-file.ts';
 import { engineMissing } from '../support/container/sandbox.ts';
 import { makeServerContext } from '../support/container/server-context.ts';
 
-/** Debian has it as a program of its own, Docker as a part of `docker`. */
-const compose = [['docker', 'compose'], ['docker-compose']].find(
-  ([program = '', ...words]) => spawnSync(program, [...words, 'version']).status === 0,
-);
+const compose = findCompose();
 const missing =
   engineMissing ?? (compose === undefined ? 'apt-get install docker-compose' : undefined);
 const title = missing === undefined ? '' : ` (not here: ${missing})`;

@@ -10,6 +10,7 @@ import { singleLeader } from '../judge/single-leader.ts';
 import type { FaultKind } from '../nemesis/fault-kind.ts';
 import type {
   ClientLibrary,
+  ClientSite,
   KnownError,
   NodeAddress,
   NodeKind,
@@ -20,8 +21,10 @@ import type {
 import type { UsedService } from '../used-service.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
-import { checkImageMembers, imageOf, kindsOf } from './node-members.ts';
+import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
+import { checkClient, checkImageMembers, composeOf, imageOf, kindsOf } from './node-members.ts';
 import { ProgramClient } from './program-client.ts';
+import { Refused } from './refused.ts';
 import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
 import { faultsOfUsed, withAccess } from './uses.ts';
@@ -80,6 +83,8 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
    * time, by default for 90 seconds. Without leaders, some faults last this long. `never`: the leader is fixed.
    */
   readonly failoverMs?: number | 'never';
+  /** Forms the cluster. It runs once, when each node accepts connections at one of its ports, and before `role` is asked. */
+  bootstrap?(all: readonly Node<Port>[], used: Uses): unknown;
   /** True once all nodes agree on who serves. Asked after the start and after the faults, until it is true. */
   isReady?(all: readonly Node<Port>[]): Promise<boolean>;
   /** Connects one client. Each client belongs to one node. */
@@ -111,17 +116,37 @@ export interface DefinedSystem<Client> extends System {
   readonly library: ClientLibrary<Client>;
 }
 
-/** Throw it from an operation that did nothing, such as a compare-and-set that met another value. */
-export class Refused extends Error {
-  override readonly name = 'Refused';
+/** `compose` and `nodes` take the place of `program`. */
+export interface ComposeDefinition<Port extends string = string> {
+  /** The path of a Compose file, from the test file. */
+  readonly compose: string;
+  /** The services that are nodes, in the order of their ids. The others run beside them. */
+  readonly nodes: readonly string[];
+  /** Default: `compose`. */
+  readonly name?: string;
+  /** Ports inside the containers. Default: `client` is the first one that each service publishes or exposes. */
+  readonly ports?: Readonly<Record<Port, number>>;
 }
 
+type WithNodes<Client, Port extends string, Uses, Without extends string> =
+  | Omit<SystemDefinition<Client, Port, Uses>, Without>
+  | (Omit<SystemDefinition<Client, Port, Uses>, Without | 'name' | 'ports' | 'program'> &
+      ComposeDefinition<Port>);
+
+type AnyDefinition<Client, Port extends string, Uses> = SystemDefinition<Client, Port, Uses> &
+  Partial<ComposeDefinition<Port>> & { readonly client?: ClientCommand };
+
+export { Refused };
+
+/** Docker closes a forwarded connection within this time if the node refuses it. */
+const FORWARDING_MS = 150;
 const FAILED_PORT_MS = 1000;
 
 const members = {
   name: true,
   ports: true,
   program: true,
+  bootstrap: true,
   kind: true,
   image: true,
   faults: true,
@@ -164,9 +189,34 @@ const programMembers = {
  */
 export function defineSystem<Client, const Port extends string, Uses = object>(
   definition: SystemDefinition<Client, Port, Uses>,
+): DefinedSystem<Client>;
+/** The same for the services of a Compose file, and for a `client` that is a program in any language. */
+export function defineSystem<
+  Client = CommandClient,
+  const Port extends string = 'client',
+  Uses = object,
+>(
+  definition:
+    | WithNodes<Client, Port, Uses, never>
+    | (WithNodes<Client, Port, Uses, 'open' | 'close'> & { readonly client: ClientCommand }),
+): DefinedSystem<Client>;
+export function defineSystem<Client, const Port extends string, Uses = object>(
+  given: object,
 ): DefinedSystem<Client> {
-  const { name, ports, role, isReady, clock, linkProbe, failoverMs } = definition;
-  requireMembers(`the system ${name}`, definition, ['name', 'ports', 'program', 'open']);
+  const definition = given as AnyDefinition<Client, Port, Uses>;
+  const { role, isReady, bootstrap, clock, linkProbe, failoverMs } = definition;
+  // Earlier releases ignored such members, so a definition may have them with a meaning of its own.
+  const compose =
+    'program' in given && definition.nodes === undefined ? undefined : definition.compose;
+  const client =
+    'open' in given && definition.client?.command === undefined ? undefined : definition.client;
+  const name = compose === undefined ? definition.name : (definition.name ?? 'compose');
+  const ports = definition.ports ?? {};
+  requireMembers(`the system ${name}`, definition, [
+    ...(compose === undefined ? (['name', 'ports', 'program'] as const) : (['nodes'] as const)),
+    client === undefined ? 'open' : 'client',
+  ]);
+  if (client !== undefined) checkClient(name, definition);
   if (failoverMs !== 'never') checkMilliseconds(`the system ${name}`, 'failoverMs', failoverMs, 1);
   checkArgument(
     `simulatedModules of the system ${name}`,
@@ -185,7 +235,11 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     requireMembers(`the system ${name}, whose fault ${aimed.name} targets a role,`, definition, [
       'role',
     ]);
-  const warn = memberWarner<typeof definition>(`the system ${name}`, members);
+  const warn = memberWarner<SystemDefinition<Client, Port, Uses>>(`the system ${name}`, {
+    ...members,
+    ...(compose && { compose: true, nodes: true }),
+    ...(client && { client: true }),
+  });
   const warnOfProgram = memberWarner<NodeProgram>(`the program of ${name}`, programMembers);
   const nodeOf = ({ node: id, host, ports: numbers, dial }: NodeAddress): Node<Port> =>
     ({ id, host, ports: numbers, dial }) as Node<Port>;
@@ -204,6 +258,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     hasSingleLeader,
     ...kindsOf(definition),
     ...imageOf(definition),
+    ...(compose !== undefined && composeOf(name, definition)),
     program(self, all, _, start = { count: 1, variant: undefined }) {
       const program = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
       warnOfProgram(program);
@@ -223,6 +278,18 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
         `role() returned ${JSON.stringify(found)}, which is not one of ${roles.join(', ')}`,
       );
     },
+    ...(bootstrap && {
+      async bootstrap(all: readonly NodeAddress[]): Promise<boolean> {
+        const listens = (node: NodeAddress): Promise<boolean> =>
+          Promise.any(Object.values(node.ports).map((port) => acceptsConnections(node, port))).then(
+            () => true,
+            () => false,
+          );
+        if ((await Promise.all(all.map(listens))).includes(false)) return false;
+        await bootstrap.call(definition, nodesOf(all), { ...all[0]?.uses } as Uses);
+        return true;
+      },
+    }),
     ...(isReady === undefined ? {} : { isReady: (all) => isReady.call(definition, nodesOf(all)) }),
     ...(clock === undefined
       ? { clockMissing: 'the system has no `clock` to verify it by' }
@@ -232,11 +299,25 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
       : { linkProbe: { port: linkProbe.port, bytes: new TextEncoder().encode(linkProbe.text) } }),
     mayBeMisdescribed: true,
     failover: { hasRoles: role !== undefined, timeMs: failoverMs },
-    library: {
-      open: async (address, all) =>
-        await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
-      close: (client) => definition.close?.(client),
-    },
+    library:
+      client !== undefined
+        ? {
+            isCommand: true,
+            async open(address, all, site) {
+              const request = {
+                node: nodeOf(address),
+                nodes: nodesOf(all),
+                uses: address.uses ?? {},
+              };
+              return (await ClientProcess.open(client, request, site as ClientSite)) as Client;
+            },
+            close: (opened) => (opened as ClientProcess).close(),
+          }
+        : {
+            open: async (address, all) =>
+              await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
+            close: (opened) => definition.close?.(opened),
+          },
     client: (options) => new ProgramClient(options),
     *close() {},
     errorOf: (error) => errorOf(error, (refused) => definition.isRefusal?.(refused) === true),
@@ -268,15 +349,20 @@ function checkedFaults(system: string, faults: readonly FaultKind[]): readonly F
 
 const roles: readonly unknown[] = ['leader', 'follower', 'equal'] satisfies Role[];
 
-function acceptsConnections({ host, ports }: NodeAddress): Promise<void> {
-  const port = Object.values(ports)[0] ?? 0;
+function acceptsConnections(
+  { host, ports, isForwarded }: NodeAddress,
+  port = Object.values(ports)[0] ?? 0,
+): Promise<void> {
   return new Promise((accepted, failed) => {
     const socket = connect({ host, port, timeout: FAILED_PORT_MS });
     const end = (then: () => void): void => {
       socket.destroy();
       then();
     };
-    socket.on('connect', () => end(accepted));
+    socket.on('connect', () =>
+      isForwarded ? setTimeout(end, FORWARDING_MS, accepted) : end(accepted),
+    );
+    socket.on('end', () => failed(new Error(`${host}:${port} closed the connection`)));
     socket.on('timeout', () => end(() => failed(new Error(`no answer from ${host}:${port}`))));
     socket.on('error', (error) => end(() => failed(error)));
   });

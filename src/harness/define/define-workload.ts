@@ -22,8 +22,10 @@ import { nodesTaking } from '../node-kinds.ts';
 import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
 import type { OperationResult, Workload, WorkloadParams } from '../workload.ts';
+import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
+import { runCheck } from './function-check.ts';
 import { checkMilliseconds, requireMembers } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
 
@@ -53,7 +55,8 @@ type Check =
   | Model
   | CheckOperations
   | OutputCheck
-  | ((operations: readonly Operation[]) => Composed);
+  | ((operations: readonly Operation[]) => Composed)
+  | ((operations: readonly Operation[]) => void);
 
 type Operations<Client, Drawn extends Draft> = {
   readonly [F in Drawn['f']]: (
@@ -94,7 +97,7 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
   readonly operations: Operations<Client, Drawn | Final>;
   /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
   readonly script?: readonly ScriptStep[];
-  /** A model that the operations of each key must follow, a function that judges all operations, `conformsTo`, or a list of them. */
+  /** A model that the operations of each key must follow, a function that judges all operations or asserts, `conformsTo`, or a list of them. */
   readonly check: Check | readonly Check[];
 }
 
@@ -140,9 +143,25 @@ export function defineWorkload<
   Client,
   const Drawn extends Draft,
   const Final extends Draft = never,
->(system: DefinedSystem<Client>, definition: WorkloadDefinition<Client, Drawn, Final>): Workload {
+>(system: DefinedSystem<Client>, definition: WorkloadDefinition<Client, Drawn, Final>): Workload;
+/** In a system with `client`, `operations` can be left out. The program then gets each operation as it is drawn. */
+export function defineWorkload(
+  system: DefinedSystem<CommandClient>,
+  definition: Omit<WorkloadDefinition<CommandClient, Draft, Draft>, 'operations'>,
+): Workload;
+export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>(
+  system: DefinedSystem<Client>,
+  given: object,
+): Workload {
+  const definition = given as WorkloadDefinition<Client, Drawn, Final>;
+  const forwards = system.library?.isCommand === true;
   const { name, setup, check, final = [], pauseMs = DEFAULT_PAUSE_MS } = definition;
-  requireMembers(`the workload ${name}`, definition, ['name', 'draw', 'operations', 'check']);
+  requireMembers(`the workload ${name}`, definition, [
+    'name',
+    'draw',
+    ...(forwards ? [] : ['operations' as const]),
+    'check',
+  ]);
   const { timeoutMs, catchUpMs } = definition;
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
@@ -151,7 +170,7 @@ export function defineWorkload<
   const allowsLag = checks.some((one) => typeof one === 'function');
   const ofOutput = checks.filter(isOutputCheck);
   const finals = final.map((draft, index) => ({ id: `final-${index + 1}`, ...draft }));
-  const operations = definition.operations as unknown as Readonly<
+  const operations = (definition.operations ?? {}) as unknown as Readonly<
     Record<string, (client: Client, operation: Draft) => unknown>
   >;
   const draw = (params: WorkloadParams): readonly PlanClient[] =>
@@ -179,6 +198,7 @@ export function defineWorkload<
       // A mistake in `kind` must not be reported as one of `draw`.
       nodesTaking('clients', system, params.nodes);
       const clients = drawnTwice(name, () => draw(params));
+      if (forwards) return { clients, workloadParams: {} };
       for (const { ops } of clients)
         for (const { f } of ops) checkName(name, f, operations, 'draw');
       for (const { f } of final) checkName(name, f, operations, 'final');
@@ -189,7 +209,7 @@ export function defineWorkload<
       if (setup !== undefined) yield withClient((client: Client) => setup.call(definition, client));
     },
     *operation({ f, key, value: drawn }): Program<OperationResult> {
-      const run = operations[f];
+      const run = operations[f] ?? (forwards ? forward : undefined);
       if (run === undefined) throw unknownOperation(name, f, operations, 'the plan');
       const draft: Draft = {
         f,
@@ -205,12 +225,16 @@ export function defineWorkload<
     script: definition.script,
     timeoutMs,
     owedKinds: Object.keys(operations),
+    ...(forwards && { requiresPlannedKinds: true }),
     mistakes: (history) => [...new Set(checks.flatMap((one) => mistakesIn(history, one)))],
     readsOutput: ofOutput.length > 0,
     goals: (evidence) => ofOutput.flatMap((one) => one.goals(evidence)),
     checkers: checks.map(checkerOf),
   };
 }
+
+const forward = (client: unknown, draft: Draft): Promise<unknown> =>
+  (client as CommandClient).invoke(draft);
 
 /** Calls a client library in a program: its connection is passed to `use`. */
 export function* callLibrary<Client, Result>(
@@ -249,22 +273,17 @@ function checksOf(name: string, check: Check | readonly Check[]): readonly Check
   );
 }
 
-/** Throws if there is no result, because the run would pass without a check. */
-function resultsOf(found: ReturnType<CheckOperations> | Composed): readonly CheckResult[] {
-  const results = [found]
-    .flat()
-    .flatMap((one) => (one as Composed | undefined)?.results ?? (one as CheckResult));
-  if (results.length === 0) throw new TypeError('it returned no result');
-  return results;
-}
-
 function checkerOf(check: Check): Checker<Evidence> {
   if (isOutputCheck(check)) return check;
   if (typeof check === 'function') {
+    const name = check.name === '' || check.name === 'check' ? 'operations' : check.name;
     return {
-      name: check.name === '' || check.name === 'check' ? 'operations' : check.name,
-      promise: 'the answers of all operations fit together',
-      check: (evidence) => resultsOf(check(factsOf(evidence).operations)),
+      name,
+      promise:
+        name === 'operations'
+          ? 'the function `check` of the workload accepts the operations'
+          : 'the answers of all operations fit together',
+      check: (evidence) => runCheck(name, check, factsOf(evidence).operations),
     };
   }
   const model = check;
@@ -287,7 +306,7 @@ function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly P
     throw new HarnessError(
       'draw-failed',
       `draw() of the workload ${name} failed`,
-      'mend it',
+      'fix that function',
       messageOf(error),
     );
   }

@@ -1,4 +1,4 @@
-/** Checks the members of a system's definition that give its nodes a kind or an image. */
+/** Checks the members of a system's definition that give its nodes a kind, an image, a Compose file or a client program. */
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from '../harness-error.ts';
 import type { NodeKind, NodeProgram, System } from '../system.ts';
@@ -67,4 +67,46 @@ export function checkImageMembers({ name, image }: Definition, program: NodeProg
       "Write, for example, dataPath: '/data'.",
     );
   }
+}
+
+const isWords = (value: unknown): value is readonly string[] =>
+  Array.isArray(value) && value.length > 0 && value.every((word) => typeof word === 'string');
+
+function forbidBeside(
+  name: string,
+  definition: object,
+  member: string,
+  others: readonly string[],
+): void {
+  const other = others.find((one) => Reflect.get(definition, one) !== undefined);
+  if (other !== undefined)
+    throw invalid(
+      `the system ${name} has both \`${member}\` and \`${other}\``,
+      'Leave one of them out.',
+    );
+}
+
+export function composeOf(
+  name: string,
+  definition: { readonly compose?: unknown; readonly nodes?: unknown },
+): Pick<System, 'compose'> {
+  const { compose: file, nodes } = definition;
+  forbidBeside(name, definition, 'compose', ['program', 'image', 'uses']);
+  if (typeof file === 'string' && isWords(nodes) && new Set(nodes).size === nodes.length)
+    return { compose: { file, nodes } };
+  throw invalid(
+    `the system ${name} needs a path in \`compose\`, and names of different services in \`nodes\``,
+    "Write, for example, compose: 'compose.yaml', nodes: ['n1', 'n2', 'n3'].",
+  );
+}
+
+export function checkClient(name: string, definition: { readonly client?: object }): void {
+  forbidBeside(name, definition, 'client', ['open', 'close']);
+  const { command, environment = {}, ...others } = Object(definition.client);
+  if (isWords(command) && typeof environment === 'object' && Object.keys(others).length === 0)
+    return;
+  throw invalid(
+    `\`client\` of the system ${name} takes \`command\`, a list of strings, and optionally \`environment\``,
+    "Write, for example, client: { command: ['python3', 'client.py'] }.",
+  );
 }

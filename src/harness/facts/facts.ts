@@ -16,6 +16,8 @@ interface Notes {
   readonly modes: Readonly<Record<number, string>>;
   readonly role: RoleSeen;
   readonly leaders: LeadersSeen;
+  /** A fresh client sends a request to this node after a failover. */
+  readonly 'old-leader': { readonly node: number };
   readonly disk: DiskEvent;
   readonly step: ComparedStep;
   readonly search: Searched;

@@ -8,7 +8,7 @@
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { isQuorum } from '../../base/quorum-rule.ts';
 import type { DrawContext, FaultKind } from '../nemesis/fault-kind.ts';
-import { faultKindsOf, laneOf, lanes } from '../nemesis/faults.ts';
+import { faultKindsOf, laneOf, lanes, leavesAlive } from '../nemesis/faults.ts';
 import {
   canDepose,
   MIN_SERVING_LIMIT_MS,
@@ -151,6 +151,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     }),
     modesEveryMs: scenario?.modesEveryMs,
     ...watched,
+    visitsOldLeaders: mayFailOver(options, faults) || undefined,
     goals: scenario?.goals,
     system: options.system,
     systemFolder: options.systemFolder,
@@ -223,6 +224,18 @@ function scriptOf(
       typeof failoverMs === 'number' ? 2 * failoverMs : 0,
     ),
   });
+}
+
+function mayFailOver(
+  { workload: { system }, nodes, failoverMs }: PlanOptions,
+  faults: readonly PlanFault[],
+): boolean {
+  const { hasRoles = false, timeMs } = system.failover ?? {};
+  if (nodes < 2 || (failoverMs ?? timeMs) === 'never') return false;
+  return faults.some(
+    ({ kind, failover }) =>
+      (hasRoles || failover !== undefined) && leavesAlive(kindNamed(kind, system)),
+  );
 }
 
 function withFailovers(

@@ -315,9 +315,11 @@ function kindOf(subject: string, name: string, { kinds, nodes }: ScriptContext):
 
 /** A probe cannot measure a delay or a loss on a link that has another fault. */
 function checkOverlap(subject: string, outer: FaultKind, inner: FaultKind): void {
-  const isMeasured = ({ family }: FaultKind): boolean => family === 'latency' || family === 'links';
+  const isMeasured = ({ family }: FaultKind): boolean =>
+    ['latency', 'links', 'connection'].includes(family);
   const isSameLane =
-    laneOf(outer) === laneOf(inner) && (laneOf(outer) === 'network' || outer === inner);
+    laneOf(outer) === laneOf(inner) &&
+    (['network', 'connection'].includes(laneOf(outer)) || outer === inner);
   if (!isSameLane || ![outer, inner].some(isMeasured)) return;
   throw mistake(
     subject,
@@ -362,7 +364,7 @@ type Aim = Pick<PlanFault, 'target' | 'params'>;
 
 function aim(subject: string, step: ScriptStep, kind: FaultKind, drawn: Aim, nodes: number): Aim {
   const given = checkedParams(subject, step.params ?? {});
-  if (kind.family !== 'own')
+  if (kind.family !== 'own' || kind.allowed !== undefined)
     checkBuiltInParams(subject, kind, given, { ...kind.optional, ...drawn.params });
   const params = { ...drawn.params, ...given };
   if (kind.optional?.groups !== undefined) checkGroups(subject, given.groups, nodes);

@@ -11,6 +11,7 @@ import { CANCELLED, PROGRAM_FAILED } from '../outcome.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
 import type { Goal } from '../result.ts';
 import type { Workload } from '../workload.ts';
+import { requiredKinds } from '../workload.ts';
 import { recoveryPhase } from './recovery-phase.ts';
 
 const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);
@@ -161,7 +162,7 @@ export function checkAnswers(
   };
   // A user may have described the operations or the clients of a system wrongly.
   const isTrusted = workload.system.mayBeMisdescribed !== true;
-  for (const f of workload.owedKinds) {
+  for (const f of requiredKinds(workload, evidence.plan)) {
     const ofKind = asked.filter((operation) => operation.f === f);
     if (!isStarved(ofKind)) continue;
     if (areLostTogether(ofKind, workload)) {

@@ -6,10 +6,12 @@
 
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
+import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
 import type { Goal } from '../result.ts';
 import type { Workload } from '../workload.ts';
+import { requiredKinds } from '../workload.ts';
 import { answersGoal } from './answers.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
@@ -28,7 +30,7 @@ export function goalsOf(
 ): readonly Goal[] {
   const { plan } = evidence;
   const goals: Goal[] = [];
-  for (const f of workload.owedKinds) {
+  for (const f of requiredKinds(workload, plan)) {
     const own = recording.history.filter((entry) => entry.f === f);
     const count = own.filter(({ type }) => type === 'ok').length;
     const goal = { name: operationGoal(f), isOwed: plan.clients.length > 0, count };
@@ -53,7 +55,11 @@ export function goalsOf(
     );
     goals.push({
       name: `${FAULT_GOAL}${kind} verified and met operations`,
-      isOwed: true,
+      // A system may have no TCP connections. If the user has named the fault, `judgeNamedFaults` requires it.
+      isOwed:
+        met.length > 0 ||
+        faultKindsOf(workload.system).get(kind)?.family !== 'connection' ||
+        workload.script !== undefined,
       count: met.length,
       ...(met.length === 0 && missed !== undefined
         ? { detail: missed.whyUnmet ?? missed.evidence }
@@ -62,6 +68,10 @@ export function goalsOf(
   }
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
   if (plan.owesFailover === true) goals.push(...leaderChanged(evidence));
+  if (plan.visitsOldLeaders === true) {
+    const { length: count } = factsOf(evidence).notes('old-leader');
+    goals.push({ name: 'a request went to the old leader after a failover', isOwed: false, count });
+  }
   goals.push(...(workload.goals?.(evidence) ?? []));
   for (const goal of workload.system.goals) {
     const count = goal.countIn(evidence);

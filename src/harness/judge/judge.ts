@@ -24,6 +24,7 @@ import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { searchChecker } from './search.ts';
 import { violationReasons } from './violation-text.ts';
+import { mayBeMisconfigured } from './workload-mistakes.ts';
 
 export interface Judgement {
   readonly verdict: Verdict;
@@ -158,7 +159,8 @@ export function judge(
   // Where the description of the system, the workload or the history is wrong, findings say nothing about the system.
   const isSound =
     mistakes.length + broken.length === 0 &&
-    (system.mayBeMisdescribed !== true || (isReached && !recorded.history.some(hasBrokenProgram)));
+    (isReached || !mayBeMisconfigured(plan, system)) &&
+    (system.mayBeMisdescribed !== true || !recorded.history.some(hasBrokenProgram));
   if (isSound && isReached) {
     run(system.causes, evidence);
     run(workload.checkers, evidence);

@@ -10,6 +10,16 @@ import { isReadStep } from '../../checker/models/transaction-forms.ts';
 import { misfitOf } from '../../checker/models/vocabulary.ts';
 import { field } from '../../checker/report.ts';
 import { PROGRAM_FAILED } from '../outcome.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { System } from '../system.ts';
+
+/** True if servers that never serve show a mistake of the setup, as with a wrong command, class path or version of Java. */
+export function mayBeMisconfigured({ system: servers, zoo }: Plan, system: System): boolean {
+  return (
+    system.mayBeMisdescribed === true ||
+    (servers !== undefined && servers !== system.name && zoo === undefined)
+  );
+}
 
 /** `check`: a model, or a function that may use any words. */
 export function mistakesIn(history: readonly HistoryEntry[], check: unknown): readonly string[] {

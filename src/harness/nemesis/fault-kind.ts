@@ -93,6 +93,7 @@ export interface FaultKind {
     | 'client'
     | 'own'
     | 'links'
+    | 'connection'
     | 'members';
   /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
   readonly subfamily?: 'crash' | 'pause' | 'damage';
@@ -119,7 +120,7 @@ export interface FaultKind {
   /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
   readonly isSpecial?: true;
   /** Two drawn faults of one lane never overlap. Default: by the family, for `own` that of processes. */
-  readonly lane?: 'network' | 'process' | 'client' | 'disk';
+  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
   /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
   readonly isAlone?: boolean;
   /** See `PlanFault`. */
@@ -136,7 +137,7 @@ export interface FaultKind {
   >;
   /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
   readonly deposes?: true;
-  /** @deprecated Use `needs` and `uses`. */
+  /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
   whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
   /** Longest useful duration, in milliseconds. */
   readonly maxHoldMs: number;

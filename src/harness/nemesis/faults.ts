@@ -2,11 +2,13 @@
  * The table of all faults. Each kind defines how it is drawn into a plan, its primitives, and the answers
  * that a probe must give while it is active. Targets, verification and healing are common to all kinds.
  */
+
 import type { Prng } from '../../base/prng.ts';
 import type { FaultTarget } from '../plan/plan.ts';
 import { type Party, type Primitive, primitivesWith } from '../world/primitives.ts';
 import { type Abilities, gapOf } from '../world/released-world.ts';
 import type { World } from '../world/world.ts';
+import { connectionFaults } from './connection-faults.ts';
 import { diskFaults } from './disk-faults.ts';
 import {
   type DrawContext,
@@ -564,6 +566,7 @@ const rows: readonly FaultKind[] = [
   ...misdating(clients),
   losingPackets,
   cuttingClients,
+  ...connectionFaults,
 ];
 
 export const faultKinds: ReadonlyMap<string, FaultKind> = new Map(
@@ -586,13 +589,23 @@ export const usualFaults: readonly string[] = rows
   .filter(({ isSpecial }) => isSpecial !== true)
   .map(({ name }) => name);
 
-export const lanes = ['network', 'process', 'client', 'disk'] as const;
+export const lanes = ['network', 'process', 'client', 'disk', 'connection'] as const;
 
 /** Two faults of one lane never overlap. */
 export function laneOf(kind: FaultKind | undefined): (typeof lanes)[number] {
   if (kind?.lane !== undefined) return kind.lane;
   if (kind?.family === 'client') return 'client';
   return kind?.family === 'partition' || kind?.family === 'latency' ? 'network' : 'process';
+}
+
+/** True if drawn faults of these kinds must not overlap. The functions of a system's own fault need connections that work. */
+export function excludeEachOther(
+  one: FaultKind | undefined,
+  other: FaultKind | undefined,
+): boolean {
+  const disturbs = (a: typeof one, b: typeof one): boolean =>
+    a?.isAlone === true || (a?.family === 'connection' && b?.uses === 'addresses');
+  return laneOf(one) === laneOf(other) || disturbs(one, other) || disturbs(other, one);
 }
 
 /** Real nodes get the faults of their disks, and slow links, only on request. */
@@ -611,9 +624,12 @@ export function faultKindsNamed(
   name: string,
   kinds: FaultKinds = faultKinds,
 ): readonly FaultKind[] | undefined {
-  const exact = kinds.get(name);
-  if (exact !== undefined) return [exact];
   const all = [...kinds.values()];
+  const exact = kinds.get(name);
+  // Test files of earlier releases could use the names of connection faults for families of their own.
+  const own = all.filter((kind) => kind.family === 'own' && belongsTo(kind, name));
+  if (exact !== undefined && (exact.family !== 'connection' || own.length === 0)) return [exact];
+  if (own.length > 0 && !isBuiltInName(name)) return own;
   // A system's own faults may have the name of a subfamily, or begin with it. They come first.
   return [
     all.filter((kind) => belongsTo(kind, name)),
@@ -628,7 +644,9 @@ function belongsTo({ name, family, subfamily }: FaultKind, group: string): boole
 
 /** True if a system may not give this name to a fault or a service. */
 export function isBuiltInName(name: string): boolean {
-  return faultKinds.has(name) || rows.some((kind) => belongsTo(kind, name));
+  return rows.some(
+    (kind) => kind.family !== 'connection' && (kind.name === name || belongsTo(kind, name)),
+  );
 }
 
 /** The names that select several kinds, for `list` and the manual. */
@@ -653,6 +671,13 @@ export function primitivesOf(kind: FaultKind | undefined): readonly Primitive[] 
 /** True if the built-in kind with this name uses one of these primitives. */
 export function injects(name: string, ...primitives: readonly Primitive[]): boolean {
   return primitivesOf(faultKinds.get(name)).some((one) => primitives.includes(one));
+}
+
+/** True if a leader can lose its role under this kind, and not know it. */
+export function leavesAlive(kind: FaultKind | undefined): boolean {
+  return (
+    kind?.deposes === true || primitivesOf(kind).some((one) => one === 'pause' || one === 'cut')
+  );
 }
 
 /** Returns why a kind cannot be injected here, or undefined if it can. */

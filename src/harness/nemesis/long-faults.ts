@@ -2,10 +2,11 @@
  * Adapts drawn faults to a system whose timeouts the harness does not choose. Short faults alone never trigger its failure
  * detector, and leave it no time to recover. So some faults last until a failover, and some wait until the system serves.
  */
+
 import type { Prng } from '../../base/prng.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import type { Failover } from '../system.ts';
-import { type FaultKinds, faultKinds, laneOf, lanes } from './faults.ts';
+import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
 import { STEP_TIMEOUT_MS } from './own-steps.ts';
 import { SLOW_PACE } from './plan-clock.ts';
 import { MAX_CALM_MS } from './reactions.ts';
@@ -41,7 +42,9 @@ export function withLongFaults(
     return lane.map((fault, index) => {
       if (chosen.has(fault)) return againstLeader(fault, options, kinds);
       const nextMs = lane[index + 1]?.at ?? options.timeLimitMs;
-      return options.isLengthSet || index % 2 === 1 ? fault : stretched(fault, nextMs);
+      return options.isLengthSet || name === 'connection' || index % 2 === 1
+        ? fault
+        : stretched(fault, nextMs);
     });
   });
   return options.isGapSet
@@ -98,6 +101,8 @@ function withRests(faults: readonly PlanFault[], servingWithinMs: number): reado
   return faults
     .toSorted((a, b) => startOf(a) - startOf(b))
     .map((fault) => {
+      // A system recovers from a broken connection at once.
+      if (injects(fault.kind, 'break')) return fault;
       const isFailover = fault.failover !== undefined;
       const waits = isFailover || burst >= MAX_BURST;
       if (waits) burst = 0;

@@ -6,6 +6,7 @@
  * Faults of the network, of servers and of clients may overlap. Two drawn faults of one lane never overlap, because a probe
  * could not distinguish them. The later one waits until the earlier one is healed.
  */
+
 import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { field } from '../../checker/report.ts';
@@ -18,7 +19,15 @@ import { injectInto } from '../world/released-world.ts';
 import type { Injection, World } from '../world/world.ts';
 import { BoundFaults } from './bound-faults.ts';
 import type { FaultEffect, FaultKind, FaultSite, FaultSteps, HeldInjection } from './fault-kind.ts';
-import { type FaultKinds, injects, laneOf, primitivesOf, whyNoSteps } from './faults.ts';
+import {
+  excludeEachOther,
+  type FaultKinds,
+  injects,
+  laneOf,
+  leavesAlive,
+  primitivesOf,
+  whyNoSteps,
+} from './faults.ts';
 import { Ledger, slotOf } from './ledger.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
 import { PlanClock } from './plan-clock.ts';
@@ -38,6 +47,7 @@ const MEET_MS = 200;
 const MEET_DISK_MS = 10_000;
 const IDLE_POLL_MS = 50;
 const DECIDE_POLL_MS = 200;
+const VISIT_MS = 4000;
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -83,6 +93,8 @@ interface Trigger {
 export class Nemesis {
   readonly clock: PlanClock;
   readonly bound: BoundFaults;
+  /** After a failover, these faults wait for a read that reaches the old leader: see old-leader.ts. */
+  readonly unvisited = new Set<PlanFault>();
   readonly #reactions: Reactions;
   readonly #plan: Plan;
   readonly #kinds: FaultKinds;
@@ -135,6 +147,13 @@ export class Nemesis {
   /** Kinds of the faults that have begun and are not healed yet. */
   get open(): readonly string[] {
     return this.#active.filter(({ state }) => state !== 'done').map(({ record }) => record.kind);
+  }
+
+  /** The pauses and partitions that hold now, and the faults of services that take a leadership away. */
+  get isolations(): readonly { fault: PlanFault; nodes: readonly number[]; sinceNs: number }[] {
+    return this.#active
+      .filter(({ state, kind }) => state === 'held' && leavesAlive(kind))
+      .map(({ fault, record: { nodes, applied = 0 } }) => ({ fault, nodes, sinceNs: applied }));
   }
 
   /** Some faults of the plan have not begun yet, or not long ago: clients that pause must still meet them. */
@@ -296,8 +315,7 @@ export class Nemesis {
     if (fault.isScripted === true || fault.branch !== undefined) return false;
     const kind = this.#kinds.get(fault.kind);
     return this.#active.some(
-      ({ state, kind: other }) =>
-        state !== 'done' && (laneOf(other) === laneOf(kind) || kind?.isAlone || other?.isAlone),
+      ({ state, kind: other }) => state !== 'done' && excludeEachOther(kind, other),
     );
   }
 
@@ -418,8 +436,9 @@ export class Nemesis {
       ({ fault }) => laneOf(this.#kinds.get(fault.kind)) === laneOf(active.kind),
     );
     const freed = index < 0 ? [] : this.#waiting.splice(index, 1);
-    // A fault that is alone waits for all lanes, and all lanes wait for it.
-    if ([active, ...this.#waiting].some(({ fault }) => this.#kinds.get(fault.kind)?.isAlone)) {
+    // These faults also wait for other lanes, and other lanes wait for them.
+    const kinds = [active, ...this.#waiting].map(({ fault }) => this.#kinds.get(fault.kind));
+    if (kinds.some((kind) => kind?.isAlone || kind?.family === 'connection')) {
       freed.push(...this.#waiting.splice(0));
     }
     for (const next of freed) this.#world.schedule(0, () => this.#request(next));
@@ -487,7 +506,7 @@ export class Nemesis {
     if (victims.length === 0 && kind.family !== 'none') {
       this.#fail(
         active,
-        kind.family === 'client' ? 'the plan has no clients' : 'no server was left to strike',
+        kind.family === 'client' ? 'the plan has no clients' : 'no server was left for the fault',
       );
       return;
     }
@@ -712,9 +731,20 @@ export class Nemesis {
     { withinMs, leaderlessMs }: NonNullable<PlanFault['failover']>,
   ): void {
     const { fault, record, leaders } = active;
-    const goOn = (): void => {
+    const goOn = (waitedMs = 0): void => {
+      if (
+        record.newLeader !== undefined &&
+        leavesAlive(active.kind) &&
+        this.unvisited.has(fault) &&
+        waitedMs < VISIT_MS
+      ) {
+        this.#world.schedule(IDLE_POLL_MS, () => goOn(waitedMs + IDLE_POLL_MS));
+        return;
+      }
       active.resume?.();
-      if (fault.heal !== 'final') this.#world.schedule(fault.heal.after, () => this.#heal(active));
+      if (fault.heal === 'final') return;
+      const { after } = fault.heal;
+      this.#world.schedule(Math.max(after / 3, after - waitedMs), () => this.#heal(active));
     };
     if (leaders.length === 0) {
       this.#world.schedule(leaderlessMs, goOn);

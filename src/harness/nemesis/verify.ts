@@ -39,6 +39,8 @@ export function describe(expectation: Expectation): string {
       return `${place} lost about ${expectation.percent} % of the probes`;
     case 'clients':
       return `link from clients to ${place} ${expectation.state}`;
+    case 'connections':
+      return `connections of ${place} ${expectation.state}`;
     case 'disk':
       return `disk of ${place} slower by ${expectation.delayMs} ms`;
     case 'disk-failure':

@@ -94,6 +94,10 @@ export interface ClusterSpec {
   readonly changesMembers?: number | undefined;
   /** 1: clients dial the nodes by links that can be cut. */
   readonly cutsClients?: number | undefined;
+  /** 1: the world prepares for `reset` and `lose-reply`. */
+  readonly breaksConnections?: number | undefined;
+  /** 1: no proxy is put in front of the nodes for that. Clients would see other ports than the nodes do. */
+  readonly keepsClientPorts?: number | undefined;
   /** 1: all connections between nodes end in the harness. See `World.held`. */
   readonly holdsMessages?: number | undefined;
   readonly [param: string]: number | undefined;
@@ -181,6 +185,8 @@ export interface Plan {
   readonly modesEveryMs?: number;
   /** If the noted modes show a leader, it has to change. Otherwise the run is not exercised. */
   readonly owesFailover?: boolean;
+  /** After a failover, fresh clients send requests to the leader that is paused or cut off. */
+  readonly visitsOldLeaders?: boolean;
   /** Names of the system's goals that the plan aims at. The run reports them also if it misses them. */
   readonly goals?: readonly string[];
   /** Which servers are put under test, where the system has more than one kind. */
@@ -308,6 +314,7 @@ const planSchema = object<Plan>({
     crashes: count.optional(),
   }),
   modesEveryMs: count.optional(),
+  visitsOldLeaders: z.boolean().optional(),
   owesFailover: z.boolean().optional(),
   goals: z.array(z.string()).optional(),
   system: z.string().optional(),

@@ -56,6 +56,8 @@ export class ClientRunner {
   #generation = 0;
   #process: number;
   #nextOp = 0;
+  /** The operation that is under way. */
+  #pending: { readonly sinceNs: number; expire(): void } | undefined;
   /** Operations with `at` come so much later, so that the client does not hurry after it was slowed down. */
   #delayMs = 0;
   readonly #memory = new Map<string, unknown>();
@@ -69,6 +71,10 @@ export class ClientRunner {
 
   get id(): number {
     return this.#options.id;
+  }
+
+  get isConnected(): boolean {
+    return this.#client.session().state === 'connected';
   }
 
   #open(): WorldClient {
@@ -130,6 +136,7 @@ export class ClientRunner {
     const finish = (ending: Ending): void => {
       if (progress.isDone) return;
       progress.isDone = true;
+      this.#pending = undefined;
       timeout.cancel();
       this.#complete(op, ending);
       done(ending);
@@ -138,12 +145,27 @@ export class ClientRunner {
       finish(endingOf(outcome, progress.hasBegun, workload.system.errorOf)),
     );
     const { limitMs } = op;
-    const timeout = world.schedule(limitMs ?? plan.knobs.operationTimeoutMs, () => {
+    const expire = (): void => {
       if (progress.isDone) return;
       running.cancel();
       const error = limitMs === undefined ? 'timeout' : CANCELLED;
       finish(progress.hasBegun ? { type: 'info', error } : { type: 'fail', error: 'NotConnected' });
-    });
+    };
+    const timeout = world.schedule(limitMs ?? plan.knobs.operationTimeoutMs, expire);
+    this.#pending = { sinceNs: world.nowNs(), expire };
+  }
+
+  /** Ends an operation as its timeout would, if it began at this node before that time. Returns true if it did. */
+  giveUp(node: number, beforeNs: number): boolean {
+    const pending = this.#pending;
+    if (
+      pending === undefined ||
+      pending.sinceNs >= beforeNs ||
+      this.#client.session().server !== node
+    )
+      return false;
+    pending.expire();
+    return true;
   }
 
   *#program(op: PlanOperation, progress: Progress): Program<OperationResult> {

@@ -12,6 +12,7 @@ import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import type { Program } from '../../program/program.ts';
 import type { TimedEvent } from '../evidence.ts';
 import { HistoryRecorder } from '../history.ts';
+import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { nodesTaking, sparedNodes } from '../node-kinds.ts';
@@ -21,12 +22,14 @@ import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording.ts';
 import type { SessionJournal } from '../system.ts';
 import type { Workload } from '../workload.ts';
-import { awaitServing, type Modes, probeModes } from '../world/ensemble.ts';
+import { requiredKinds } from '../workload.ts';
+import { awaitServing, bootstrap, type Modes, probeModes } from '../world/ensemble.ts';
 import type { DiskEvent, ServerExit, World } from '../world/world.ts';
 import { awaitCatchUp } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 import { followSteps } from './follow-steps.ts';
 import { watchLeaders } from './leader-watch.ts';
+import { visitOldLeaders } from './old-leader.ts';
 
 /** How far a run is. */
 export interface RunStatus {
@@ -104,7 +107,8 @@ class Interpreter {
   readonly #nemesis: Nemesis;
   readonly #run: RunContext;
   readonly #nodes: readonly number[];
-  readonly #clientNodes: readonly number[];
+  /** Only those that serve, if some stay down after the faults. */
+  #clientNodes: readonly number[];
   readonly #events = new Map<number, TimedEvent[]>();
   readonly #unavailable: Unavailability[] = [];
   readonly #problems: string[] = [];
@@ -197,20 +201,25 @@ class Interpreter {
     this.#phase('start');
     if (this.#workload.system.uses !== undefined && this.#world.used === undefined) {
       this.#problem(
-        `the world ${this.#world.name} cannot start the services of \`uses\`: choose process, namespace or simulation`,
+        `the world ${this.#world.name} cannot start the services of \`uses\`: leave --connect out`,
       );
       this.#stop();
       return;
     }
+    if (this.#workload.system.compose !== undefined)
+      this.#waitingFor = 'Compose to build and start its services';
     const steps = this.#workload.lockstep?.follow(this.#plan, this.#world);
     this.#world.start((error) => {
+      // A start may load code. No client has run yet, so such a stall cannot have changed the verdict.
+      this.#world.takeLagMs();
+      this.#maxLagMs = 0;
       if (error !== undefined) {
         this.#problem(`the run cannot begin: ${error}`);
         this.#stop();
         return;
       }
       if (steps === undefined) {
-        this.#awaitServing('start', (modes) => this.#setup(1, modes));
+        this.#bootstrap(() => this.#awaitServing('start', (modes) => this.#setup(1, modes)));
         return;
       }
       this.#waitingFor = 'the steps of the model';
@@ -220,6 +229,20 @@ class Interpreter {
         this.#maxLagMs = 0;
         this.#stop();
       });
+    });
+  }
+
+  #bootstrap(next: () => void): void {
+    if (this.#workload.system.bootstrap === undefined || this.#plan.running !== undefined) {
+      next();
+      return;
+    }
+    this.#waitingFor = 'bootstrap()';
+    bootstrap(this.#world, this.#plan.final.timeoutMs, (error) => {
+      // The wait for service reports a node that has ended, with its output.
+      if (error === undefined || this.#world.exits().length > 0) return next();
+      this.#problem(error);
+      this.#stop();
     });
   }
 
@@ -252,7 +275,7 @@ class Interpreter {
   }
 
   #unavailableIn(phase: Unavailability['phase'], message: string): void {
-    if (phase !== 'final' && this.#workload.system.mayBeMisdescribed === true) {
+    if (phase !== 'final' && mayBeMisconfigured(this.#plan, this.#workload.system)) {
       this.#problem(message);
     } else this.#unavailable.push({ phase, message, time: this.#world.nowNs() });
   }
@@ -283,10 +306,26 @@ class Interpreter {
           ? `${who} did not serve within ${timeoutMs} ms after ${when}: ${seen}`
           : `server ${ended.node} ended while ${who} started: ${describeExit(ended)}`,
       );
-      this.#stop();
+      if (phase === 'final') this.#readFromTheRest(modes);
+      else this.#stop();
     };
     const isHopeless = (): boolean => phase === 'start' && world.exits().length > 0;
     awaitServing(world, nodes, timeoutMs, done, isHopeless);
+  }
+
+  /** The nodes of a test file that serve get the final reads, so that a node that stays down hides no loss. */
+  #readFromTheRest(modes: Modes): void {
+    this.#clientNodes = this.#clientNodes.filter(
+      (node) => !['not-serving', 'unreachable'].includes(`${modes.get(node)}`),
+    );
+    if (this.#workload.system.library === undefined || this.#clientNodes.length === 0) {
+      this.#stop();
+      return;
+    }
+    this.#phase('final');
+    this.#closeRunners(this.#runners, () =>
+      this.#world.schedule(this.#plan.final.quietMs ?? 0, () => this.#catchUp([])),
+    );
   }
 
   /** The servers of each attempt. A client library talks to one node, so it tries them in turn, from the leader on. */
@@ -330,7 +369,7 @@ class Interpreter {
       client.drop();
       if (error === undefined) {
         this.#work();
-      } else if (attempt < attempts.length && mayRetry) {
+      } else if (attempt < attempts.length && mayRetry && this.#problems.length === 0) {
         world.schedule(SETUP_RETRY_MS, () => this.#setup(attempt + 1, modes));
       } else {
         this.#unavailableIn('setup', `the setup failed ${attempt} times, last with: ${error}`);
@@ -353,8 +392,16 @@ class Interpreter {
     this.#nemesis.start();
     this.#noteModes();
     const { hasSingleLeader = false, failover } = this.#workload.system;
-    if (hasSingleLeader || failover?.hasRoles === true)
-      watchLeaders(this.#world, this.#nodes, this.#recorder, hasSingleLeader);
+    const ledNs =
+      hasSingleLeader || failover?.hasRoles === true
+        ? watchLeaders(this.#world, this.#nodes, this.#recorder, hasSingleLeader)
+        : undefined;
+    if (this.#plan.visitsOldLeaders === true)
+      visitOldLeaders(this.#run, this.#nemesis, {
+        clientNodes: this.#clientNodes,
+        runners: this.#runners,
+        ledNs,
+      });
     const nemesis = this.#nemesis;
     const isOver = (): boolean => {
       const nowNs = nemesis.clock.nowNs();
@@ -449,11 +496,11 @@ class Interpreter {
     const startNs = this.#world.nowNs();
     const startIndex = this.#recorder.entries.length;
     const planned = new Set(this.#plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f)));
-    const { owedKinds: kinds, system } = this.#workload;
+    const { system } = this.#workload;
     // A kind that has never succeeded may be a mistake in its description.
     const isOwed = (f: string): boolean =>
       planned.has(f) && (system.mayBeMisdescribed !== true || this.#recorder.hasSucceeded(f, 0));
-    const owedKinds = kinds.filter(isOwed);
+    const owedKinds = requiredKinds(this.#workload, this.#plan).filter(isOwed);
     const { sessionTimeoutMs } = this.#plan.knobs;
     const maxMs = Math.max(MAX_RECOVERY_MS, RECOVERY_TIMEOUTS * sessionTimeoutMs);
     const isOver = (): boolean => {
@@ -465,7 +512,7 @@ class Interpreter {
     const finish = (): void => {
       this.#phase('final');
       const { quietMs = 0, crashes = 0 } = this.#plan.final;
-      const [crashing, closing] = [this.#runners.slice(0, crashes), this.#runners.slice(crashes)];
+      const [crashing, closing] = [this.#runners.splice(0, crashes), this.#runners.splice(0)];
       this.#complete(() =>
         this.#closeRunners(closing, () =>
           this.#crashRunners(crashing, () => this.#world.schedule(quietMs, () => this.#catchUp())),
@@ -632,7 +679,7 @@ class Interpreter {
           phase: 'final',
           message,
           time,
-          property: 'Recovery from disk broken',
+          property: drill.property ?? 'Recovery from disk broken',
         });
       }
       this.#stop();

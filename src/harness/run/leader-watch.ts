@@ -12,13 +12,17 @@ const TURN_MS = 30;
 const MIN_ANSWERS = 8;
 const MIN_OVERLAP_MS = 500;
 
-/** The watch ends with the world's timers. Only a system that promises a single leader has its leaders compared. */
+/**
+ * The watch ends with the world's timers. Only a system that promises a single leader has its leaders compared.
+ * The result always has the time at which each node last claimed to lead.
+ */
 export function watchLeaders(
   world: Pick<World, 'probe' | 'schedule' | 'nowNs'>,
   nodes: readonly number[],
   recorder: Pick<HistoryRecorder, 'add'>,
   hasSingleLeader: boolean,
-): void {
+): ReadonlyMap<number, number> {
+  const ledNs = new Map<number, number>();
   /** By their last answers. */
   const leaders = new Set<number>();
   const comparing = new Set<string>();
@@ -55,6 +59,7 @@ export function watchLeaders(
         const value: RoleSeen = { node, role, sinceNs };
         recorder.add({ process: 'nemesis', type: 'info', f: 'role', value });
       }
+      if (role === 'leader') ledNs.set(node, world.nowNs());
       const wasLeader = leaders.delete(node);
       if (hasSingleLeader && role === 'leader') {
         if (!wasLeader) note({ nodes: [node], sinceNs: world.nowNs(), answers: 1 });
@@ -65,4 +70,5 @@ export function watchLeaders(
     });
   };
   for (const node of nodes) poll(node);
+  return ledNs;
 }

@@ -15,10 +15,11 @@ const PLANS = 10;
  */
 export async function codeVersion({ testbed }: Pick<RunContext, 'testbed'>): Promise<string> {
   const text = readFileSync(await testbed.engineFile([]), 'utf8');
+  const engine = await testbed.importEngine([]);
   const hash = createHash('sha256');
   hash.update(text.replace(/\/\/# sourceMappingURL=.*\n?$/, ''));
   hash.update(testbed.knownBugs?.() ?? '');
-  for (const name of planNames(await testbed.importEngine([]))) hash.update(name);
+  for (const name of planNames(engine)) hash.update(name);
   return hash.digest('hex').slice(0, 16);
 }
 

@@ -137,7 +137,7 @@ export async function judgeSeries(
   const otherReasons: [Verdict, string][] = [];
   if (!isShard && !signal.aborted) {
     if (tally.missingRuns > 0) {
-      const why = `Not every fault was tried alone: that takes ${tally.missingRuns} more runs.`;
+      const why = `Not every fault was tried alone: that takes ${counted(tally.missingRuns, 'more run')}.`;
       otherReasons.push(['not-exercised', why]);
     }
     const kinds = faultKindsOf(...[...workloads.values()].map((workload) => workload.system));

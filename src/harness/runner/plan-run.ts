@@ -144,9 +144,16 @@ async function fitFaults(
   const named = namedKinds(request, kinds);
   const takesAll = world === 'simulation' || named.size > 0 || request.isNemesisChosen === true;
   const wanted = known.filter((kind) => takesAll || !isUsualOnlyInSimulation(kind));
-  const gaps = await findGaps(faultless, world, wanted, named, context);
+  const keepsPorts =
+    world === 'process' && !takesAll && workload.system.library?.isCommand !== true;
+  const settings = {
+    ...request.settings,
+    ...(keepsPorts && request.file && { keepsClientPorts: 1 }),
+  };
+  const cluster = { ...faultless.cluster, ...settings };
+  const gaps = await findGaps({ ...faultless, cluster }, world, wanted, named, context);
   const nemesis = wanted.map((kind) => kind.name).filter((one) => !gaps.has(one));
-  return { kinds, gaps, draw: () => engine.generatePlan({ ...options, nemesis }) };
+  return { kinds, gaps, draw: () => engine.generatePlan({ ...options, settings, nemesis }) };
 }
 
 /** Rejects with a HarnessError if this host cannot inject a fault of the plan. Nothing is started. */

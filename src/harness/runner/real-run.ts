@@ -1,4 +1,5 @@
 /** Runs one plan on real servers, and shows how far it is. An interrupt ends the run early. */
+
 import { counted } from '../../base/counted.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunStatus } from '../run/interpreter.ts';
@@ -6,6 +7,7 @@ import { discardNodeFiles, holdNodeFiles } from '../store/node-files.ts';
 import type { Workload } from '../workload.ts';
 import { describeNodes, describeWorld, type FinishedRun, type RunContext } from './context.ts';
 import type { RealWorldName } from './testbed.ts';
+import { selectMessages } from './trace-violation.ts';
 
 export async function runForReal(
   plan: Plan,
@@ -23,7 +25,7 @@ export async function runForReal(
     const world = await testbed.makeWorld(name, plan, (line) => progress.line(line));
     const nodeFiles = plan.file === undefined ? undefined : holdNodeFiles();
     if (nodeFiles !== undefined) world.leaveFilesIn?.(nodeFiles);
-    const run = await new Promise<FinishedRun>((resolve) => {
+    let run = await new Promise<FinishedRun>((resolve) => {
       const settings = { now: () => Date.now(), commit, signal };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
       timer = setInterval(() => {
@@ -33,6 +35,11 @@ export async function runForReal(
         progress.update(`${describeStatus(now)} · ${title}`, { share });
       }, 1_000);
     });
+    const recorder = world.used?.recorder;
+    if (run.result.verdict === 'violation' && recorder?.messages[0] !== undefined) {
+      const messageTrace = selectMessages(recorder, run.result, run.recording);
+      run = { ...run, recording: { ...run.recording, messageTrace } };
+    }
     if (nodeFiles === undefined) return run;
     if (run.result.verdict !== 'pass') return { ...run, nodeFiles };
     discardNodeFiles(nodeFiles);

@@ -89,3 +89,21 @@ export function awaitServing(
     });
   ask();
 }
+
+/** Waits until all nodes accept connections, and lets the system form its cluster. Calls back once, with the reason of a failure. */
+export function bootstrap(world: World, timeoutMs: number, done: (error?: string) => void): void {
+  const late = `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
+  const limit = world.schedule(timeoutMs, () => finish(late));
+  let finish = (error?: string): void => {
+    finish = () => {};
+    limit.cancel();
+    world.schedule(0, () => done(error));
+  };
+  const attempt = (): void =>
+    world.bootstrap?.((answer) => {
+      if (typeof answer === 'string') finish(`bootstrap() failed: ${answer}`);
+      else if (answer || world.exits().length > 0) finish();
+      else world.schedule(POLL_MS, attempt);
+    });
+  attempt();
+}

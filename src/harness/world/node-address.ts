@@ -11,6 +11,8 @@ export interface NodeAddress {
   readonly clientHost: string;
   /** `host:port` to dial for each port, by name: a proxy where the world cuts links with proxies. */
   readonly dial: Readonly<Record<string, string>>;
+  /** Docker forwards its ports, and also accepts connections while the node does not. */
+  readonly isForwarded?: true;
   /** How the node reaches each service that its system uses, by name. */
   readonly uses?: Readonly<Record<string, unknown>>;
 }

@@ -2,6 +2,7 @@
  * The primitives from which faults are made: their actions, their probes, and one row for each. A world lists the ones that it
  * supports, with their steps: see listing-world.ts.
  */
+import type { NodeBreaks } from './breaks.ts';
 
 /** A client by its id in the plan. Without a `node` the compiler cannot take it for a server. */
 interface ClientParty {
@@ -33,6 +34,9 @@ export type Injection =
   /** Bytes between the node and all clients stall, and connections stay open. */
   | { readonly action: 'cut-clients'; readonly node: number }
   | { readonly action: 'join-clients'; readonly node: number }
+  /** The node's TCP connections are reset while both ends live. */
+  | ({ readonly action: 'break'; readonly node: number } & NodeBreaks)
+  | { readonly action: 'end-breaks'; readonly node: number }
   /** kill -9: the operating system keeps what the process has written. */
   | {
       readonly action: 'kill';
@@ -115,6 +119,8 @@ export type Probe =
   /** Does the node react to a connection that takes the way of its clients? */
   | { readonly probe: 'clients'; readonly node: number }
   | { readonly probe: 'process'; readonly node: number }
+  /** Has the present fault ended a connection of the node? */
+  | { readonly probe: 'connections'; readonly node: number }
   /** Which item of the node waits? */
   | { readonly probe: 'held'; readonly node: number }
   /** How long does a flush take? */
@@ -144,6 +150,7 @@ export type ProbeResult =
   | { readonly probe: 'link'; readonly state: 'open' | 'blocked' | 'unknown' }
   | { readonly probe: 'clients'; readonly state: 'open' | 'blocked' | 'unknown' }
   | { readonly probe: 'held'; readonly state: HeldItem | 'nothing' | 'unknown' }
+  | { readonly probe: 'connections'; readonly state: 'reset' | 'undisturbed' | 'unknown' }
   | { readonly probe: 'loss'; readonly percent: number }
   /** Infinite if the packet was lost. */
   | { readonly probe: 'delay' | 'disk'; readonly delayMs: number }
@@ -187,6 +194,11 @@ export type Expectation =
   /** The same for a flush. */
   | { readonly probe: 'disk'; readonly node: number; readonly delayMs: number }
   | { readonly probe: 'held'; readonly node: number; readonly state: HeldItem | 'nothing' }
+  | {
+      readonly probe: 'connections';
+      readonly node: number;
+      readonly state: 'reset' | 'undisturbed';
+    }
   /** The link loses about this share of the probes; with 0, none. */
   | { readonly probe: 'loss'; readonly from: number; readonly to: number; readonly percent: number }
   | { readonly probe: 'clients'; readonly node: number; readonly state: 'open' | 'blocked' }
@@ -287,6 +299,14 @@ const table = {
     probe: 'clients',
     healed: [{ probe: 'clients', state: 'open' }],
     isSlowToVerify: true,
+  },
+  break: {
+    effect: 'unknown',
+    apply: 'break',
+    undo: 'end-breaks',
+    probe: 'connections',
+    healed: [{ probe: 'connections', state: 'undisturbed' }],
+    mayMiss: true,
   },
   kill: { effect: 'stop', apply: 'kill', undo: 'start', probe: 'process', stops: true },
   'power-loss': {

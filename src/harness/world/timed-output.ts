@@ -29,6 +29,7 @@ const LINES_PER_NODE = 4000;
 const LINE_LENGTH = 500;
 
 export class TimedOutput {
+  onLine: ((line: string) => void) | undefined;
   readonly #byNode = new Map<number, OutputLine[]>();
   #whole: { lines: OutputLine[]; omitted: number } | undefined;
   #room = WHOLE_CHARACTERS;
@@ -42,6 +43,7 @@ export class TimedOutput {
   add(node: number, time: number, line: string): void {
     const lines = this.#byNode.get(node) ?? [];
     const text = withoutColours(line);
+    this.onLine?.(text);
     if (this.#whole !== undefined) {
       this.#room -= text.length + LINE_OVERHEAD;
       if (this.#room < 0) this.#whole.omitted++;

@@ -1,9 +1,15 @@
 /** The services of one run that its nodes depend on, and how a world starts them. */
+
 import type { Core } from '../../base/core.ts';
 import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server-core.ts';
 import { messageOf } from '../../base/thrown.ts';
+import { MessageRecorder } from '../message-trace.ts';
+import type { NodeProgram } from '../node-program.ts';
+import type { ClusterSpec } from '../plan/plan.ts';
+import { allEnded } from './container/all-ended.ts';
 import type { Narration } from './narrator.ts';
 import type { NodeAddress } from './node-address.ts';
+import type { ServiceProgram } from './service-program.ts';
 
 export interface RunningService<Access = unknown> {
   /** Plain data for the program of one node. */
@@ -26,6 +32,8 @@ export interface ServiceMachine {
 export interface ServiceSite {
   /** `onExit` is called if a core ends by itself. */
   addMachine(name: string, onExit: (reason: string) => void, narration?: Narration): ServiceMachine;
+  /** Present where the nodes are Node programs. */
+  addProgram?(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram;
   schedule(delayMs: number, action: () => void): void;
   /** The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
   askText(
@@ -46,9 +54,22 @@ export interface SimulatedService<Access = unknown, Controls = unknown>
   controls(resume: Resume): Controls;
 }
 
+/** The run for which a real service starts. */
+export interface ServiceRun {
+  /** Its key in `uses`. */
+  readonly name: string;
+  readonly seed: string;
+  readonly cluster: ClusterSpec;
+  /** The report shows these messages, and the printed lines. */
+  readonly recorder: MessageRecorder;
+  print(line: string): void;
+  nowUs(): number;
+  isOver(): boolean;
+}
+
 export interface ServiceStarter<Access = unknown, Controls = unknown> {
   /** Resolves when the service serves. `host`: an address of the harness that all nodes reach. */
-  start(host: string, nodes: number): Promise<RunningService<Access>>;
+  start(host: string, nodes: number, run?: ServiceRun): Promise<RunningService<Access>>;
   /** Starts it as pure cores. `name` is for its machines. */
   simulate(site: ServiceSite, name: string): SimulatedService<Access, Controls>;
 }
@@ -61,10 +82,24 @@ const MAX_POLLS = 600;
 export class UsedServices {
   readonly #running = new Map<string, RunningService>();
 
-  async start(uses: Starters, host: string, nodes: number): Promise<void> {
+  /** The messages between real nodes and their services. */
+  readonly recorder = new MessageRecorder();
+
+  async start(
+    uses: Starters,
+    host: string,
+    nodes: number,
+    run?: Omit<ServiceRun, 'name' | 'recorder'>,
+  ): Promise<void> {
+    const { recorder } = this;
+    for (let node = 1; node <= nodes; node++) recorder.nodeNames.push(`node ${node}`);
     for (const [name, service] of Object.entries(uses ?? {})) {
       try {
-        this.#running.set(name, await service.start(host, nodes));
+        const print = (line: string): void => run?.print(`${name}: ${line}`);
+        this.#running.set(
+          name,
+          await service.start(host, nodes, run && { ...run, name, recorder, print }),
+        );
       } catch (cause) {
         throw new Error(`the service ${name} did not start: ${messageOf(cause)}`, { cause });
       }
@@ -117,6 +152,6 @@ export class UsedServices {
   }
 
   async stop(): Promise<void> {
-    for (const service of this.#running.values()) await service.stop?.();
+    await allEnded(Array.from(this.#running.values(), async (service) => await service.stop?.()));
   }
 }

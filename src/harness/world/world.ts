@@ -137,6 +137,8 @@ export interface World {
   expect?(actions: readonly Injection['action'][]): void;
   /** Starts every server; does not wait for a leader. */
   start(done: (error?: string) => void): void;
+  /** Calls `System.bootstrap` in a world that has started the nodes. A text is its error. */
+  bootstrap?(done: (answer: boolean | string) => void): void;
   /** The nodes as client libraries dial them, once they are started. Absent where async functions cannot run. */
   addresses?(): readonly NodeAddress[];
   /** The source of all that the world draws. A simulation needs it for forks. */

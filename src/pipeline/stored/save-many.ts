@@ -19,7 +19,7 @@ import type { Summary } from '../summary.ts';
 import { limitsOf } from '../unjudged.ts';
 import { writeRows } from './job-rows.ts';
 import { isSameRun, saveFailures, type TriagedRuns } from './save-failures.ts';
-import { countsOf, nodePathsOf, pathsOf, saveOrSay } from './save-run.ts';
+import { countsOf, nodePathsOf, pathsOf, saveOrSay, serverVersionOf } from './save-run.ts';
 import type { StoredJob } from './stored-jobs.ts';
 import { writeStoredReports } from './stored-reports.ts';
 
@@ -54,6 +54,7 @@ function saveMany(
   const claimed = claims.length === 0 ? {} : { claims };
   const realResults = results.filter(({ world }) => world !== 'simulation');
   const counts = countsOf(results);
+  const version = serverVersionOf(results);
   const plantedBugs = [...new Set(results.flatMap((result) => result.plantedBugs ?? []))];
   const good =
     `Nothing wrong in ${counted(counts.runs ?? 0, 'run')} and ${operationsText(counts.operations ?? 0, counts.ok ?? 0)}; ` +
@@ -94,7 +95,10 @@ function saveMany(
     goals,
     notInjected: Object.assign({}, ...realResults.map(({ notInjected }) => notInjected)),
     replay: next,
-    environment: describeEnvironment(),
+    environment: {
+      ...describeEnvironment(),
+      ...(version.serverVersion && { 'server version': version.serverVersion }),
+    },
     ...{ counts, coverage: coverageOf(results) },
     focus: focus?.path ?? null,
     runs: rows.map((row) => {
@@ -117,6 +121,7 @@ function saveMany(
     ...(failures.length > 0 && { failures, remarks: ownRemarks }),
     seed: asked.seed,
     planHash: null,
+    ...version,
     traceHash: null,
     counts,
     ...limitsOf(results),

@@ -44,6 +44,14 @@ export function countsOf(results: readonly RunResult[]): Record<string, number> 
   return { ...counts, operations: counts.ok + counts.fail + counts.info };
 }
 
+export function serverVersionOf(results: readonly RunResult[]): Pick<Summary, 'serverVersion'> {
+  const foreign = results.filter(({ system }) => system !== zookeeper.name);
+  const serverVersion = foreign
+    .map(({ environment }) => environment?.['server version'])
+    .find(Boolean);
+  return serverVersion === undefined ? {} : { serverVersion };
+}
+
 /** Commands that repeat the run, which was saved at `path`. Those of a failure begin with its `seed`: see `ArgumentsFor`. */
 export function replayCommands(
   path: string,
@@ -140,6 +148,7 @@ export function summarizeRun(
     planHash: result.planHash,
     traceHash: result.traceHash,
     counts: countsOf([result]),
+    ...serverVersionOf([result]),
     ...limitsOf([result]),
     reached: Object.fromEntries(
       result.goals

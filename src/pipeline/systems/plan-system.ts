@@ -15,7 +15,13 @@ import { zookeeper } from '../../systems/zookeeper/system.ts';
 import { type PipelineContext, withTestbed } from '../context.ts';
 import { isOnlyModule, nodeTestbed } from './maelstrom-node.ts';
 import { runningTestbed } from './running-cluster.ts';
-import { hasImage, loadSystemFile, locateSystemFile, testbedOf } from './system-file.ts';
+import {
+  loadSystemFile,
+  locateSystemFile,
+  neededWorld,
+  systemsOf,
+  testbedOf,
+} from './system-file.ts';
 
 export interface PlanSystem {
   /** With the testbed of the plan's system. */
@@ -65,7 +71,7 @@ async function testbedFor(
   }
   if (file !== undefined) {
     const loaded = await loadSystemFile(locateSystemFile(file, path));
-    const world = chosen ?? (hasImage(loaded, [workload]) ? 'container' : worldOfProcesses());
+    const world = chosen ?? neededWorld(systemsOf(loaded, [workload])) ?? worldOfProcesses();
     return { testbed: testbedOf(loaded), world };
   }
   if (running !== undefined) return { testbed: runningTestbed(), world: chosen ?? 'running' };

@@ -9,7 +9,9 @@ import { type Engine, makeEngine } from '../../harness/runner/engine.ts';
 import { worldOfProcesses } from '../../harness/runner/other-world.ts';
 import type { Testbed } from '../../harness/runner/testbed.ts';
 import { shellWord } from '../../harness/shell-word.ts';
+import type { System } from '../../harness/system.ts';
 import { RunningWorld } from '../../harness/world/running/running-world.ts';
+import type { WorldName } from '../../harness/world/world.ts';
 import { UsageError } from '../errors.ts';
 import { importUserFile, workerModule } from './user-modules.ts';
 
@@ -28,6 +30,13 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
       code: 'no-system-file',
       what: `${path} is not a file.`,
       next: `Write one to start from: ${commandLine('init', shellWord(path))}`,
+    });
+  }
+  if (/\.ya?ml$/.test(path)) {
+    throw new UsageError({
+      code: 'no-system-file',
+      what: `${path} is not a test file.`,
+      next: `Write one for a Compose file: ${commandLine('init', shellWord(path))}`,
     });
   }
   const module = await importUserFile(path, 'system-file-broken');
@@ -72,7 +81,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
     },
     async programWorld(plan) {
       const { system } = workloads.get(plan.workload) as Workload;
-      if (system.image !== undefined) throw onlyInContainers(path);
+      requireFit(path, system, 'simulation');
       if (system.library === undefined) {
         throw new HarnessError(
           'not-simulated',
@@ -99,10 +108,10 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `it exports ${[...workloads.keys()].join(', ')}`,
         );
       }
-      const options = { cluster, seed, system: found.system };
+      const options = { cluster, seed, system: found.system, folder: dirname(resolve(path)) };
       if (name === 'container')
-        return await (await import('./image-world.ts')).makeImageWorld(options, say);
-      if (found.system.image !== undefined && name !== 'running') throw onlyInContainers(path);
+        return await (await import('../../systems/image-world.ts')).makeImageWorld(options, say);
+      if (name !== 'running') requireFit(path, found.system, name);
       if (name === 'process') return new ProcessWorld(options);
       if (name === 'namespace') return new NamespaceWorld(options);
       if (running !== undefined) {
@@ -124,19 +133,49 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
   };
 }
 
-export const hasImage = (
+const isInContainers = ({ image, compose }: System): boolean => (image ?? compose) !== undefined;
+
+function whyNotIn({ uses = {}, library }: System, world: WorldName): string | undefined {
+  if (world === 'simulation' && library?.isCommand === true)
+    return 'Its clients are programs of their own.';
+  for (const [name, service] of Object.entries(uses)) {
+    const why = service.whyNotIn?.(world);
+    if (why !== undefined) return `It uses the service ${name}: ${why}.`;
+  }
+  return undefined;
+}
+
+/** The world that these systems need, unless any world of processes suits them. */
+export function neededWorld(systems: readonly System[]): WorldName | undefined {
+  if (systems.some(isInContainers)) return 'container';
+  return systems.some((system) => whyNotIn(system, 'namespace')) ? 'process' : undefined;
+}
+
+/** Throws if the system cannot run in that world, and names one in which it can. */
+export function requireFit(path: string, system: System, world: WorldName): void {
+  // The command of an image is not meant for this host.
+  if (isInContainers(system) && world !== 'container') {
+    throw new UsageError({
+      code: 'only-in-containers',
+      what: `The system in ${path} has ${system.compose ? 'a Compose file' : 'an `image`'}, so it runs only in containers.`,
+      next: 'Use --world container.',
+    });
+  }
+  const why = whyNotIn(system, world);
+  if (why === undefined) return;
+  const next = `Use --world ${neededWorld([system]) ?? worldOfProcesses()}.`;
+  throw new HarnessError(
+    'no-such-world',
+    `The system in ${path} cannot run in the world ${world}.`,
+    next,
+    why,
+  );
+}
+
+export const systemsOf = (
   { workloads }: Pick<SystemFile, 'workloads'>,
   names: readonly string[],
-): boolean => names.some((name) => workloads.get(name)?.system.image !== undefined);
-
-/** The command of an image is not meant for this host. */
-export function onlyInContainers(path: string): UsageError {
-  return new UsageError({
-    code: 'only-in-containers',
-    what: `The system in ${path} has an \`image\`, so it runs only in containers.`,
-    next: 'Use --world container.',
-  });
-}
+): System[] => names.flatMap((name) => workloads.get(name)?.system ?? []);
 
 /** Plans name the file from where the run was started: here, or in a folder above the run. */
 export function locateSystemFile(file: string, run: string): string {

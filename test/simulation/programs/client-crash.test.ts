@@ -20,6 +20,10 @@ test('the same client passes without the error', async () => {
   expect(await resultOf('sound')).toMatchObject({ verdict: 'pass' });
 });
 
+test('a test file can replace a module', async () => {
+  expect(await resultOf('replaced')).toMatchObject({ verdict: 'pass' });
+});
+
 test('a server that gives up is quoted with its reason, and not with its advice', async () => {
   const { sentence } = await resultOf('quits');
   expect(sentence).toMatch(/^Crash: server 1 ended by itself .*last words: the journal has a gap$/);

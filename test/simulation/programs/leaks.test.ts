@@ -1,7 +1,10 @@
 /** What would escape the simulation is named with its file and line, or is simulated. Compression is among the small programs. */
+
 import { once } from 'node:events';
 import { readFileSync, stat } from 'node:fs';
+import http from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
+import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { simulate } from '../../../src/harness/world/programs/simulate.ts';
 import { outputOf, written } from '../../support/programs/written.ts';
@@ -56,6 +59,8 @@ test.each([
   ["require('http').starts = (require('http').starts ?? 0) + 1", '1'],
   ["starts = typeof starts === 'number' ? 2 : 1", '1'],
   ['new Date().getHours()', '0'],
+  ['CustomEvent.prototype.starts = (CustomEvent.prototype.starts ?? 0) + 1', '1'],
+  ["(p = require('util').inspect.prototype).starts = (p.starts ?? 0) + 1", '1'],
 ])('%s does not depend on the host or on earlier runs', async (code, output) => {
   const { TZ } = process.env;
   process.env.TZ = 'Asia/Tokyo';
@@ -113,10 +118,48 @@ test('lists all refusals of a run', async () => {
   await expect(outputOf(file)).rejects.toThrow(/MessageChannel.*:2.\n.*dgram.createSocket.*:1\./);
 });
 
-test("an error in the simulator's code is not a crash of the program", async () => {
-  const file = written('process.hrtime(null)');
+test.each([
+  'process.hrtime(null)',
+  'try { process.hrtime(null) } catch {}',
+  'try { console.timeLog(Symbol()) } catch {}',
+])("the simulator's error in %s is not a crash of the program", async (code) => {
+  const file = written(code);
   const run = simulate({}, (sim) => sim.spawn(file, [], { mayCrash: true }) && sim.sleep(10));
   await expect(run).rejects.toThrow("Umpire's own code failed");
+});
+
+test('a saved descriptor restores a global', async () => {
+  const file = written(`
+    const [before, saved] = [fetch, Object.getOwnPropertyDescriptor(globalThis, 'fetch')];
+    globalThis.fetch = () => {};
+    Object.defineProperty(globalThis, 'fetch', saved);
+    console.log(fetch === before);`);
+  expect(await outputOf(file)).toEqual(['true']);
+});
+
+test('each loopback address has its own ports, and a wildcard covers them all', async () => {
+  const file = written(`
+    const [net, { once }] = [require('net'), require('events')];
+    const listen = (host, port) =>
+      once(net.createServer((one) => one.end(host)).unref().listen(port, host), 'listening');
+    const read = (host, port) => once(net.connect(port, host), 'data');
+    (async () => {
+      for (const [step, ...args] of [
+        [listen, '127.0.0.1', 80], [listen, '127.0.0.2', 80], [listen, '0.0.0.0', 81], [listen, '127.0.0.2', 82],
+        [read, '127.0.0.2', 80], [read, '127.0.0.3', 80], [read, '127.0.0.3', 81],
+        [listen, '127.0.0.3', 81], [listen, '0.0.0.0', 82],
+      ]) process.stdout.write(await step(...args).then((got) => got + ',', ({ code }) => code + ','));
+    })();`);
+  expect(await outputOf(file)).toEqual([
+    ',,,,127.0.0.2,ECONNREFUSED,0.0.0.0,EADDRINUSE,EADDRINUSE,',
+  ]);
+});
+
+test('refuses to run where the globals are those of another context, as under Jest', async () => {
+  const { globalAgent } = http;
+  http.globalAgent = runInNewContext('({})');
+  onTestFinished(() => void Object.assign(http, { globalAgent }));
+  await expect(outputOf(written(''))).rejects.toThrow('not under Jest');
 });
 
 test('a replaced module can wrap the original', async () => {

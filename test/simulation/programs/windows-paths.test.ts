@@ -1,5 +1,7 @@
 /** On Windows a simulated program builds its paths with `path.win32`. Here `process.platform` pretends to be Windows. */
+
 import { beforeEach, expect, test, vi } from 'vitest';
+import { simulate } from '../../../src/harness/world/programs/simulate.ts';
 import { outputOf, written } from '../../support/programs/written.ts';
 
 beforeEach(() => {
@@ -45,4 +47,23 @@ test.each([
 test('a program sees Linux, so it flushes directories as the simulated disk demands', async () => {
   const source = "const os = require('os'); console.log(process.platform, os.platform());";
   expect(await run(source)).toBe('linux linux');
+});
+
+test.each([
+  "fs.writeSync(fs.openSync('a', 'as'), 'x')",
+  "fs.appendFileSync('a', 'x', { flag: 'as+' })",
+  "fs.promises.writeFile('a', 'x', { flag: 'rs+' })",
+  "fs.createWriteStream('a', { flags: 'as' }).write('x')",
+])('%s is durable', async (code) => {
+  const file = written(
+    `const fs = require('fs'); console.log(fs.readFileSync('a', 'utf8')); ${code}`,
+  );
+  await simulate({ runs: 6 }, async (sim) => {
+    const app = sim.spawn(file, [], { files: { a: '' } });
+    await sim.sleep(50);
+    await app.losePower();
+    app.start();
+    await sim.sleep(50);
+    expect(app.output).toEqual(['', 'x']);
+  });
 });

@@ -89,6 +89,8 @@ export class MockEngine {
         return [200, { Version: '28.0.0' }];
       case 'GET /info':
         return [200, { SecurityOptions: this.#quirks.securityOptions }];
+      case 'GET /volumes':
+        return [200, { Volumes: [] }];
       case 'GET /networks':
       case 'GET /images/json':
         return [200, []];
@@ -131,8 +133,17 @@ export class MockEngine {
     const bound = [{ HostIp: '127.0.0.1', HostPort: `${port}` }];
     const exposed = Object.keys((HostConfig.PortBindings ?? {}) as object);
     const Ports = Object.fromEntries(exposed.map((key) => [key, bound]));
-    const Networks = { [HostConfig.NetworkMode ?? '']: { IPAddress: '127.0.0.1' } };
-    return { Name: name, Config: {}, State: {}, HostConfig, NetworkSettings: { Ports, Networks } };
+    const Networks = {
+      [HostConfig.NetworkMode ?? '']: { IPAddress: '127.0.0.1', Gateway: '127.0.0.1' },
+    };
+    return {
+      Id: name,
+      Name: name,
+      Config: {},
+      State: {},
+      HostConfig,
+      NetworkSettings: { Ports, Networks },
+    };
   }
 
   #start(name: string): void {

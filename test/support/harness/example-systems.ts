@@ -139,7 +139,7 @@ export const exampleSystems: readonly ExampleSystem[] = [
     programs: ['serf'],
     needsNamespaces: true,
     verdict: 'pass',
-    says: /kept what it promises/,
+    says: /has the properties that it states/,
   },
   {
     file: 'etcd-lock',

@@ -8,6 +8,7 @@ import { defineSystem, defineWorkload } from 'umpire/harness';
 const handlers = {
   sound() {},
   quits() {},
+  replaced: () => import('node:repl'),
   throws() {
     throw new Error('planted');
   },
@@ -18,6 +19,7 @@ const systemOf = (program) => defineSystem({
   name: 'greeter',
   ports: { client: 7000 },
   program: () => ({ command: ['node', `${import.meta.dirname}/${program}.mjs`] }),
+  simulatedModules: { 'node:repl': './greeter.mjs' },
   open: (node) => node,
 });
 

@@ -1,4 +1,5 @@
 /** `umpire init`: a file to start from, with a small server that it tests. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { transform } from 'sucrase';
@@ -7,21 +8,39 @@ import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
 import { shownPath } from '../../../pipeline/host.ts';
+import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 const EXAMPLE = join(projectRoot, 'examples/key-value-store');
 const SERVER = 'kv-server.mjs';
 
-export function initCommand(path: string, shell: Shell): number {
+function requireNew(file: string, next: string): void {
+  if (!existsSync(file)) return;
+  throw new UsageError({
+    code: 'file-exists',
+    what: `${file} exists already, and is left as it is.`,
+    next,
+  });
+}
+
+async function initForCompose(compose: string, shell: Shell): Promise<number> {
+  const path = join(dirname(compose), DEFAULT_SYSTEM_FILE);
+  requireNew(path, 'Rename it, and run the command again.');
+  const { nodes, text } = await (await import('./compose-test.ts')).composeTest(compose);
+  write(path, text);
+  shell.print(
+    `wrote   ${path}: the nodes are ${nodes.join(', ')}. It checks no data until you add your operations.`,
+  );
+  shell.print(`next    ${commandLine('test', shellWord(shownPath(path)))}`);
+  shell.printJson({ files: [path] });
+  return 0;
+}
+
+export async function initCommand(path: string, shell: Shell): Promise<number> {
+  if (/\.ya?ml$/.test(path)) return await initForCompose(path, shell);
   const server = join(dirname(path), SERVER);
-  for (const file of [path, server]) {
-    if (!existsSync(file)) continue;
-    throw new UsageError({
-      code: 'file-exists',
-      what: `${file} exists already, and is left as it is.`,
-      next: `Name another file: ${commandLine('init', 'my-system/umpire.ts')}`,
-    });
-  }
+  for (const file of [path, server])
+    requireNew(file, `Name another file: ${commandLine('init', 'my-system/umpire.ts')}`);
   const why = whyUnfit(path);
   if (why !== undefined) {
     throw new UsageError({

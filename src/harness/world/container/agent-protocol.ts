@@ -12,6 +12,7 @@ export type AgentTask =
   | { readonly task: 'accept'; readonly from: string }
   /** Drops this share of the packets that come from an address. 0 ends it. */
   | { readonly task: 'lose'; readonly from: string; readonly percent: number }
+  | { readonly task: 'nft'; readonly commands: string }
   /** Delays the packets to a peer. 0 ends it. */
   | {
       readonly task: 'delay';
@@ -53,6 +54,8 @@ export interface AgentAnswer {
   readonly ask?: { readonly outcome: AskOutcome; readonly text: string };
   /** `relay`: the port of a new listener. */
   readonly port?: number | undefined;
+  /** `nft`: what it has printed. `capture-end`: why packets are missing. */
+  readonly output?: string | undefined;
   readonly clocks?: KernelClocks;
   readonly examined?: Examination;
 }
@@ -61,6 +64,7 @@ export interface AgentAnswer {
 export interface Examination {
   readonly netem?: string;
   readonly loss?: string;
+  readonly breaks?: string;
   readonly capture?: string;
 }
 

@@ -25,12 +25,20 @@ export interface AgentOptions {
   readonly morePorts?: Readonly<Record<string, number>>;
 }
 
+type AgentPlace = Omit<AgentOptions, 'image' | 'labels'>;
+
+/** Podman does not grant NET_RAW by default. tcpdump and the legacy iptables need it. */
+export const AGENT_RIGHTS = ['NET_ADMIN', 'NET_RAW'];
 const ANSWER_TIMEOUT_MS = 15_000;
 
 export class ContainerAgent {
   readonly id: string;
   /** In the run's network. */
   readonly address: string;
+  /** In all its networks. */
+  readonly addresses: readonly string[];
+  /** The address of the engine's host in the run's network. */
+  readonly gateway: string;
   /** On loopback; 0 where nothing is published. */
   readonly port: number;
   /** The same for `morePorts`. */
@@ -38,52 +46,61 @@ export class ContainerAgent {
   readonly #conversation: Conversation;
 
   private constructor(
-    id: string,
-    address: string,
-    port: number,
-    ports: ContainerAgent['ports'],
+    { Id, NetworkSettings: { Networks, Ports } }: Docker.ContainerInspectInfo,
+    gateway: string,
+    { network, publishedPort, morePorts = {} }: AgentPlace,
     conversation: Conversation,
   ) {
-    this.id = id;
-    this.address = address;
-    this.port = port;
-    this.ports = ports;
+    const mapped = (port: number | undefined): number =>
+      Number(Ports[`${port}/tcp`]?.[0]?.HostPort ?? 0);
+    this.id = Id;
+    this.address = Networks[network]?.IPAddress as string;
+    this.addresses = Object.values(Networks).map(({ IPAddress }) => IPAddress);
+    this.gateway = gateway;
+    this.port = mapped(publishedPort);
+    this.ports = Object.fromEntries(
+      Object.entries(morePorts).map(([key, own]) => [key, mapped(own)]),
+    );
     this.#conversation = conversation;
   }
 
-  static async start(options: AgentOptions): Promise<ContainerAgent> {
+  static start(options: AgentOptions): Promise<ContainerAgent> {
     const { docker, image, name, labels, network, publishedPort, morePorts = {} } = options;
-    const conversation = new Conversation(name);
-    try {
+    return ContainerAgent.follow(options, async (onCreated) => {
       const started = await startPod(image, {
         docker,
         name,
         labels,
         networkMode: network,
-        publishedPorts: [publishedPort ?? [], Object.values(morePorts)].flat(),
+        publishedPorts: [...new Set([publishedPort ?? [], Object.values(morePorts)].flat())],
         create: { OpenStdin: true, StdinOnce: true },
-        // Podman does not grant NET_RAW by default. tcpdump and the legacy iptables need it.
-        host: { CapAdd: ['NET_ADMIN', 'NET_RAW'] },
-        onCreated: async (id) => {
-          const onLine = (line: string): void => conversation.read(line);
-          const onErrorLine = (line: string): void => conversation.hear(line);
-          conversation.open(await attach(docker, id, { onLine, onErrorLine }, { hasInput: true }));
-        },
+        host: { CapAdd: AGENT_RIGHTS },
+        onCreated,
+      });
+      return started.getId();
+    });
+  }
+
+  /** `start` has to call its argument before the container runs, and resolves with the container's id. */
+  static async follow(
+    place: AgentPlace,
+    start: (onCreated: (id: string) => Promise<void>) => Promise<string>,
+  ): Promise<ContainerAgent> {
+    const { docker, name, network } = place;
+    const conversation = new Conversation(name);
+    try {
+      const started = await start(async (id) => {
+        const onLine = (line: string): void => conversation.read(line);
+        const onErrorLine = (line: string): void => conversation.hear(line);
+        conversation.open(await attach(docker, id, { onLine, onErrorLine }, { hasInput: true }));
       });
       await awaitEngine(`start ${name}`, conversation.ready);
-      const port = publishedPort === undefined ? 0 : started.getMappedPort(publishedPort);
-      const ports = Object.entries(morePorts).map(([key, own]) => [
-        key,
-        started.getMappedPort(own),
-      ]);
-      const address = started.getIpAddress(network);
-      return new ContainerAgent(
-        started.getId(),
-        address,
-        port,
-        Object.fromEntries(ports),
-        conversation,
-      );
+      const info = await docker.getContainer(started).inspect();
+      // The containers of an internal network have no gateway, but the host has that address too.
+      const gateway =
+        info.NetworkSettings.Networks[network]?.Gateway ||
+        (await docker.getNetwork(network).inspect()).IPAM?.Config?.[0]?.Gateway;
+      return new ContainerAgent(info, gateway ?? '', place, conversation);
     } catch (error) {
       conversation.close();
       throw error;
@@ -112,6 +129,10 @@ export class ContainerAgent {
     await this.#conversation.ask(task);
   }
 
+  async nft(commands: string): Promise<string> {
+    return (await this.#conversation.ask({ task: 'nft', commands })).output ?? '';
+  }
+
   async reach(host: string, tcpPort: number, nonce: string): Promise<boolean> {
     return (
       (await this.#conversation.ask({ task: 'reach', host, tcpPort, nonce })).isReached === true
@@ -129,8 +150,9 @@ export class ContainerAgent {
     await this.#conversation.ask({ task: 'capture', ports });
   }
 
-  async endCapture(): Promise<void> {
-    await this.#conversation.ask({ task: 'capture-end' });
+  /** Resolves with the reason if packets are missing. */
+  async endCapture(): Promise<string | undefined> {
+    return (await this.#conversation.ask({ task: 'capture-end' })).output;
   }
 
   async clocks(): Promise<KernelClocks> {

@@ -6,12 +6,15 @@
  * The probe does not rely on the filter: one side sends datagrams and connects to the other's election port,
  * the other side reports which datagrams arrived.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
+import type { ConnectionBreaks } from '../real/bad-links.ts';
 import { DELAY_PROBE_MS, type LinkDefect, LOSS_PROBES } from '../real/bad-links.ts';
+import { filterBreaks } from '../real/filter-breaks.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
 import type { WireRecording } from '../wire-tap/wire-tap.ts';
-import { LINK_SILENCE_MS } from './agent-protocol.ts';
+import { HEARING_PORT, LINK_SILENCE_MS } from './agent-protocol.ts';
 import type { Capture } from './capture.ts';
 import type { ContainerAgent } from './container-agent.ts';
 
@@ -88,9 +91,14 @@ export class ContainerNetwork implements PeerNetwork {
 
   readonly loss: LinkDefect = {
     set: (from, to, percent) =>
-      this.#agent(to).perform({ task: 'lose', from: this.#agent(from).address, percent }),
+      this.#agent(to).perform({ task: 'lose', from: this.#agent(from).addresses.join(), percent }),
     measure: (from, to) => this.#countLost(from, to, LOSS_PROBES, LINK_SILENCE_MS),
   };
+
+  readonly breaks: ConnectionBreaks = filterBreaks(
+    (node, commands) => this.#agent(node).nft(commands),
+    () => ({ harness: [this.#agent(1).gateway], probePort: HEARING_PORT }),
+  );
 
   /** Sends datagrams, and waits until all have arrived or the time is over. */
   async #countLost(from: number, to: number, length: number, withinMs: number): Promise<number> {
@@ -111,7 +119,7 @@ export class ContainerNetwork implements PeerNetwork {
 
   #filter(task: 'drop' | 'accept', from: number, to: number, done: Done): void {
     this.#agent(to)
-      .filter(task, this.#agent(from).address)
+      .filter(task, this.#agent(from).addresses.join())
       .then(
         () => done(),
         (error: unknown) => done(messageOf(error)),

@@ -20,7 +20,9 @@ import {
   type RealWorldOptions,
 } from '../real/real-world.ts';
 import type { RelayedNetwork } from '../real/relayed-network.ts';
+import { UsedServices } from '../used-services.ts';
 import type { ServerExit } from '../world.ts';
+import { allEnded } from './all-ended.ts';
 
 export interface LaunchRequest {
   readonly cluster: ClusterSpec;
@@ -28,6 +30,8 @@ export interface LaunchRequest {
   readonly directory: string;
   /** If it is present, each server dials a relay in its agent in place of its peers. */
   readonly held?: RelayedNetwork | undefined;
+  /** Called before the programs are asked for. The containers reach the harness at `host`. */
+  startServices?(host: string): Promise<UsedServices>;
   readonly onExit: (exit: Omit<ServerExit, 'time'>) => void;
 }
 
@@ -43,7 +47,9 @@ export interface Launched {
 
 /** `gaps`: why each of these does not work in the containers of an engine. */
 export function containerSupport(
-  gaps: Partial<Record<'filter' | 'pause' | 'netem' | 'loss' | 'clock', string | undefined>>,
+  gaps: Partial<
+    Record<'filter' | 'pause' | 'netem' | 'loss' | 'breaks' | 'disk' | 'clock', string | undefined>
+  >,
 ): Support {
   const needing = (need: string, why: string | undefined) => ({ gap: why && `${need}: ${why}` });
   return {
@@ -54,10 +60,11 @@ export function containerSupport(
       gaps.loss,
     ),
     'cut-clients': {},
+    break: needing('a broken connection needs nft', gaps.breaks),
     kill: {},
     pause: needing('docker pause', gaps.pause),
     'set-clock': { gap: gaps.clock },
-    ...diskSupport(whyNoMount()),
+    ...diskSupport(gaps.disk ?? whyNoMount()),
   };
 }
 
@@ -75,6 +82,7 @@ export interface ContainerWorldOptions extends RealWorldOptions {
 
 export class ContainerWorld extends RealWorld {
   readonly name = 'container';
+  readonly used = new UsedServices();
   readonly #containerOptions: ContainerWorldOptions;
   #launched: Launched | undefined;
 
@@ -92,6 +100,11 @@ export class ContainerWorld extends RealWorld {
   override environment(): Readonly<Record<string, string>> {
     const { host, system } = this.#containerOptions;
     if (system.image !== undefined) return { image: system.image };
+    if (system.compose !== undefined)
+      return {
+        'compose file': system.compose.file,
+        servers: system.compose.nodes.map((name, index) => `${index + 1}: ${name}`).join(', '),
+      };
     if (this.tap === undefined) return super.environment();
     const ports = Object.keys(system.ports);
     const { captureMissing } = host;
@@ -100,16 +113,22 @@ export class ContainerWorld extends RealWorld {
     return { ...super.environment(), 'wires tapped': tapped };
   }
 
+  override broken(): string | undefined {
+    return this.used.failure() ?? super.broken();
+  }
+
   protected async prepare(): Promise<Launched> {
     const { host, cluster } = this.#containerOptions;
     const { directory, held } = this;
     const onExit = (exit: Omit<ServerExit, 'time'>): void => this.serverEnded(exit);
-    this.#launched = await host.launch({ cluster, directory, held, onExit });
+    const startServices = (at: string): Promise<UsedServices> =>
+      this.startServices(this.used, at).then(() => this.used);
+    this.#launched = await host.launch({ cluster, directory, held, onExit, startServices });
     this.nodes = this.#launched.nodes ?? [];
     return this.#launched;
   }
 
   protected async release(): Promise<void> {
-    await this.#launched?.release();
+    await allEnded([this.used.stop(), this.#launched?.release()]);
   }
 }

@@ -16,6 +16,8 @@ import type { Support } from '../primitives.ts';
 import { type Examination, HEARING_PORT } from './agent-protocol.ts';
 import { allEnded } from './all-ended.ts';
 import { Capture } from './capture.ts';
+import { ComposeProject } from './compose/compose-project.ts';
+import type { ComposeSystem } from './compose/project-file.ts';
 import { ContainerAgent } from './container-agent.ts';
 import { ContainerNetwork } from './container-network.ts';
 import {
@@ -30,7 +32,7 @@ import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
 import { findMountAccess, type MountAccess, mountCandidates, reclaim } from './mounts.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
-import { requireRoute } from './user-image.ts';
+import { hasRoute } from './user-image.ts';
 
 export interface DockerHostOptions {
   readonly system: System;
@@ -43,6 +45,7 @@ export interface DockerHostOptions {
   readonly watchdogFile: string;
   /** A reason not to move clocks, in addition to missing features of the host. */
   readonly clockMissing?: string;
+  readonly compose?: ComposeSystem | undefined;
   /** By name: the ports of each server that are published beside the clients' port. */
   readonly morePorts?: Readonly<Record<string, number>>;
 }
@@ -57,7 +60,11 @@ export class DockerHost implements ContainerHost {
   private constructor(options: DockerHostOptions, examination: Findings) {
     this.#options = options;
     this.#findings = examination;
-    this.support = containerSupport({ ...examination, clock: options.clockMissing });
+    this.support = containerSupport({
+      ...examination,
+      clock: options.clockMissing,
+      disk: options.compose && 'the volumes of a Compose file are on no disk of the harness',
+    });
     this.captureMissing = examination.capture;
   }
 
@@ -81,7 +88,7 @@ export class DockerHost implements ContainerHost {
 
   /** The same engine with other servers. It is not examined again. */
   withServers(
-    servers: Pick<DockerHostOptions, 'serverOf' | 'clockMissing' | 'morePorts'> & {
+    servers: Pick<DockerHostOptions, 'serverOf' | 'clockMissing' | 'morePorts' | 'compose'> & {
       readonly system?: System;
     },
   ): DockerHost {
@@ -118,6 +125,7 @@ class Run {
   readonly #labels: Readonly<Record<string, string>>;
   readonly #watchdog: RunWatchdog;
   readonly #attached: (ContainerAgent | ServerContainer)[] = [];
+  #project: ComposeProject | undefined;
 
   constructor(options: DockerHostOptions) {
     this.#options = options;
@@ -154,8 +162,8 @@ class Run {
     const { engine, toolsImage, morePorts = {} } = this.#options;
     const network = `umpire-${this.#id}`;
     await engine.docker.createNetwork({ Name: network, Labels: this.#labels });
-    const started = sids.map(async (sid) => {
-      const agent = await ContainerAgent.start({
+    const started = sids.map((sid) =>
+      ContainerAgent.start({
         docker: engine.docker,
         image: toolsImage,
         name: `${network}-${sid}-agent`,
@@ -163,34 +171,75 @@ class Run {
         network,
         publishedPort,
         morePorts,
-      });
-      this.#attached.push(agent);
-      return agent;
-    });
-    return await allEnded(started);
+      }),
+    );
+    return await this.#keep(started);
+  }
+
+  async #createProject(compose: ComposeSystem, directory: string): Promise<ContainerAgent[]> {
+    const { engine, toolsImage } = this.#options;
+    this.#project = new ComposeProject(
+      compose,
+      { name: `umpire-${this.#id}`, labels: this.#labels, toolsImage },
+      directory,
+    );
+    this.#watchdog.addFolder(directory);
+    await this.#project.createAgents();
+    const agents = await this.#keep(this.#project.startAgents(engine.docker));
+    await this.#project.createServices();
+    return agents;
+  }
+
+  async #keep(starts: readonly Promise<ContainerAgent>[]): Promise<ContainerAgent[]> {
+    await allEnded(starts.map(async (start) => this.#attached.push(await start)));
+    return await Promise.all(starts);
   }
 
   async launch(request: LaunchRequest, findings: Findings): Promise<Launched> {
     const { cluster, held } = request;
-    const { ports, linkProbe, decodeWire } = this.#options.system;
+    const { system, compose, morePorts } = this.#options;
+    const { ports, linkProbe, decodeWire } = system;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
     const sids = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
-    const started = await this.#startAgents(sids, clientPort);
+    const started = await (compose
+      ? this.#createProject(compose, join(request.directory, 'compose'))
+      : this.#startAgents(sids, clientPort));
     const agents = new Map(started.map((agent, index) => [index + 1, agent]));
-    const nodes = addressesOf(agents, ports);
+    const { gateway } = started[0] as ContainerAgent;
+    const isOfUser = (system.image ?? compose) !== undefined;
+    // Clients dial the nodes by the addresses that their peers use, because many systems hand these out.
+    const isForwarded = isOfUser && !hasRoute(gateway);
+    if (isForwarded && (compose ?? morePorts) === undefined) {
+      throw new Error(
+        'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux with an engine of root, or use a Compose file',
+      );
+    }
+    const used = await request.startServices?.(gateway);
+    const nodes = started
+      .map(({ address }, index) =>
+        addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
+      )
+      .map((node) => used?.addTo(node) ?? node);
     const servers: ServerContainer[] = [];
     for (const [sid, agent] of agents) {
       const peers = (await held?.add(sid, nodes, agent.relay, '127.0.0.1')) ?? nodes;
       servers.push(this.#makeServer(sid, agent, peers, request, findings.access));
     }
     this.#attached.push(...servers);
-    if (this.#options.system.image !== undefined) {
-      await requireRoute(this.#options.engine.docker, `umpire-${this.#id}`);
+    if (isOfUser) {
       return {
         servers,
-        nodes,
+        nodes: isForwarded
+          ? started.map((agent, index) => ({
+              ...addressOf(index + 1, '127.0.0.1', agent.ports),
+              isForwarded,
+            }))
+          : nodes,
         network: new ContainerNetwork(agents, HEARING_PORT, undefined),
         release: async () => {
+          // The other services of a project may still write.
+          if (compose !== undefined)
+            await this.#remove().catch((error: unknown) => this.abandon(error));
           await this.#reclaim(request.directory, findings.access).catch((error: unknown) =>
             this.abandon(error),
           );
@@ -225,9 +274,14 @@ class Run {
     });
   }
 
+  #remove(): Promise<void> {
+    this.#project?.close();
+    return removeRun(this.#options.engine.docker, this.#id);
+  }
+
   async release(): Promise<void> {
     try {
-      await removeRun(this.#options.engine.docker, this.#id);
+      await this.#remove();
     } finally {
       for (const container of this.#attached) container.close();
       this.#watchdog.close();
@@ -253,6 +307,7 @@ class Run {
     const own = peers.find(({ node }) => node === sid) as NodeAddress;
     return new ServerContainer({
       docker: engine.docker,
+      adoption: this.#project?.adoptionOf(sid),
       questions,
       sid,
       directory: join(directory, `server-${sid}`),
@@ -270,12 +325,7 @@ class Run {
   }
 }
 
-function addressesOf(
-  agents: ReadonlyMap<number, ContainerAgent>,
-  ports: System['ports'],
-): readonly NodeAddress[] {
-  return [...agents].map(([node, { address: host }]): NodeAddress => {
-    const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`] as const);
-    return { node, host, clientHost: '0.0.0.0', ports, dial: Object.fromEntries(dial) };
-  });
+function addressOf(node: number, host: string, ports: System['ports']): NodeAddress {
+  const dial = Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`] as const);
+  return { node, host, clientHost: '0.0.0.0', ports, dial: Object.fromEntries(dial) };
 }

@@ -89,7 +89,7 @@ export interface Leftovers {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Containers first, then the networks that they were in. */
+/** Containers first, then the networks that they were in, and the volumes and images of a Compose project. */
 async function removeWhere(
   docker: Docker,
   isWanted: (labels: Labels) => boolean,
@@ -108,6 +108,10 @@ async function removeWhere(
     );
     await Promise.all(removed);
     await Promise.all(networks.map(({ Id }) => unlessGone(docker.getNetwork(Id).remove())));
+    for (const { Name, Labels } of (await docker.listVolumes({ filters })).Volumes ?? [])
+      if (isWanted(Labels)) await unlessGone(docker.getVolume(Name).remove());
+    for (const { Id, Labels } of await listImages(docker, RUN_LABEL))
+      if (isWanted(Labels)) await unlessGone(docker.getImage(Id).remove({ force: true }));
   }
   return {
     containers: containers.map(({ Names, Id }) => Names[0]?.replace('/', '') ?? Id),
@@ -125,6 +129,15 @@ export function sweep(docker: Docker, options = { isDry: false }): Promise<Lefto
   return removeWhere(docker, isLeft, options.isDry);
 }
 
+function listImages(docker: Docker, label: string): Promise<ImageInfo[]> {
+  const list = (): Promise<ImageInfo[]> => docker.listImages({ filters: { label: [label] } });
+  // Some engines fail if another client removes an image meanwhile.
+  return list().catch((error: unknown) => {
+    if (isImageMissing(error)) return list();
+    throw error;
+  });
+}
+
 /** This project's images, by tag or else by id, except those in use and those in `keep`. */
 export async function removeImages(
   docker: Docker,
@@ -134,12 +147,7 @@ export async function removeImages(
   },
 ): Promise<string[]> {
   const { isDry, keep = () => false } = options;
-  const list = (): Promise<ImageInfo[]> => docker.listImages({ filters: { label: [IMAGE_LABEL] } });
-  // Some engines fail if another client removes an image meanwhile.
-  const images = await list().catch((error: unknown) => {
-    if (isImageMissing(error)) return list();
-    throw error;
-  });
+  const images = await listImages(docker, IMAGE_LABEL);
   // Newest first, so that an image is removed before its base.
   const tags = images
     .sort((a, b) => b.Created - a.Created)

@@ -39,10 +39,17 @@ export interface HostPackage {
   readonly changes?: readonly string[];
 }
 
-/** The package's own directory, if it contains more than programs. */
+/** The installation of the `java` on the PATH. */
 export function homeOfJava(): string | undefined {
-  const java = findProgram('java');
-  return java === undefined ? undefined : dirname(dirname(realpathSync(java)));
+  const java = findProgram('java', [...pathFolders(), ...SEARCHED]);
+  if (java === undefined) return undefined;
+  const home = dirname(dirname(realpathSync(java)));
+  if (existsSync(join(home, 'release'))) return home;
+  // A version manager puts a script on the PATH.
+  const { stderr } = spawnSync(java, ['-XshowSettings:properties', '-version'], {
+    encoding: 'utf8',
+  });
+  return /java\.home = (.+)/.exec(stderr ?? '')?.[1] ?? home;
 }
 
 /** Node, a shell, what Dockerfiles and the trial of mounts run, and the tools of faults. */
@@ -68,8 +75,9 @@ export const nodePackage: HostPackage = {
 
 const SEARCHED = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
-function findProgram(name: string): string | undefined {
-  const folders = [...SEARCHED, ...(process.env.PATH ?? '').split(delimiter)];
+const pathFolders = (): string[] => (process.env.PATH ?? '').split(delimiter);
+
+function findProgram(name: string, folders = [...SEARCHED, ...pathFolders()]): string | undefined {
   return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 }
 

@@ -17,6 +17,11 @@ export class RunWatchdog {
     this.#child.unref();
   }
 
+  /** It is removed too. */
+  addFolder(path: string): void {
+    this.#child.stdin?.write(`${JSON.stringify(path)}\n`);
+  }
+
   close(): void {
     this.#child.stdin?.end();
   }

@@ -34,7 +34,17 @@ export interface ServerImage {
   readonly isOfUser?: boolean;
 }
 
+/** A container that Compose has created. */
+export interface Adoption {
+  readonly id: string;
+  /** Its first start. */
+  start(): Promise<unknown>;
+  /** Its policy of restarts. The harness carries that out, so that no restart ends a kill. */
+  restartsAfter(exitCode: number): boolean;
+}
+
 export interface ServerContainerOptions {
+  readonly adoption?: Adoption | undefined;
   readonly docker: Docker;
   readonly sid: number;
   /** Its own; made here. */
@@ -80,6 +90,9 @@ export class ServerContainer implements RealServer {
   /** The program for which the container was created, as JSON. */
   #createdFor = '';
   #life: Life | undefined;
+  /** Resolves when its last end has been judged, and it runs again if its policy says so. */
+  #settled: Promise<unknown> = Promise.resolve();
+  #isHeldDown = false;
 
   constructor(options: ServerContainerOptions) {
     const { directory, sid, starts } = options;
@@ -117,11 +130,19 @@ export class ServerContainer implements RealServer {
   }
 
   start(done: Done, variant?: string): void {
-    if (this.#life !== undefined) done(`server ${this.sid} runs already`);
-    else settle(this.#start(variant), done);
+    this.#isHeldDown = false;
+    void this.#settled.then(() => {
+      if (this.#life !== undefined) done(`server ${this.sid} runs already`);
+      else settle(this.#start(variant), done);
+    });
   }
 
   kill(done: Done): void {
+    this.#isHeldDown = true;
+    void this.#settled.then(() => this.#kill(done));
+  }
+
+  #kill(done: Done): void {
     const life = this.#life;
     if (life === undefined || this.#id === undefined) {
       done();
@@ -134,10 +155,13 @@ export class ServerContainer implements RealServer {
       .kill({ signal: 'SIGKILL' })
       .catch(() => container.unpause().then(() => container.kill({ signal: 'SIGKILL' })))
       .catch(() => undefined);
-    settle(
-      killed.then(() => awaitEngine(`kill server ${this.sid}`, life.streams.ended)),
-      done,
-    );
+    const ended = async (): Promise<void> => {
+      // Compose may not have started it yet.
+      if ((await killed) === undefined && (await container.inspect()).State.Status === 'created')
+        this.close();
+      else await awaitEngine(`kill server ${this.sid}`, life.streams.ended);
+    };
+    settle(ended(), done);
   }
 
   terminate(done: () => void): void {
@@ -162,7 +186,10 @@ export class ServerContainer implements RealServer {
   }
 
   pause(done: Done): void {
-    settle(this.#container().pause(), done);
+    settle(
+      this.#settled.then(() => this.#container().pause()),
+      done,
+    );
   }
 
   resume(done: Done): void {
@@ -214,6 +241,8 @@ export class ServerContainer implements RealServer {
 
   async #start(variant: string | undefined): Promise<void> {
     try {
+      if (this.#options.adoption !== undefined)
+        return await this.#startAdopted(this.#options.adoption);
       const program = this.#options.starts.next(variant);
       this.#writeFiles(program);
       const wanted = JSON.stringify({ ...program, files: undefined });
@@ -260,6 +289,13 @@ export class ServerContainer implements RealServer {
     });
   }
 
+  async #startAdopted({ id, start }: Adoption): Promise<void> {
+    if (this.#id !== undefined) return await this.#restart(id);
+    this.#id = id;
+    await this.#attach(id);
+    await start();
+  }
+
   async #restart(id: string): Promise<void> {
     await this.#attach(id);
     await this.#options.docker.getContainer(id).start();
@@ -270,7 +306,9 @@ export class ServerContainer implements RealServer {
     const streams = await attach(this.#options.docker, id, { onErrorLine, onLine: onErrorLine });
     const life: Life = { streams, isKilled: false };
     this.#life = life;
-    void streams.ended.then(() => this.#ended(id, life)).then(() => life.terminated?.());
+    void streams.ended.then(() => {
+      this.#settled = this.#ended(id, life).then(() => life.terminated?.());
+    });
   }
 
   async #ended(id: string, life: Life): Promise<void> {
@@ -282,6 +320,15 @@ export class ServerContainer implements RealServer {
       () => -1,
     );
     if (life.terminated !== undefined && (code === 0 || code === TERMINATED_EXIT_CODE)) return;
+    if (life.terminated === undefined && this.#options.adoption?.restartsAfter(code) === true) {
+      this.log.add(
+        `WARN umpire: the container ended with code ${code}, and its policy starts it again`,
+      );
+      // A node that cannot start is reported when it does not serve.
+      if (!this.#isHeldDown)
+        await this.#start(undefined).catch((error: unknown) => this.log.add(messageOf(error)));
+      return;
+    }
     const signal = code > SIGNAL_BASE ? String(code - SIGNAL_BASE) : undefined;
     this.#options.onExit(this.log.describeExit(this.sid, code, signal));
   }

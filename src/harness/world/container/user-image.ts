@@ -24,16 +24,11 @@ export async function requireImage(
   }
 }
 
-/** Clients dial the nodes by the addresses that their peers use, because many systems hand these out. */
-export async function requireRoute(docker: Docker, network: string): Promise<void> {
-  const { IPAM } = await docker.getNetwork(network).inspect();
-  const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>
-    addresses.map(({ address }) => address),
-  );
-  if (IPAM?.Config?.some(({ Gateway = '' }) => own.includes(Gateway)) === true) return;
-  throw new Error(
-    'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux, with an engine of root',
-  );
+/** True if this host is on the network of the containers. It is not with a rootless engine, or one in a virtual machine. */
+export function hasRoute(gateway: string): boolean {
+  return Object.values(networkInterfaces())
+    .flat()
+    .some((own) => own?.address === gateway);
 }
 
 /** The engine's answer, unless the kernel contradicts it. */

@@ -3,13 +3,16 @@
  * until its standard input ends. That happens when the harness ends for any reason, `kill -9` included. The
  * watchdog speaks to the engine directly, so that its bundle needs no packages.
  *
- * Arguments: the engine as in DOCKER_HOST, and the label `name=value` of the run.
+ * Arguments: the engine as in DOCKER_HOST, and the label `name=value` of the run. Each line of its input is a folder to remove, as JSON.
  */
+import { rmSync } from 'node:fs';
 import { request } from 'node:http';
+import { createInterface } from 'node:readline';
 import { addressOf, type EngineAddress } from './engine-address.ts';
 
 const [engine = '', label = ''] = process.argv.slice(2);
 const address = addressOf(engine) as EngineAddress;
+const folders: string[] = [];
 const ROUNDS = 20;
 const ROUND_EVERY_MS = 250;
 /** The watchdog does not wait for ever for an engine that hangs. The next run removes what is left. */
@@ -31,20 +34,23 @@ function call(method: 'GET' | 'DELETE', path: string): Promise<string> {
   });
 }
 
-async function list(kind: 'containers' | 'networks'): Promise<string[]> {
-  const filters = encodeURIComponent(JSON.stringify({ label: [label] }));
-  const path = kind === 'containers' ? `/containers/json?all=true&` : '/networks?';
-  const found = JSON.parse(await call('GET', `${path}filters=${filters}`)) as { Id: string }[];
-  return found.map(({ Id }) => Id);
-}
+/** The paths that list each kind, in the order of their removal. */
+const LISTS = { containers: '/json?all=true&', networks: '?', volumes: '?', images: '/json?' };
 
 /** True if there was nothing left to remove. */
 async function clean(): Promise<boolean> {
-  const containers = await list('containers');
-  await Promise.all(containers.map((id) => call('DELETE', `/containers/${id}?force=true&v=true`)));
-  const networks = await list('networks');
-  await Promise.all(networks.map((id) => call('DELETE', `/networks/${id}`)));
-  return containers.length + networks.length === 0;
+  const filters = encodeURIComponent(JSON.stringify({ label: [label] }));
+  let count = 0;
+  for (const [kind, path] of Object.entries(LISTS)) {
+    const answer = JSON.parse(await call('GET', `/${kind}${path}filters=${filters}`));
+    const found: { Id?: string; Name: string }[] =
+      (kind === 'volumes' ? answer.Volumes : answer) ?? [];
+    await Promise.all(
+      found.map(({ Name, Id = Name }) => call('DELETE', `/${kind}/${Id}?force=true&v=true`)),
+    );
+    count += found.length;
+  }
+  return count === 0;
 }
 
 /** A request of the dead harness may still be running. So stop only after two rounds found nothing. */
@@ -56,9 +62,12 @@ async function cleanUp(): Promise<void> {
     quietRounds = isClean ? quietRounds + 1 : 0;
     await new Promise((passed) => setTimeout(passed, ROUND_EVERY_MS));
   }
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
 }
 
-process.stdin.resume();
+createInterface({ input: process.stdin })
+  .on('line', (line) => folders.push(JSON.parse(line)))
+  .on('error', () => {});
 process.stdin.on('end', () => void cleanUp().then(() => process.exit(0)));
 process.stdin.on('error', () => void cleanUp().then(() => process.exit(0)));
 // Ignore interrupts from the terminal: they are for the harness. When the harness has ended, the pipe closes.

@@ -1,6 +1,8 @@
 /** The tools that make links between namespaces slow or lossy, and trials of them on this host. */
+
 import { execFile } from 'node:child_process';
 import type { Support } from '../primitives.ts';
+import { BREAK_TRIAL } from '../real/filter-breaks.ts';
 import { netemCommands } from '../real/netem.ts';
 import { tryInNamespaces } from './enter.ts';
 
@@ -16,13 +18,18 @@ export function lossRules(sender: number, hardwareAddress: string, percent: numb
   ].join('; ');
 }
 
-/** Rejects with the complaint of the tool. */
-export function runTool([program = '', ...args]: readonly string[], input = ''): Promise<void> {
+/** The tools that run now. One in the namespace of a node must not be killed or paused with that node. */
+export const toolPids = new Set<number | undefined>();
+
+/** Resolves with the output of the tool, and rejects with its complaint. */
+export function runTool([program = '', ...args]: readonly string[], input = ''): Promise<string> {
   return new Promise((ended, failed) => {
-    const { stdin } = execFile(program, args, { timeout: 10_000 }, (error, _, stderr) =>
-      error === null ? ended() : failed(new Error(stderr.trim() || error.message)),
+    const tool = execFile(program, args, { timeout: 10_000 }, (error, stdout, stderr) =>
+      error === null ? ended(stdout) : failed(new Error(stderr.trim() || error.message)),
     );
-    stdin?.on('error', () => {}).end(input);
+    toolPids.add(tool.pid);
+    tool.on('close', () => toolPids.delete(tool.pid));
+    tool.stdin?.on('error', () => {}).end(input);
   });
 }
 
@@ -30,6 +37,7 @@ const trials = {
   netem: `echo '${netemCommands('lo', 1, ['127.0.0.1'], 1)}' | tc -batch -`,
   vxlan: 'ip link add trial type vxlan id 1 dstport 4789',
   nft: `nft '${lossRules(1, '02:00:00:00:00:00', 50)}'`,
+  breaks: `nft '${BREAK_TRIAL}'`,
   rule: 'ip rule add from 127.0.0.1 table 1',
 };
 const tried = new Map<string, string | undefined>();
@@ -45,6 +53,7 @@ export function namespaceLinks(): Support {
   const needing = (need: string, why: string | undefined) => ({ gap: why && `${need}: ${why}` });
   return {
     cut: {},
+    break: needing('a broken connection needs nft (apt-get install nftables)', whyNoTool('breaks')),
     delay: needing(
       'a delay needs the kernel module sch_netem or vxlan',
       whyNoTool('netem') && whyNoTool('vxlan'),

@@ -11,21 +11,24 @@
  * sender, the sender to the target, and the target takes as its own. Any answer, also a refusal, shows that the link from
  * sender to target is open. Nodes need no part in this: it works while they are paused or dead.
  */
+
 import { readlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { messageOf } from '../../../base/thrown.ts';
+import type { ConnectionBreaks } from '../real/bad-links.ts';
 import {
   type ClientLinks,
   DELAY_PROBE_MS,
   type LinkDefect,
   LOSS_PROBES,
 } from '../real/bad-links.ts';
+import { filterBreaks } from '../real/filter-breaks.ts';
 import { netemCommands } from '../real/netem.ts';
 import { allProcesses } from '../real/process-state.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
 import { DETOUR, FrameRelay } from './frame-relay.ts';
 import { IpBatch } from './ip-batch.ts';
-import { lossRules, runTool, whyNoTool } from './link-tools.ts';
+import { lossRules, runTool, toolPids, whyNoTool } from './link-tools.ts';
 
 type Done = (error?: string) => void;
 
@@ -53,7 +56,7 @@ export class NamespaceNetwork implements PeerNetwork {
   /** Made for the first delay on a kernel without netem. */
   #relay: FrameRelay | undefined;
   /** Two runs of `tc` must not create the root of one device at the same time. */
-  #shaping: Promise<void> = Promise.resolve();
+  #shaping: Promise<unknown> = Promise.resolve();
 
   private constructor(nodes: number) {
     this.#nodes = new Map(
@@ -93,7 +96,9 @@ export class NamespaceNetwork implements PeerNetwork {
     const { pid: own } = this.#ip(node);
     const namespace = this.#namespaces.get(node);
     if (namespace === undefined) return [];
-    return allProcesses().filter((pid) => pid !== own && namespaceOf(pid) === namespace);
+    return allProcesses().filter(
+      (pid) => pid !== own && !toolPids.has(pid) && namespaceOf(pid) === namespace,
+    );
   }
 
   cut(from: number, to: number, done: Done): void {
@@ -117,7 +122,7 @@ export class NamespaceNetwork implements PeerNetwork {
           [this.addressOf(to), this.#probeAddress(from, to)],
           delayMs,
         );
-        const shape = (): Promise<void> =>
+        const shape = (): Promise<unknown> =>
           runTool([...this.launcherFor(from), 'tc', '-batch', '-'], commands);
         this.#shaping = this.#shaping.then(shape, shape);
         await this.#shaping;
@@ -150,6 +155,11 @@ export class NamespaceNetwork implements PeerNetwork {
       return (await Promise.all(probes)).filter((state) => state !== 'open').length;
     },
   };
+
+  readonly breaks: ConnectionBreaks = filterBreaks(
+    (node, commands) => runTool([...this.launcherFor(node), 'nft', commands]),
+    () => ({ harness: [this.harnessAddress], probePort: PROBE_PORT }),
+  );
 
   /** The cut concerns only the node's own address, so probes of its other links still pass. */
   readonly clients: ClientLinks = {

@@ -49,7 +49,7 @@ export class NamespaceWorld extends ChildWorld {
     const { cluster, system } = this.options;
     const network = await NamespaceNetwork.open(cluster.nodes);
     this.#network = network;
-    await this.used.start(system.uses, network.harnessAddress, cluster.nodes);
+    await this.startServices(this.used, network.harnessAddress);
     const seen = Array.from({ length: cluster.nodes }, (_, index): NodeAddress => {
       const host = network.addressOf(index + 1);
       const { ports } = system;

@@ -94,6 +94,12 @@ export class PeerLinks implements PeerNetwork {
     else probeLink(link.proxy, link.proxyPort, linkProbe.bytes, done, silenceMs);
   }
 
+  proxiesOf(node: number): readonly LinkProxy[] {
+    return this.#links
+      .filter(({ from, to }) => from === node || to === node)
+      .map(({ proxy }) => proxy);
+  }
+
   close(): void {
     for (const { proxy } of this.#links) proxy.close();
   }

@@ -10,15 +10,16 @@ import type { Support } from '../primitives.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
-import { Watchdog } from '../real/watchdog.ts';
 import { findFreePorts } from './free-ports.ts';
 import { type PeerAddress, PeerLinks } from './peer-links.ts';
 
 const LOOPBACK = '127.0.0.1';
 const NO_PROXIES =
   'nodes that share the loopback address dial each other directly; faults of their links need a `linkProbe`, or network namespaces';
+const ONLY_BY_NAME =
+  'on loopback, clients have to dial proxies with other port numbers; ask for that with --nemesis connection';
 
-export function processSupport(system: System): Support {
+export function processSupport(system: System, keepsClientPorts = false): Support {
   const gap = system.linkProbe === undefined ? NO_PROXIES : undefined;
   return {
     ...childSupport(system),
@@ -26,13 +27,13 @@ export function processSupport(system: System): Support {
     delay: { gap },
     'lose-packets': 'proxies on loopback pass on bytes, so they cannot lose single packets',
     'cut-clients': {},
+    break: { gap: keepsClientPorts && gap !== undefined ? ONLY_BY_NAME : undefined },
   };
 }
 
 /** Runs each node as a process on loopback, with a proxy in each link between nodes. */
 export class ProcessWorld extends ChildWorld {
   readonly name = 'process';
-  readonly #watchdog = new Watchdog();
   #links: PeerLinks | undefined;
 
   constructor(options: RealWorldOptions) {
@@ -41,12 +42,12 @@ export class ProcessWorld extends ChildWorld {
   }
 
   protected listSupport(): Support {
-    return processSupport(this.options.system);
+    return processSupport(this.options.system, this.options.cluster.keepsClientPorts === 1);
   }
 
   protected async prepare(): Promise<{ servers: readonly ServerProcess[]; network: PeerLinks }> {
     const { cluster, system } = this.options;
-    await this.used.start(system.uses, LOOPBACK, cluster.nodes);
+    await this.startServices(this.used, LOOPBACK);
     const names = Object.keys(system.ports);
     const free = await findFreePorts(cluster.nodes * names.length);
     const peers = Array.from({ length: cluster.nodes }, (_, index): PeerAddress => {
@@ -60,7 +61,7 @@ export class ProcessWorld extends ChildWorld {
       LOOPBACK,
       peers.map(({ node }) => ({
         seen: links.seenFrom(node, peers),
-        watchdog: this.#watchdog,
+        watchdog: this.watchdog(),
       })),
     );
     return { servers: this.makeServers(placements), network: links };
@@ -69,6 +70,5 @@ export class ProcessWorld extends ChildWorld {
   protected override async release(): Promise<void> {
     await super.release();
     this.#links?.close();
-    this.#watchdog.close();
   }
 }

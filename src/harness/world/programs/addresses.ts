@@ -16,8 +16,25 @@ export const isLoopback = (address: string): boolean => /^(127\.(?![12]00\.)|::1
 
 export const withoutMapping = (address: string): string => address.replace(/^::ffff:(?=.*\.)/i, '');
 
+/** Separates the addresses of 127.0.0.0/8. It is 0 for 127.0.0.1, and below 1 for the others. */
+const fractionOf = (address: string): number =>
+  (address
+    .split('.')
+    .slice(1)
+    .reduce((sum, part) => 256 * sum + Number(part), 0) ^
+    1) /
+  2 ** 24;
+
 export const keyOf = ({ address, port }: Endpoint): number =>
-  address === '::1' ? -PORTS - port : isLoopback(address) ? -port : port;
+  address === '::1' ? -PORTS - port : isLoopback(address) ? -port - fractionOf(address) : port;
+
+/** A listener at the wildcard address has the keys of its machine and of 127.0.0.1, and also answers for the rest of 127.0.0.0/8. */
+export function keyToDial({ listeners }: Machine, { address, port }: Endpoint): number {
+  const key = keyOf({ address, port });
+  return listeners.has(port) && listeners.get(port) === listeners.get(-port)
+    ? Math.trunc(key)
+    : key;
+}
 
 /** The key of a Unix socket, by the number of its file. */
 export const keyOfFile = (id: number): number => -2 * PORTS - id;
@@ -31,7 +48,8 @@ export function covered(machine: Machine, address: string, isV6Only = false): re
 }
 
 export const isTaken = (machine: Machine, addresses: readonly string[], port: number): boolean =>
-  addresses.some((address) => machine.listeners.has(keyOf({ address, port })));
+  addresses.some((address) => machine.listeners.has(keyToDial(machine, { address, port }))) ||
+  (addresses.length > 1 && [...machine.listeners.keys()].some((key) => Math.trunc(key) === -port));
 
 export function freePort(machine: Machine): number {
   const last = lastPorts.get(machine) ?? LAST_EPHEMERAL;

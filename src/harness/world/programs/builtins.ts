@@ -11,7 +11,7 @@ import { guest, outside, perGuest, refuse } from './guest.ts';
 import { heapFigures, os } from './machine-figures.ts';
 import { perfHooks } from './performance.ts';
 import { consoleObject, processObject } from './process-object.ts';
-import { refusal, refusing } from './refusals.ts';
+import { refusal, refusing, watching } from './refusals.ts';
 import { timers } from './timers.ts';
 
 /** Apart from their replaced members these only compute, or act through the patches of `globals.ts`. */
@@ -109,7 +109,7 @@ function copyOf(name: string): object {
     templates.get(name) ??
     outside(() => Object.getOwnPropertyDescriptors(isPassed ? real : refusing(name, real)));
   templates.set(name, template);
-  const own = Object.getOwnPropertyDescriptors(replacements[name]?.(real) ?? {});
+  const own = Object.getOwnPropertyDescriptors(watching(replacements[name]?.(real) ?? {}));
   return Object.defineProperties(typeof real === 'function' ? refusal(`node:${name}`) : {}, {
     ...template,
     ...own,

@@ -25,13 +25,18 @@ interface Descriptor {
 }
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
-/** Windows lacks these. */
-const {
-  O_SYNC = 0,
-  O_DSYNC = 0,
-  O_DIRECTORY = 0,
-  O_NOFOLLOW = 0,
-} = real.constants as Partial<typeof real.constants>;
+/** Windows lacks the first four, so a program gets the values of Linux there. */
+export const constants = Object.assign(
+  {
+    __proto__: null,
+    O_SYNC: 0x10_1000,
+    O_DSYNC: 0x1000,
+    O_DIRECTORY: 0x1_0000,
+    O_NOFOLLOW: 0x2_0000,
+  },
+  real.constants,
+);
+const { O_SYNC, O_DSYNC, O_DIRECTORY, O_NOFOLLOW } = constants;
 const WRITES = O_WRONLY | O_RDWR;
 /** No real file has such a descriptor. */
 const FIRST_DESCRIPTOR = 1_000_000;
@@ -102,6 +107,13 @@ function opened(path: Path, flags: number, mode: number): Descriptor {
   if (host !== undefined && (flags & (WRITES | O_CREAT | O_TRUNC)) === 0)
     return { inode: copyOfReal(host), flags, position: 0, source: 'host' };
   return { inode: atPlace('open', path, onDisk, follows), flags, position: 0 };
+}
+
+/** Turns a flag with `s` into its number, because Node drops that letter on Windows. */
+export function keepingSync(flag: unknown): unknown {
+  if (typeof flag !== 'string' || !/^(s[ar]|[ar]s)\+?$/.test(flag)) return flag;
+  const [mode, access] = flag.includes('a') ? [O_APPEND | O_CREAT, O_WRONLY] : [0, 0];
+  return O_SYNC | mode | (flag.endsWith('+') ? O_RDWR : access);
 }
 
 export function open(path: Path, flags: number, mode = 0o666): number {

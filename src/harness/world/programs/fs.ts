@@ -4,7 +4,7 @@ import real from 'node:fs';
 import { join } from 'node:path';
 import { promisify, types } from 'node:util';
 import { binding, type NativeRequest, reportRead } from './bindings.ts';
-import { close, open, readBytes } from './descriptors.ts';
+import { close, constants, keepingSync, open, readBytes } from './descriptors.ts';
 import { track } from './extensions.ts';
 import { fileCalls, readdir, type Steps } from './file-calls.ts';
 import { hostPath, type Path } from './file-paths.ts';
@@ -194,12 +194,28 @@ const streamMaker =
 const refused = (...names: readonly string[]): object =>
   Object.fromEntries(names.map((name) => [name, refusal(`fs.${name}`)]));
 
+/** The functions of a module that take a flag for writing, as their second argument or as an option in their third. */
+function takingFlags(module: object): object {
+  const names = Object.keys(module).filter((name) =>
+    /^(open|writeFile|appendFile)(Sync)?$/.test(name),
+  );
+  const apply = (call: AnyFunction, self: unknown, args: unknown[]): unknown => {
+    const { flag } = Object(args[2]);
+    if (call.name.startsWith('open')) args[1] &&= keepingSync(args[1]);
+    else if (flag !== undefined) args[2] = { ...Object(args[2]), flag: keepingSync(flag) };
+    return call.apply(self, args);
+  };
+  const entries = names.map((name) => [name, new Proxy(Reflect.get(module, name), { apply })]);
+  return { ...Object.fromEntries(entries), constants };
+}
+
 export const fsPromises: object = {
+  ...takingFlags(real.promises),
   ...refused('cp', 'watch'),
   opendir: promisify(withCallback(opendirSync)),
   /** No module exports the class of the result. */
-  async open(...args: Parameters<typeof real.promises.open>): Promise<object> {
-    const handle = await real.promises.open(...args);
+  async open(path: string, flag?: unknown, mode?: number): Promise<object> {
+    const handle = await real.promises.open(path, keepingSync(flag) as number, mode);
     track([Object.getPrototypeOf(handle)]);
     return handle;
   },
@@ -207,6 +223,7 @@ export const fsPromises: object = {
 
 /** `own` returns the guest's copy of the module. */
 export const fs = (own: () => object): object => ({
+  ...takingFlags(real),
   ...refused('cp', 'cpSync', 'watch', 'watchFile', 'openAsBlob'),
   opendirSync,
   opendir(path: string, ...rest: unknown[]): void {

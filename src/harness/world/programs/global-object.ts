@@ -22,6 +22,16 @@ function setOwn(key: string | symbol, value: unknown): true {
   return true;
 }
 
+/** The value that a global has if the running guest does not replace it. */
+function originalOf(key: string | symbol): unknown {
+  const own = ownGlobals();
+  const replacement = own.get(key);
+  const isReplaced = own.delete(key);
+  const value: unknown = Reflect.get(globalThis, key);
+  if (isReplaced) own.set(key, replacement);
+  return value;
+}
+
 /** Modules get it as `global` and `globalThis`. */
 export const globalObject = perGuest((): object => {
   const own = ownGlobals();
@@ -37,9 +47,11 @@ export const globalObject = perGuest((): object => {
           return Reflect.getOwnPropertyDescriptor(target, key);
         const enumerable =
           Reflect.getOwnPropertyDescriptor(globalThis, key)?.enumerable || own.has(key);
+        if (own.has(key))
+          return { value: own.get(key), writable: true, enumerable, configurable: true };
         // Node loads some values only when they are read.
         return {
-          get: () => Reflect.get(proxy, key),
+          get: () => originalOf(key),
           set: (value) => setOwn(key, value),
           enumerable,
           configurable: true,

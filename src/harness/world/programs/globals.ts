@@ -1,4 +1,5 @@
 /** Points the globals and the shared parts of Node at the running guest. Other code still gets the real ones. */
+
 import process from 'node:process';
 import { HarnessError } from '../../harness-error.ts';
 import { BroadcastChannel } from './broadcast-channel.ts';
@@ -15,7 +16,7 @@ import { patchSockets } from './net.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { PerformanceObserver, performanceObject } from './performance.ts';
 import { consoleObject, environment, processObject } from './process-object.ts';
-import { refusal } from './refusals.ts';
+import { refusal, watching } from './refusals.ts';
 import { trackShared } from './shared-state.ts';
 import { fromLocal, parseLocal } from './time-zone.ts';
 import { patchTimers, requireCallback, timers } from './timers.ts';
@@ -129,7 +130,7 @@ function patchVariables(patches: Patches): void {
     });
   };
   patches.atEnd(trackGlobals());
-  for (const [key, value] of Object.entries(sharedValues))
+  for (const [key, value] of Object.entries(watching(sharedValues)))
     replace(key, () => value, Reflect.get(globalThis, key));
   for (const [key, get] of Object.entries(ownValues))
     replace(key, get, Reflect.get(globalThis, key));

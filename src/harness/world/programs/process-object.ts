@@ -1,4 +1,5 @@
 /** What a guest learns about itself: `process` and `console`. */
+
 import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { realpathSync, statSync } from 'node:fs';
@@ -10,7 +11,7 @@ import { settings } from './file-paths.ts';
 import { ENDED, guest, perGuest, refuse } from './guest.ts';
 import { PLATFORM, processFigures } from './machine-figures.ts';
 import type { AnyFunction } from './patches.ts';
-import { refusal, refusing } from './refusals.ts';
+import { refusal, refusing, watching } from './refusals.ts';
 import { fileError } from './system-error.ts';
 import { setTimeZone } from './time-zone.ts';
 
@@ -92,7 +93,8 @@ export const processObject = perGuest((owner) => {
   while (runs(pid)) pid++;
   owner.pid = pid;
   owner.events.on('warning', (warning) => owner.write(`(node:${pid}) ${warning}\n`));
-  return Object.assign(owner.events, refused, processFigures, {
+  const own = watching({
+    ...processFigures,
     ...{ version, versions, release, features, config, arch, execPath, pid },
     platform: PLATFORM,
     [Symbol.toStringTag]: 'process',
@@ -148,6 +150,7 @@ export const processObject = perGuest((owner) => {
       throw ENDED;
     },
   });
+  return Object.assign(owner.events, refused, own);
 });
 
 export const consoleObject = perGuest((owner): object => {
@@ -163,5 +166,5 @@ export const consoleObject = perGuest((owner): object => {
     context: () => own,
     createTask: () => ({ run: (work: () => unknown) => work() }),
   };
-  return Object.assign(own, forTools, { Console, time, timeLog, timeEnd: timeLog });
+  return Object.assign(own, forTools, watching({ Console, time, timeLog, timeEnd: timeLog }));
 });

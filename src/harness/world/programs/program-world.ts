@@ -9,7 +9,7 @@ import { lastWordOf } from '../last-words.ts';
 import { ListingWorld } from '../listing-world.ts';
 import { NodeStarts } from '../node-starts.ts';
 import type { Done, Primitives, Steps } from '../primitives.ts';
-import { SimulatedServiceSite } from '../simulation/service-site.ts';
+import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { TimedOutput } from '../timed-output.ts';
 import { UsedServices } from '../used-services.ts';
@@ -26,6 +26,7 @@ import type {
 import { CLIENTS } from '../world.ts';
 import { launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
+import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
 import { ask, TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
@@ -105,12 +106,21 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     const { system, loadSystem } = this.#options;
     this.#test.load(loadSystem, (unloaded) => {
       if (unloaded !== undefined) return done(unloaded);
-      this.used.simulate(system.uses, new SimulatedServiceSite(this.#site), (unserved) => {
+      const site = new ProgramServiceSite(
+        this.#site,
+        (node) => this.#computer(node).machine,
+        (line) => this.output.add(CLIENTS, this.nowNs(), line),
+      );
+      this.used.simulate(system.uses, site, (unserved) => {
         if (unserved !== undefined) return done(unserved);
         this.#addresses = this.#addresses.map((address) => this.used.addTo(address));
         done(this.#addresses.map(({ node }) => this.#startNode(node)).find(Boolean));
       });
     });
+  }
+
+  bootstrap(done: (answer: boolean | string) => void): void {
+    this.#test.bootstrap(done);
   }
 
   agreement(done: (missing: string | undefined) => void): void {
@@ -170,6 +180,14 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
         },
         probe: (link, done) => this.#probeLink(link, done),
       },
+      break: breakSteps(
+        this.#site,
+        (node) => this.#computer(node).machine,
+        (other) => {
+          if (other.name === hostnameOf(CLIENTS)) return 'clients';
+          return this.#computers.some(({ machine }) => machine === other) ? 'peers' : undefined;
+        },
+      ),
       kill: {
         ...ofProcess,
         apply: ({ node, graceMs }, done) => {

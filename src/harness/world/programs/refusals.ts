@@ -1,5 +1,5 @@
 /** Stand-ins for the functions of Node that are not simulated. A program may import them, but a call ends the run. */
-import { refuse } from './guest.ts';
+import { refuse, runningGuest } from './guest.ts';
 import type { AnyFunction } from './patches.ts';
 
 /** The result can also be a base class, or stand behind `new`. */
@@ -31,4 +31,31 @@ export function refusing(name: string, real: object, depth = 2): Record<string, 
     else if (depth > 0) copy[key] = refusing(`${name}.${key}`, value, depth - 1);
   }
   return copy;
+}
+
+/** Wraps the functions among these members. An error of the simulator in one then ends the run, also if the program catches it. */
+export function watching<Members extends object>(members: Members): Members {
+  const wrapped = Object.getOwnPropertyDescriptors(members);
+  for (const [name, member] of Object.entries(wrapped))
+    if (typeof member.value === 'function' && /^[a-z]/.test(name))
+      member.value = watched(member.value);
+  return Object.defineProperties({} as Members, wrapped);
+}
+
+const wrappers = new WeakMap<AnyFunction, AnyFunction>();
+
+/** A function that a program reaches in two ways keeps one identity. */
+function watched(own: AnyFunction): AnyFunction {
+  const wrapper = wrappers.get(own) ?? new Proxy(own, { apply });
+  wrappers.set(own, wrapper);
+  return wrapper;
+}
+
+function apply(own: AnyFunction, self: unknown, args: unknown[]): unknown {
+  try {
+    return Reflect.apply(own, self, args);
+  } catch (error) {
+    runningGuest()?.failIfOwn(error);
+    throw error;
+  }
 }

@@ -15,7 +15,7 @@ import { requireCallback, sampleTimers } from './timers.ts';
 
 /** Loading or reading these prints a warning, or loads the real `fetch`. */
 const UNREAD =
-  /^(punycode|[FRWX]_OK|SlowBuffer|fips|globalAgent|_.*|WebSocket|\w+Event|Storage|EventSource|Headers|Request|Response|FormData)$/;
+  /^(punycode|[FRWX]_OK|SlowBuffer|fips|globalAgent|_.*|WebSocket|(Close|Error|Message)Event|Storage|EventSource|Headers|Request|Response|FormData)$/;
 
 let reachable: ReadonlySet<object> | undefined;
 
@@ -27,7 +27,7 @@ function sharedObjects(): ReadonlySet<object> {
     if (Object(value) !== value || found.has(value as object)) return;
     found.add(value as object);
     add(Object.getPrototypeOf(value));
-    if (typeof value === 'function' && /^[A-Z]/.test(value.name)) add(value.prototype);
+    if (typeof value === 'function') add(value.prototype);
   };
   const addMembers = (holder: object, keys = Object.keys(holder)): void => {
     for (const key of keys) if (!UNREAD.test(key)) add(Reflect.get(holder, key));

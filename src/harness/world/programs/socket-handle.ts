@@ -8,8 +8,8 @@ import {
   freePort,
   isLoopback,
   isTaken,
-  keyOf,
   keyOfFile,
+  keyToDial,
   teller,
   withoutMapping,
 } from './addresses.ts';
@@ -114,7 +114,11 @@ export class SocketHandle {
     const remote = { address, port };
     [this.getsockname, this.getpeername] = [teller(local), teller(remote)];
     dialled.set(
-      this.#dial(request, isLoopback(address) ? machine.address : address, keyOf(remote)),
+      this.#dial(
+        request,
+        isLoopback(address) ? machine.address : address,
+        keyToDial(machine, remote),
+      ),
       [local, remote],
     );
     return 0;

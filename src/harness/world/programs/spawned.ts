@@ -3,7 +3,7 @@ import { Computer, type ComputerOptions, type Launch } from './computer.ts';
 import type { Guest, ProgramExit } from './guest.ts';
 import { checkArgument, forbidArguments, RULES } from './script-arguments.ts';
 
-/** A program on a simulated machine. A power loss, a cut and a skew strike all programs of that machine. */
+/** A program on a simulated machine. A power loss, a cut and a skew affect all programs of that machine. */
 export interface SimulatedProgram {
   /** Its host name. */
   readonly host: string;

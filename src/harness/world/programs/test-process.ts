@@ -87,6 +87,15 @@ export class TestProcess {
     );
   }
 
+  bootstrap(done: (answer: boolean | string) => void): void {
+    ask(
+      this.#guest,
+      LOAD_MS,
+      () => this.#system.bootstrap?.(this.#nodes()) ?? true,
+      (answer) => done('error' in answer ? messageOf(answer.error) : answer.value),
+    );
+  }
+
   askReady(done: (missing: string | undefined) => void): void {
     ask(
       this.#guest,

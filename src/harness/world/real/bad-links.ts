@@ -1,4 +1,5 @@
 /** The parts of a real network that make its links slow or lossy, or cut clients off. */
+import type { NodeBreaks } from '../breaks.ts';
 
 /** A probe that takes longer counts as lost. */
 export const DELAY_PROBE_MS = 3000;
@@ -7,7 +8,7 @@ export const LOSS_PROBES = 100;
 
 /** A defect of directed links between peers: a delay in milliseconds, or a loss in percent. 0 ends it. */
 export interface LinkDefect {
-  set(from: number, to: number, amount: number): Promise<void>;
+  set(from: number, to: number, amount: number): Promise<unknown>;
   /** Sends probes along the link, and does not ask what was set. */
   measure(from: number, to: number): Promise<number>;
 }
@@ -17,4 +18,10 @@ export interface ClientLinks {
   setCut(node: number, isCut: boolean): Promise<void>;
   /** Tries the way that clients take. */
   isCut(node: number): Promise<boolean>;
+}
+
+export interface ConnectionBreaks {
+  /** Without an order it ends the breaks. That call also has to come once before the node starts. */
+  set(node: number, order: NodeBreaks | undefined): unknown;
+  hasBroken(node: number): boolean | Promise<boolean>;
 }

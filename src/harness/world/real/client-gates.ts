@@ -1,8 +1,9 @@
 /** Proxies in front of the nodes, which all clients dial. They cut clients off where the network cannot. */
-import { connect } from 'node:net';
+
 import type { NodeAddress } from '../node-address.ts';
 import type { ClientLinks } from './bad-links.ts';
 import { LinkProxy } from './link-proxy.ts';
+import { roundTripMs } from './probes.ts';
 import type { RealServer } from './real-server.ts';
 
 const LOOPBACK = '127.0.0.1';
@@ -60,17 +61,14 @@ export class ClientGates implements ClientLinks {
     }
   }
 
-  /** Opens a connection and ends it at once. A node that notices closes its side too. */
-  isCut(node: number): Promise<boolean> {
-    return new Promise((answered) => {
-      const socket = connect({ host: LOOPBACK, port: this.clientPortOf(node).clientPort });
-      const finish = (isSilent: boolean) => (): void => {
-        answered(isSilent);
-        socket.destroy();
-      };
-      socket.setTimeout(SILENCE_MS, finish(true));
-      socket.on('data', finish(false)).on('error', finish(false)).on('close', finish(false)).end();
-    });
+  async isCut(node: number): Promise<boolean> {
+    return (
+      (await roundTripMs(LOOPBACK, this.clientPortOf(node).clientPort, SILENCE_MS)) === Infinity
+    );
+  }
+
+  proxiesOf(node: number): readonly LinkProxy[] {
+    return this.#gatesOf(node).map(({ proxy }) => proxy);
   }
 
   close(): void {

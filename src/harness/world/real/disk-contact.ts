@@ -72,7 +72,7 @@ export class DiskContact {
     const rest =
       file === ''
         ? `. ${ADVICE}`
-        : ` in a file whose path contains "${file}". Correct \`file\`, or strike later`;
+        : ` in a file whose path contains "${file}". Correct \`file\`, or inject the fault later`;
     this.unmet.set('damage', `${this.#server} has no data below data/ to damage${rest}`);
   }
 }

@@ -5,7 +5,7 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { ClientCall, Program, ProgramOutcome, SessionView } from '../../../program/program.ts';
-import type { ClientLibrary, NodeAddress, System } from '../../system.ts';
+import type { ClientLibrary, ClientSite, NodeAddress, System } from '../../system.ts';
 import type { ClientSpec, WorldClient } from '../world.ts';
 
 /**
@@ -19,6 +19,7 @@ export interface LibraryClientOptions {
   readonly system: Pick<System, 'errorOf'>;
   readonly library: ClientLibrary;
   readonly nodes: readonly NodeAddress[];
+  readonly site?: ClientSite;
   /** The world's clock. */
   readonly monotonicMs: () => number;
 }
@@ -134,8 +135,8 @@ export class LibraryClient implements WorldClient {
 
   /** Tries again for the next program where it fails. */
   async #connect(): Promise<void> {
-    const { library, nodes } = this.#options;
-    this.#opening ??= (async () => await library.open(this.#node, nodes))();
+    const { library, nodes, site } = this.#options;
+    this.#opening ??= (async () => await library.open(this.#node, nodes, site))();
     try {
       this.#connection = await this.#opening;
       this.#isConnected = true;

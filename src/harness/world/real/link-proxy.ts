@@ -9,7 +9,9 @@
  * sockets.ts). While the forward direction is cut the target is not dialled; while the backward
  * direction is cut the announcement stalls.
  */
+
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Breaks } from '../breaks.ts';
 import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
@@ -26,11 +28,22 @@ const ANNOUNCEMENT = Buffer.from([0x06]);
 
 type Stalled = { readonly kind: 'end' } | { readonly kind: 'reset' };
 
+/** What a reader of the protocol knows about one chunk. */
+export interface Passage {
+  /** The write that it acknowledges, or false if there is none. Undefined if the protocol is not known. */
+  readonly write: string | false | undefined;
+  /** Called when it is passed on. */
+  passed(): void;
+}
+
+/** Follows one connection. Without a chunk, the proxy sends a reset. */
+export type Follower = (direction: Direction, chunk?: Buffer) => Passage;
+
 /** One direction of one connection. */
 interface Pipe {
   readonly source: Socket;
   readonly sink: Socket;
-  held: Buffer[];
+  held: { readonly chunk: Buffer; readonly passage: Passage | undefined }[];
   heldBytes: number;
   stalled: Stalled | undefined;
 }
@@ -39,7 +52,7 @@ interface Link {
   readonly dialler: Socket;
   target: Socket | undefined;
   pipes: Partial<Record<Direction, Pipe>>;
-  hasTargetEnded: boolean;
+  readonly follow: Follower | undefined;
   readonly tap: ConnectionTap | undefined;
 }
 
@@ -54,6 +67,8 @@ export class LinkProxy {
   /** The target's reaction by source port of the dialler; bounded by forgetting the oldest. */
   readonly #endedByPort = new Set<number>();
 
+  readonly #breaks = new Set<Breaks>();
+  readonly #follow: (() => Follower) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
 
   /**
@@ -65,6 +80,7 @@ export class LinkProxy {
     options: {
       readonly announces: boolean;
       readonly tap?: () => ConnectionTap;
+      readonly follow?: () => Follower;
       /** Default: loopback. */
       readonly host?: string;
     },
@@ -72,6 +88,7 @@ export class LinkProxy {
     this.#targetHost = options.host ?? '127.0.0.1';
     this.#targetPort = targetPort;
     this.#tap = options.tap;
+    this.#follow = options.follow;
     this.#announces = options.announces;
     // Paused until the target answers, so that no byte is read before there is a place for it.
     this.#server = createServer(
@@ -81,10 +98,10 @@ export class LinkProxy {
   }
 
   /** Resolves with the port that stands for the target. */
-  open(): Promise<number> {
+  open(host = '127.0.0.1'): Promise<number> {
     return new Promise((opened, failed) => {
       this.#server.on('error', failed);
-      this.#server.listen({ host: '127.0.0.1', port: 0 }, () => {
+      this.#server.listen({ host, port: 0 }, () => {
         const address = this.#server.address();
         if (typeof address === 'object' && address !== null) opened(address.port);
         else failed(new Error('the proxy has no port'));
@@ -119,6 +136,34 @@ export class LinkProxy {
     }
   }
 
+  /** Breaks connections until the returned function is called. */
+  breakConnections(breaks: Breaks): () => void {
+    this.#breaks.add(breaks);
+    for (const link of this.#links) {
+      const isOpen = link.pipes.forward !== undefined && link.dialler.readyState === 'open';
+      if (isOpen && breaks.meets(link, performance.now())) this.#sever(link, breaks, '');
+    }
+    return () => this.#breaks.delete(breaks);
+  }
+
+  /** Returns true if a fault has reset the connection in the place of a chunk. */
+  #isTaken(link: Link, direction: Direction, write: Passage['write']): boolean {
+    for (const breaks of this.#breaks) {
+      if (write === false && breaks.order.how === 'lose-reply' && breaks.prefersWrites) continue;
+      if (!breaks.takes(link, direction === 'backward', performance.now())) continue;
+      this.#sever(link, breaks, write || '');
+      return true;
+    }
+    return false;
+  }
+
+  #sever({ dialler, target, follow }: Link, { broken }: Breaks, lost: string): void {
+    dialler.once('close', () => broken.push(lost));
+    follow?.('backward').passed();
+    reset(dialler);
+    if (target !== undefined) reset(target);
+  }
+
   /** True if the target itself ended the connection that was dialled from this port. */
   hasTargetEnded(sourcePort: number): boolean {
     return this.#endedByPort.has(sourcePort);
@@ -126,7 +171,7 @@ export class LinkProxy {
 
   #accept(dialler: Socket): void {
     const tap = this.#tap?.();
-    const link: Link = { dialler, target: undefined, pipes: {}, hasTargetEnded: false, tap };
+    const link: Link = { dialler, target: undefined, pipes: {}, follow: this.#follow?.(), tap };
     this.#links.add(link);
     dialler.on('error', () => {});
     dialler.on('close', () => this.#forgetWhenOver(link));
@@ -178,13 +223,15 @@ export class LinkProxy {
     let delayedBytes = 0;
     source.on('data', (chunk: Buffer) => {
       link.tap?.bytes(direction, chunk);
+      const passage = link.follow?.(direction, chunk);
+      if (this.#isTaken(link, direction, passage?.write)) return;
       delayedBytes += chunk.length;
       const isFull = delayedBytes >= DELAYED_LIMIT_BYTES;
       if (isFull) source.pause();
       later(() => {
         delayedBytes -= chunk.length;
         if (isFull) source.resume();
-        this.#forward(direction, pipe, chunk);
+        this.#forward(direction, pipe, chunk, passage);
       });
     });
     sink.on('drain', () => {
@@ -199,19 +246,25 @@ export class LinkProxy {
     return pipe;
   }
 
-  #forward(direction: Direction, pipe: Pipe, chunk: Buffer): void {
+  #forward(direction: Direction, pipe: Pipe, chunk: Buffer, passage?: Passage): void {
     const { source, sink } = pipe;
     if (this.#cut.has(direction) || pipe.held.length > 0) {
-      pipe.held.push(chunk);
+      pipe.held.push({ chunk, passage });
       pipe.heldBytes += chunk.length;
       if (pipe.heldBytes >= HELD_LIMIT_BYTES) source.pause();
-    } else if (!sink.destroyed && !sink.write(chunk)) source.pause();
+    } else if (!sink.destroyed) {
+      passage?.passed();
+      if (!sink.write(chunk)) source.pause();
+    }
   }
 
   /** Sends on the bytes that stalled in one direction. */
   #release(link: Link, pipe: Pipe): void {
     const { source, sink, stalled } = pipe;
-    for (const chunk of pipe.held) if (!sink.destroyed) sink.write(chunk);
+    for (const { chunk, passage } of sink.destroyed ? [] : pipe.held) {
+      passage?.passed();
+      sink.write(chunk);
+    }
     pipe.held = [];
     pipe.heldBytes = 0;
     if (stalled === undefined) {
@@ -220,7 +273,7 @@ export class LinkProxy {
     }
     if (stalled.kind === 'end') sink.end();
     else {
-      sink.resetAndDestroy();
+      reset(sink);
       source.destroy();
     }
     this.#forgetWhenOver(link);
@@ -236,4 +289,10 @@ export class LinkProxy {
       link.tap?.closed();
     }
   }
+}
+
+/** Node cannot reset a socket during its shutdown, and would leave it open. */
+function reset(socket: Socket): void {
+  if (socket.destroyed || socket.writableEnded) socket.destroy();
+  else socket.resetAndDestroy();
 }

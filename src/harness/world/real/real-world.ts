@@ -16,11 +16,13 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
-import type { NodeAddress, System } from '../../system.ts';
+import type { ClientSite, NodeAddress, System } from '../../system.ts';
+import { BreaksByNode } from '../breaks.ts';
 import { ClientFaults } from '../client-faults.ts';
 import { ListingWorld, unanswered } from '../listing-world.ts';
 import {
@@ -34,6 +36,7 @@ import {
 import { linksOf } from '../released-world.ts';
 import { makeTemporaryFolder } from '../temporary-folder.ts';
 import { TimedOutput } from '../timed-output.ts';
+import type { UsedServices } from '../used-services.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../wire-tap/wire-tap.ts';
 import type {
   ClientSpec,
@@ -49,17 +52,20 @@ import type {
   WorldClient,
   WorldName,
 } from '../world.ts';
-import type { ClientLinks, LinkDefect } from './bad-links.ts';
+import { CLIENTS } from '../world.ts';
+import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { EventTail } from './event-tail.ts';
 import { LagMeter } from './lag-meter.ts';
 import { LibraryClient } from './library-client.ts';
+import type { LinkProxy } from './link-proxy.ts';
 import type { LifeInjection, MachineInjection } from './node-disk.ts';
-import { askText, type ClockReading, compareClocks, type KernelClocks } from './probes.ts';
+import { askText, compareClocks, type KernelClocks, steadyWallNs } from './probes.ts';
 import { ProcessClient } from './process-client.ts';
 import { type DiskProbe, diskSupport, RealDisks } from './real-disks.ts';
 import type { Done, RealHost, RealServer } from './real-server.ts';
 import { RelayedNetwork } from './relayed-network.ts';
+import { Watchdog } from './watchdog.ts';
 
 export interface RealWorldOptions {
   readonly cluster: ClusterSpec;
@@ -67,6 +73,8 @@ export interface RealWorldOptions {
   readonly seed: string;
   /** Servers' directories are made in it and stay; default: a temporary one that `stop` removes. */
   readonly directory?: string;
+  /** The folder of the test file. Default: the working directory. */
+  readonly folder?: string;
   /** For a world in a bundle, which cannot find its package: the arguments with which `node` serves a disk. */
   readonly diskProgram?: readonly string[];
 }
@@ -77,12 +85,15 @@ export interface PeerNetwork {
   readonly delay?: LinkDefect;
   readonly loss?: LinkDefect;
   readonly clients?: ClientLinks;
+  /** A network breaks connections itself, or has proxies for it. */
+  readonly breaks?: ConnectionBreaks;
+  proxiesOf?(node: number): readonly LinkProxy[];
   cut(from: number, to: number, done: Done): void;
   join(from: number, to: number, done: Done): void;
   probe(from: number, to: number, done: (state: LinkState) => void): void;
   /**
    * The messages between peers that were captured so far, if they do not pass through this process.
-   * `worldTime` turns nanoseconds of this host's wall clock into those of the world's.
+   * `worldTime` turns nanoseconds of this host's wall clock (`steadyWallNs`) into those of the world's.
    */
   wires?(worldTime: (wallNs: bigint) => number): Promise<WireRecording | undefined>;
 }
@@ -91,8 +102,8 @@ interface Peer {
   readonly server: RealServer;
   readonly tail: EventTail;
   /** First event of the present life, and the newest. */
-  firstReading: ClockReading | undefined;
-  lastReading: ClockReading | undefined;
+  firstEvent: TracedEvent | undefined;
+  lastEvent: TracedEvent | undefined;
 }
 
 interface Ensemble {
@@ -129,7 +140,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   protected nodes: readonly NodeAddress[] = [];
   readonly #options: RealWorldOptions;
   readonly #startedNs = process.hrtime.bigint();
-  readonly #startedWallNs = wallNs();
+  readonly #startedWallNs = steadyWallNs();
   readonly #lag = new LagMeter();
   readonly #peers = new Map<number, Peer>();
   readonly #clients = new Set<WorldClient>();
@@ -156,6 +167,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #disks = new RealDisks();
   readonly disks: DiskWitness = this.#disks;
   #needsDisks = false;
+  #watchdog: Watchdog | undefined;
   #preparing: Promise<Ensemble> | undefined;
   #tailTimer: NodeJS.Timeout | undefined;
   #captured: WireRecording | undefined;
@@ -190,8 +202,31 @@ export abstract class RealWorld extends ListingWorld implements World {
   /** The primitives that this kind of world supports. This class has their steps. */
   protected abstract listSupport(): Support;
 
+  /** It kills the processes that are left when the world stops, or when the harness dies. */
+  protected watchdog(): Watchdog {
+    this.#watchdog ??= new Watchdog();
+    return this.#watchdog;
+  }
+
+  /** `host`: an address of the harness that all nodes reach. */
+  protected startServices(used: UsedServices, host: string): Promise<void> {
+    const { system, cluster, seed } = this.#options;
+    return used.start(system.uses, host, cluster.nodes, {
+      seed,
+      cluster,
+      print: (line) => this.output.add(CLIENTS, this.nowNs(), line),
+      nowUs: () => Math.round(this.nowNs() / 1000),
+      isOver: () => this.#isStopped,
+    });
+  }
+
   async #prepareGates(ensemble: Ensemble): Promise<Ensemble> {
-    if (ensemble.network?.clients === undefined && this.#options.cluster.cutsClients === 1) {
+    const { cutsClients, breaksConnections, keepsClientPorts } = this.#options.cluster;
+    const { clients, breaks } = ensemble.network ?? {};
+    if (breaksConnections === 1)
+      await Promise.all(ensemble.servers.map(async ({ sid }) => await breaks?.set(sid, undefined)));
+    const breaksClients = breaksConnections === 1 && breaks === undefined && keepsClientPorts !== 1;
+    if (breaksClients || (clients === undefined && cutsClients === 1)) {
       this.#gates = new ClientGates();
       await this.#gates.open(ensemble.servers, this.nodes);
     }
@@ -278,10 +313,24 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { library } = system;
     const monotonicMs = (): number => this.nowNs() / 1e6;
     const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
+    const site: ClientSite = {
+      isOfSetup: spec.id < 0,
+      folder: this.#options.folder,
+      watchdog: () => this.watchdog(),
+      print: (line) =>
+        this.output.add(
+          CLIENTS,
+          this.nowNs(),
+          `${spec.id < 0 ? 'setup' : `client ${spec.id}`}: ${line}`,
+        ),
+      problem: (text) => {
+        for (const listener of this.#problemListeners) listener(text);
+      },
+    };
     const client =
       library === undefined
         ? this.#clientWithCore(spec, monotonicMs)
-        : new LibraryClient({ spec, system, library, nodes, monotonicMs });
+        : new LibraryClient({ spec, system, library, nodes, monotonicMs, site });
     this.#clients.add(client);
     return client;
   }
@@ -327,6 +376,13 @@ export abstract class RealWorld extends ListingWorld implements World {
     }
   }
 
+  bootstrap(done: (answer: boolean | string) => void): void {
+    Promise.resolve(this.#options.system.bootstrap?.(this.nodes) ?? true).then(
+      done,
+      (error: unknown) => done(messageOf(error)),
+    );
+  }
+
   agreement(done: (missing: string | undefined) => void): void {
     const { system } = this.#options;
     const asked = system.isReady?.(this.nodes) ?? this.#readVersions().then(() => true);
@@ -354,6 +410,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   protected listPrimitives(): Primitives {
     const steps = {
       ...this.#linkSteps(),
+      break: this.#breakSteps(),
       ...this.#serverSteps(),
       ...this.#clientFaults.steps(() => Date.now()),
     };
@@ -408,6 +465,32 @@ export abstract class RealWorld extends ListingWorld implements World {
     };
   }
 
+  #breakSteps(): Steps<'break'> {
+    const streams = new RandomStreams(this.#options.seed);
+    const inProxies = new BreaksByNode(
+      (label) => streams.stream(label),
+      (node, side, breaks) => {
+        const proxies = (side === 'clients' ? this.#gates : this.#network)?.proxiesOf?.(node) ?? [];
+        const ends = proxies.map((proxy) => proxy.breakConnections(breaks));
+        return () => {
+          for (const end of ends) end();
+        };
+      },
+    );
+    const breaks = (): ConnectionBreaks => {
+      if (this.#options.cluster.breaksConnections === 1) return this.#network?.breaks ?? inProxies;
+      throw new Error('the plan needs "breaksConnections": 1 in its cluster');
+    };
+    return {
+      apply: acting((order) => breaks().set(order.node, order)),
+      undo: acting(({ node }) => breaks().set(node, undefined)),
+      probe: observing(async ({ probe, node }) => ({
+        probe,
+        state: (await breaks().hasBroken(node)) ? 'reset' : 'undisturbed',
+      })),
+    };
+  }
+
   #serverSteps(): Primitives {
     const onDisk = acting((injection: MachineInjection) => this.#disks.inject(injection));
     // A mounted disk has to know when its node is down.
@@ -427,8 +510,8 @@ export abstract class RealWorld extends ListingWorld implements World {
       },
       'set-clock': {
         apply: ({ node, offsetMs, ratePerMille = 1000 }, done) => {
-          const { server, firstReading } = this.#peer(node);
-          const ageMs = monotonicMs() - (firstReading?.event.now ?? monotonicMs());
+          const { server, firstEvent } = this.#peer(node);
+          const ageMs = monotonicMs() - (firstEvent?.now ?? monotonicMs());
           server.setClock({ offsetMs, ratePerMille, ageMs });
           done();
         },
@@ -535,6 +618,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     } finally {
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
       this.#gates?.close();
+      this.#watchdog?.close();
       await this.release();
       if (this.#options.directory === undefined) {
         this.#leaveFiles();
@@ -588,7 +672,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   #watch(server: RealServer): void {
     const { sid } = server;
     const tail = new EventTail(server.tracePath, (event) => this.#eventRead(sid, event));
-    this.#peers.set(sid, { server, tail, firstReading: undefined, lastReading: undefined });
+    this.#peers.set(sid, { server, tail, firstEvent: undefined, lastEvent: undefined });
     const steps = Object.entries(this.#options.system.loggedSteps ?? {});
     server.log.onLine = (line) => {
       this.output.add(sid, this.nowNs(), line);
@@ -631,10 +715,9 @@ export abstract class RealWorld extends ListingWorld implements World {
 
   #eventRead(sid: number, event: TracedEvent): void {
     const peer = this.#peer(sid);
-    const reading = { event, readMonotonicMs: monotonicMs() };
-    const isSameLife = peer.firstReading?.event.incarnation === event.incarnation;
-    if (!isSameLife) peer.firstReading = reading;
-    peer.lastReading = reading;
+    const isSameLife = peer.firstEvent?.incarnation === event.incarnation;
+    if (!isSameLife) peer.firstEvent = event;
+    peer.lastEvent = event;
     for (const listener of this.#listeners) listener(event);
   }
 
@@ -649,24 +732,28 @@ export abstract class RealWorld extends ListingWorld implements World {
     }
     const own = { monotonicMs: monotonicMs(), wallMs: Date.now() };
     (peer.server.kernelClocks?.() ?? Promise.resolve(own)).then(
-      (kernel) => this.#readClock(peer, kernel, done),
+      (kernel) => this.#readClock(peer, kernel, own.monotonicMs, done),
       () => done(clockResult(Number.NaN)),
     );
   }
 
   /** Waits for an event that is younger than the reading `kernel`: clocks are ticked once a tick. */
-  #readClock(peer: Peer, kernel: KernelClocks, done: (result: ProbeResult) => void): void {
-    const askedMs = monotonicMs();
-    const waitMs = CLOCK_PROBE_TICKS * this.#options.cluster.tickTimeMs;
+  #readClock(
+    peer: Peer,
+    kernel: KernelClocks,
+    askedMs: number,
+    done: (result: ProbeResult) => void,
+  ): void {
+    const endMs = monotonicMs() + CLOCK_PROBE_TICKS * this.#options.cluster.tickTimeMs;
     const look = (): void => {
-      const { firstReading: first, lastReading: last } = peer;
-      const isFresh = last !== undefined && last.event.now >= kernel.monotonicMs;
-      if (!isFresh && monotonicMs() - askedMs < waitMs && !this.#isStopped) {
+      const last = peer.lastEvent;
+      const isFresh = last !== undefined && last.now >= kernel.monotonicMs;
+      if (!isFresh && monotonicMs() < endMs && !this.#isStopped) {
         setTimeout(look, TAIL_INTERVAL_MS);
-      } else if (first === undefined || last === undefined || !isFresh) {
+      } else if (!isFresh) {
         // The probe saw no clock. No expectation accepts NaN.
         done(clockResult(Number.NaN));
-      } else done(compareClocks(first, last, kernel));
+      } else done(compareClocks(last, kernel, monotonicMs() - askedMs));
     };
     setTimeout(look, TAIL_INTERVAL_MS);
   }
@@ -679,10 +766,8 @@ export abstract class RealWorld extends ListingWorld implements World {
 }
 
 /** Turns an async function into a step that calls back with its error. */
-function acting<Asked>(
-  act: (injection: Asked) => Promise<void>,
-): (injection: Asked, done: Done) => void {
-  const attempt = async (injection: Asked): Promise<void> => await act(injection);
+function acting<Asked>(act: (injection: Asked) => unknown): (injection: Asked, done: Done) => void {
+  const attempt = async (injection: Asked): Promise<unknown> => await act(injection);
   return (injection, done) =>
     void attempt(injection).then(
       () => done(),
@@ -717,11 +802,6 @@ export async function inTime<T>(answer: Promise<T>, timeoutMs: number): Promise<
 
 function monotonicMs(): number {
   return Number(process.hrtime.bigint() / 1_000_000n);
-}
-
-/** Wall-clock time in nanoseconds, exact to a microsecond. `Date.now` is exact to a millisecond only. */
-function wallNs(): bigint {
-  return BigInt(Math.round((performance.timeOrigin + performance.now()) * 1000)) * 1000n;
 }
 
 function readFiles(directory: string): Map<string, Uint8Array> {

@@ -13,6 +13,7 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
+import type { Breaks } from '../breaks.ts';
 import type { Narration } from '../narrator.ts';
 import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -118,6 +119,7 @@ export class Network {
   /** Sockets with segments that wait for a heal. A socket stays here even after its owner is gone. */
   readonly #stalled = new Set<Socket>();
   readonly #breaks: Prng;
+  readonly #breaking = new Map<Breaks, (socket: Socket) => boolean>();
   #nextPort = 32768;
 
   constructor(options: NetworkOptions) {
@@ -158,6 +160,29 @@ export class Network {
   delay(from: string, to: string, delayUs: number): void {
     if (delayUs === 0) this.#delaysUs.delete(linkName(from, to));
     else this.#delaysUs.set(linkName(from, to), delayUs);
+  }
+
+  /** Breaks the connections between a machine and some others, until the returned function is called. */
+  breakConnections(own: Machine, isOther: (other: Machine) => boolean, breaks: Breaks): () => void {
+    const covers = ({ machine, remote }: Socket): boolean =>
+      machine !== remote &&
+      (machine === own ? isOther(remote) : remote === own && isOther(machine));
+    this.#breaking.set(breaks, covers);
+    for (const socket of [...this.#sockets]) {
+      if (socket.dialledPort === 0 || !covers(socket)) continue;
+      if (breaks.meets(socket, this.queue.nowUs / 1000)) socket.sever(breaks);
+    }
+    return () => this.#breaking.delete(breaks);
+  }
+
+  /** Called before data of this socket arrives. A fault may break the connection in its place. */
+  offerToBreaks(sender: Socket): void {
+    if (this.#breaking.size === 0) return;
+    const dialler = sender.dialledPort === 0 ? (sender.peer as Socket) : sender;
+    for (const [breaks, covers] of this.#breaking) {
+      if (covers(sender) && breaks.takes(dialler, sender !== dialler, this.queue.nowUs / 1000))
+        sender.sever(breaks);
+    }
   }
 
   /** Connects the machine with all others again. */
@@ -389,6 +414,8 @@ export class Socket {
   #hasFinQueued = false;
   readonly #input: Segment[] = [];
   #isReadingPaused = false;
+  /** The fault that has broken the connection. Only resets arrive from then on. */
+  #severedBy: Breaks | undefined;
 
   constructor(network: Network, machine: Machine, remote: Machine, owner: SocketOwner | undefined) {
     this.#network = network;
@@ -530,6 +557,14 @@ export class Socket {
     if (wasOpen) this.#transmit({ kind: 'reset' });
   }
 
+  /** The network sends a reset to both ends. */
+  sever(breaks: Breaks): void {
+    for (const end of [this, this.#peer as Socket]) {
+      end.#severedBy = breaks;
+      end.#transmit({ kind: 'reset' });
+    }
+  }
+
   /** Sends a probe of keep-alive, unless data waits for its retransmission. Returns false if no answer comes. */
   keepAlive(): boolean {
     const [network, peer] = [this.#network, this.#peer];
@@ -614,6 +649,8 @@ export class Socket {
   }
 
   #arrive(segment: Segment): void {
+    if (segment.kind === 'data' && this.#severedBy === undefined) this.#network.offerToBreaks(this);
+    if (this.#severedBy !== undefined && segment.kind !== 'reset') return;
     this.#watched('arrived', segment);
     const peer = this.#peer;
     if (peer === undefined) return;
@@ -676,7 +713,9 @@ export class Socket {
     this.isEnded = true;
     this.#output.length = 0;
     this.#network.forget(this);
-    if (!wasEnded) owner?.closed(reason, code);
+    if (wasEnded) return;
+    if (this.dialledPort !== 0) this.#severedBy?.broken.push('');
+    owner?.closed(reason, code);
   }
 }
 

@@ -34,6 +34,7 @@ import type {
   Service,
   WorldClient,
 } from '../world.ts';
+import { breakSteps } from './break-steps.ts';
 import { ClientHost } from './client-host.ts';
 import { CrashPoints } from './crash-points.ts';
 import { askWord } from './dialogue.ts';
@@ -456,6 +457,14 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
         apply: atOnce(({ from, to, delayMs }) => network.delay(`${from}`, `${to}`, delayMs * 1000)),
         probe: (link, done) => this.#ping(link, 0, (delayMs) => done({ probe: 'delay', delayMs })),
       },
+      break: breakSteps(
+        this.#stage,
+        (node) => this.#node(node).machine,
+        (other) => {
+          if (other === this.#observer) return undefined;
+          return this.#nodes.has(Number(other.name)) ? 'peers' : 'clients';
+        },
+      ),
       kill: {
         ...ofProcess,
         apply: ({ node, graceMs, isAtOnce }, done) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import { counterModel } from '../../../../src/checker/models/counter.ts';
-import { defineModel } from '../../../../src/checker/models/model.ts';
+import { defineModel } from '../../../../src/checker/models/define-model.ts';
 import { casRegisterModel } from '../../../../src/checker/models/register.ts';
 import { mistakesIn } from '../../../../src/harness/judge/workload-mistakes.ts';
 

@@ -29,6 +29,7 @@ function stage({ limitMs }: { readonly limitMs?: number } = {}) {
   const run = {
     plan: { seed: 'f', knobs: { operationTimeoutMs: 10, sessionTimeoutMs: 10 } },
     world: {
+      nowNs: () => 0,
       openClient: () => {
         clients++;
         return client;

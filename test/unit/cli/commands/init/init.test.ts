@@ -18,18 +18,18 @@ function project(type: string): string {
 test.each([
   ['t/umpire.mjs', 'commonjs'],
   ['t/umpire.js', 'module'],
-])('%s is JavaScript in a package of the type %s', (name, type) => {
+])('%s is JavaScript in a package of the type %s', async (name, type) => {
   const path = join(project(type), name);
-  initCommand(path, shell);
+  await initCommand(path, shell);
   const checked = spawnSync(process.execPath, ['--check', path], { encoding: 'utf8' });
   expect(checked.status, checked.stderr).toBe(0);
 });
 
 test.each(['t/umpire.js', 'umpire.cjs', 'umpire.cts', 'tests', 'kv-server.mjs'])(
   '%s is refused in a CommonJS package, and nothing is written',
-  (name) => {
+  async (name) => {
     const folder = project('commonjs');
-    expect(() => initCommand(join(folder, name), shell)).toThrow('cannot be a test file');
+    await expect(initCommand(join(folder, name), shell)).rejects.toThrow('cannot be a test file');
     expect(readdirSync(folder)).toEqual(['package.json']);
   },
 );

@@ -11,7 +11,8 @@ class Wire {
   readonly #heard = new Set<string>();
 
   agent(sid: number): ContainerAgent {
-    const agent: Pick<ContainerAgent, 'address' | 'filter' | 'hasHeard' | 'reach'> = {
+    const agent: Pick<ContainerAgent, 'address' | 'addresses' | 'filter' | 'hasHeard' | 'reach'> = {
+      addresses: [`10.0.0.${sid}`],
       address: `10.0.0.${sid}`,
       filter: async (task, from) => {
         this.filtered.push(`${task} at ${sid} from ${from}`);

@@ -1,0 +1,59 @@
+/** Runs a function of `check`. It either returns the results of checkers, or asserts and returns nothing. */
+import { AssertionError } from '../../base/assert.ts';
+import { withoutColours } from '../../base/plain-text.ts';
+import type { Composed } from '../../checker/compose.ts';
+import type { Operation } from '../../checker/history.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+
+/** Node's `assert`, Chai and vitest throw the first kind, and Jest's `expect` the second. Our own assertions are about Umpire. */
+const isFailedAssertion = (error: unknown): error is Error =>
+  error instanceof Error &&
+  !(error instanceof AssertionError) &&
+  (error.name === 'AssertionError' || 'matcherResult' in error);
+
+/** `{ checkSetFull(operations); }` would pass whatever the checker finds. */
+const DROPS_RESULT = /[{;\n]\s*check[A-Z]\w*\(/;
+
+export function runCheck(
+  checker: string,
+  check: (operations: readonly Operation[]) => unknown,
+  operations: readonly Operation[],
+): readonly CheckResult[] {
+  const common = { checker, looked: operations.length, items: 'operations' };
+  let found: unknown;
+  try {
+    found = check(operations);
+  } catch (error) {
+    if (!isFailedAssertion(error)) throw error;
+    const story = withoutColours(error.message).trim().split('\n');
+    const message = story.join(' ').replace(/\s+/g, ' ');
+    const anomalies = [
+      { kind: 'assertion-failed', message, entries: [], ...(story.length > 1 && { story }) },
+    ];
+    return [
+      {
+        ...common,
+        verdict: 'violation',
+        property: 'Assertion failed',
+        summary: message,
+        anomalies,
+      },
+    ];
+  }
+  if (found instanceof Promise) {
+    found.catch(() => {});
+    throw new TypeError('it must not be async: read the data in an operation of `final`');
+  }
+  if (found === undefined) {
+    if (DROPS_RESULT.test(`${check}`))
+      throw new TypeError(
+        'it calls a function check…() and returns nothing: return the result, or name a helper that asserts assert…()',
+      );
+    return [{ ...common, verdict: 'pass', summary: 'no assertion failed', anomalies: [] }];
+  }
+  const results = [found]
+    .flat()
+    .flatMap((one) => (one as Composed | undefined)?.results ?? (one as CheckResult));
+  if (results.length === 0) throw new TypeError('it returned no result');
+  return results;
+}

@@ -1,0 +1,96 @@
+/**
+ * Sends requests to a leader that is paused or cut off, once another node leads. Only a request that begins after the successor's
+ * write can show a stale read, and the node's own clients hang in earlier ones.
+ */
+import type { Nemesis } from '../nemesis/nemesis.ts';
+import type { PlanOperation } from '../plan/plan.ts';
+import { ClientRunner, type RunContext } from './client-runner.ts';
+
+const EVERY_MS = 200;
+/** So many fresh clients may wait at once, when the successor has written. */
+const VISITORS_MAX = 8;
+/** More would slow each other down, if each is a process. */
+const CONNECTING_MAX = 3;
+/** A node counts as the old leader if it claimed to lead so shortly before its fault. */
+const LED_WITHIN_NS = 1e9;
+/** In a workload without reads, a hanging client is replaced after so long. */
+const HANG_NS = 1e9;
+
+const isReading = (f: string): boolean => f === 'read' || f === 'get';
+
+type Isolation = Nemesis['isolations'][number];
+
+interface Cluster {
+  readonly clientNodes: readonly number[];
+  readonly runners: readonly ClientRunner[];
+  /** When each node last claimed to lead. Undefined in a system without roles. */
+  readonly ledNs: ReadonlyMap<number, number> | undefined;
+}
+
+/** It ends with the world's timers. */
+export function visitOldLeaders(
+  run: RunContext,
+  nemesis: Nemesis,
+  { clientNodes, runners, ledNs }: Cluster,
+): void {
+  const { plan, world, recorder } = run;
+  // A read can be repeated. Any other operation may have a value that must stay unique.
+  const reads = plan.clients.flatMap(({ ops }) => ops.filter(({ f }) => isReading(f)));
+  const firstId = 1 + Math.max(...plan.clients.map(({ id }) => id));
+  const freeIds = Array.from({ length: VISITORS_MAX }, (_, index) => firstId + index);
+  /** Each has the function that reports its arrival. */
+  const visitors = new Map<ClientRunner, () => unknown>();
+  if (reads.length > 0) for (const fault of plan.faults) nemesis.unvisited.add(fault);
+  let count = 0;
+  const note = (node: number): void => {
+    recorder.add({ process: 'nemesis', type: 'info', f: 'old-leader', value: { node } });
+  };
+  const read = (node: number, { fault, nodes, sinceNs }: Isolation): void => {
+    const written = recorder.entries.findLast(
+      (one) => one.type === 'ok' && !isReading(one.f) && !nodes.includes(one.node ?? 0),
+    );
+    const isAfterWrite = (written?.time ?? 0) > sinceNs;
+    const connecting = [...visitors.keys()].filter((one) => !one.isConnected).length;
+    if (visitors.size >= (isAfterWrite ? VISITORS_MAX : 1) || connecting >= CONNECTING_MAX) return;
+    const id = freeIds.shift() as number;
+    const alike = reads.filter(({ key }) => key === written?.key);
+    const op = (alike[++count % alike.length] ?? reads[count % reads.length]) as PlanOperation;
+    const runner = new ClientRunner(run, {
+      id,
+      servers: [node],
+      startNs: 0,
+      firstProcess: recorder.newProcess(),
+    });
+    const arrive = (): unknown => isAfterWrite && nemesis.unvisited.delete(fault);
+    visitors.set(runner, arrive);
+    note(node);
+    runner.runOne({ ...op, id: `${op.id}+${count}` }, () =>
+      runner.close(EVERY_MS, () => {
+        arrive();
+        visitors.delete(runner);
+        freeIds.unshift(id);
+      }),
+    );
+  };
+  const look = (): void => {
+    world.schedule(EVERY_MS, look);
+    for (const [runner, arrive] of visitors) if (runner.isConnected) arrive();
+    for (const isolation of nemesis.isolations) {
+      const { fault, nodes, sinceNs } = isolation;
+      const hasSuccessor = [...(ledNs ?? [])].some(
+        ([node, ns]) => ns > sinceNs && !nodes.includes(node),
+      );
+      const hasLed = (node: number): boolean =>
+        ledNs === undefined
+          ? fault.failover !== undefined
+          : hasSuccessor && (ledNs.get(node) ?? -Infinity) > sinceNs - LED_WITHIN_NS;
+      for (const node of nodes.filter((one) => clientNodes.includes(one) && hasLed(one))) {
+        if (reads.length > 0) read(node, isolation);
+        else
+          for (const runner of runners)
+            if (runner.giveUp(node, world.nowNs() - HANG_NS)) note(node);
+      }
+    }
+  };
+  look();
+}

@@ -1,0 +1,76 @@
+import assert from 'node:assert';
+import { expect, test } from 'vitest';
+import { checkStats } from '../../../../src/entry/checker.ts';
+import { postgres, redis, service } from '../../../../src/entry/services.ts';
+import { runCheck } from '../../../../src/harness/define/function-check.ts';
+import { defineFault, defineSystem } from '../../../../src/harness/index.ts';
+import {
+  excludeEachOther,
+  faultKinds,
+  faultKindsNamed,
+  faultKindsOf,
+} from '../../../../src/harness/nemesis/faults.ts';
+import { composeSystem } from '../../../../src/harness/world/container/compose/project-file.ts';
+
+test.each([
+  [() => assert.fail('charged twice'), 'violation', 'charged twice'],
+  [() => expect(2).toBeLessThan(1), 'violation', 'expected 2 to be less than 1'],
+  [() => assert(true), 'pass', 'no assertion failed'],
+])('the check %s is judged', (check, verdict, summary) => {
+  expect(runCheck('own', check, [])).toMatchObject([{ verdict, summary }]);
+});
+
+test.each([
+  [() => JSON.parse('{'), 'JSON'],
+  [async () => assert.fail('late'), 'async'],
+  [
+    (operations) => {
+      checkStats(operations);
+    },
+    'return the result',
+  ],
+])('the check %s is a mistake', (check, text) => {
+  expect(() => runCheck('own', check, [])).toThrow(text);
+});
+
+test.each([
+  ['reset', 'reset'],
+  ['reset-cache', 'reset'],
+  ['connection-limit', 'connection'],
+])("a file's own fault %s is still what %s selects", (name, asked) => {
+  const own = defineFault({ name, start() {}, verify: () => true });
+  expect(faultKindsNamed(asked, faultKindsOf({ faults: [own] }))).toEqual([own]);
+  expect(excludeEachOther(own, faultKinds.get('lose-reply'))).toBe(true);
+});
+
+const composed = { compose: 'compose.yaml', nodes: ['a'], open() {} };
+
+test.each([
+  [() => postgres({ version: 16 }), 'no option version'],
+  [() => redis({ faults: ['pause'] }), 'faults must be'],
+  [() => service({}), 'program of service()'],
+  [() => defineSystem({ ...composed, nodes: 3 }), 'names of different services'],
+  [() => defineSystem({ ...composed, program() {} }), 'both `compose` and `program`'],
+  [() => defineSystem({ ...composed, client: { command: ['a'] } }), 'both `client` and `open`'],
+  [
+    () => defineSystem({ ...composed, open: undefined, client: { command: 'a b' } }),
+    'a list of strings',
+  ],
+])('%s is refused', (define, text) => {
+  expect(define).toThrow(text);
+});
+
+test.each([
+  [{ expose: [] }, {}, 'no port'],
+  [{ network_mode: 'host' }, {}, 'network_mode'],
+  [{ deploy: { replicas: 2 } }, {}, 'replicas'],
+  [{ networks: { other: null } }, {}, 'no network in common'],
+  [{ volumes: ['/no-such-folder:/data:rw'] }, {}, 'outside of the project'],
+  [{}, { volumes: { data: { external: true } } }, 'external'],
+  [{}, { services: {} }, 'no service a'],
+])('a Compose file with %j and %j is refused', (node, more, why) => {
+  const file = { services: { a: { expose: [1], ...node }, b: { ports: ['80:1/tcp'] } }, ...more };
+  expect(() => composeSystem('/project/compose.yaml', file, ['a', 'b'], {})).toThrow(
+    expect.objectContaining({ why: expect.stringContaining(why) }),
+  );
+});
