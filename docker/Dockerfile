@@ -15,7 +15,7 @@ CMD ["zoo.cfg"]
 
 FROM ${BASE_IMAGE} AS tools
 RUN { command -v iptables && command -v tcpdump; } || { apt-get update \
-    && apt-get install -y --no-install-recommends iptables iproute2 procps tcpdump \
+    && apt-get install -y --no-install-recommends iptables nftables iproute2 procps tcpdump \
     && rm -rf /var/lib/apt/lists/*; }
 COPY agent.mjs /opt/umpire/agent.mjs
 ENTRYPOINT ["node", "/opt/umpire/agent.mjs"]

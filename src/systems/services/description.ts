@@ -1,0 +1,28 @@
+/** What `service`, `postgres` and `redis` each say about their server. */
+import type { NodeProgram } from '../../harness/system.ts';
+import type { HostAndPort } from '../../harness/world/service-program.ts';
+import type { Parser } from '../../harness/world/wire-tap/stream-parser.ts';
+
+/** Receives what the parsers of one connection read. */
+export interface Listener {
+  message(text: string, fields?: object): void;
+  /** The server has acknowledged this write. */
+  acknowledged(write: string): void;
+}
+
+export type Protocol = (listener: Listener) => readonly [requests: Parser, replies: Parser];
+
+export interface ServiceDescription {
+  /** Its port where it has an address of its own. */
+  readonly port: number;
+  readonly image: string | undefined;
+  /** A simulation may try to run its program. */
+  readonly mayBeSimulated?: true;
+  readonly protocol?: Protocol;
+  program(self: HostAndPort): NodeProgram;
+  urlOf(at: HostAndPort): string;
+  /** Rejects while the server does not serve. Default: its port has to accept connections. */
+  ping?(at: HostAndPort): Promise<unknown>;
+  /** Runs once, before the nodes start. */
+  prepare?(at: HostAndPort): Promise<unknown>;
+}

@@ -1,0 +1,69 @@
+/** PostgreSQL as a service that an application under test uses. */
+import type { UsedService } from '../../harness/used-service.ts';
+import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
+import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import { postgresProtocol, runSql } from './postgres-protocol.ts';
+import {
+  COMMON_RULES,
+  type CommonServiceOptions,
+  describedService,
+  SETTINGS,
+  type ServiceAccess,
+  TEXT,
+} from './service.ts';
+
+/** The options of `postgres`. */
+export interface PostgresOptions extends CommonServiceOptions {
+  /** SQL that runs once, before the nodes start. */
+  readonly schema?: string;
+  /** Settings of `postgresql.conf`. */
+  readonly settings?: Readonly<Record<string, string | number>>;
+}
+
+/** Distributions keep the server out of the PATH. After a kill, the pid in the lock file may belong to another process. */
+const START = `set -e
+for folder in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin /opt/homebrew/opt/postgresql*/bin; do usual=$folder:$usual; done
+PATH=$PATH:$usual/usr/local/bin
+if ! command -v initdb >/dev/null; then
+  echo 'error: PostgreSQL is not installed. Run apt-get install postgresql, or give postgres() an image.' >&2
+  exit 1
+fi
+if [ ! -e "$PGDATA" ]; then
+  initdb --no-sync --auth=trust --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
+  echo 'host all all all trust' >>"$PGDATA/pg_hba.conf"
+fi
+rm -f "$PGDATA/postmaster.pid"
+exec postgres -k '' "$@"`;
+
+/**
+ * A real PostgreSQL server beside the system under test. User and database are `postgres`, and any password is accepted.
+ *
+ * @example
+ * ```ts
+ * import { postgres } from 'umpire/services';
+ * export const uses = { db: postgres({ schema: 'CREATE TABLE charges (order_id INT)' }) };
+ * ```
+ */
+export function postgres(options: PostgresOptions = {}): UsedService<ServiceAccess> {
+  checkOptionsBy('postgres', options, { ...COMMON_RULES, schema: TEXT, settings: SETTINGS });
+  const { image, schema = '', settings = {} } = options;
+  const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  return describedService(options, {
+    port: 5432,
+    protocol: postgresProtocol,
+    program: ({ host, port }) => ({
+      command: ['sh', '-c', START, 'sh', ...flags, '-h', host, '-p', `${port}`],
+      environment: { PGDATA: `${image === undefined ? '.' : MOUNT}/data/main` },
+      ...(image === undefined ? { refusesRoot: true } : { user: 'postgres' }),
+    }),
+    urlOf: ({ host, port }) => `postgres://postgres@${host}:${port}/postgres`,
+    ping: (at) => runSql(at, ''),
+    async prepare(at) {
+      await runSql(at, schema).catch((cause: Error) => {
+        throw new Error(`its \`schema\` failed with ${cause.message}`, { cause });
+      });
+      // The schema has to outlast a power loss, also with synchronous_commit=off.
+      await runSql(at, 'CHECKPOINT');
+    },
+  });
+}

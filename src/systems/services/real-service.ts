@@ -1,0 +1,175 @@
+/** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
+import { defineSystem } from '../../harness/define/define-system.ts';
+import type { MessageText } from '../../harness/message-trace.ts';
+import { awaitServing } from '../../harness/world/ensemble.ts';
+import { describeMessage, narrateAny } from '../../harness/world/narrator.ts';
+import type { NodeAddress } from '../../harness/world/node-address.ts';
+import { ProcessWorld } from '../../harness/world/process/process-world.ts';
+import { type Follower, LinkProxy } from '../../harness/world/real/link-proxy.ts';
+import { roundTripMs } from '../../harness/world/real/probes.ts';
+import type { RealWorld } from '../../harness/world/real/real-world.ts';
+import type {
+  HostAndPort,
+  ServiceLink,
+  ServiceProgram,
+} from '../../harness/world/service-program.ts';
+import type { ServiceRun } from '../../harness/world/used-services.ts';
+import { StreamParser } from '../../harness/world/wire-tap/stream-parser.ts';
+import type { Protocol, ServiceDescription } from './description.ts';
+import { diskSetting } from './faults.ts';
+
+const START_MS = 120_000;
+/** A server that is killed at the end may leave shared memory behind. */
+const STOP_MS = 2000;
+/** Of more messages, the older half is dropped. */
+const MESSAGES_MAX = 400_000;
+const DIRECTIONS = ['forward', 'backward'] as const;
+
+const placeOf = ({ host, ports }: Pick<NodeAddress, 'host' | 'ports'>): HostAndPort => ({
+  host,
+  port: ports.service as number,
+});
+
+async function worldOf(
+  { port, image, program, ping }: ServiceDescription,
+  run: ServiceRun,
+): Promise<RealWorld> {
+  const system = defineSystem({
+    name: run.name,
+    ports: { service: port },
+    ...(image !== undefined && { image }),
+    ...(ping && { role: (node) => ping(placeOf(node)).then(() => 'equal' as const) }),
+    program: (self) => program(placeOf(self)),
+    open(): void {},
+  });
+  const options = { system, cluster: system.cluster(1), seed: `${run.seed}-${run.name}` };
+  if (image === undefined) return new ProcessWorld(options);
+  return await (await import('../image-world.ts')).makeImageWorld(options, run.print, true);
+}
+
+/** `host`: the address at which the nodes reach their proxies. */
+export async function startService(
+  description: ServiceDescription,
+  host: string,
+  run: ServiceRun,
+): Promise<ServiceProgram & { stop(): Promise<void> }> {
+  const world = await worldOf(description, run);
+  const proxies: LinkProxy[] = [];
+  const links: ServiceLink[] = [];
+  let isUsed = false;
+  const failure = (): string | undefined => {
+    const [exit] = world.exits();
+    return (
+      world.broken() ??
+      (exit && [`it ended with ${exit.reason}`, ...(exit.output ?? [])].join('\n    '))
+    );
+  };
+  const stop = async (): Promise<void> => {
+    for (const proxy of proxies) proxy.close();
+    await new Promise((ended) =>
+      world.inject({ action: 'kill', node: 1, graceMs: STOP_MS }, ended),
+    );
+    await unlessFailed((done) => world.stop((_, error) => done(error)));
+  };
+  try {
+    world.output.onLine = run.print;
+    if (run.cluster[diskSetting(run.name)] === 1) world.expect(['power-loss']);
+    await unlessFailed((done) => world.start(done));
+    await unlessFailed((done) =>
+      awaitServing(
+        world,
+        [1],
+        START_MS,
+        (isServing, _, seen) => done(isServing ? undefined : (failure() ?? seen)),
+        () => failure() !== undefined || run.isOver(),
+      ),
+    );
+    const server = placeOf(world.addresses()[0] as NodeAddress);
+    await description.prepare?.(server);
+    world.disks.beginWorkload();
+    for (let node = 1; node <= run.cluster.nodes; node++) {
+      const follow = (): Follower =>
+        follower(description.protocol, node, run, () => {
+          isUsed = true;
+        });
+      const proxy = new LinkProxy(server.port, { host: server.host, announces: false, follow });
+      proxies.push(proxy);
+      links.push(linkThrough(proxy, { host, port: await proxy.open(host) }, node, run));
+    }
+    return {
+      ...server,
+      linkOf: (node) => links[node - 1] as ServiceLink,
+      isUsed: () => isUsed,
+      change: (action, done) => world.inject({ action, node: 1 }, done),
+      whyUnmet: () =>
+        world.disks.whyUnmet({ action: 'power-loss', node: 1 }) &&
+        `${run.name} had written nothing below data`,
+      isServing: (done) =>
+        world.probe({ probe: 'mode', node: 1 }, (seen) =>
+          done('mode' in seen && seen.mode === 'equal'),
+        ),
+      failure,
+      stop,
+    };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function unlessFailed(step: (done: (error?: string) => void) => void): Promise<void> {
+  const error = await new Promise<string | undefined>(step);
+  if (error !== undefined) throw new Error(error);
+}
+
+function linkThrough(
+  proxy: LinkProxy,
+  at: HostAndPort,
+  node: number,
+  run: ServiceRun,
+): ServiceLink {
+  return {
+    ...at,
+    setCut(isCut): void {
+      run.recorder.setCut({ from: node, to: run.name }, isCut, run.nowUs());
+      for (const direction of DIRECTIONS) proxy[isCut ? 'cut' : 'join'](direction);
+    },
+    setDelay(delayMs): void {
+      for (const direction of DIRECTIONS) proxy.delay(direction, delayMs);
+    },
+    breakConnections: (breaks) => proxy.breakConnections(breaks),
+    roundTrip: (silenceMs, done) => void roundTripMs(at.host, at.port, silenceMs).then(done),
+  };
+}
+
+/** Records the messages of one connection for the report. */
+function follower(
+  protocol: Protocol | undefined,
+  node: number,
+  { name, recorder, nowUs }: ServiceRun,
+  onData: () => void,
+): Follower {
+  const texts: MessageText[] = [];
+  const writes: string[] = [];
+  const parsers = protocol?.({
+    message: (text, fields) => texts.push(describeMessage(text, fields)),
+    acknowledged: (write) => writes.push(describeMessage(write).text),
+  }).map((parser) => new StreamParser(parser));
+  return (direction, chunk) => {
+    const isRequest = direction === 'forward';
+    onData();
+    if (chunk === undefined) texts.push({ text: 'connection reset' });
+    else if (parsers === undefined)
+      texts.push(describeMessage(narrateAny(chunk, isRequest).join()));
+    else parsers[isRequest ? 0 : 1]?.push(chunk);
+    if (recorder.messages.length > MESSAGES_MAX) recorder.messages.splice(0, MESSAGES_MAX / 2);
+    const link = isRequest ? { from: node, to: name } : { from: name, to: node };
+    const messages = texts.splice(0).map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));
+    return {
+      write: parsers && (writes.splice(0)[0] ?? false),
+      passed(): void {
+        for (const message of messages) message.arrivedUs = nowUs() + 1;
+      },
+    };
+  };
+}

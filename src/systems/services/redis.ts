@@ -1,0 +1,63 @@
+/** Redis as a service that an application under test uses. */
+import type { UsedService } from '../../harness/used-service.ts';
+import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
+import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import { askText } from '../../harness/world/real/probes.ts';
+import { redisProtocol } from './redis-protocol.ts';
+import {
+  COMMON_RULES,
+  type CommonServiceOptions,
+  describedService,
+  SETTINGS,
+  type ServiceAccess,
+} from './service.ts';
+
+/** The options of `redis`. */
+export interface RedisOptions extends CommonServiceOptions {
+  /** Settings of `redis.conf`. By default each write is flushed before its reply, so that no fault loses it. */
+  readonly settings?: Readonly<Record<string, string | number>>;
+}
+
+const DURABLE = { appendonly: 'yes', appendfsync: 'always' };
+
+/** A power loss can tear the last command. The server then does not start until an operator has cut it off. */
+const START = `if ! command -v redis-server >/dev/null; then
+  echo 'error: Redis is not installed. Run apt-get install redis-server, or give redis() an image.' >&2
+  exit 1
+fi
+cd "$1/data" || exit
+for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo y | redis-check-aof --fix "$file"; done
+exec redis-server ../redis.conf`;
+
+/**
+ * A real Redis server beside the system under test.
+ *
+ * @example
+ * ```ts
+ * import { redis } from 'umpire/services';
+ * export const uses = { queue: redis({ settings: { appendfsync: 'everysec' } }) };
+ * ```
+ */
+export function redis(options: RedisOptions = {}): UsedService<ServiceAccess> {
+  checkOptionsBy('redis', options, { ...COMMON_RULES, settings: SETTINGS });
+  const { image, settings } = options;
+  return describedService(options, {
+    port: 6379,
+    protocol: redisProtocol,
+    program({ host, port }) {
+      const all = { ...DURABLE, 'protected-mode': 'no', ...settings, bind: host, port };
+      const lines = Object.entries(all).map(
+        ([name, value]) => `${name} ${value === '' ? '""' : value}\n`,
+      );
+      return {
+        command: ['sh', '-c', START, 'sh', image === undefined ? '.' : MOUNT],
+        files: { 'redis.conf': lines.join('') },
+      };
+    },
+    urlOf: ({ host, port }) => `redis://${host}:${port}`,
+    async ping({ host, port }) {
+      const answer = await askText(host, port, 'PING\r\nQUIT\r\n');
+      if (!/^(\+PONG|-NOAUTH)/.test(answer)) throw new Error(answer.trim() || 'it does not answer');
+    },
+  });
+}

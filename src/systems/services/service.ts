@@ -1,0 +1,115 @@
+/** Any program as a service, and the part that `postgres` and `redis` share with it. */
+import type { NodeProgram } from '../../harness/system.ts';
+import type { UsedService } from '../../harness/used-service.ts';
+import {
+  checkArgument,
+  checkOptionsBy,
+  RULES,
+  type Rule,
+  whole,
+} from '../../harness/world/programs/script-arguments.ts';
+import type { ServiceProgram } from '../../harness/world/service-program.ts';
+import type { ServiceDescription } from './description.ts';
+import { SERVICE_FAULTS, type ServiceFault, serviceFault } from './faults.ts';
+import { startService } from './real-service.ts';
+
+/** How one node reaches a service. */
+export interface ServiceAccess {
+  /** This, `host` and `port` lead through the node's own link, which has the faults. */
+  readonly url: string;
+  readonly host: string;
+  readonly port: number;
+  /** Without a link, for code of the test that looks at the data. */
+  readonly directUrl: string;
+}
+
+/** The options that `postgres`, `redis` and `service` share. */
+export interface CommonServiceOptions {
+  /** A Docker image that the engine has. Default: the server runs as a process of this host. */
+  readonly image?: string;
+  /** The faults that it gets. Default: all. */
+  readonly faults?: readonly ServiceFault[];
+}
+
+/** The options of `service`. */
+export interface ServiceOptions extends CommonServiceOptions {
+  /** How it runs, as for a node. It has to listen at this host and port, and to keep its state below `data`. */
+  program(self: { readonly host: string; readonly port: number }): NodeProgram;
+  /** The port in an image and in the simulation. Default: 8000. A process gets a free one. */
+  readonly port?: number;
+}
+
+export const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
+export const SETTINGS: Rule = [
+  'an object of strings and numbers',
+  (value) =>
+    value?.constructor === Object &&
+    Object.values(value).every((one) => typeof one === 'string' || Number.isFinite(one)),
+];
+export const COMMON_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = {
+  image: TEXT,
+  faults: [
+    `a list of some of ${SERVICE_FAULTS.join(', ')}`,
+    (value) => Array.isArray(value) && value.every((one) => SERVICE_FAULTS.includes(one)),
+  ],
+};
+
+/**
+ * Any program beside the system under test. A Node program also runs in the simulation. Its `url` begins with `http://`.
+ *
+ * @example
+ * ```ts
+ * import { service } from 'umpire/services';
+ * export const uses = { bank: service({ program: ({ host, port }) => ({ command: ['bank', `${host}:${port}`] }) }) };
+ * ```
+ */
+export function service(options: ServiceOptions): UsedService<ServiceAccess> {
+  checkOptionsBy('service', options, {
+    ...COMMON_RULES,
+    program: RULES.condition,
+    port: whole(1, 65_535),
+  });
+  checkArgument('program of service()', options.program, RULES.condition);
+  return describedService(options, {
+    port: options.port ?? 8000,
+    mayBeSimulated: true,
+    program: (self) => options.program(self),
+    urlOf: ({ host, port }) => `http://${host}:${port}`,
+  });
+}
+
+export function describedService(
+  { image, faults = SERVICE_FAULTS }: CommonServiceOptions,
+  description: Omit<ServiceDescription, 'image'>,
+): UsedService<ServiceAccess> {
+  const { port, program, urlOf, mayBeSimulated } = description;
+  const accessTo =
+    (server: ServiceProgram) =>
+    (node: number): ServiceAccess => {
+      const link = server.linkOf(node);
+      return { url: urlOf(link), host: link.host, port: link.port, directUrl: urlOf(server) };
+    };
+  return {
+    faults: (name) => faults.map((fault) => serviceFault(name, fault)),
+    whyNotIn(world) {
+      if (world === 'namespace' && image !== undefined)
+        return 'network namespaces have no route to its container';
+      if (world !== 'simulation' || (mayBeSimulated && image === undefined)) return undefined;
+      return 'it is a real server, and an imitation would hide bugs';
+    },
+    async start(host, _, run) {
+      if (run === undefined)
+        throw new TypeError('it starts only in a run: put it into `uses` of defineSystem');
+      const server = await startService({ ...description, image }, host, run);
+      return { ...server, accessOf: accessTo(server) };
+    },
+    simulate(site, name) {
+      const server = site.addProgram?.(name, port, (host) => program({ host, port }));
+      if (server === undefined)
+        throw new TypeError(
+          'a script starts a Node program with spawn(). A real server needs a test file and --world process',
+        );
+      return { ...server, accessOf: accessTo(server), controls(): void {} };
+    },
+  };
+}

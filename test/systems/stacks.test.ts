@@ -1,0 +1,91 @@
+/** Broken connections and services, with real processes. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { example, LISTS, newFolder, runStack } from '../support/stacks/run.ts';
+
+test.each([
+  ['clients', 'process', 1],
+  ['clients', 'namespace', 1],
+  ['peers', 'process', 2],
+  ['peers', 'namespace', 2],
+])('connections with %s break in the world %s', async (workload, world, nodes) => {
+  const { output, verified } = await runStack(
+    LISTS,
+    `--workload ${workload} --world ${world} --nodes ${nodes}`,
+  );
+  expect(output).toContain('took effect more than once');
+  expect(verified().map(({ kind }) => kind)).toEqual(['reset', 'lose-reply']);
+});
+
+test('PostgreSQL loses the reply to a COMMIT, and shrinking that run keeps its budget', async () => {
+  const { output, verified, run, folder } = await runStack(
+    example('payments/double-charge.ts'),
+    '--nodes 1 --nemesis db-lose-reply',
+  );
+  expect(output).toContain('took effect more than once');
+  expect(verified()[0]?.evidence).toBe('node 1 lost the reply to COMMIT');
+  const { messages } = JSON.parse(readFileSync(run.file('messages.json'), 'utf8'));
+  expect(messages).toContainEqual(
+    expect.objectContaining({ from: 'db', text: 'COMMIT', arrivedUs: null }),
+  );
+  const shrunk = await runUmpire(folder, ['shrink', 'store/latest', '--budget', '1s']);
+  expect(shrunk.output).toContain('within the budget of 1 s');
+});
+
+test.each([
+  ['payments/lost-update.ts', '--nemesis none --concurrency 20', /\blost\b/],
+  [
+    'jobs/done-twice.ts',
+    '--nemesis queue-lose-reply --time-limit 7s --fault-length 5s',
+    /more than once/,
+  ],
+])('%s shows its bug', async (file, options, sentence) => {
+  const { output, exitCode } = await runStack(example(file), `--nodes 2 ${options}`);
+  expect(output).toMatch(sentence);
+  expect(exitCode).toBe(1);
+});
+
+test.each([
+  ['payments/double-charge.ts', 'db'],
+  ['jobs/done-twice.ts', 'queue'],
+])('the fixed %s passes under all faults of its service', async (file, service) => {
+  const { output, verified } = await runStack(
+    example(file),
+    `--nodes 1 --nemesis ${service} --time-limit 6s`,
+    { FIXED: '1' },
+  );
+  expect(output).toContain('✓ PASS');
+  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(6);
+});
+
+test.each([
+  ['direct --world process --nemesis db-cut', 3, 'no node used db through the address'],
+  ['bootstrap --nemesis none', 0, '✓ PASS'],
+  ['wrong-schema --nemesis none', 5, 'its `schema` failed with ERROR 42601'],
+  ['wrong-schema --world simulation', 5, 'Use --world namespace'],
+  ['images --world namespace', 5, 'Use --world process'],
+])('--workload %s exits with %i', async (options, code, text) => {
+  const { output, exitCode } = await runStack(LISTS, `--nodes 1 --workload ${options}`);
+  expect(output).toContain(text);
+  expect(exitCode).toBe(code);
+});
+
+test.each([
+  ['3.4.14', /ZooKeeper 3\.4\.14, and --jars needs 3\.5/],
+  ['3.9.9', /HARNESS ERROR.*the Java of the PATH/s],
+])('the jars of %s that do not start are no violation', async (version, text) => {
+  const folder = newFolder();
+  mkdirSync(join(folder, 'bin'));
+  writeFileSync(join(folder, `zookeeper-${version}.jar`), '');
+  writeFileSync(join(folder, 'bin/java'), '#!/bin/sh\necho the Java of the PATH; exit 1', {
+    mode: 0o755,
+  });
+  const argv = 'run --system apache --jars . --workload register --nemesis none'.split(' ');
+  const { output, exitCode } = await runUmpire(folder, argv, {
+    PATH: `${folder}/bin:${process.env.PATH}`,
+  });
+  expect(output).toMatch(text);
+  expect(exitCode).toBe(5);
+});
