@@ -19,9 +19,9 @@ test('each stored plan of the zoo has its entry', () => {
   expect(left, `Remove their plans with: ${REPAIR}`).toEqual([]);
 });
 
-test('docs/results/bugs-found.md has a line for each regression', () => {
-  const page = readFileSync(join(projectRoot, 'docs/results/bugs-found.md'), 'utf8');
-  const linked = [...page.matchAll(/\(\.\.\/\.\.\/test\/regressions\/(.+?)\)/g)];
+test('evidence/detection/own-bugs.csv has a line for each regression', () => {
+  const page = readFileSync(join(projectRoot, 'evidence/detection/own-bugs.csv'), 'utf8');
+  const linked = [...page.matchAll(/,test\/regressions\/(.+)/g)];
   expect(regressionFiles.length).toBeGreaterThanOrEqual(2);
   expect(linked.map(([, name]) => name).sort()).toEqual(regressionFiles.toSorted());
 });

@@ -33,9 +33,11 @@ test.each([
   expect(countOf({ ...plan, faults: plan.faults.slice(0, 1) }, goal)).toBe(0);
 });
 
-test('without faults only the restore remains, and it passes', () => {
+test('without faults only the three drills remain, and they pass', () => {
   expect(plansUnder([]).map((plan) => [plan.cluster.restores, run(plan).verdict])).toEqual([
     [1, 'pass'],
+    [undefined, 'pass'],
+    [undefined, 'pass'],
   ]);
 });
 

@@ -27,7 +27,8 @@ import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
 import { CHROOT, isProduction, zooFiles } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
-import { restoreDrill, snapshot } from './nodes/operator/backup.ts';
+import { snapshot } from './nodes/operator/backup.ts';
+import { drillOf } from './nodes/operator/drills.ts';
 import { reconfig } from './nodes/operator/reconfig.ts';
 import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
@@ -119,7 +120,7 @@ export const zookeeper: AnsweringSystem = {
   },
   faults: [reconfig, snapshot, wrongLearner, holdBack],
   features,
-  drill: restoreDrill,
+  drill: drillOf,
   needsMajority: true,
   hasObservers: true,
   readsDurableStates,

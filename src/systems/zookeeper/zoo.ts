@@ -115,7 +115,7 @@ export function parseZooEntry(content: string, source: string): ZooEntry {
   try {
     value = JSON.parse(content);
   } catch (error) {
-    throw new HarnessError('zoo-foreign', `${source} is not JSON: ${error}`, 'mend the file');
+    throw new HarnessError('zoo-foreign', `${source} is not JSON: ${error}`, 'fix the file');
   }
   const parsed = entrySchema.safeParse(value);
   if (parsed.success) return parsed.data;

@@ -1,6 +1,6 @@
 /**
  * The requests of each workload, with the fields of the request and of its reply. Replies are validated against this
- * table. `umpire maelstrom workloads` prints it, and `docs/guides/maelstrom.md` has a copy.
+ * table. `umpire maelstrom workloads` prints it, and `docs/reference/workloads.md` has a copy.
  */
 import { z } from 'zod';
 import { isSameValue } from '../../../checker/history/values.ts';

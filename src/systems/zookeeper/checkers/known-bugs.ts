@@ -11,19 +11,19 @@ import type { Evidence } from '../facts/evidence.ts';
 
 /** By the class and the method that throws. */
 const byFrame: Readonly<Record<string, string>> = {
-  'Learner.syncWithLeader': ' (ZOOKEEPER-4394, mended in 3.9.3)',
-  'SendAckRequestProcessor.flush': ' (ZOOKEEPER-4409, mended in 3.9.3)',
+  'Learner.syncWithLeader': ' (ZOOKEEPER-4394, fixed in 3.9.3)',
+  'SendAckRequestProcessor.flush': ' (ZOOKEEPER-4409, fixed in 3.9.3)',
 };
 /** It acknowledged a new leader before the transactions of its synchronization were on disk. */
-const LOST_BY_CRASH = ' (ZOOKEEPER-4646, mended in 3.9.2)';
+const LOST_BY_CRASH = ' (ZOOKEEPER-4646, fixed in 3.9.2)';
 /** Its role ended while transactions waited for the disk, and it went on without them. */
-const LOST_BY_ROLE = ' (ZOOKEEPER-4712, mended in 3.9.3)';
+const LOST_BY_ROLE = ' (ZOOKEEPER-4712, fixed in 3.9.3)';
 /** It took the acknowledgement of a proposal for that of NEWLEADER. */
 const EARLY_ACK = ' (ZOOKEEPER-4685)';
 
 /** Clients see these two. Source of the versions: `test/conformance` and the release notes. */
-const EXISTS_WITHOUT_PERMISSION = ' (ZOOKEEPER-2590, mended in 3.8.4)';
-const DISPLACED_WATCH = ' (ZOOKEEPER-4466, mended in 3.9.0)';
+const EXISTS_WITHOUT_PERMISSION = ' (ZOOKEEPER-2590, fixed in 3.8.4)';
+const DISPLACED_WATCH = ' (ZOOKEEPER-4466, fixed in 3.9.0)';
 
 /** `result`: of the contract. It stays as it is if the run tested only our own servers. */
 export function namingKnownAnswers(result: CheckResult, evidence: Evidence): CheckResult {

@@ -8,6 +8,7 @@ import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Effect } from '../../../harness/facts/faults.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import type { Stay } from '../facts/terms.ts';
@@ -15,12 +16,12 @@ import { staysOf, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 
-/** Whether a fault with one of these effects was open. The steps of a change of the members may end any role. */
+/** Whether a fault with one of these effects was open. A reset, and the steps of a change of the members, may end any role. */
 function hadFault(evidence: Evidence, span: Span, effects: readonly Effect[]): boolean {
   const changes: Effect[] = evidence.plan.cluster.changesMembers === undefined ? [] : ['unknown'];
-  return (
-    factsOf(evidence).timeline.openDuring(span, [...effects, 'members', ...changes]).length > 0
-  );
+  const { timeline } = factsOf(evidence);
+  const hadReset = timeline.openDuring(span).some(({ kind }) => injects(kind, 'break'));
+  return hadReset || timeline.openDuring(span, [...effects, 'members', ...changes]).length > 0;
 }
 
 export const joinedLearners = defineChecker(

@@ -1,4 +1,4 @@
-/** The searches of the client and its recipes. docs/internals/searches.md has their promises and bounds. */
+/** The searches of the client and its recipes. docs/internals/job.md has their promises and bounds. */
 import type { Subject } from '../../../harness/search/search.ts';
 import { Bench, type Play } from './bench.ts';
 import * as exclusion from './exclusion.ts';

@@ -77,7 +77,7 @@ const cp: RunClaim = {
   },
   evidence: (sum) =>
     `${counted(sum('linearizable'), 'checked operation')} were linearizable; sides without a quorum acknowledged ` +
-    `${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}, and quorums ${formatCount(sum('majorityAcks'))}; ` +
+    `${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}, and quorums acknowledged ${formatCount(sum('majorityAcks'))}; ` +
     `${formatCount(sum('staleReads'))} of ${counted(sum('reads'), 'read request')} (an operation may send several) were stale, as ZooKeeper allows`,
   share: (sum) =>
     `${counted(sum('linearizable'), 'operation')}, ${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}`,

@@ -1,4 +1,4 @@
-/** Apache ZooKeeper's servers on this host: any version, from its distribution or from Debian's package. */
+/** Apache ZooKeeper's servers on this host: any version from 3.5 on, from its distribution or from Debian's package. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -54,6 +54,19 @@ function classPathOf(folder: string): readonly string[] | undefined {
     (path) =>
       existsSync(path) && readdirSync(path).some((name) => /^zookeeper-\d.*\.jar$/.test(name)),
   );
+  const old =
+    libraries &&
+    readdirSync(libraries)
+      .join('\n')
+      .match(/^zookeeper-(3\.[0-4]\.\d+).*\.jar$/m);
+  if (old) {
+    throw new HarnessError(
+      'apache-too-old',
+      `${folder} has ZooKeeper ${old[1]}, and --jars needs 3.5 or newer.`,
+      'Use a newer version, or describe this one in a test file with a client library for it.',
+      'Older servers have another zoo.cfg, and lack requests that the workloads send.',
+    );
+  }
   // `conf` says what the servers log.
   return libraries === undefined ? undefined : [join(folder, 'conf'), join(libraries, '*')];
 }

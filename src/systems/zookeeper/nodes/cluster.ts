@@ -33,6 +33,9 @@ export interface EnsembleSpec extends ClusterSpec {
   readonly observerMasterPort?: number;
   /** 1: in simulation, an operator restores a snapshot after the run. */
   readonly restores?: number;
+  /** 1 for the other drills of drills.ts. */
+  readonly wipesMajority?: number;
+  readonly usesUpCounters?: number;
   /** Default: that of the servers. */
   readonly snapshotSizeFactor?: number;
   /** Real servers are set up as in production (`production/setup.ts`), and their keys are derived from this number. */

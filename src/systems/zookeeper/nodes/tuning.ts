@@ -140,7 +140,7 @@ export function tunedConfig(cluster: ClusterSpec): Partial<ServerConfig> {
     ...named(sizesAndTimes),
     ...(cluster.hasLogDirectory === 1 ? { dataLogDir: '/data/log' } : {}),
     isSnapshotCompressed: cluster.isSnapshotCompressed === 1,
-    healsLostData: cluster.healsLostData === 1,
+    healsLostData: cluster.healsLostData === 1 || cluster.wipesMajority === 1,
     createsDatabase: cluster.healsLostData !== 1,
     thresholds: { ...defaultThresholds, ...named(Object.keys(defaultThresholds)) },
   };

@@ -225,6 +225,37 @@ const staleServerScenarios: readonly JobScenario[] = [
     simulation: quick,
     script: [],
   },
+  {
+    id: idOf('stale', 3),
+    name: 'a wiped majority',
+    why: 'Two servers begin again without data, and use the zxids of the third for other transactions.',
+    workloads: ['counter'],
+    nodes: [3],
+    concurrency: 2,
+    timeLimitMs: 1500,
+    // The leader has to find the reused zxids in its window.
+    settings: {
+      wipesMajority: 1,
+      snapCount: 10_000,
+      commitLogCount: 500,
+      windowBlockBytes: 1 << 20,
+      snapSizeLimitBytes: 1 << 20,
+    },
+    simulation: quick,
+    script: [],
+  },
+  {
+    id: idOf('stale', 4),
+    name: 'the last sequence numbers',
+    why: 'The counter of a node has 32 bits, and repeats its last number.',
+    workloads: ['counter'],
+    nodes: [3],
+    concurrency: 2,
+    timeLimitMs: 600,
+    settings: { usesUpCounters: 1 },
+    simulation: quick,
+    script: [],
+  },
 ];
 
 /** These run only in simulation. */

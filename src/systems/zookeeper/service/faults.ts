@@ -1,4 +1,5 @@
 /** The table of the faults that an application gets from its ZooKeeper. */
+
 import type { Prng } from '../../../base/prng.ts';
 import type { FaultKind, FaultParams, FaultSteps } from '../../../harness/nemesis/fault-kind.ts';
 import type { FaultTarget } from '../../../harness/plan/plan.ts';
@@ -9,6 +10,7 @@ import {
   expireSteps,
   lostRenewalSteps,
   lostReplySteps,
+  resetSteps,
   type Scene,
 } from './link-steps.ts';
 import { killSteps } from './server-steps.ts';
@@ -43,6 +45,13 @@ const rows: readonly Row[] = [
     deposes: true,
     draw: drawOneNode,
     steps: (scene) => expireSteps(scene),
+  },
+  {
+    name: 'reset',
+    title: 'the connections of one node with ZooKeeper end, and its session goes on',
+    stopsClock: true,
+    draw: drawOneNode,
+    steps: resetSteps,
   },
   {
     name: 'lose-reply',

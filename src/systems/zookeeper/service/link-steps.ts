@@ -89,6 +89,21 @@ export function cutSteps(scene: Scene, needed: 'live' | 'handshakes' = 'handshak
   return steps;
 }
 
+export function resetSteps(scene: Scene): Steps {
+  const untilNs = scene.world.nowNs() + SESSION_WAIT_MS * 1e6;
+  const steps: Steps = {
+    evidence: '',
+    start: (done) => done(),
+    verify: (done) =>
+      command(scene, { do: 'reset' }, (_, answers) => {
+        steps.isMissed = answers.every(({ ended }) => ended === '0');
+        steps.evidence = `node ${scene.victims.join(', ')} ${steps.isMissed ? 'had no' : 'lost its'} connection`;
+        done(!steps.isMissed || scene.world.nowNs() >= untilNs);
+      }),
+  };
+  return steps;
+}
+
 export function delaySteps(scene: Scene, ms: number): Steps {
   const steps: Steps = {
     evidence: `answers through the link of node ${scene.victims.join(', ')} take ${2 * ms} ms longer`,

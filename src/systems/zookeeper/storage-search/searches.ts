@@ -1,4 +1,4 @@
-/** The searches of the storage. docs/internals/storage-search.md has their bounds. */
+/** The searches of the storage. docs/internals/job.md has their bounds. */
 import {
   endsAndMiddle,
   everyByte,

@@ -7,7 +7,6 @@ import { zk } from '../../../../client/core/zk.ts';
 import type { FaultKind } from '../../../../harness/nemesis/fault-kind.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
-import type { Drill } from '../../../../harness/system.ts';
 import type { Operator } from '../../../../harness/world/operator.ts';
 import type { World } from '../../../../harness/world/world.ts';
 import type { Program } from '../../../../program/program.ts';
@@ -16,7 +15,6 @@ import {
   insist,
   operatorFault,
   PATIENCE_MS,
-  perform,
   stepsOf,
   type Task,
   until,
@@ -71,16 +69,11 @@ function backUp(world: World, node: number, backups: Uint8Array[]): Task<string 
   });
 }
 
-export function restoreDrill(plan: Plan): Drill | undefined {
-  if (plan.cluster.restores !== 1) return undefined;
-  return { name: 'restore', run: (world, done) => perform(restore(plan, world), done) };
-}
-
 /**
  * A restore takes every server back to the snapshot, also if its server loses power right after the answer. The ensemble then takes
  * writes, and keeps both over a loss of power. Sessions that began after the snapshot end.
  */
-function* restore({ seed, cluster }: Plan, world: World): Task<string | undefined> {
+export function* restore({ seed, cluster }: Plan, world: World): Task<string | undefined> {
   const prng = prngStream(seed, 'restore');
   const nodes = (world.operator as Operator).addresses.map(({ node }) => node);
   const rule = quorumRuleOf(cluster);
@@ -136,7 +129,7 @@ function* restore({ seed, cluster }: Plan, world: World): Task<string | undefine
 }
 
 /** Only a refusal is tried again. All faults are healed, so a restore that has begun must reach a quorum. */
-function* restoreOn(world: World, node: number, file: Uint8Array): Task<string | undefined> {
+export function* restoreOn(world: World, node: number, file: Uint8Array): Task<string | undefined> {
   let problem: string | undefined;
   yield* insist(world, function* () {
     const answer = yield* command(world, node, 'restore', file);

@@ -122,7 +122,7 @@ test("an exception in the log of one of Apache's servers is reported once, with 
   ]);
   const [result] = exceptions.check({ exceptions: logged } as never);
   expect(result?.anomalies.map(({ message }) => message)).toEqual([
-    `server 1 threw a NullPointerException in ${frame} (ZOOKEEPER-4409, mended in 3.9.3)`,
+    `server 1 threw a NullPointerException in ${frame} (ZOOKEEPER-4409, fixed in 3.9.3)`,
   ]);
   expect(exceptions.check({} as never)).toEqual([]);
 });
@@ -137,10 +137,10 @@ test("one of Apache's servers that lost what it had acknowledged has a bug that 
       simulated(cluster, faults, { wires, exceptions: new Map([[2, []]]), ...more }),
     );
   };
-  expect(named('kill', 7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
-  expect(named('power-loss', 7000)).toBe(' (ZOOKEEPER-4646, mended in 3.9.2)');
-  expect(named('pause', 7000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
-  expect(named('kill', 4000)).toBe(' (ZOOKEEPER-4712, mended in 3.9.3)');
+  expect(named('kill', 7000)).toBe(' (ZOOKEEPER-4646, fixed in 3.9.2)');
+  expect(named('power-loss', 7000)).toBe(' (ZOOKEEPER-4646, fixed in 3.9.2)');
+  expect(named('pause', 7000)).toBe(' (ZOOKEEPER-4712, fixed in 3.9.3)');
+  expect(named('kill', 4000)).toBe(' (ZOOKEEPER-4712, fixed in 3.9.3)');
   expect(named('kill', 7000, { exceptions: undefined })).toBe('');
   // It was not killed, but it had acknowledged what was not on its disk yet.
   const both = named('kill', 4000, { zxid: '0x200000000' });
