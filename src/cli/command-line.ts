@@ -5,6 +5,7 @@ import { HarnessError } from '../harness/harness-error.ts';
 import { ExitCode } from '../harness/result.ts';
 import { CommandError, describeError, EnvironmentError } from '../pipeline/errors.ts';
 import { runProgram } from './program.ts';
+import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 
 function commandErrorOf(thrown: unknown): CommandError | undefined {
   if (thrown instanceof CommandError) return thrown;
@@ -16,6 +17,7 @@ function commandErrorOf(thrown: unknown): CommandError | undefined {
   return undefined;
 }
 
+if (process.stdout.isTTY || process.stderr.isTTY) await loadTerminalLibraries();
 let exitCode: number;
 try {
   exitCode = await runProgram(process.argv.slice(2));

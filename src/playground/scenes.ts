@@ -255,9 +255,9 @@ export const scenes: readonly Scene[] = [
     },
     words: {
       en: {
-        title: 'Mend the network',
+        title: 'Heal the network',
         question:
-          'After the cut, the old leader wrote one more value to its disk (dashed). What becomes of it when the network is mended?',
+          'After the cut, the old leader wrote one more value to its disk (dashed). What becomes of it when the network is healed?',
         guesses: ['Every server gets it', 'It is thrown away', 'Someone has to decide'],
         answer:
           'It is thrown away. Only two disks of five had {value}, so it was never committed, and no client got an answer for it. {node} joined the new leader and cut its own log back.',

@@ -96,7 +96,7 @@ export function renderMarkdown(result: RunResult): string {
   ];
   if (missed.length > 0) {
     parts.push(
-      `Not exercised: ${missed.map(({ name, isOwed }) => `${escape(name)}${isOwed ? ' (owed)' : ''}`).join(', ')}`,
+      `Not exercised: ${missed.map(({ name, isOwed }) => `${escape(name)}${isOwed ? ' (required)' : ''}`).join(', ')}`,
     );
   }
   const absent = Object.entries(result.notInjected);

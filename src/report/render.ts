@@ -151,7 +151,7 @@ export function runFacts(input: ReportInput): Headline['facts'] {
       `${formatCount(totals.ok)} ok, ${formatCount(totals.fail)} fail, ${formatCount(totals.info)} info`,
     ],
     ['faults verified', `${verified} of ${result.faults.length}`],
-    ['owed goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
+    ['required goals reached', `${owed.filter(({ count }) => count > 0).length} of ${owed.length}`],
   ];
   return [
     ...(isTimed(input.plan) ? work : []),

@@ -219,7 +219,7 @@ export function goalsSection(result: Pick<RunResult, 'goals'>, id = 'goals'): Ht
   const goals = [...result.goals].sort((a, b) => rank(a) - rank(b));
   const missed = goals.filter((goal) => goal.count === 0).length;
   const rows = goals.map((goal) => {
-    const state = goal.count > 0 ? 'reached' : goal.isOwed ? 'owed, missed' : 'not seen';
+    const state = goal.count > 0 ? 'reached' : goal.isOwed ? 'required, missed' : 'not seen';
     return html`<tr class="${goal.count > 0 ? '' : 'absent'}"><th scope="row">${goal.name}</th>
 <td><span class="goal ${goal.count > 0 ? 'reached' : goal.isOwed ? 'missed' : 'unseen'}">${state}</span></td>
 <td class="number">${formatCount(goal.count)}</td></tr>`;

@@ -15,11 +15,11 @@ export const verdictWord: Readonly<Record<AnyVerdict, string>> = {
 
 /** Explains each verdict to a reader who sees it for the first time. */
 export const verdictMeaning: Readonly<Record<AnyVerdict, string>> = {
-  pass: 'Every checker looked at evidence and found nothing wrong; every owed goal was reached.',
-  violation: 'The system broke a promise that this run checked.',
+  pass: 'Every checker looked at evidence and found nothing wrong; every required goal was reached.',
+  violation: 'The system broke a property that this run checked.',
   unknown: 'The run ended before it could be judged completely. This is not a pass.',
   'not-exercised':
-    'Nothing wrong was seen, but something that this run owed never happened. This is not a pass.',
+    'Nothing wrong was seen, but something required never happened. This is not a pass.',
   'harness-error': 'The test itself cannot be trusted: a fault or a part of the harness failed.',
 };
 

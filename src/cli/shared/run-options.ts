@@ -55,7 +55,7 @@ const systemNames = ['umpire', 'apache', 'mixed'] as const satisfies SystemName[
 export const runOptions = {
   world: {
     flags: '--world <name>',
-    about: `${worldNames.join(', ')}; default: simulation for Umpire's server, else namespace; a test file runs in namespace or process`,
+    about: `${worldNames.join(', ')}; default: simulation for Umpire's server (the main job adds real servers), namespace for Apache's; for a test file container if its nodes need Docker, else namespace where possible, else process`,
     parse: (text) => ({ world: oneOf(worldNames, text, '--world') }),
   },
   workload: {
@@ -145,7 +145,7 @@ export const runOptions = {
   },
   jars: {
     flags: '--jars <directory>',
-    about: "Apache's servers: an unpacked distribution of any version; default: Debian's package",
+    about: "Apache's servers: an unpacked distribution from 3.5 on; default: Debian's package",
     parse: (text) => ({ systemFolder: resolve(text) }),
   },
   zoo: {
@@ -173,9 +173,13 @@ export const runFlags = {
 export type RunFlags = { readonly [Name in keyof typeof runFlags]?: boolean };
 
 /** `kinds`: the faults that may be named. Those that a system brings are drawn by default, unless they are special. */
-export function parseRunOptions(options: RunOptions, kinds: FaultKinds = faultKinds): AskedRun {
-  const own = [...kinds.values()].filter(
-    ({ name, isSpecial }) => !faultKinds.has(name) && !isSpecial,
+export function parseRunOptions(
+  options: RunOptions,
+  kinds: FaultKinds = faultKinds,
+  isOfFile = false,
+): AskedRun {
+  const own = [...kinds.values()].filter(({ name, family, isSpecial }) =>
+    family === 'connection' ? isOfFile : !usualFaults.includes(name) && !isSpecial,
   );
   const usual = [...usualFaults, ...own.map(({ name }) => name)];
   const given = Object.entries<RunOption>(runOptions).flatMap(([name, option]) => {

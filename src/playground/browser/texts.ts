@@ -56,7 +56,7 @@ const en = {
   read: 'Read the newest value',
   plainRead: 'Read this server’s copy',
   'cut-client': 'Cut its connection',
-  'join-client': 'Mend its connection',
+  'join-client': 'Restore its connection',
   'pause-client': 'Pause this client',
   'resume-client': 'Wake this client',
   title: 'Stop a server. See who takes over.',
@@ -206,7 +206,7 @@ export function sentenceOf(note: Note, language: Language): string | undefined {
   }
   if ('nodes' in note) {
     const nodes = listOf(note.nodes, language);
-    if (note.kind === 'mend') return isChinese ? '网络已修复。' : 'The network is mended.';
+    if (note.kind === 'mend') return isChinese ? '网络已修复。' : 'The network is healed.';
     return isChinese
       ? `${nodes} 被隔离。`
       : `${nodes} ${note.nodes.length > 1 ? 'are' : 'is'} cut off.`;

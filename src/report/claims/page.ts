@@ -43,8 +43,8 @@ export function renderClaimsPage(input: ClaimsPageInput): string {
       zh: '人们怎么说 ZooKeeper、Paxos 和 CAP',
     })}</h1>
 <p>${both({
-      en: `Here are ${claims.length} claims that can be checked, most of them from five introductory texts. Models of the protocols, simulations and real servers decide which of them are true.`,
-      zh: `这里有 ${claims.length} 个可以检验的说法，大多出自五篇入门文章。哪些正确，由协议的模型、模拟和真实服务器决定。`,
+      en: `Here are ${claims.length} common claims that can be checked. Models of the protocols, simulations and real servers decide which of them are true.`,
+      zh: `这里有 ${claims.length} 个可以检验的说法。哪些正确，由协议的模型、模拟和真实服务器决定。`,
     })}</p></header>
 ${problems(input.problems)}
 ${shown.length === 0 ? '' : leadList(shown, isBesidePlayground)}

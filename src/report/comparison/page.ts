@@ -47,7 +47,7 @@ ${drawing(systems)}</section>
 <section id="numbers"><h2>In numbers</h2>${table(systems)}
 <p class="quiet">A list is old if it lacks a provider that is registered and alive, or has one that is gone. Consumers know a
 provider if one that lives on their side is in their list, or in the last list that they got.</p></section>
-<section id="promises"><h2>What each promises</h2>${promises(systems)}</section>
+<section id="promises"><h2>The properties of each</h2>${promises(systems)}</section>
 <footer>Written by Umpire. One file, no network, no script.</footer>`,
   });
 }

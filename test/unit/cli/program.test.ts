@@ -129,6 +129,12 @@ describe('command line', () => {
     ]);
   });
 
+  it("lists ZooKeeper's own faults too", async () => {
+    const { text } = await printed('list', 'nemeses');
+    for (const name of ['reconfig', 'snapshot', 'wrong-learner', 'hold-back'])
+      expect(text).toContain(`  ${name} `);
+  });
+
   it('does not count a bug as missed if its search was interrupted', async () => {
     const spy = vi.spyOn(process.stderr, 'write').mockImplementation((chunk) => {
       if (String(chunk).includes('lock-ignores-predecessor: ')) process.emit('SIGINT');

@@ -14,7 +14,7 @@ describe('report page', () => {
     expect(still).toContain('acknowledged-write-lost');
     expect(still).toContain('not verified');
     expect(still).toContain('libfaketime is not installed');
-    expect(still).toContain('owed, missed');
+    expect(still).toContain('required, missed');
   });
 
   it('shows zxids only for a system that has them', () => {

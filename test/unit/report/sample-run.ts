@@ -174,7 +174,7 @@ function sampleResult(
     v: 1,
     name: 'register under kill-all and partition-halves',
     verdict,
-    sentence: isBad ? sentence : 'Nothing wrong in 9 checks; every owed goal was reached.',
+    sentence: isBad ? sentence : 'Nothing wrong in 9 checks; every required goal was reached.',
     reasons: isBad ? [sentence, 'The history of /r/3 is not linearizable.'] : [],
     world: 'simulation',
     workload: 'register',

@@ -130,7 +130,7 @@ describe('Markdown', () => {
     const { result } = sampleRun({ operations: 40 });
     const text = renderMarkdown(result);
     expect(text).toContain('## ❌ Violation');
-    expect(text).toContain('Not exercised: fault clock-bump verified and overlapped (owed)');
+    expect(text).toContain('Not exercised: fault clock-bump verified and overlapped (required)');
     expect(text).toContain(result.replay[0]);
   });
 

@@ -127,7 +127,7 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
       code: 'unknown-system',
       what: message,
       why: `${why} A file of yours may be named too.`,
-      next: 'docs/guides/compare.md describes such a file.',
+      next: 'docs/reference/registry.md describes such a file.',
     });
   }
   const file = await loadSystemFile(name);
@@ -138,7 +138,7 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
     throw new UsageError({
       code: 'no-discovery',
       what: `${name} exports no workload of service discovery.`,
-      next: 'Write `export const workload = discoveryOn({ … })`; docs/guides/compare.md has an example.',
+      next: 'Write `export const workload = discoveryOn({ … })`; docs/reference/registry.md has an example.',
     });
   }
   return {

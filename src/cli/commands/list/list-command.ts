@@ -18,6 +18,9 @@ const topics: Readonly<Record<string, () => readonly Row[]>> = {
   workloads: () => [...workloads.values(), mixed].map(({ name, title }) => [name, title] as const),
   nemeses: () => [
     ...[...faultKinds.values()].map(({ name, title }) => [name, title] as const),
+    ...(mixed.system.faults ?? []).map(
+      ({ name, title }) => [name, `ZooKeeper only: ${title}`] as const,
+    ),
     ...[...faultFamilies()].map(([name, kinds]) => [name, `family: ${kinds.join(', ')}`] as const),
   ],
   checkers: () =>

@@ -52,7 +52,7 @@ export function declareMaelstrom(program: Command, act: Act): void {
     );
   declareServe(maelstrom, act, '8080');
   output(maelstrom.command('workloads'))
-    .description('list the requests that a node gets, and the replies that it owes')
+    .description('list the requests that a node gets, and the required replies')
     .action((options: OutputOptions) =>
       act(
         async (shell) => (await import('./maelstrom-command.ts')).maelstromWorkloadsCommand(shell),

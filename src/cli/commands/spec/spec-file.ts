@@ -21,7 +21,7 @@ export async function loadModels(path: string): Promise<ReadonlyMap<string, Mode
     throw new UsageError({
       code: 'no-model-file',
       what: `${path} is neither TypeScript nor JavaScript.`,
-      next: 'Check a model in Quint or TLA+ with its own tools. Its traces can drive a system: docs/guides/drive-your-system.md.',
+      next: 'Check a model in Quint or TLA+ with its own tools. Its traces can drive a system: docs/guides/test-with-a-model.md.',
     });
   }
   const module = await importUserFile(path, 'model-file-broken');

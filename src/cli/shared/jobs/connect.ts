@@ -1,6 +1,7 @@
 /** `umpire test --connect`: the options for a cluster that already runs. */
 
 import { randomBytes } from 'node:crypto';
+import { hostPort } from '../../../base/host-port.ts';
 import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
 import type { RunningCluster } from '../../../harness/plan/plan.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
@@ -38,7 +39,7 @@ export function parseRunning(
       next: 'Give both or none of them.',
     });
   }
-  const nodes = hosts.map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`);
+  const nodes = hosts.map(({ host, port }) => hostPort(host, port));
   const commands = Object.entries({ kill, start, pause, resume }).filter(([, text]) => {
     return text !== undefined;
   });

@@ -10,10 +10,11 @@ import { UsageError } from '../../../pipeline/errors.ts';
 import type { Job } from '../../../pipeline/job.ts';
 import { runningTestbed } from '../../../pipeline/systems/running-cluster.ts';
 import {
-  hasImage,
   loadSystemFile,
-  onlyInContainers,
+  neededWorld,
+  requireFit,
   type SystemFile,
+  systemsOf,
   testbedOf,
 } from '../../../pipeline/systems/system-file.ts';
 import { parseNames, parseShard, unknownName } from '../arguments.ts';
@@ -105,9 +106,10 @@ function askedWorld(
   file: SystemFile,
   { workloads }: RunRequest,
 ): string | undefined {
-  if (!hasImage(file, workloads)) return given;
-  if (given === undefined || given === 'container') return 'container';
-  throw onlyInContainers(file.path);
+  const systems = systemsOf(file, workloads);
+  const world = worlds.find((name) => name === given);
+  if (world !== undefined) for (const system of systems) requireFit(file.path, system, world);
+  return given ?? neededWorld(systems);
 }
 
 /** Without a name it is the best world of processes that this host has. */
@@ -134,14 +136,17 @@ function requestOf(
   const { world: _, workload, shard, ...others } = options;
   const systems = [...(file?.workloads.values() ?? [])].map(({ system }) => system);
   const request = {
-    ...parseRunOptions(others, faultKindsOf(...systems)),
+    ...parseRunOptions(others, faultKindsOf(...systems), file !== undefined),
     workloads: workload === undefined ? names : parseNames(workload, '--workload', names),
     areWorkloadsRequired: file !== undefined || workload !== undefined,
     ...(file === undefined ? {} : { file: file.path }),
     ...(shard === undefined ? {} : { shard: parseShard(shard, process.env) }),
   };
   const running = parseRunning(options, file === undefined);
-  if (running === undefined) return request;
+  const composed =
+    file && systemsOf(file, request.workloads).find(({ compose }) => compose)?.compose;
+  if (running === undefined)
+    return composed ? { nodes: composed.nodes.length, ...request } : request;
   const { commands, nodes } = running;
   // Faults that take the whole cluster down have to be asked for.
   const gentle = ['kill', 'pause'].filter((name) => Object.hasOwn(commands, name));

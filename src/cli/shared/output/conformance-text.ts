@@ -1,5 +1,5 @@
 /** The conformance line of `run`: how much was explained, and at what cost. */
-import { formatCount } from '../../../base/counted.ts';
+import { counted, formatCount } from '../../../base/counted.ts';
 import type { RunResult } from '../../../harness/index.ts';
 import { partlyFollowed } from '../../../systems/zookeeper/checkers/modelled-events.ts';
 
@@ -26,7 +26,7 @@ export function conformanceSummary(results: readonly RunResult[]): readonly stri
   // Of many runs, the later ones are stored without their checks if all of them passed.
   const others = results.filter(({ checks, verdict }) => checks.length === 0 && verdict === 'pass');
   const more =
-    others.length === 0 ? '' : `; ${formatCount(others.length)} more runs passed all checks`;
+    others.length === 0 ? '' : `; ${counted(others.length, 'more run')} passed all checks`;
   const mark = explained === followed.length ? '✓' : '✕';
   return [
     `${mark} conformance: ${formatCount(explained)} of ${formatCount(followed.length)} runs are behaviours of the model of ZAB, ` +

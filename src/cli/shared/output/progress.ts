@@ -2,11 +2,13 @@
  * Shows the progress of a command: a bar that is redrawn in place on a terminal, and elsewhere a plain line once a minute.
  * Progress goes to standard error, so that standard output stays what a script reads.
  */
-import { createLogUpdate } from 'log-update';
+
+import type { createLogUpdate } from 'log-update';
 import { counted } from '../../../base/counted.ts';
 import { plainLines } from '../../../base/plain-text.ts';
 import type { JobStatus, Progress } from '../../../harness/runner/meter.ts';
 import { Screen } from './screen.ts';
+import { terminal } from './terminal-libraries.ts';
 
 const REDRAW_MS = 1_000;
 const PLAIN_EVERY_MS = 60_000;
@@ -48,7 +50,7 @@ export class ProgressDisplay implements Progress {
       this.#screen.columns < Infinity &&
       environment.CI === undefined &&
       environment.TERM !== 'dumb';
-    this.#redraw = isLive ? createLogUpdate(stream) : undefined;
+    this.#redraw = isLive ? terminal.createLogUpdate?.(stream) : undefined;
   }
 
   update(text: string, status: JobStatus = {}): void {

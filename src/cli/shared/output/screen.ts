@@ -2,9 +2,10 @@
  * Lays out plain text for one stream. A terminal gets colours, and lines that break between words. A pipe gets each line whole.
  * Colours are added after the text is made printable, so that no text can bring escape sequences of its own.
  */
+
 import { styleText } from 'node:util';
-import wrapAnsi from 'wrap-ansi';
 import { printable, shortened } from '../../../base/plain-text.ts';
+import { terminal } from './terminal-libraries.ts';
 
 export type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>;
 type Style = Parameters<typeof styleText>[0];
@@ -50,7 +51,9 @@ export class Screen {
 
   /** The words of a printable line that fit into one row. */
   firstRow(line: string): string {
-    return wrapAnsi(line, Math.max(1, this.columns - 3), { hard: true }).replace(/\n.*/s, ' …');
+    return terminal
+      .wrapAnsi(line, Math.max(1, this.columns - 3), { hard: true })
+      .replace(/\n.*/s, ' …');
   }
 
   #formatLine(given: string): string {
@@ -74,7 +77,7 @@ export class Screen {
     const label = found.length > this.columns / 2 ? spaces : found;
     const rest = line.slice(label.length);
     const wrapped = (indent: number): string[] =>
-      wrapAnsi(rest, Math.max(1, this.columns - indent)).split('\n');
+      terminal.wrapAnsi(rest, Math.max(1, this.columns - indent)).split('\n');
     if (wrapped(label.length).length === 1) return line;
     const indent = label === spaces ? label.length + 2 : label.length;
     return label + wrapped(indent).join(`\n${' '.repeat(indent)}`);

@@ -1,7 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ProgressDisplay } from '../../../../../src/cli/shared/output/progress.ts';
+import { loadTerminalLibraries } from '../../../../../src/cli/shared/output/terminal-libraries.ts';
 import { recordingStream } from '../../../../support/cli/terminal.ts';
+
+await loadTerminalLibraries();
 
 const opened = [];
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'setInterval', 'clearInterval'] }));

@@ -1,7 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { Screen } from '../../../../../src/cli/shared/output/screen.ts';
+import { loadTerminalLibraries } from '../../../../../src/cli/shared/output/terminal-libraries.ts';
 import { recordingStream } from '../../../../support/cli/terminal.ts';
+
+await loadTerminalLibraries();
 
 const ESC = '\u001b';
 const rowsOf = (text, columns = 30) =>

@@ -1,10 +1,14 @@
 /** The last screen of a command, as a terminal of 80 columns shows it. */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { Screen } from '../../../../../src/cli/shared/output/screen.ts';
 import { summaryText } from '../../../../../src/cli/shared/output/summary-text.ts';
+import { loadTerminalLibraries } from '../../../../../src/cli/shared/output/terminal-libraries.ts';
 import { namingPlantedBugs } from '../../../../../src/harness/judge/planted-bugs.ts';
 import { recordingStream } from '../../../../support/cli/terminal.ts';
+
+await loadTerminalLibraries();
 
 const rowsOf = (text) =>
   new Screen(recordingStream(80), { NO_COLOR: '1' }).format(text).split('\n');
