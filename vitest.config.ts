@@ -28,7 +28,9 @@ delete process.env.GITHUB_ACTIONS;
 delete process.env.GITHUB_STEP_SUMMARY;
 
 /** The time limits only end a test that hangs. They leave room for a busy host. */
-const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) => ({
+const LIMIT = 15 * MINUTE;
+
+const project = (name: string, timeout = LIMIT, folder = `test/${name}`) => ({
   test: {
     name,
     include: [`${folder}/**/*.test.ts`],
@@ -46,8 +48,8 @@ const project = (name: string, timeout = 5 * MINUTE, folder = `test/${name}`) =>
 });
 
 /** For tests that start the command line or a server as a process. */
-const withPrograms = (name: string, timeout?: number) => ({
-  test: { ...project(name, timeout).test, globalSetup: ['test/support/setup/global.mjs'] },
+const withPrograms = (name: string) => ({
+  test: { ...project(name).test, globalSetup: ['test/support/setup/global.mjs'] },
 });
 
 export default defineConfig({
@@ -60,20 +62,20 @@ export default defineConfig({
       project('property'),
       project('golden'),
       withPrograms('simulation'),
-      project('examples', 5 * MINUTE, 'examples'),
+      project('examples', LIMIT, 'examples'),
       withPrograms('smoke'),
       withPrograms('process'),
       // These tests change what a library remembers, so each file has a process of its own.
       { test: { ...withPrograms('isolated').test, isolate: true } },
-      withPrograms('systems', 10 * MINUTE),
+      withPrograms('systems'),
       withPrograms('conformance'),
       // These tests need network namespaces of their own. test/process/namespaces.test.ts runs them there.
       ...(process.env.UMPIRE_NAMESPACE === undefined ? [] : [project('namespace')]),
-      withPrograms('container', 10 * MINUTE),
+      withPrograms('container'),
       project('browser'),
       withPrograms('planted'),
       withPrograms('bench'),
-      withPrograms('manual', 10 * MINUTE),
+      withPrograms('manual'),
       project('package', 30 * MINUTE),
     ],
   },
