@@ -1,9 +1,9 @@
 /**
  * Records the manual's pictures in Chromium (CHROMIUM_PATH, or /usr/bin/chromium).
  *
- * - `npx tsx scripts/picture.ts`: the animated picture of README.md, from the playground. The clock of the page stands still
+ * - `npx tsx scripts/picture.ts`: the animated picture of the playground. The clock of the page stands still
  *   between two frames, so that every host records the same film.
- * - `npx tsx scripts/picture.ts REPORT`: the picture of docs/guides/reading-a-failure.md, from the report that `shrink` writes
+ * - `npx tsx scripts/picture.ts REPORT`: the picture of docs/start/reading-a-failure.md, from the report that `shrink` writes
  *   after `zoo run half-is-enough`.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -223,7 +223,7 @@ function useCommands(): void {
   expect(umpire('report store/latest').includes('report.html'), 'umpire report');
 }
 
-/** As docs/guides/test-your-system.md begins, with Node.js as it is: no loader of TypeScript. */
+/** As docs/start/first-test.md begins, with Node.js as it is: no loader of TypeScript. */
 function testOwnSystem(): void {
   run('npx', 'umpire', 'init');
   const test = ['umpire', 'test', '--time-limit', '5s', ...SEED];

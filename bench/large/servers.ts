@@ -65,6 +65,8 @@ export class Ensemble {
         initLimit: 100,
         syncLimit: 15,
         maxClientCnxns: 0,
+        // A learner that repairs its tree would hide the nodes that it has lost.
+        'db.autoheal': 'false',
       },
     };
     const member =

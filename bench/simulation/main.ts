@@ -41,6 +41,6 @@ console.log('Simulated seconds for each second of processor time:');
 for (const [name, speed] of rows)
   console.log(`  ${name.padEnd(34)} ${speed.toFixed(0).padStart(5)}`);
 if (isFullScale && withoutConformance < PROMISED) {
-  console.log(`✕ ${PROMISED} are promised with all checkers but conformance.`);
+  console.log(`✕ ${PROMISED} are required with all checkers but conformance.`);
   process.exitCode = 1;
 }

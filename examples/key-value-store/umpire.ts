@@ -30,7 +30,7 @@ export const system = defineSystem({
 
 export const workload = defineWorkload(system, {
   name: 'register',
-  // Few writes: what a crash has lost must be missed before it is overwritten.
+  // Few writes: what a crash has lost must be missed before it is overwritten. Chances are per mille.
   draw: (random, id) =>
     random.chance(950) ? { f: 'read', key: 'x' } : { f: 'write', key: 'x', value: id },
   operations: {

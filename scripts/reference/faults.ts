@@ -39,7 +39,10 @@ export function faultsPage(): string {
   const rows = [...faultKinds.values()].map((kind) => [
     code(kind.name),
     familyOf(kind.name),
-    kind.title + (kind.isSpecial ? ' (only when asked for by name)' : ''),
+    kind.title +
+      (kind.isSpecial
+        ? ` (${kind.family === 'connection' ? 'without a test file ' : ''}only on request)`
+        : ''),
     `${kind.minNodes}${kind.needsOddNodes ? ', odd' : ''}`,
     ...Object.values(worlds).map((support) =>
       primitivesOf(kind).every((name) => typeof support[name] === 'object') ? 'yes' : 'no',
@@ -53,9 +56,15 @@ export function faultsPage(): string {
       '* The world `running` is a cluster that `--connect` names. It kills and pauses only with `--kill` and `--pause`.',
       '* A system of `defineSystem` has no faults of the family `client`, and no `members`. Its [simulated](simulated-programs.md) disks only lose power.',
       '* In the world `process`, partitions and slow links need a `linkProbe` in the definition of the system.',
-      '* On real servers, `slow-links` too runs only on request: see [bad links, scripts and your own faults](own-faults.md).',
+      '* On real servers, `slow-links` and all faults of disks run only on request, except in two runs of the main job: see [Injecting faults](injecting-faults.md).',
       '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',
     ].join('\n'),
+    "## Faults of ZooKeeper's servers",
+    'These run only in simulation. [Services](uses.md) have faults of their own too.',
+    table(
+      ['fault', 'effect'],
+      (system.faults ?? []).map(({ name, title }) => [code(name), title]),
+    ),
     '## Families',
     table(
       ['name', 'selects'],
@@ -67,7 +76,7 @@ export function faultsPage(): string {
       [
         [
           'A named fault, or a whole named family, cannot be injected',
-          'An error before any node starts. It names a world or setting that can',
+          'An error before any node starts. It says why, and names a world that can if there is one',
         ],
         [
           'A named fault or family was not verified in any run',

@@ -1,5 +1,7 @@
 /** The reference of the built-in workloads and of their checkers. */
+
 import { checkersIn } from '../../src/harness/judge/judge.ts';
+import { describeRequests } from '../../src/systems/maelstrom/protocol/requests.ts';
 import { definitions } from '../../src/systems/maelstrom/workloads/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
@@ -23,7 +25,7 @@ export function workloadsPage(): string {
     ),
     '### Checkers',
     table(
-      ['checker', 'promise', 'needs'],
+      ['checker', 'property', 'needs'],
       checkersIn(workloads.values()).map(({ name, promise, needs = [] }) => [
         code(name),
         promise,
@@ -35,6 +37,10 @@ export function workloadsPage(): string {
     table(
       head,
       [...definitions.values()].map(({ name, title, owed }) => [code(name), title, list(owed)]),
+    ),
+    'A reply has the type of its request with `_ok`.',
+    ...[...definitions.values()].map(({ name }) =>
+      [`### ${name}`, '', '```text', ...describeRequests(name), '```'].join('\n'),
     ),
   ]);
 }

@@ -1,11 +1,10 @@
 /**
  * `umpire zoo`: plants each known bug in a copy of the sources, and looks for it with the plans of the default job. The
- * results make the kill matrix, `docs/results/kill-matrix.md`.
+ * results make the kill matrix, `evidence/detection/zoo.ndjson`.
  */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus, loadavg } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine, projectRoot } from '../../src/build/installation.ts';
 import {
@@ -16,7 +15,7 @@ import {
   unknownName,
 } from '../../src/cli/shared/arguments.ts';
 import { resolveNemesis } from '../../src/cli/shared/run-options.ts';
-import { readVersion, type Shell } from '../../src/cli/shared/shell.ts';
+import type { Shell } from '../../src/cli/shared/shell.ts';
 import {
   CONTROL,
   defaultRequest,
@@ -44,8 +43,8 @@ import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-s
 import { patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
 import { isNoticed, withGoals } from './goals.ts';
-import { introductionOf, matrixPage } from './page.ts';
 import { describeSearch } from './search-text.ts';
+import { matrixTable } from './table.ts';
 
 export interface KillMatrixOptions {
   readonly budget?: string;
@@ -57,8 +56,8 @@ export interface KillMatrixOptions {
   readonly resume?: boolean;
 }
 
-const PAGE = 'docs/results/kill-matrix.md';
-/** `ids`: measures only these; the page also has the stored rows of the others. */
+const TABLE = 'evidence/detection/zoo.ndjson';
+/** `ids`: measures only these; the table also has the stored rows of the others. */
 export async function killMatrixCommand(
   ids: readonly string[],
   options: KillMatrixOptions,
@@ -159,9 +158,9 @@ export async function killMatrixCommand(
     shell.print(`Interrupted. Go on with ${commandLine('zoo', '--resume')}.`);
     return ExitCode.interrupted;
   }
-  const exitCode = report({ rows, cost }, { known, ids, jobRuns }, shell);
+  const exitCode = report({ rows }, { known, ids }, shell);
   for (const line of next) shell.print(line);
-  // Of all bugs some are known to survive, and the page says why.
+  // Of all bugs some are known to survive, and the table says why.
   const missed = ids.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
   return missed.length > 0 && exitCode === ExitCode.pass ? ExitCode['harness-error'] : exitCode;
 }
@@ -185,10 +184,9 @@ interface Asked {
   readonly known: readonly string[];
   /** Empty if all were asked for. */
   readonly ids: readonly string[];
-  readonly jobRuns: number;
 }
 
-function report({ rows, cost }: Stored, { known, ids, jobRuns }: Asked, shell: Shell): number {
+function report({ rows }: Stored, { known, ids }: Asked, shell: Shell): number {
   const bugs = known.filter((id) => id !== CONTROL && id in rows);
   const found = bugs.filter((id) => isNoticed(rows[id]));
   const missing = known.filter((id) => !(id in rows));
@@ -198,22 +196,12 @@ function report({ rows, cost }: Stored, { known, ids, jobRuns }: Asked, shell: S
   shell.print(`\n${countAsked(found)} of ${countAsked(bugs)} bugs found`);
   if (missing.length > 0 && ids.length === 0) {
     shell.print(
-      `${PAGE} is written when all are measured; ${missing.length} are left: ${commandLine('zoo', '--resume')}`,
+      `${TABLE} is written when all are measured; ${missing.length} are left: ${commandLine('zoo', '--resume')}`,
     );
   } else if (missing.length === 0) {
-    const [cpu] = cpus();
-    const machine =
-      `${cores} cores (${cpu?.model.trim()}), load ${loadavg()[0]?.toFixed(1)}, ` +
-      `Node ${process.version}, umpire ${readVersion()}`;
-    const path = join(projectRoot, PAGE);
-    const page = matrixPage([...readZoo().values()], rows, {
-      machine,
-      jobRuns,
-      cpuSeconds: cost && cost.cpuSeconds / Math.max(1, cost.runs),
-      control,
-    });
-    writeFileSync(path, introductionOf(existsSync(path) ? readFileSync(path, 'utf8') : '') + page);
-    shell.print(`page    ${shownPath(path)}`);
+    const path = join(projectRoot, TABLE);
+    writeFileSync(path, matrixTable(known, rows, readZoo()));
+    shell.print(`table   ${shownPath(path)}`);
   }
   shell.printJson({ bugs: bugs.length, found: found.length, missing, rows });
   if (control === undefined || control.outcome === 'missed') return ExitCode.pass;

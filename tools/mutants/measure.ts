@@ -88,7 +88,7 @@ function unchangedFails(run: { readonly seed: string; readonly sentence: string 
   return new HarnessError(
     'unchanged-code-fails',
     `The run ${run.seed} fails without a mutant, so every mutant would count as found.`,
-    'Run the main job with the same seed, and mend what it finds.',
+    'Run the main job with the same seed, and fix what it finds.',
     run.sentence,
   );
 }

@@ -21,7 +21,7 @@ const tutorial = {
 /** The guide drives the tutorial's model. Steps that do not fit this model must not compile. */
 const driving = {
   ...tutorial,
-  code: `${tutorial.code}${snippetsOf('docs/guides/drive-your-system.md', 'umpire/harness')[0]?.code}
+  code: `${tutorial.code}${snippetsOf('docs/guides/test-with-a-model.md', 'umpire/harness')[0]?.code}
     const [ask, observe] = [() => {}, () => {}];
     drive(lock, {}, () => ({ observe, steps: { ask, acquire: ({ c }) => c.length, release: ask } }));
     // @ts-expect-error

@@ -86,10 +86,11 @@ test('each path in backticks exists', () => {
   expect(problems(pages, (page) => missingPaths(read(page)))).toEqual([]);
 });
 
-test('the README links every page, and the API reference as one', () => {
+test('the index links every page, and the API reference as one', () => {
   const pageOf = (link: string): string =>
     link.replace(/#.*/, '').replace(/^(docs\/reference\/api)\/.*/, '$1');
-  const linked = new Set(linksIn('README.md', read('README.md')).map(pageOf));
+  const index = 'docs/README.md';
+  const linked = new Set([index, ...linksIn(index, read(index)).map(pageOf)]);
   expect(pages.filter((page) => page.startsWith('docs/') && !linked.has(pageOf(page)))).toEqual([]);
 });
 

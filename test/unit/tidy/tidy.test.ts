@@ -41,7 +41,7 @@ const allowed = {
   'src/base/': [],
   'src/wire/': ['src/base/'],
   'src/server/core/': ['src/base/', 'src/wire/'],
-  'src/server/runtime/': ['src/base/', 'src/wire/', 'src/server/core/'],
+  'src/server/runtime/': ['src/base/', 'src/program/', 'src/wire/', 'src/server/core/'],
   'src/server/': ['src/base/', 'src/wire/', 'src/server/core/', 'src/server/runtime/'],
   'src/build/': ['src/base/'],
   'src/program/': ['src/base/'],
