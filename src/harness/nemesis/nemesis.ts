@@ -314,9 +314,11 @@ export class Nemesis {
   #mustWait(fault: PlanFault): boolean {
     if (fault.isScripted === true || fault.branch !== undefined) return false;
     const kind = this.#kinds.get(fault.kind);
-    return this.#active.some(
-      ({ state, kind: other }) => state !== 'done' && excludeEachOther(kind, other),
-    );
+    // An old leader shows its mistakes only briefly, and only to requests that reach it.
+    const disturbs = (other: ActiveFault): boolean =>
+      excludeEachOther(kind, other.kind) ||
+      (kind?.family === 'connection' && other.fault.failover !== undefined);
+    return this.#active.some((other) => other.state !== 'done' && disturbs(other));
   }
 
   /** Heals all open faults, starts no new ones, and calls back when all heals are verified. */

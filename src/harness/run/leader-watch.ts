@@ -37,11 +37,18 @@ export function watchLeaders(
     if (comparing.has(pair.join())) return;
     comparing.add(pair.join());
     let sinceNs = Infinity;
-    const turn = (answers: number): void =>
+    const turn = (answers: number, firstAskedNs = world.nowNs(), isRepeated = false): void =>
       ask(pair[answers % 2] as number, (mode) => {
+        // A fault may break the connection of a question. That says nothing about the role.
+        if (mode === 'unreachable' && world.nowNs() - firstAskedNs < POLL_MS * 1e6) {
+          world.schedule(TURN_MS, () => turn(answers, firstAskedNs, true));
+          return;
+        }
         const isLeader = mode === 'leader';
         if (answers === 2) sinceNs = world.nowNs();
-        const isLong = answers >= MIN_ANSWERS && world.nowNs() - sinceNs >= MIN_OVERLAP_MS * 1e6;
+        // The other node may have stepped down while a question was repeated.
+        const isLong =
+          !isRepeated && answers >= MIN_ANSWERS && world.nowNs() - sinceNs >= MIN_OVERLAP_MS * 1e6;
         if (isLeader && isLong) note({ nodes: pair, sinceNs, answers });
         if (isLeader && !isLong) world.schedule(TURN_MS, () => turn(answers + 1));
         else comparing.delete(pair.join());

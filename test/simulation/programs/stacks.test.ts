@@ -58,6 +58,15 @@ test.each(['read', 'look'])('a paused leader gets a fresh %s after the failover'
   expect(goals.find((goal) => goal.name.includes('old leader'))?.count).toBeGreaterThan(0);
 });
 
+test('no drawn reset disturbs the questions to an old leader', async () => {
+  const run = await simulatorOf(join(dirname(LISTS), 'woken-test.mjs'), ['pause', 'reset'], 'read');
+  const { faults } = (await run('1', { nodes: 2, timeLimitMs: 10_000, isNemesisChosen: true }))
+    .result;
+  const failover = faults.find(({ newLeader }) => newLeader !== undefined);
+  const next = faults.find((one) => one.kind === 'reset' && one.requested > failover.requested);
+  expect(next.requested).toBe(failover.healVerified);
+});
+
 test('ZooKeeper survives broken connections', () => {
   const sizes = { nodes: 3, concurrency: 3, timeLimitMs: 10_000 };
   const plan = generatePlan({

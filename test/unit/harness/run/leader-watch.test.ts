@@ -47,6 +47,28 @@ test('finds two leaders for a second, also while a third node is slow', () => {
   expect(verdictOf(until(6000), [], [1, 1, 2000])).toBe('violation');
 });
 
+const hasPair = (modeOf: Parameters<typeof watch>[0]) =>
+  watch(modeOf, [1, 1, 1]).some(({ f, value }) => f === 'leaders' && value.nodes.length === 2);
+
+test('finds two leaders although every third question to one of them is lost', () => {
+  let asked = 0;
+  expect(
+    hasPair((node, atMs) => {
+      if (node === 1 && ++asked % 3 === 0) return 'unreachable';
+      return until(7000)(node, atMs) ? 'leader' : 'follower';
+    }),
+  ).toBe(true);
+});
+
+test('the silence of the new leader does not lengthen an overlap', () => {
+  expect(
+    hasPair((node, atMs) => {
+      if (node === 2 && atMs > 5470 && atMs < 5760) return 'unreachable';
+      return until(5500)(node, atMs) ? 'leader' : 'follower';
+    }),
+  ).toBe(false);
+});
+
 test('a late answer of the old leader is not a second leader', () => {
   expect(verdictOf(until(5000), [], [1900, 1, 1])).toBe('pass');
 });
