@@ -121,10 +121,13 @@ function contentsOf({ needed, wanted, trees }: HostPackage): Contents {
   return { programs, trees: trees.flatMap(expand) };
 }
 
+/** Raise it when `lay` changes, so that older images are not used. */
+const LAYOUT_VERSION = 2;
+
 /** Changes when a program or a line changes. Uses size and time, because reading a hundred megabytes is slow. */
 export function hostBaseTag(packed: HostPackage): string {
   const { programs, trees } = contentsOf(packed);
-  const hash = createHash('sha256');
+  const hash = createHash('sha256').update(`layout ${LAYOUT_VERSION}\n`);
   for (const path of [...programs.values(), ...trees]) {
     const { size, mtimeMs } = statSync(path);
     hash.update(`${path} ${size} ${mtimeMs}\n`);
@@ -156,10 +159,18 @@ function lay(root: string, { programs, trees }: Contents): void {
   chmodSync(join(root, 'tmp'), 0o1777);
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n');
   writeFileSync(join(root, 'etc/group'), 'root:x:0:\n');
-  const linked = [...programs.values()];
+  const libraries = new Map<string, string>();
   for (const [name, path] of programs) {
-    copyFileSync(realpathSync(path), join(root, 'usr/bin', name));
+    const file = realpathSync(path);
+    copyFileSync(file, join(root, 'usr/bin', name));
+    // A program such as conda's Node.js finds its libraries relative to its own folder, so they move with it.
+    const folder = `${dirname(file)}/`;
+    for (const library of librariesOf([file])) {
+      const isMoved = library.startsWith(folder);
+      libraries.set(isMoved ? library.replace(folder, '/usr/bin/') : homeOf(library), library);
+    }
   }
+  const linked: string[] = [];
   for (const tree of trees) {
     const target = join(root, homeOf(tree));
     // A package may contain broken links.
@@ -170,10 +181,11 @@ function lay(root: string, { programs, trees }: Contents): void {
     });
     linked.push(...linkedFilesIn(target));
   }
-  for (const library of new Set(librariesOf(linked))) {
-    // A tree's own libraries are named by where they were laid.
-    if (library.startsWith(root)) continue;
-    const target = join(root, homeOf(library));
+  // A tree's own libraries are named by where they were laid.
+  for (const library of librariesOf(linked))
+    if (!library.startsWith(root)) libraries.set(homeOf(library), library);
+  for (const [place, library] of libraries) {
+    const target = join(root, place);
     mkdirSync(dirname(target), { recursive: true });
     if (!existsSync(target)) copyFileSync(realpathSync(library), target);
   }
