@@ -12,7 +12,7 @@ import { awaited, type Ensemble, type Script } from './ensemble.ts';
 import type { Experiment } from './experiment.ts';
 import type { Observations } from './observations.ts';
 
-const PROGRAM = join(projectRoot, 'src/cli/main.ts');
+const PROGRAM = join(projectRoot, 'scripts/start.js');
 
 interface Printed {
   readonly exitCode: number;
@@ -24,9 +24,7 @@ interface Printed {
 function* umpire(...words: readonly string[]): Script<Printed> {
   return yield* awaited(
     new Promise<Printed>((resolve, reject) => {
-      // Resolved on use: this module is also part of bundles, from which tsx cannot be found.
-      const argv = ['--import', import.meta.resolve('tsx'), PROGRAM, ...words];
-      execFile(process.execPath, argv, (error, output) => {
+      execFile(process.execPath, [PROGRAM, ...words], (error, output) => {
         const exitCode = error === null ? 0 : Number(error.code);
         if (output === '') reject(error ?? new Error(`nothing printed: umpire ${words.join(' ')}`));
         else resolve({ exitCode, json: JSON.parse(output) });

@@ -34,7 +34,7 @@ export async function tryOtherSystem(
   { progress, signal }: RunContext,
 ): Promise<TrialOutcome> {
   progress.update(`evidence  ${claim}: examples/systems/${file}`);
-  const argv = ['--import', 'tsx', 'src/cli/main.ts', 'test', `examples/systems/${file}`];
+  const argv = ['scripts/start.js', 'test', `examples/systems/${file}`];
   const child = spawn(process.execPath, [...argv, '--json', '--quiet'], {
     cwd: projectRoot,
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -12,7 +12,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type OutputFile } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
 import {
@@ -24,22 +24,13 @@ import {
   withConstants,
 } from '../src/build/bundle.ts';
 import { projectRoot } from '../src/build/installation.ts';
+import { exportedModules, moduleSources } from '../src/build/modules.ts';
 import { NODE_NEEDED } from '../src/build/node-version.ts';
 import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
 import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
 import { patchBetween } from './patch-between.ts';
 import { keepReachable } from './reachable-types.ts';
-
-/** From the name of the built module to its source: `client` → `src/client/index.ts`. */
-const exported = Object.fromEntries(
-  Object.values(manifest.exports)
-    .filter((target) => typeof target !== 'string')
-    .map(({ types, default: built }) => [
-      basename(built, '.js'),
-      types.replace('./dist/types/', '').replace('.d.ts', '.ts'),
-    ]),
-);
 
 /** It is built into dist/server, which is the context of docker/server/Dockerfile. */
 const IMAGE_CLIENT = 'src/cli/zk-cli.ts';
@@ -57,13 +48,7 @@ const programs = [
   'src/harness/world/fuse/disk-main.ts',
 ];
 
-const modules = {
-  ...exported,
-  umpire: 'src/cli/main.ts',
-  'file-worker': 'src/pipeline/systems/file-worker.ts',
-  'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',
-  'typescript-hooks': 'src/pipeline/systems/typescript-hooks.ts',
-};
+const modules = moduleSources();
 
 const forNode = {
   absWorkingDir: projectRoot,
@@ -148,7 +133,7 @@ function buildTypes(): void {
   execFileSync(process.execPath, [tsc, '-p', 'tsconfig.build.json'], options);
   keepReachable(
     join(projectRoot, 'dist/types'),
-    Object.values(exported).map((file) => file.replace(/\.ts$/, '.d.ts')),
+    exportedModules().map(({ source }) => source.replace(/\.ts$/, '.d.ts')),
   );
 }
 

@@ -1,6 +1,7 @@
 /** The entry points of the package, from the `exports` of package.json. */
 import { resolve } from 'node:path';
-import manifest from '../package.json' with { type: 'json' };
+import { projectRoot } from '../src/build/installation.ts';
+import { exportedModules } from '../src/build/modules.ts';
 
 export interface EntryPoint {
   /** As users import it, such as `umpire/client`. */
@@ -9,12 +10,6 @@ export interface EntryPoint {
   readonly file: string;
 }
 
-export const entryPoints: readonly EntryPoint[] = Object.entries(manifest.exports).flatMap(
-  ([path, target]) => {
-    if (typeof target === 'string') return [];
-    const source = target.types.replace('./dist/types/', '').replace('.d.ts', '.ts');
-    return [
-      { entry: path.replace('.', 'umpire'), file: resolve(import.meta.dirname, '..', source) },
-    ];
-  },
+export const entryPoints: readonly EntryPoint[] = exportedModules().map(
+  ({ specifier, source }) => ({ entry: specifier, file: resolve(projectRoot, source) }),
 );

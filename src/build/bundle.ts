@@ -4,7 +4,8 @@
  */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { isBuilt, projectRoot } from './installation.ts';
 
@@ -28,7 +29,7 @@ export interface BundleOptions {
 }
 
 /** CommonJS packages inside an ES module need a `require` for Node's own modules. */
-const REQUIRE =
+export const REQUIRE =
   "import { createRequire as createRequireOfBundle } from 'node:module';" +
   'const require = createRequireOfBundle(import.meta.url);';
 
@@ -50,7 +51,9 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
   const { outputFiles } = await build({
     absWorkingDir: projectRoot,
     entryPoints: [entryPoint],
-    outfile: outputFile,
+    // The text does not depend on its place, so it can be copied.
+    outfile: 'main.mjs',
+    sourceRoot: `${pathToFileURL(resolve(projectRoot)).href}/`,
     bundle: true,
     platform: 'node',
     target: 'node20',

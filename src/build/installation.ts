@@ -13,6 +13,9 @@ export const isBuilt = basename(here) === 'dist';
 /** The folder of package.json. */
 export const projectRoot = isBuilt ? dirname(here) : join(here, '../..');
 
+/** The folder of the bundles, if this code runs from one: `dist`, or the one that a clone keeps (modules.ts). */
+export const bundleFolder = import.meta.filename?.endsWith('.js') ? import.meta.dirname : undefined;
+
 export function readVersion(): string {
   const manifest = readFileSync(join(projectRoot, 'package.json'), 'utf8');
   return (JSON.parse(manifest) as { readonly version: string }).version;

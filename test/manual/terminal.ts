@@ -21,7 +21,6 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import manifest from '../../package.json' with { type: 'json' };
 import { projectRoot } from '../../src/build/installation.ts';
 import type { Finished } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
@@ -67,20 +66,12 @@ const mounted = new Set([
   ...projectFiles.filter((file) => !isCopied(file)).map((file) => file.replace(/\/.*/, '')),
 ]);
 
-/** The bundle of the command line starts seconds faster than its sources. */
 const umpire = [process.execPath, ...commandLineArguments].map(quoted).join(' ');
 
 function makeClone(clone: string): void {
   for (const file of projectFiles.filter(isCopied))
     cpSync(join(projectRoot, file), join(clone, file));
   for (const folder of mounted) mkdirSync(join(clone, folder));
-  const scripts = Object.fromEntries(
-    Object.entries(manifest.scripts).map(([name, script]) => [
-      name,
-      script.replace('tsx src/cli/main.ts', umpire),
-    ]),
-  );
-  writeFileSync(join(clone, 'package.json'), JSON.stringify({ ...manifest, scripts }));
 }
 
 /** The shell ends if a step of this fails, so no command runs in the checkout itself. */

@@ -1,7 +1,8 @@
 /** The source lines of a bundle, and which of them V8's block coverage reports as executed. */
 import { readFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { relative, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { eachMapping, TraceMap } from '@jridgewell/trace-mapping';
 
 /** A line counts as executed when its first token is. */
@@ -28,7 +29,7 @@ export function linesOf(
   const starts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
   const sources = new Map<string, { file: string; unseen: Set<number> }>();
   for (const source of map.resolvedSources) {
-    const path = resolve(dirname(bundleFile), source);
+    const path = fileURLToPath(new URL(source, pathToFileURL(bundleFile)));
     const file = relative(root, path).split(sep).join('/');
     if (!isWanted(file)) continue;
     const numbers = readFileSync(path, 'utf8')

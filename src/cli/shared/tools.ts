@@ -19,7 +19,6 @@ export async function runTool(need: string, work: () => Promise<number>): Promis
       `Clone the repository, or find one bug with ${commandLine('zoo', 'run half-is-enough')}.`,
     );
   }
-  const program = ['--import', import.meta.resolve('tsx'), join(projectRoot, 'src/cli/main.ts')];
-  const argv = [...program, ...process.argv.slice(2)];
+  const argv = [join(projectRoot, 'scripts/start.js'), ...process.argv.slice(2)];
   return spawnSync(process.execPath, argv, { stdio: 'inherit' }).status ?? ExitCode.interrupted;
 }

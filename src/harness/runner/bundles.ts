@@ -1,8 +1,10 @@
 /** Bundles that live as long as this process, each made once. */
-import { rmSync } from 'node:fs';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleServer, type SourcePatch } from '../../build/bundle.ts';
+import { isBuilt } from '../../build/installation.ts';
+import { keptBundle } from '../../build/kept-bundles.ts';
 import { HarnessError } from '../harness-error.ts';
 import { isDiskFull, MAKE_SPACE, makeTemporaryFolder } from '../world/temporary-folder.ts';
 
@@ -28,6 +30,20 @@ export interface ProgramBundle {
   readonly patches?: () => readonly SourcePatch[];
 }
 
+/** The copy outlives the kept bundle, which another process may remove. */
+async function bundleOrCopy(
+  entryPoint: string,
+  patches: readonly SourcePatch[],
+  outputFile: string,
+): Promise<string> {
+  const bundle = (path: string) => bundleServer({ entryPoint, patches, outputFile: path });
+  const isKept = !isBuilt && entryPoint.startsWith('src/');
+  const kept = isKept ? await keptBundle([entryPoint, patches], bundle) : undefined;
+  if (kept === undefined) return await bundle(outputFile);
+  copyFileSync(kept, outputFile);
+  return outputFile;
+}
+
 /** The path of a file that `node` and workers run. */
 export function bundleOnce(program: ProgramBundle): Promise<string> {
   const { name, entryPoint, bugs = [], patches = () => [] } = program;
@@ -35,7 +51,7 @@ export function bundleOnce(program: ProgramBundle): Promise<string> {
   const known = made.get(file);
   if (known !== undefined) return known;
   const outputFile = join(temporaryFolder(), `${file}.mjs`);
-  const building = bundleServer({ entryPoint, patches: patches(), outputFile }).catch((error) => {
+  const building = bundleOrCopy(entryPoint, patches(), outputFile).catch((error) => {
     if (isDiskFull(error)) {
       throw new HarnessError(
         'disk-full',

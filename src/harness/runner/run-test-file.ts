@@ -4,9 +4,8 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 
@@ -75,7 +74,14 @@ export async function runTestFile(
     : resolve(String(file));
   const child = spawn(
     process.execPath,
-    [...program(), 'test', path, '--json', '--quiet', ...flagsOf(options)],
+    [
+      join(projectRoot, isBuilt ? 'dist/umpire.js' : 'scripts/start.js'),
+      'test',
+      path,
+      '--json',
+      '--quiet',
+      ...flagsOf(options),
+    ],
     {
       stdio: ['ignore', 'pipe', 'pipe'],
       // The test runner reports to GitHub itself.
@@ -122,12 +128,6 @@ export async function runTestFile(
     new Error(`${title}  ${sentence}\nreport  ${result.report}\nseed    ${seed}`),
     result,
   );
-}
-
-function program(): readonly string[] {
-  if (isBuilt) return [join(projectRoot, 'dist/umpire.js')];
-  const main = join(projectRoot, 'src/cli/main.ts');
-  return ['--import', pathToFileURL(createRequire(main).resolve('tsx')).href, main];
 }
 
 function flagsOf(options: Omit<TestFileOptions, 'environment' | 'signal'>): readonly string[] {

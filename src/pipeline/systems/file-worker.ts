@@ -1,5 +1,6 @@
 /** The worker thread that simulates a user's code: a test file, or a node of `umpire/node`. */
 import { fileURLToPath } from 'node:url';
+import { exportedModules } from '../../build/modules.ts';
 import type { Engine } from '../../harness/runner/engine.ts';
 import { programEngine } from '../../harness/runner/program-engine.ts';
 import { serveCalls } from '../../harness/runner/worker-pool.ts';
@@ -17,8 +18,10 @@ export async function serve(source: WorkerSource): Promise<void> {
 async function fileEngine(file: string): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
   const aliases = new Map<string, string | object>();
-  for (const [name, url] of Object.entries(typeScriptHooks().data.exports)) {
-    aliases.set(name, SHARED.test(name) ? await import(url) : fileURLToPath(url));
+  const { exports } = typeScriptHooks().data;
+  for (const { specifier } of exportedModules()) {
+    const url = exports[specifier] as string;
+    aliases.set(specifier, SHARED.test(specifier) ? await import(url) : fileURLToPath(url));
   }
   return programEngine(file, workloads.values(), aliases);
 }

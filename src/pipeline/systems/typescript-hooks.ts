@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { transform } from 'sucrase';
 
 export interface HookData {
-  /** The modules of this package, by the names under which users import them. */
+  /** The modules of this package, by the names and addresses under which users import them. */
   readonly exports: Readonly<Record<string, string>>;
   /** Sources below these addresses have their own loader. */
   readonly own: readonly string[];
@@ -30,7 +30,7 @@ export const resolve: ResolveHook = async (specifier, context, next) => {
   const target = new URL(specifier, parentURL);
   const names = [target.href, `${target.href}.ts`, target.href.replace(/\.js$/, '.ts')];
   const found = names.find((name) => /\.\w+$/.test(name) && existsSync(fileURLToPath(name)));
-  return await next(found ?? specifier, context);
+  return await next(known.exports[found ?? ''] ?? found ?? specifier, context);
 };
 
 export const load: LoadHook = async (url, context, next) => {

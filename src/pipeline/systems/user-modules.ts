@@ -1,28 +1,26 @@
 /** Lets this process, its workers and its children load the modules of a user, also in TypeScript. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { register } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { isBuilt, projectRoot } from '../../build/installation.ts';
+import { bundleFolder, projectRoot } from '../../build/installation.ts';
+import { exportedModules } from '../../build/modules.ts';
 import { temporaryFolder } from '../../harness/runner/bundles.ts';
 import type { TestParams } from '../../systems/maelstrom/params.ts';
 import { UsageError } from '../errors.ts';
 import type { HookData } from './typescript-hooks.ts';
 
-const sources = ['dist/', 'src/', 'spec/'].map(
-  (folder) => pathToFileURL(join(projectRoot, folder)).href,
-);
+const addressOf = (path: string): string => pathToFileURL(resolve(projectRoot, path)).href;
+const sources = [bundleFolder ?? 'dist', 'src', 'spec'].map((folder) => `${addressOf(folder)}/`);
+
+/** The address of one of `moduleSources`, as this process runs it. */
+function moduleAddress(source: string, name = basename(source, '.ts')): string {
+  return addressOf(bundleFolder === undefined ? source : join(bundleFolder, `${name}.js`));
+}
 
 export function isOwnModule(url: string): boolean {
   return sources.some((folder) => url.startsWith(folder));
-}
-
-interface Manifest {
-  readonly name: string;
-  readonly exports: Readonly<
-    Record<string, string | { readonly types: string; readonly default: string }>
-  >;
 }
 
 let isRegistered = false;
@@ -74,28 +72,25 @@ export function typeScriptLauncher(): readonly string[] {
     "import { register } from 'node:module';" +
     `register(${JSON.stringify(url)}, { data: ${JSON.stringify(data)} });`;
   const imports = [
-    // In a clone the hooks themselves are TypeScript.
-    ...(isBuilt ? [] : [import.meta.resolve('tsx')]),
+    // Without a bundle the hooks themselves are TypeScript.
+    ...(bundleFolder === undefined ? [import.meta.resolve('tsx')] : []),
     `data:text/javascript,${encodeURIComponent(text)}`,
   ];
   return [process.execPath, ...imports.flatMap((module) => ['--import', module])];
 }
 
 export function typeScriptHooks(): { readonly url: string; readonly data: HookData } {
-  const url = (path: string): string => pathToFileURL(join(projectRoot, path)).href;
-  const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as Manifest;
-  const exports = Object.entries(manifest.exports).flatMap(([name, target]) => {
-    if (typeof target === 'string') return [];
-    const source = target.types.replace('./dist/types/', '').replace('.d.ts', '.ts');
-    return [[name.replace('.', manifest.name), url(isBuilt ? target.default : source)] as const];
-  });
-  const data: HookData = {
-    exports: Object.fromEntries(exports),
-    own: isBuilt ? [] : ['src/', 'spec/', 'workloads/'].map(url),
-  };
+  const exports = exportedModules().flatMap(({ specifier, name, source }) =>
+    // In a clone, a file may also import an entry point by its path.
+    [specifier, addressOf(source)].map((key) => [key, moduleAddress(source, name)] as const),
+  );
+  const folders = bundleFolder === undefined ? ['src', 'spec', 'workloads'] : [];
   return {
-    url: url(isBuilt ? 'dist/typescript-hooks.js' : 'src/pipeline/systems/typescript-hooks.ts'),
-    data,
+    url: moduleAddress('src/pipeline/systems/typescript-hooks.ts'),
+    data: {
+      exports: Object.fromEntries(exports),
+      own: folders.map((folder) => `${addressOf(folder)}/`),
+    },
   };
 }
 
@@ -117,11 +112,12 @@ export function workerModule(
   source: WorkerSource,
   entryPoint = 'src/pipeline/systems/file-worker.ts',
 ): string {
-  const worker = isBuilt ? `dist/${basename(entryPoint, '.ts')}.js` : entryPoint;
   const loaded = (url: string): string => `(await import(${JSON.stringify(url)}))`;
   const text = [
-    ...(isBuilt ? [] : [`${loaded(import.meta.resolve('tsx/esm/api'))}.register();`]),
-    `await ${loaded(pathToFileURL(join(projectRoot, worker)).href)}.serve(${JSON.stringify(source)});`,
+    ...(bundleFolder === undefined
+      ? [`${loaded(import.meta.resolve('tsx/esm/api'))}.register();`]
+      : []),
+    `await ${loaded(moduleAddress(entryPoint))}.serve(${JSON.stringify(source)});`,
   ].join('\n');
   const name = createHash('sha256').update(text).digest('hex').slice(0, 16);
   const file = join(temporaryFolder(), `worker-${name}.mjs`);

@@ -3,20 +3,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { projectRoot } from '../../../src/build/installation.ts';
 
-const built = process.env.UMPIRE_TEST_BUILD;
+const { UMPIRE_TEST_BUILD: built, UMPIRE_TEST_MODULES: modules } = process.env;
 const loader = pathToFileURL(join(projectRoot, 'test/support/setup/loader.mjs')).href;
-const query =
-  built === undefined
-    ? ''
-    : `?bundles=${encodeURIComponent(pathToFileURL(join(built, 'cli/node_modules/')).href)}`;
 
 /** The path of a TypeScript file follows. */
 export const typeScriptArguments = ['--import', loader];
 
 export const commandLineArguments = [
-  '--import',
-  loader + query,
-  join(projectRoot, 'src/cli/main.ts'),
+  modules === undefined ? join(projectRoot, 'scripts/start.js') : join(modules, 'umpire.js'),
 ];
 
 export const serverArguments =

@@ -2,25 +2,14 @@
  * Module hooks that remove the types and change nothing else, so every statement stays in its line. Vite reads each
  * imported name through a getter, and tsx names each closure at run time. Both slow down simulations and checkers.
  */
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const require = createRequire(import.meta.url);
 const root = new URL('../../../', import.meta.url);
 const manifest = JSON.parse(readFileSync(new URL('package.json', root), 'utf8'));
-
-let bundles = null;
-
-export function initialize(folder) {
-  bundles = folder;
-}
-
-function findBundle(url) {
-  if (bundles === null || !url.startsWith(root.href)) return undefined;
-  const bundle = new URL(url.slice(root.href.length).replace(/\.ts$/, '.mjs'), bundles);
-  return existsSync(bundle) ? bundle.href : undefined;
-}
 
 /** Examples import the package by its name, as its users do. They get the sources. */
 function exportedSource(specifier) {
@@ -37,15 +26,36 @@ export function resolve(specifier, context, next) {
 
 export async function load(url, context, next) {
   if (!/^file:.*\.ts(\?|$)/.test(url)) return next(url, context);
-  const bundle = findBundle(url);
-  if (bundle !== undefined) {
-    return { format: 'module', source: `export * from ${JSON.stringify(bundle)}`, shortCircuit: true };
-  }
   return { format: 'module', source: await compile(fileURLToPath(url)), shortCircuit: true };
 }
 
+const cache = fileURLToPath(new URL('node_modules/.cache/umpire-tests/', root));
+const hash = (text) => createHash('sha1').update(text).digest('hex');
+/** These two files decide how a source is translated. */
+const translator = hash(
+  [import.meta.url, new URL('package-lock.json', root)].map((url) => readFileSync(new URL(url))).join(),
+);
+
+/** Each process loads the same sources. So the cache has one file for each path, which ends with a hash of its source. */
 async function compile(filePath) {
   const text = readFileSync(filePath, 'utf8');
+  if (!filePath.startsWith(fileURLToPath(root))) return await translate(filePath, text);
+  const [file, key] = [cache + hash(filePath), hash(translator + text)];
+  const kept = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  if (kept.endsWith(key)) return kept.slice(0, -key.length);
+  const code = await translate(filePath, text);
+  const draft = `${file}.${randomUUID()}`;
+  try {
+    mkdirSync(cache, { recursive: true });
+    writeFileSync(draft, code + key);
+    renameSync(draft, file);
+  } catch {
+    // Some tests run as another user, or with a full disk. They work without the cache.
+  }
+  return code;
+}
+
+async function translate(filePath, text) {
   // Node.js 20 has no `using`, and sucrase does not translate it.
   if (/^\s*(await )?using \w+ =/m.test(text)) {
     const options = { loader: 'ts', target: 'node20', sourcemap: 'inline', sourcefile: filePath };

@@ -1,8 +1,10 @@
 /** Finds the line of the user's code that is running. */
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { bundleFolder } from '../../../build/installation.ts';
 
-const OWN_FOLDERS = [dirname(import.meta.url), dirname(fileURLToPath(import.meta.url))];
+const OWN_FOLDER = bundleFolder ?? dirname(fileURLToPath(import.meta.url));
+const OWN_FOLDERS = [pathToFileURL(OWN_FOLDER).href, OWN_FOLDER];
 
 /** Set during work that an earlier callback asked for. */
 let asker: Error | undefined;

@@ -1,0 +1,13 @@
+/**
+ * Starts the command line of a clone. A kept bundle loads many times faster than the sources. Where none can be kept, tsx runs
+ * the sources. This file is JavaScript, because the module hooks of tsx would slow down the bundle too.
+ */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { require } from 'tsx/cjs/api';
+
+const folder = await require('../src/build/modules.ts', import.meta.url).keptModules();
+if (folder === undefined) {
+  (await import('tsx/esm/api')).register();
+  await import('../src/cli/main.ts');
+} else await import(pathToFileURL(join(folder, 'umpire.js')).href);

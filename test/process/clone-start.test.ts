@@ -1,0 +1,58 @@
+/** A clone runs from kept bundles, and never from one of older sources. */
+import { spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { afterAll, expect, test } from 'vitest';
+import { applyPatches } from '../../src/build/bundle.ts';
+import { projectRoot } from '../../src/build/installation.ts';
+import { BUNDLED_SOURCES } from '../../src/build/kept-bundles.ts';
+import { cloneBuildOptions } from '../../src/build/modules.ts';
+import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
+
+const clone = mkdtempSync(join(tmpdir(), 'umpire-clone-'));
+afterAll(() => rmSync(clone, { recursive: true, force: true }));
+
+test('a second start makes no bundle, and an edited source runs at once', () => {
+  for (const path of [...BUNDLED_SOURCES, 'scripts', 'zoo'])
+    cpSync(join(projectRoot, path), join(clone, path), { recursive: true });
+  mkdirSync(join(clone, 'node_modules'));
+  for (const name of readdirSync(join(projectRoot, 'node_modules')))
+    if (name !== '.cache')
+      symlinkSync(join(projectRoot, 'node_modules', name), join(clone, 'node_modules', name));
+  const run = () => {
+    const line = 'scripts/start.js run --workload lock --nemesis none --time-limit 1s --seed 1';
+    const { status, stdout, stderr } = spawnSync(process.execPath, line.split(' '), { cwd: clone });
+    const bundles = readdirSync(join(clone, 'node_modules/.cache/umpire'));
+    return { status, output: `${stdout}${stderr}`, bundles };
+  };
+  const first = run();
+  expect(first, first.output).toMatchObject({ status: 0, bundles: { length: 2 } });
+  expect(run()).toMatchObject({ status: 0, bundles: first.bundles });
+
+  // The workers run the first of these files, and the command line runs the second.
+  const word = { file: 'src/pipeline/summary.ts', find: 'VIOLATION', replacement: 'EDITED' };
+  for (const patch of [...patchesOf(zooEntries(['lock-ignores-predecessor'])), word]) {
+    const file = join(clone, patch.file);
+    writeFileSync(file, applyPatches(readFileSync(file, 'utf8'), [patch]));
+  }
+  expect(run()).toMatchObject({ status: 1, output: expect.stringContaining('EDITED') });
+});
+
+test('the name of a kept bundle depends on every file in it', async () => {
+  const { metafile } = await build({ ...cloneBuildOptions(clone), write: false, metafile: true });
+  const isHashed = (file) =>
+    file.includes('node_modules/') ||
+    (/\.([cm]?[jt]s|json)$/.test(file) && BUNDLED_SOURCES.some((path) => file.startsWith(path)));
+  expect(Object.keys(metafile.inputs).filter((file) => !isHashed(file))).toEqual([]);
+});
