@@ -28,7 +28,7 @@ export async function runMainJob(
   const startedMs = Date.now();
   const [folder, name] = isFromModel
     ? ['from-model', 'plans from models']
-    : ['default', 'main job'];
+    : ['default', request.isShort === true ? 'short main job' : 'main job'];
   const directory = createRunDirectory(context.out, folder, startedMs);
   const triage = new Triage(argumentsFor, context);
   const many = await runJob(request, selfCheckRuns(), {

@@ -16,6 +16,7 @@ import { isSameRun, type TriagedGroup, type TriagedRuns } from './stored/save-fa
 import type { ShrunkRun } from './stored/shrunk.ts';
 
 const DEFAULT_SHRINK_MS = 15_000;
+const FAIL_FAST_SHRINK_MS = 5_000;
 
 export class Triage {
   /** The runs of the job take this context. Its signal also aborts at the first failure, if the user has asked for that. */
@@ -41,7 +42,8 @@ export class Triage {
 
   async finish(all: ManyRuns): Promise<TriagedRuns> {
     const many = this.#stop.signal.aborted && !this.#given.signal.aborted ? asStopped(all) : all;
-    const { shrinkMs = DEFAULT_SHRINK_MS } = this.#given.triage;
+    const { failsFast, shrinkMs = failsFast ? FAIL_FAST_SHRINK_MS : DEFAULT_SHRINK_MS } =
+      this.#given.triage;
     const shrinkFirst = async ([property, results]: [
       string,
       RunResult[],

@@ -71,9 +71,10 @@ function modelRun(run: ModelRun): Html {
   return html`<div><h3>${runTitle(run)}</h3>${stepTable(run.steps, run.nodes)}</div>`;
 }
 
-export function timesSection({ times }: JobDetails): Html {
+export function timesSection({ times, notes, fullAdds }: JobDetails): Html {
   return html`<section id="times"><h2>Where the time went</h2>
-<p class="quiet caption">The simulation and the real servers run at the same time.</p>
+<p class="quiet caption">The simulation and the real servers run at the same time, and so may several simulated runs.</p>
+${[...notes, fullAdds ?? []].flat().map((text) => html`<p>${text}</p>`)}
 <div class="scroll"><table class="compact"><tbody>${times.map(
     ({ lane, part, durationMs }) =>
       html`<tr><td>${lane}</td><td>${part}</td><td class="number">${formatDuration(durationMs * 1e6)}</td></tr>`,

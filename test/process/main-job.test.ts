@@ -8,7 +8,7 @@ import { runMainJob } from '../support/cli/main-job.ts';
 import { sized } from '../support/setup/size.ts';
 
 // The whole job takes minutes. Its plans from the models are a small part of it.
-const JOB = sized('--from-model --runs 1', '--job');
+const JOB = sized('--from-model --runs 1', '--full');
 
 test('half as a quorum refutes all three claims', async () => {
   const job = await runMainJob('--from-model --runs 1 --zoo half-is-enough --world simulation');
@@ -35,6 +35,24 @@ test('a budget that is too small names what it left out', async () => {
   expect(job.output).toContain(
     'left out. simulation: model plans (4 of 4), behaviours in lockstep (126 of 126), tolerance',
   );
+  expect(job.exitCode).toBe(3);
+});
+
+test('--fail-fast ends the job in its first turns, and the printed seed replays in both sizes', async () => {
+  const job = await runMainJob('--job --zoo half-is-enough --world simulation --fail-fast');
+  expect([job.exitCode, job.result.runs.length < 20], job.output).toEqual([1, true]);
+  const [, command] = /npm run replay -- (.*?) {2}#/.exec(job.output);
+  const again = await runUmpire(job.folder, ['replay', ...command.split(' '), '--full']);
+  expect(again.exitCode, again.output).toBe(1);
+});
+
+test('a budget that is too small begins with the random plans, and the short job names the full one', async () => {
+  const job = await runMainJob('--job --world simulation --budget 1ms');
+  expect(job.output).toMatch(
+    /left out\. simulation: random plans \((\d+) of \1\), .* self-check\./,
+  );
+  expect(job.result.name).toBe('short main job');
+  expect(job.result.job.fullAdds).toContain('--full adds');
   expect(job.exitCode).toBe(3);
 });
 

@@ -17,11 +17,12 @@ import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { search } from '../../src/systems/zookeeper/searches.ts';
 import { workloads } from '../../workloads/index.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';
+import { tolerance } from '../../workloads/tolerance/workload.ts';
 
 const draw = {
   seed: '5eed',
   world: 'simulation',
-  workloads: new Map([...workloads, ['mixed', mixed], ['lockstep', lockstep], ['search', search]]),
+  workloads: new Map([...workloads, ...Object.entries({ mixed, lockstep, search, tolerance })]),
 };
 const request = { workloads: ['lock', 'counter'], nemesis: usualFaults, concurrency: 2 };
 

@@ -190,6 +190,29 @@ describe('one run', () => {
 });
 
 describe('workers', () => {
+  test('leave cores to other work, and take them back after it', async () => {
+    const pool = new WorkerPool<OwnFunctions>({ file, size: 2 });
+    const order = [];
+    const count = (name) => pool.call('countTo', 1).then(() => order.push(name));
+    // Both workers have started, so a call that is not held back would end first.
+    await Promise.all([pool.call('countTo', 1), pool.call('countTo', 1)]);
+    const ending = new AbortController();
+    let held: Promise<unknown> | undefined;
+    await pool.sparing(1, async () => {
+      await count('beside');
+      pool.call('neverReturn', undefined, undefined, ending.signal).catch(() => {});
+      held = count('held');
+      const other = new WorkerPool<OwnFunctions>({ file, size: 1 });
+      await other.call('countTo', 1);
+      await other.close();
+      order.push('work');
+    });
+    await held;
+    ending.abort();
+    await pool.close();
+    expect(order).toEqual(['beside', 'work', 'held']);
+  });
+
   test('return, report progress and throw', async () => {
     const pool = new WorkerPool<OwnFunctions>({ file, size: 1 });
     const reached: number[] = [];

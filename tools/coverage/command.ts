@@ -1,6 +1,7 @@
 /** `umpire coverage`: the lines of the cores that no simulated plan of the main job executes. */
 import { counted, formatCount } from '../../src/base/counted.ts';
 import { commandLine } from '../../src/build/installation.ts';
+import { runAndPrintJob } from '../../src/cli/commands/run/job-command.ts';
 import { parseCount } from '../../src/cli/shared/arguments.ts';
 import {
   onlyRunOptions,
@@ -16,13 +17,24 @@ import { CORES } from '../../src/systems/zookeeper/source-folders.ts';
 import {
   type CodeCoverage,
   coverageByFile,
+  type ExecutedLines,
   type FileCoverage,
   measureCoverage,
+  measuringTestbed,
 } from './measure.ts';
 
 export interface CoverageOptions
   extends Pick<RunOptions, 'seed' | 'runs' | 'workload' | 'nemesis'> {
   readonly maxMissed?: string;
+  readonly full?: boolean;
+}
+
+interface Measured {
+  readonly coverage: ExecutedLines;
+  /** The number of simulated runs. */
+  readonly runs: number;
+  /** Prints what is left to say about the runs, and returns their exit code. */
+  finish(): number;
 }
 
 /** These files only word the answers to operators' commands. */
@@ -43,20 +55,20 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
       ? Number.POSITIVE_INFINITY
       : parseCount(options.maxMissed, '--max-missed', 0, 1_000_000);
   if (options.runs !== undefined) parseCount(options.runs, '--runs', 1, RUNS_MAX);
-  const request = parseRunOptions(onlyRunOptions(options));
-  const { workloads } = await shell.testbed.importEngine([]);
-  const coverage = await measureCoverage(defaultPlans(request, workloads), isCounted, shell);
-  shell.progress.done();
+  const { seed } = parseRunOptions(onlyRunOptions(options));
+  const { coverage, runs, finish } = await (options.full === true ? ofJob : ofPlans)(
+    options,
+    shell,
+  );
 
   const files = coverageByFile(coverage);
   for (const { file, missed, lines, gaps } of files.filter((one) => one.missed > 0)) {
     const places = gaps.map(([first, last]) => (first === last ? first : `${first}-${last}`));
     shell.print(`${`${missed} of ${lines}`.padStart(10)}  ${file}: ${places.join(', ')}`);
   }
-  const runs = coverage.runs.length;
   const { missed } = sumOf(files);
   shell.print(
-    `\nThese ${formatCount(missed)} lines were never executed in ${counted(runs, 'run')} of seed ${request.seed}.`,
+    `\nThese ${formatCount(missed)} lines were never executed in ${counted(runs, 'run')} of seed ${seed}.`,
   );
   const folders = CORES.map((folder) => ({
     folder,
@@ -66,13 +78,29 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
     const percent = Math.floor((1000 * (lines - own)) / lines) / 10;
     shell.print(`${folder}  ${percent} % of ${formatCount(lines)} lines were executed`);
   }
-  shell.printJson({ seed: request.seed, runs, missed, folders, files });
-  const exitCode = reportFailedRuns(coverage, shell);
+  shell.printJson({ seed, runs, missed, folders, files });
+  const exitCode = finish();
   if (exitCode !== ExitCode.pass || missed <= maxMissed) return exitCode;
   shell.print(
     `That is ${missed - maxMissed} more than the ${maxMissed} of --max-missed. Add a plan that reaches the new code.`,
   );
   return ExitCode['not-exercised'];
+}
+
+async function ofPlans(options: CoverageOptions, shell: Shell): Promise<Measured> {
+  const request = parseRunOptions(onlyRunOptions(options));
+  const { workloads } = await shell.testbed.importEngine([]);
+  const coverage = await measureCoverage(defaultPlans(request, workloads), isCounted, shell);
+  shell.progress.done();
+  return { coverage, runs: coverage.runs.length, finish: () => reportFailedRuns(coverage, shell) };
+}
+
+async function ofJob(options: CoverageOptions, shell: Shell): Promise<Measured> {
+  const given = { ...onlyRunOptions(options), full: true };
+  const { testbed, coverage } = await measuringTestbed(isCounted, shell.testbed);
+  const { exitCode, results } = await runAndPrintJob(given, parseRunOptions(given), shell, testbed);
+  const runs = results.filter(({ world }) => world === 'simulation').length;
+  return { coverage, runs, finish: () => exitCode };
 }
 
 function sumOf(files: readonly FileCoverage[]): Pick<FileCoverage, 'lines' | 'missed'> {

@@ -1,17 +1,28 @@
 /** Simulates plans on all cores, and finds the source lines that each of them executes. */
+import { setEnvironmentData } from 'node:worker_threads';
 import { projectRoot } from '../../src/build/installation.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
+import { bundleOnce } from '../../src/harness/runner/bundles.ts';
 import type { RunContext } from '../../src/harness/runner/context.ts';
+import type { Engine } from '../../src/harness/runner/engine.ts';
+import type { Testbed } from '../../src/harness/runner/testbed.ts';
 import { type ObservedRun, observeRuns } from '../observed-runs.ts';
 import { linesOf, type SourceLine } from './lines.ts';
-import type { Covered } from './worker.ts';
+import type { CoverageData, Covered } from './worker.ts';
 
-export interface CodeCoverage {
+export interface ExecutedLines {
   /** Code that nothing in the engine imports is not among these. */
   readonly lines: readonly SourceLine[];
-  /** In the order of the plans. `executed` has an element for each of the lines. */
+  /** `executed` has an element for each of the lines. */
+  readonly runs: readonly Partial<Covered>[];
+}
+
+export interface CodeCoverage extends ExecutedLines {
+  /** In the order of the plans. */
   readonly runs: readonly ObservedRun<Covered>[];
 }
+
+const WORKER = { name: 'coverage', entryPoint: 'tools/coverage/worker.ts' };
 
 /** Needs the sources. Rejects when the context's signal aborts. */
 export async function measureCoverage(
@@ -19,12 +30,31 @@ export async function measureCoverage(
   isWanted: (file: string) => boolean,
   context: RunContext,
 ): Promise<CodeCoverage> {
-  const engineFile = await context.testbed.engineFile([]);
+  const { lines } = await prepareWorkers(isWanted, context.testbed);
+  return { lines, runs: await observeRuns<Covered>(plans, { ...WORKER, data: {} }, context) };
+}
+
+/** Returns a testbed whose simulations without planted bugs are measured. They all count as the one run of `coverage`. */
+export async function measuringTestbed<E extends Engine>(
+  isWanted: (file: string) => boolean,
+  testbed: Testbed<E>,
+): Promise<{ readonly testbed: Testbed<E>; readonly coverage: ExecutedLines }> {
+  const { lines, ofAll } = await prepareWorkers(isWanted, testbed);
+  const engineFile = (zoo: readonly string[]): Promise<string> =>
+    zoo.length === 0 ? bundleOnce(WORKER) : testbed.engineFile(zoo);
+  return { testbed: { ...testbed, engineFile }, coverage: { lines, runs: [{ executed: ofAll }] } };
+}
+
+async function prepareWorkers(
+  isWanted: (file: string) => boolean,
+  testbed: Testbed,
+): Promise<{ readonly lines: readonly SourceLine[]; readonly ofAll: Uint8Array }> {
+  const engineFile = await testbed.engineFile([]);
   const lines = linesOf(engineFile, projectRoot, isWanted);
   const offsets = Uint32Array.from(lines, ({ offset }) => offset);
-  const entryPoint = 'tools/coverage/worker.ts';
-  const observer = { name: 'coverage', entryPoint, data: { engineFile, offsets } };
-  return { lines, runs: await observeRuns<Covered>(plans, observer, context) };
+  const ofAll = new Uint8Array(new SharedArrayBuffer(lines.length));
+  setEnvironmentData('coverage', { engineFile, offsets, ofAll } satisfies CoverageData);
+  return { lines, ofAll };
 }
 
 export interface FileCoverage {
@@ -36,7 +66,7 @@ export interface FileCoverage {
 }
 
 /** The file with the most missed lines comes first. */
-export function coverageByFile({ lines, runs }: CodeCoverage): FileCoverage[] {
+export function coverageByFile({ lines, runs }: ExecutedLines): FileCoverage[] {
   const marked = lines
     .map((line, index) => ({ ...line, isMissed: runs.every((run) => run.executed?.[index] !== 1) }))
     .sort((a, b) => a.line - b.line);

@@ -2,7 +2,7 @@
 import { Session } from 'node:inspector';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
-import { workerData } from 'node:worker_threads';
+import { getEnvironmentData } from 'node:worker_threads';
 import { assert } from '../../src/base/assert.ts';
 import type { Engine, SimulationRun, SimulationTask } from '../../src/harness/runner/engine.ts';
 import { serveCalls } from '../../src/harness/runner/worker-pool.ts';
@@ -13,9 +13,19 @@ export interface Covered {
   readonly executed: Uint8Array;
 }
 
-const { engineFile, offsets } = workerData as { engineFile: string; offsets: Uint32Array };
+export interface CoverageData {
+  readonly engineFile: string;
+  readonly offsets: Uint32Array;
+  /** All workers share this memory, and mark in it what any of their runs executed. */
+  readonly ofAll: Uint8Array;
+}
+
+const { engineFile, offsets, ofAll } = getEnvironmentData('coverage') as CoverageData;
 const session = new Session();
 let loaded: { readonly engine: Engine; readonly executed: Uint8Array } | undefined;
+
+const loadEngine = (): Engine =>
+  (createRequire(import.meta.url)(engineFile) as { engine: Engine }).engine;
 
 /** Returns what was executed since the last call. */
 function take(): Uint8Array {
@@ -34,13 +44,16 @@ function simulate(task: SimulationTask): SimulationRun & Covered {
     session.connect();
     session.post('Profiler.enable');
     session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-    const { engine } = createRequire(import.meta.url)(engineFile) as { engine: Engine };
-    loaded = { engine, executed: take() };
+    loaded = { engine: loadEngine(), executed: take() };
   }
   const { engine, executed: atLoad } = loaded;
   const run = engine.simulate(task);
   const executed = take().map((bit, index) => bit | (atLoad[index] as number));
+  for (const [index, bit] of executed.entries()) if (bit === 1) ofAll[index] = 1;
   return { ...run, executed };
 }
 
-serveCalls({ simulate });
+/** The job shrinks a failure in a worker of its own. */
+const shrink: Engine['shrink'] = (task, report) => loadEngine().shrink(task, report);
+
+serveCalls({ simulate, shrink });

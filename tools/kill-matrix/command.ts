@@ -1,5 +1,5 @@
 /**
- * `umpire zoo`: plants each known bug in a copy of the sources, and looks for it with the plans of the default job. The
+ * `umpire zoo`: plants each known bug in a copy of the sources, and looks for it with the plans of the full job. The
  * results make the kill matrix, `evidence/detection/zoo.ndjson`.
  */
 
@@ -69,7 +69,11 @@ export async function killMatrixCommand(
       ? Number.POSITIVE_INFINITY
       : parseDuration(options.budget, '--budget');
   const engine = await shell.testbed.importEngine([]);
-  const jobRuns = defaultPlanCount(defaultRequest(seed), engine.workloads);
+  const isCampaign = (options.workload ?? options.nemesis ?? options.nodes) !== undefined;
+  // Counting the plans takes seconds, and a campaign with a number of runs has no use for it.
+  const isCounted = !isCampaign || options.runs === undefined;
+  const jobRuns = isCounted ? defaultPlanCount(defaultRequest(seed), engine.workloads) : 0;
+  const shortRuns = defaultPlanCount({ ...defaultRequest(seed), isShort: true }, engine.workloads);
   const maxRuns =
     options.runs === undefined ? jobRuns : parseCount(options.runs, '--runs', 1, 1_000_000);
   const named =
@@ -104,7 +108,6 @@ export async function killMatrixCommand(
     ...(nemesis === undefined ? [] : [` --nemesis ${nemesis}`]),
     ...(nodes === undefined ? [] : [` --nodes ${nodes}`]),
   ].join('');
-  const isCampaign = named !== undefined || campaign !== '';
   const count = waiting.length;
   const next: string[] = [];
   let done = 0;
@@ -158,7 +161,7 @@ export async function killMatrixCommand(
     shell.print(`Interrupted. Go on with ${commandLine('zoo', '--resume')}.`);
     return ExitCode.interrupted;
   }
-  const exitCode = report({ rows }, { known, ids }, shell);
+  const exitCode = report({ rows }, { known, ids, shortRuns }, shell);
   for (const line of next) shell.print(line);
   // Of all bugs some are known to survive, and the table says why.
   const missed = ids.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
@@ -184,16 +187,24 @@ interface Asked {
   readonly known: readonly string[];
   /** Empty if all were asked for. */
   readonly ids: readonly string[];
+  /** The number of the short job's plans, which come first. */
+  readonly shortRuns: number;
 }
 
-function report({ rows }: Stored, { known, ids }: Asked, shell: Shell): number {
+function report({ rows }: Stored, { known, ids, shortRuns }: Asked, shell: Shell): number {
   const bugs = known.filter((id) => id !== CONTROL && id in rows);
   const found = bugs.filter((id) => isNoticed(rows[id]));
   const missing = known.filter((id) => !(id in rows));
   const control = rows[CONTROL];
   const countAsked = (list: readonly string[]): number =>
     list.filter((id) => ids.length === 0 || ids.includes(id)).length;
-  shell.print(`\n${countAsked(found)} of ${countAsked(bugs)} bugs found`);
+  const byShort = found.filter((id) => {
+    const { runs, campaign } = rows[id] as MatrixRow;
+    return runs <= shortRuns && campaign === undefined && !isReal(id);
+  });
+  shell.print(
+    `\n${countAsked(found)} of ${countAsked(bugs)} bugs found, ${countAsked(byShort)} of them by the short job`,
+  );
   if (missing.length > 0 && ids.length === 0) {
     shell.print(
       `${TABLE} is written when all are measured; ${missing.length} are left: ${commandLine('zoo', '--resume')}`,
@@ -203,7 +214,13 @@ function report({ rows }: Stored, { known, ids }: Asked, shell: Shell): number {
     writeFileSync(path, matrixTable(known, rows, readZoo()));
     shell.print(`table   ${shownPath(path)}`);
   }
-  shell.printJson({ bugs: bugs.length, found: found.length, missing, rows });
+  shell.printJson({
+    bugs: bugs.length,
+    found: found.length,
+    byShortJob: byShort.length,
+    missing,
+    rows,
+  });
   if (control === undefined || control.outcome === 'missed') return ExitCode.pass;
   shell.print(`Without any bug a run ended as ${control.outcome}: ${control.sentence}`);
   return ExitCode[control.outcome];

@@ -15,7 +15,8 @@ export function withGoals(
 ): BugSearch {
   if (search.outcome !== 'missed') return search;
   const { verdict, reasons } = judgeMany({
-    results,
+    // The job counts only the failures among the runs of the quorum patterns.
+    results: results.filter(({ workload }) => workload !== 'tolerance'),
     goals: goalsReached(results, workloads),
     kept: [],
     selfCheck: [],

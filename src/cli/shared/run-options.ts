@@ -161,12 +161,16 @@ export type RunOptions = { readonly [Name in keyof typeof runOptions]?: string }
 export const runFlags = {
   job: {
     flags: '--job',
-    about: 'the main job, also with --zoo or --nemesis; with --world only its part in that world',
+    about: 'the short main job, also with --zoo or --nemesis; with --world only its part in that world',
+  },
+  full: {
+    flags: '--full',
+    about: 'the main job with all its runs, about three times as long as the short job',
   },
   fromModel: {
     flags: '--from-model',
     about:
-      'only plans and patterns from the ZAB, Paxos, CAP and quorum models; --runs sets the number of walks of ZAB',
+      'only the plans and patterns from the ZAB, Paxos, CAP and quorum models, all of them; --runs sets the number of walks of ZAB',
   },
 };
 

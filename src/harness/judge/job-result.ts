@@ -29,7 +29,7 @@ export interface ModelContribution {
   readonly sentence: string;
 }
 
-/** Parts of one lane follow each other. The lanes run at the same time. */
+/** The lanes run at the same time. The time of a simulated part is the sum over its runs, of which several may run at once. */
 export interface PartTime {
   readonly lane: string;
   readonly part: string;
@@ -48,6 +48,8 @@ export interface JobDetails {
   readonly times: readonly PartTime[];
   /** Remarks that do not change the verdict, such as a run that was repeated. */
   readonly notes: readonly string[];
+  /** Present for the short job. It says what the full one adds. */
+  readonly fullAdds?: string;
   /** The reason why Docker could not be used. It may list every socket that was tried. */
   readonly whyNoContainers?: string | undefined;
 }

@@ -15,6 +15,7 @@ import {
 } from '../shrink/explain.ts';
 import type { Workload } from '../workload.ts';
 import type { World } from '../world/world.ts';
+import { type SerializedRecording, serializeRecording } from './lazy-recording.ts';
 import { runPlan, runSimulated, type SimulatedSettings, traceHashOf } from './one-run.ts';
 import { withMessageTrace } from './trace-violation.ts';
 
@@ -26,6 +27,8 @@ export interface SimulationTask {
   readonly isTwice?: boolean;
   /** Acknowledge faults without injecting them. */
   readonly isInert?: boolean;
+  /** Return the recording as `serialized`. */
+  readonly isLazy?: boolean;
   /** When to return the recording too. */
   readonly keep: 'never' | 'unless-pass' | 'always';
 }
@@ -36,6 +39,7 @@ export interface SimulationRun {
   readonly simulatedMs: number;
   readonly secondTraceHash?: string | null;
   readonly recording?: Recording;
+  readonly serialized?: SerializedRecording;
 }
 
 export interface Engine {
@@ -75,7 +79,7 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
 }
 
 function simulate(
-  { plan, commit = null, isTwice = false, isInert = false, keep }: SimulationTask,
+  { plan, commit = null, isTwice = false, isInert = false, isLazy = false, keep }: SimulationTask,
   workload: Workload,
   shared: SimulatedSettings,
 ): SimulationRun {
@@ -87,8 +91,10 @@ function simulate(
   const secondTraceHash = isRepeated ? traceHashOf(plan, workload, settings) : undefined;
   const recording =
     keep === 'never' ? outcome.recording : withMessageTrace(outcome, workload, settings);
+  const { recording: kept, ...run } = toSimulationRun({ result, recording }, keep);
   return {
-    ...toSimulationRun({ result, recording }, keep),
+    ...run,
+    ...(kept && (isLazy ? { serialized: serializeRecording(kept) } : { recording: kept })),
     ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
   };
 }

@@ -61,11 +61,11 @@ export async function catchBug(
     zoo: [id],
     ...(world === 'simulation' ? {} : { nemesis: processNemesis, timeLimitMs: processTimeLimitMs }),
   };
-  async function* tasks(): AsyncGenerator<{ plan: Plan; turn: number }> {
+  async function* tasks(): AsyncGenerator<{ plan: Plan; turn: number; isLazy: true }> {
     for (let turn = 0; turn < tries; turn++) {
       const seed = (BigInt(`0x${run.seed}`) + BigInt(turn)).toString(16);
       const drawn = await planRun({ ...request, seed }, run.workload, world, context);
-      yield { plan: withFaultsOf(bug, drawn, world), turn };
+      yield { plan: withFaultsOf(bug, drawn, world), turn, isLazy: true };
     }
   }
   const seen = new Set<string>();

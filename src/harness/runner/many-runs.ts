@@ -28,6 +28,8 @@ export interface ManyRuns {
    * merged.
    */
   readonly isShard?: boolean;
+  /** The seeds of random runs in a job that is too short to make up for them. They need not reach their goals. */
+  readonly byChance?: ReadonlySet<string>;
   /** The simulated runs, for a merge. */
   readonly portfolio?: readonly PortfolioRun[];
   /** The verdicts on the system as a whole. Those that stand against a pass are among `otherReasons` too. */
@@ -59,7 +61,7 @@ export function judgeMany(many: ManyRuns): ManyJudgement {
   const verdict = mergeVerdicts([...findings.map(([found]) => found), 'pass']);
   const isDecisive = ([found]: Reason): boolean => found === verdict && found !== 'pass';
   const textsOf = (reasons: readonly Reason[]): string[] => reasons.map(([, text]) => text);
-  const notes = verdict === 'pass' ? notesOf(many.results) : [];
+  const notes = verdict === 'pass' ? notesOf(many) : [];
   return {
     verdict,
     reasons: textsOf(findings.filter(isDecisive)),
@@ -72,11 +74,12 @@ export function judgeMany(many: ManyRuns): ManyJudgement {
   };
 }
 
-function failedRuns({ results, isShard }: ManyRuns): RunResult[] {
+function failedRuns({ results, isShard, byChance }: ManyRuns): RunResult[] {
   const reached = goalsReached(results);
+  const isExcused = (result: RunResult): boolean =>
+    isShard === true || byChance?.has(result.seed) === true || isMadeUpFor(result, reached);
   return results.filter(
-    (result) =>
-      isFailure(result) || (result.verdict !== 'pass' && !isShard && !isMadeUpFor(result, reached)),
+    (result) => isFailure(result) || (result.verdict !== 'pass' && !isExcused(result)),
   );
 }
 
@@ -132,13 +135,18 @@ function isMadeUpFor(result: RunResult, reached: ReadonlySet<string>): boolean {
 }
 
 /** Remarks that are shown even if the verdict is a pass. */
-function notesOf(results: readonly RunResult[]): string[] {
+function notesOf({ results, byChance }: ManyRuns): string[] {
   const thin = results.filter(({ verdict }) => verdict !== 'pass').length;
   const notes = results
     .filter(({ verdict }) => verdict === 'pass')
     .flatMap(({ reasons, workload, seed }) =>
       reasons.map((note) => `${note} (${workload}, seed ${seed})`),
     );
-  if (thin > 0) notes.unshift(`Other runs reached the goals that ${counted(thin, 'run')} missed.`);
+  const runs = counted(thin, 'run');
+  const note =
+    byChance === undefined
+      ? `Other runs reached the goals that ${runs} missed.`
+      : `${runs} missed a goal that this job does not require.`;
+  if (thin > 0) notes.unshift(note);
   return notes;
 }

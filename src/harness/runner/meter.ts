@@ -38,6 +38,18 @@ export class Meter<E extends Engine> {
     this.#weight = weight;
     this.#inStep = 0;
   }
+
+  /** Begins a step whose weight is its expected time. Its work takes the returned context, and never seems to be ahead of that time. */
+  timedStep(expectedMs: number): RunContext<E> {
+    this.step(expectedMs);
+    const startedMs = performance.now();
+    const { progress } = this.context;
+    const update: Progress['update'] = (text, status) => {
+      const share = Math.min(status?.share ?? 0, (performance.now() - startedMs) / expectedMs);
+      progress.update(text, { ...status, share });
+    };
+    return { ...this.context, progress: withUpdate(progress, update) };
+  }
 }
 
 /** The weight of a run in a job that has several worlds. A run on real servers takes as long as many simulated ones. */

@@ -7,12 +7,14 @@ import type { WorldName } from '../world/world.ts';
 import { cores, type FinishedRun, openPool, type RunContext } from './context.ts';
 import { type Engine, type SimulationRun, type SimulationTask, toSimulationRun } from './engine.ts';
 import { type Items, inOrder } from './in-order.ts';
+import { lazyRecording } from './lazy-recording.ts';
 import { lostRun } from './one-run.ts';
 import { runForReal } from './real-run.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 /** The caller may add members of its own. They come back with the run. Without `keep`, the run has its recording. */
-export interface RunTask extends Partial<Pick<SimulationTask, 'keep' | 'isTwice' | 'isInert'>> {
+export interface RunTask
+  extends Partial<Pick<SimulationTask, 'keep' | 'isTwice' | 'isInert' | 'isLazy'>> {
   readonly plan: Plan;
 }
 
@@ -60,13 +62,14 @@ export async function* runAll<Task extends RunTask>(
   let opened: WorkerPool<Engine> | Promise<WorkerPool<Engine>> | undefined;
 
   const simulate = async (task: Task, lines: string[], signal: AbortSignal): Promise<Ended> => {
-    const { plan, keep = 'always', isTwice = false, isInert = false } = task;
+    const { plan, keep = 'always', isTwice = false, isInert = false, isLazy = false } = task;
     opened ??= pool ?? openPool(context, plan.zoo, workers);
     const used = await opened;
     const say = (line: string): void => void lines.push(line);
     try {
-      const asked = { plan, commit, keep, isTwice, isInert };
-      return { ...(await used.call('simulate', asked, say, signal)), plan };
+      const asked = { plan, commit, keep, isTwice, isInert, isLazy };
+      const { serialized, ...run } = await used.call('simulate', asked, say, signal);
+      return { ...run, ...(serialized && { recording: lazyRecording(serialized) }), plan };
     } catch (error) {
       if (error instanceof HarnessError || (used.isClosed && !signal.aborted)) throw error;
       const why = `the simulation failed: ${messageOf(error)}`;

@@ -87,7 +87,8 @@ async function simulate(
   context: RunContext,
 ): Promise<RunResult[]> {
   const results: RunResult[] = [];
-  for await (const { result } of runAll(tasks, { world: 'simulation', pool }, context))
+  const brief = tasks.map((task) => ({ ...task, keep: 'never' as const }));
+  for await (const { result } of runAll(brief, { world: 'simulation', pool }, context))
     results.push(result);
   context.signal.throwIfAborted();
   return results;

@@ -53,6 +53,7 @@ export class WorkerPool<F extends Functions> {
   readonly #busy = new Map<Worker, Waiting>();
   readonly #abort = (): void => void this.close();
   #isClosed = false;
+  #reserved = 0;
 
   constructor(options: WorkerPoolOptions) {
     this.size = options.size;
@@ -88,6 +89,17 @@ export class WorkerPool<F extends Functions> {
     }
   }
 
+  /** Leaves so many cores to `work`: fewer calls run at once until it has ended. Calls under way go on. */
+  async sparing<T>(cores: number, work: () => Promise<T>): Promise<T> {
+    this.#reserved += cores;
+    try {
+      return await work();
+    } finally {
+      this.#reserved -= cores;
+      this.#dispatch();
+    }
+  }
+
   /** Ends every worker at once; calls under way are rejected. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -111,7 +123,7 @@ export class WorkerPool<F extends Functions> {
   }
 
   #dispatch(): void {
-    while (this.#queue.length > 0) {
+    while (this.#queue.length > 0 && this.#busy.size < this.size - this.#reserved) {
       const worker = this.#idle.pop() ?? this.#hire();
       if (worker === undefined) return;
       const waiting = this.#queue.shift() as Waiting;

@@ -13,6 +13,10 @@ export function declareCoverage(program: Command, act: Act): void {
     .option('--runs <count>', 'only so many random plans; default: all plans of the job')
     .option('--workload <names>', 'workloads of the random plans; default: all')
     .option('--nemesis <names>', 'only these faults; default: all')
+    .option(
+      '--full',
+      'run the full main job, with its real servers and its verdicts, and count its lines',
+    )
     .option('--max-missed <lines>', 'end as not exercised if more lines are never executed')
     .action((options: CoverageOptions & OutputOptions) =>
       act(

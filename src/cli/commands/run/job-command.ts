@@ -1,9 +1,11 @@
-/** The main job: `umpire run` without options, with `--job` or with `--from-model`. */
+/** The main job: `umpire run` without options, with `--job`, `--full` or `--from-model`. */
 
 import type { JobDetails } from '../../../harness/judge/job-result.ts';
+import type { RunResult } from '../../../harness/result.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { withTestbed } from '../../../pipeline/context.ts';
 import { runMainJob } from '../../../pipeline/main-job.ts';
-import { jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
+import { jobFlagOf, jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import {
@@ -11,31 +13,37 @@ import {
   againCommands,
   type RunFlags,
   type RunOptions,
+  runFlags,
 } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
 
-export async function jobCommand(
+/** `testbed` may observe the runs. */
+export async function runAndPrintJob(
   options: RunOptions & RunFlags,
   asked: AskedRun,
   shell: Shell,
-): Promise<number> {
+  testbed = shell.testbed,
+): Promise<{ readonly exitCode: number; readonly results: readonly RunResult[] }> {
   const request = jobRequest(options, asked);
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
   const where = world === undefined ? '' : ` in the world ${world}`;
   shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed}`);
-  const command = isFromModel ? 'run --from-model' : options.job === true ? 'run --job' : 'run';
+  const flag = jobFlagOf(options);
+  const command = flag === undefined ? 'run' : `run ${runFlags[flag].flags}`;
   // A larger budget adds no plans from models.
   const again = againCommands(options, seed, command).slice(0, isFromModel ? 1 : undefined);
   const { summary, many, durationMs } = await runMainJob(
     request,
     { again, argumentsFor: mainJobArguments(options) },
-    shell,
+    { ...withTestbed(shell, testbed), testbed },
   );
   const details = describeJob(many.job, durationMs);
   for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.detail(line);
   // A note may say that a fault which the user has named did not take place.
-  return printSummary(shell, summary, { hidesNotes: options.nemesis === undefined });
+  const hidesNotes = options.nemesis === undefined;
+  const exitCode = printSummary(shell, summary, { hidesNotes, fullAdds: many.job.fullAdds });
+  return { exitCode, results: many.results };
 }
 
 function describeJob({ models, times, notes }: JobDetails, totalMs: number): string[] {

@@ -6,6 +6,7 @@ import { runJob } from '../../../pipeline/job.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { builtInJob } from '../../shared/jobs/built-in-job.ts';
 import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
+import { jobFlagOf } from '../../shared/jobs/main-job.ts';
 import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import {
@@ -45,8 +46,8 @@ export async function runOrTest(
   const builtInFlag = builtInOptions
     .find(([option]) => option in options)?.[1]
     .flags.replace(/ .*/, '');
-  const namesBuiltIn =
-    name === 'run' || 'system' in options || 'job' in options || 'fromModel' in options;
+  const namesJob = jobFlagOf(options) !== undefined;
+  const namesBuiltIn = name === 'run' || 'system' in options || namesJob;
   const isBuiltIn = file === undefined && options.connect === undefined && namesBuiltIn;
   const isZooKeeper = isBuiltIn || (file === undefined && options.connect !== undefined);
   if (isZooKeeper && options.failoverTime !== undefined) {
@@ -60,8 +61,10 @@ export async function runOrTest(
     // This refuses the options that need --connect.
     parseRunning(options, true);
     const request = parseRunOptions(options, faultKindsOf(zookeeper));
-    if (request.world === undefined || options.job === true || options.fromModel === true)
-      return await (await import('./job-command.ts')).jobCommand(options, request, shell);
+    if (request.world === undefined || namesJob) {
+      const { runAndPrintJob } = await import('./job-command.ts');
+      return (await runAndPrintJob(options, request, shell)).exitCode;
+    }
     return printSummary(shell, await runJob(builtInJob(options, request), shell));
   }
   if (builtInFlag === undefined)

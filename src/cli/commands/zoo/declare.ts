@@ -13,9 +13,7 @@ export function declareZoo(program: Command, act: Act): void {
     .command('zoo')
     .description('plant known bugs and check that the harness finds them');
   output(zoo.command('matrix', { isDefault: true, ...asTool }))
-    .description(
-      'plant each bug and look for it with the plans of the default job: an hour for all',
-    )
+    .description('plant each bug and look for it with the plans of the full job: an hour for all')
     .argument('[ids...]', 'ids of bugs; see list')
     .option('--budget <duration>', 'time limit for each bug; default: none')
     .option('--runs <count>', 'how many runs for each bug at most; default: all plans of the job')

@@ -1,4 +1,4 @@
-/** The options of the main job: `umpire run` without options, with `--job` or with `--from-model`. */
+/** The options of the main job: `umpire run` without options, with `--job`, `--full` or `--from-model`. */
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
 import { UsageError } from '../../../pipeline/errors.ts';
@@ -20,15 +20,21 @@ import { notOfPlans, realWorldOf, seedArguments } from './job-commands.ts';
 type OptionName = keyof RunOptions;
 
 const COMMON = ['world', 'nemesis', 'seed', 'budget', 'twice', 'zoo'] as const;
+const OF_JOB = [...COMMON, 'timeLimit', 'concurrency'] as const;
 const taken: Readonly<Record<keyof RunFlags, readonly OptionName[]>> = {
-  job: [...COMMON, 'timeLimit', 'concurrency'],
+  job: OF_JOB,
+  full: OF_JOB,
   fromModel: [...COMMON, 'runs'],
 };
 /** The behaviours for real servers are drawn before the first run. */
 const ZAB_RUNS_MAX = 500;
 
+/** The flag that decides which job runs. Undefined if none is given. */
+export const jobFlagOf = (options: RunFlags): keyof RunFlags | undefined =>
+  (['fromModel', 'full', 'job'] as const).find((name) => options[name] === true);
+
 export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest {
-  const mode = options.fromModel === true ? 'fromModel' : 'job';
+  const mode = jobFlagOf(options) ?? 'job';
   const { flags } = runFlags[mode];
   const flagNamed = (name: OptionName): string => flagOf(runOptions[name].flags);
   const given = Object.keys(onlyRunOptions(options)) as OptionName[];
@@ -39,7 +45,7 @@ export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): Job
     throw new UsageError({
       code: 'not-for-job',
       what: `${flags} does not take ${refused.join(', ')}.`,
-      why: 'It has its own list of workloads and ensembles.',
+      why: 'The job has its own list of workloads and ensembles.',
       next: `Leave out ${flags}, or use only ${taken[mode].map(flagNamed).join(', ')}.`,
     });
   }
@@ -47,14 +53,16 @@ export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): Job
   // An unknown bug is refused before it can look like a failure of the containers.
   zooEntries(asked.zoo ?? []);
   const world = options.world === undefined ? undefined : asked.world;
-  return { ...asked, world, isFromModel: mode === 'fromModel' };
+  return { ...asked, world, isFromModel: mode === 'fromModel', isShort: mode === 'job' };
 }
 
 export function mainJobArguments(options: RunOptions & RunFlags): ArgumentsFor {
   // With --from-model, --runs is the number of ZAB's behaviours among which the seed is searched.
   const runs = options.fromModel === true ? options.runs : undefined;
   return (run) => {
-    const own = { ...options, ...notOfPlans, runs, job: undefined, world: realWorldOf(run) };
+    // A seed names the same run in both sizes of the job.
+    const size = { job: undefined, full: undefined };
+    const own = { ...options, ...notOfPlans, ...size, runs, world: realWorldOf(run) };
     return seedArguments(run, ...optionWords(own, { ...runFlags, ...runOptions }));
   };
 }

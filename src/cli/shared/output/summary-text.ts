@@ -18,6 +18,8 @@ export interface SummaryStyle {
   readonly heading?: readonly string[] | undefined;
   /** The notes on a pass are left to the report. */
   readonly hidesNotes?: boolean | undefined;
+  /** Says what the full job adds. It is shown after a pass. */
+  readonly fullAdds?: string | undefined;
 }
 
 export function summaryText(summary: Summary, style: SummaryStyle = {}): string {
@@ -32,6 +34,7 @@ export function summaryText(summary: Summary, style: SummaryStyle = {}): string 
     areClaimsShort ? [] : claimLines(summary),
     [...heading, ...reasonLines(summary, style)],
     groups,
+    summary.verdict === 'pass' && style.fullAdds !== undefined ? [style.fullAdds] : [],
     [...(areClaimsShort ? shortClaims(summary, style) : []), ...closingLines(summary, style)],
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).join('\n');

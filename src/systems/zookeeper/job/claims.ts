@@ -22,6 +22,8 @@ export interface ClaimEvidence {
   readonly results: readonly RunResult[];
   readonly worlds: readonly string[];
   readonly tolerance?: ToleranceJudgement;
+  /** True if the simulation only has to observe the sizes that real servers have. */
+  readonly isShort?: boolean;
 }
 
 type Finding = Pick<Claim, 'verdict' | 'sentence'>;
@@ -184,7 +186,7 @@ const worldOf = ({ checker }: CheckResult): string => checker.replace('tolerance
 const seenIn = (worlds: readonly string[]): string =>
   `Seen ${[...new Set(worlds)].map(placeOf).join(' and ')}.`;
 
-function judgeEvenSizes({ tolerance, worlds }: ClaimEvidence): Finding {
+function judgeEvenSizes({ tolerance, worlds, isShort }: ClaimEvidence): Finding {
   if (tolerance?.verdict === 'violation') {
     const seen = tolerance.checks.filter(({ verdict }) => verdict === 'violation').map(worldOf);
     if (seen.length === 0)
@@ -195,7 +197,7 @@ function judgeEvenSizes({ tolerance, worlds }: ClaimEvidence): Finding {
     return { verdict: tolerance.verdict, sentence: tolerance.sentence };
   }
   const sizesOf = (world: string): readonly number[] =>
-    world === 'simulation' ? SIMULATED_SIZES : REAL_SIZES;
+    world === 'simulation' && isShort !== true ? SIMULATED_SIZES : REAL_SIZES;
   const limitsOf = (source: string, sizes = sizesOf(source)): (number | undefined)[] => {
     const table = tolerance?.tables.find((one) => one.source === source);
     return sizes.map((size) => limitOf(table, size));

@@ -14,6 +14,7 @@ import { capScenario } from '../scenarios/cap.ts';
 import {
   type Draw,
   idOf,
+  isOfGroup,
   type JobRequest,
   type JobScenario,
   planOf,
@@ -27,9 +28,8 @@ import { branchSlice, hasSearches, searchSlice } from './searched.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
+/** The short job also simulates only these. */
 export const REAL_SIZES = [3, 4] as const;
-/** So many plans of the portfolio follow the grid. Most of them have faults of several families at once. */
-export const PORTFOLIO_RUNS = 100;
 const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;
 const FEATURE_EVERY = 3;
@@ -58,12 +58,32 @@ function behavioursOf({ nemesis, maxRuns }: JobRequest, draw: Draw): ListedBehav
   return MODEL_FAULTS.every((kind) => nemesis.includes(kind)) ? listBehaviours(draw, maxRuns) : [];
 }
 
-/** The runs in lockstep. Each is drawn when it is called for. */
+/** The runs in lockstep: a walk of ZAB, the duel of Paxos, and the others in an order from the seed. Each is drawn when it is called for. */
 export function lockstepRuns(request: JobRequest, draw: Draw): (() => ScenarioPlan)[] {
-  return behavioursOf(request, draw).map((listed) => () => {
+  const all = prngStream(draw.seed, 'job/behaviours').shuffle(behavioursOf(request, draw));
+  const first = (['zab', 'duel'] as const).flatMap(
+    (group) => all.find(({ id }) => isOfGroup(group, id)) ?? [],
+  );
+  return [...new Set([...first, ...all])].map((listed) => () => {
     const scenario = listed.draw();
     return { scenario, plan: planOf(scenario, draw, request) };
   });
+}
+
+/** The runs on real servers, other than those of the patterns. A plan is the same in all real worlds. */
+export function realList(
+  request: JobRequest,
+  workloads: Draw['workloads'],
+): { readonly listed: readonly ScenarioPlan[]; readonly driven: readonly ScenarioPlan[] } {
+  const { seed, zoo = [], isShort = false } = request;
+  const draw: Draw = { seed, zoo, workloads, world: 'process' };
+  const driven = lockstepRuns(request, draw).slice(0, isShort ? 2 : undefined);
+  return {
+    listed: aimedRuns(request, draw).filter(
+      ({ scenario }) => !isShort || !isOfGroup('production', scenario.id),
+    ),
+    driven: driven.map((drawRun) => drawRun()),
+  };
 }
 
 /** Returns a note if the request lacks faults that plans from models have. */
@@ -147,12 +167,18 @@ export function realPatterns({ nemesis }: JobRequest, size: number): Pattern[] {
 
 /** The runs in which the job observes patterns of the quorum model. */
 export function jobEnsembles(request: JobRequest, world: WorldName): Ensemble[] {
-  const [sizes, patternsOf] =
-    world === 'simulation' ? [SIMULATED_SIZES, simulatedPatterns] : [REAL_SIZES, realPatterns];
-  return sizes.flatMap((size) => ensemblesFor(patternsOf(request, size), world));
+  if (world === 'simulation')
+    return SIMULATED_SIZES.flatMap((size) => ensemblesFor(simulatedPatterns(request, size), world));
+  const all = REAL_SIZES.flatMap((size) => ensemblesFor(realPatterns(request, size), world));
+  if (request.isShort !== true) return all;
+  // The short job only crashes the leader, alone and with others. These runs have seeds of their own.
+  return all.map(({ patterns, index }) => ({
+    patterns: patterns.filter(({ crashed, leader = 0 }) => crashed.includes(leader)),
+    index: index + 1,
+  }));
 }
 
-/** The plan with this seed among those that the job lists for a world. The random plans are not listed. */
+/** The plan with this seed among those that the job lists for a world, in either size. The random plans are not listed. */
 export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan | undefined {
   const index = Number.parseInt(seed.slice(seedOf(draw, '000').length), 16);
   if (seed === seedOf(draw, idOf('search', index))) return searchSlice(request, draw).planAt(index);
@@ -160,7 +186,9 @@ export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan 
   const behaviour = behavioursOf(request, draw).find(({ id }) => seedOf(draw, id) === seed);
   if (behaviour !== undefined) return planOf(behaviour.draw(), draw, request);
   const plans = [
-    ...jobEnsembles(request, draw.world).map((ensemble) => tolerancePlan(ensemble, draw)),
+    ...[false, true]
+      .flatMap((isShort) => jobEnsembles({ ...request, isShort }, draw.world))
+      .map((ensemble) => tolerancePlan(ensemble, draw)),
     ...aimedRuns(request, draw).map(({ plan }) => plan),
   ];
   const grid = draw.world === 'simulation' && !request.isFromModel ? gridPlans(request, draw) : [];

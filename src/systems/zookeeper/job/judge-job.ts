@@ -9,19 +9,21 @@ import type { FinishedRun } from '../../../harness/runner/context.ts';
 import type { ManyRuns } from '../../../harness/runner/many-runs.ts';
 import type { WorldObservations } from '../../../harness/tolerance/compare.ts';
 import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
-import type { JobRequest } from '../scenarios/job-scenario.ts';
+import { compareWithModel, type JobRequest } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { judgeClaims, placeOf } from './claims.ts';
 import { familiesOf, missingModelFaults } from './job-list.ts';
 import { type CheckedModels, describeModels, judgeLockstep } from './models.ts';
 import type { RealPart } from './real-part.ts';
-import { judgeSearches } from './searched.ts';
+import { judgeSearches, type Slice } from './searched.ts';
 import type { SimulatedPart } from './simulated-part.ts';
 
 export interface JobParts {
   readonly models: CheckedModels;
   readonly simulated: SimulatedPart | undefined;
   readonly real: RealPart | undefined;
+  /** Undefined if the job does not have to run branches. */
+  readonly branches: Slice | undefined;
   readonly times: readonly PartTime[];
   readonly leftOut: readonly string[];
   readonly isInterrupted: boolean;
@@ -38,6 +40,9 @@ type Reason = ManyRuns['otherReasons'][number];
 const REAL_WORKLOADS = ['lock', 'counter', 'registration'];
 const REAL_FAMILIES = ['partition', 'crash', 'clock'];
 const GAPS_NAMED_MAX = 6;
+const FULL_ADDS =
+  'This was the short job. --full adds more random plans, all searches, scenarios and behaviours, quorum patterns of 5 and 6 ' +
+  'servers, each workload under each family of faults, branches, and real servers as in production. It requires every goal.';
 
 export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const { simulated, real, models, isInterrupted, leftOut } = parts;
@@ -51,11 +56,12 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const worlds = seen.map(({ world }) => world);
   const tolerance = judgeTolerance(seen, wordOf(), real?.errors ?? [], isInterrupted);
   const isTrusted = checked.every(({ passed, isAboutTraces }) => passed || isAboutTraces);
-  const judged = judgeClaims({ results, worlds, tolerance });
+  const { isShort = false } = request;
+  const judged = judgeClaims({ results, worlds, tolerance, isShort });
   const isWhole = request.isFromModel !== true && leftOut.length === 0 && !isInterrupted;
   const reasons: Reason[] = [];
   if (leftOut.length > 0 && !isInterrupted) {
-    const text = `The budget is too small for the job, so this was left out. ${leftOut.join('; ')}.`;
+    const text = `The budget is too small for the job. Of each part, so many runs were left out. ${leftOut.join('; ')}.`;
     reasons.push(['not-exercised', `${text} Give it more time, or no --budget.`]);
   }
   for (const { title, verdict, sentence } of judged) {
@@ -72,13 +78,17 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     for (const reason of named.reasons) reasons.push(['not-exercised', reason]);
     for (const note of named.notes) reasons.push(['pass', note]);
   }
-  const isOwed = isWhole && usualFaults.every((kind) => request.nemesis.includes(kind));
-  const modelRuns = [...(real?.modelRuns ?? []), ...(simulated?.modelRuns ?? [])];
+  const isOwed = isWhole && !isShort && usualFaults.every((kind) => request.nemesis.includes(kind));
+  const modelRuns = [
+    ...(real?.modelRuns ?? []),
+    ...(simulated?.shown ?? []).flatMap(([scenario, run]) => compareWithModel(scenario, run)),
+  ];
   return {
     results,
     kept: [...(tally?.kept ?? []), ...realRuns],
     selfCheck: checked,
     goals: (tally?.goals ?? []).map(({ name, count }) => ({ name, count, isOwed })),
+    ...(isShort && simulated && { byChance: simulated.byChance }),
     nondeterministic: tally?.nondeterministic ?? [],
     otherReasons: reasons,
     isInterrupted,
@@ -89,12 +99,13 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     job: {
       tolerance: tolerance.tables,
       lockstep: judgeLockstep(results),
-      searches: simulated && judgeSearches(results, simulated.branches),
+      searches: simulated && judgeSearches(results, parts.branches),
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,
       notes: [...(real?.notes ?? []), ...missingModelFaults(request)],
       whyNoContainers: real?.whyNoContainers,
+      ...(isShort && { fullAdds: FULL_ADDS }),
     },
   };
 }
@@ -107,6 +118,8 @@ function distrusted(claim: Claim): Claim {
 
 function coverageGaps(request: JobRequest, world: string, results: readonly RunResult[]): Reason[] {
   const isReal = world !== 'simulation';
+  // In the short job, chance decides which workloads meet which faults in simulation.
+  if (!isReal && request.isShort === true) return [];
   const met = coverageOf(results).filter((cell) => cell.world === world && cell.verified > 0);
   const families = familiesOf(request.nemesis).filter(
     (family) => !isReal || REAL_FAMILIES.includes(family),

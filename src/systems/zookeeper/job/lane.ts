@@ -28,9 +28,13 @@ export class Lane {
     try {
       return await work();
     } finally {
-      const known = this.times.at(-1)?.part === part ? this.times.pop() : undefined;
-      const durationMs = Math.round(performance.now() - startedMs) + (known?.durationMs ?? 0);
-      this.times.push({ lane, part, durationMs });
+      this.addTime(part, Math.round(performance.now() - startedMs), lane);
     }
+  }
+
+  addTime(part: string, durationMs: number, lane = this.name): void {
+    const place = this.times.findIndex((one) => one.part === part);
+    const sumMs = durationMs + (this.times[place]?.durationMs ?? 0);
+    this.times[place < 0 ? this.times.length : place] = { lane, part, durationMs: sumMs };
   }
 }

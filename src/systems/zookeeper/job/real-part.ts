@@ -1,5 +1,6 @@
 /** The part of the main job that runs on real servers: in containers where an engine works, else as processes. */
 
+import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
 import { isFailure } from '../../../harness/judge/failure-groups.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
@@ -10,7 +11,6 @@ import type { RealWorldName } from '../../../harness/runner/testbed.ts';
 import { judgeTolerance } from '../../../harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../../harness/tolerance/observation.ts';
 import { allEnded } from '../../../harness/world/container/all-ended.ts';
-import type { ZooKeeperEngine } from '../engine.ts';
 import { compareWithModel, type JobRequest, type ScenarioPlan } from '../scenarios/job-scenario.ts';
 import { wordOf } from '../scenarios/quorum-patterns.ts';
 import { jobEnsembles } from './job-list.ts';
@@ -38,8 +38,8 @@ export interface RealWork {
   readonly lane: Lane;
   /** The times of work that runs beside other work of the lane are listed under this name. */
   readonly track?: string;
-  /** Resolves when the simulation no longer uses the cores. */
-  readonly simulated: Promise<unknown>;
+  /** Pauses the simulation while `act` runs. */
+  alone<T>(act: () => Promise<T>): Promise<T>;
 }
 
 /** A world that the user names is used, or the job fails. */
@@ -99,58 +99,70 @@ function hasEngineFailed(part: RealPart): boolean {
   return part.world === 'container' && worldFailure(part) !== undefined;
 }
 
+/** The start, the end and the judging of a run take about this long. */
+const RUN_MS = 15_000;
+const START_MS = 10_000;
+const PATTERN_MS = 10_000;
+
 async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const { lane, listed, driven, request } = work;
   const ensembles = jobEnsembles(request, part.world);
-  const meter = new Meter(lane.context, listed.length + driven.length + ensembles.length);
-  await runInTurn(listed, part, work, meter);
-  if (hasEngineFailed(part)) return part;
+  const lastMs = RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0);
+  const expectedMs = ({ plan }: ScenarioPlan): number => RUN_MS + plan.knobs.timeLimitMs;
+  const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs);
+  const meter = new Meter(lane.context, totalMs);
+  // Runs follow each other, because judging one holds up the thread that drives the clients of all.
+  for (const run of listed) {
+    await runOne(run, part, work, meter.timedStep(expectedMs(run)));
+    if (hasEngineFailed(part)) return part;
+  }
   // These runs have almost no checkers, so they can share the thread.
-  await allEnded([
-    runInTurn(driven, part, { ...work, track: 'beside tolerance' }, meter),
-    runPatterns(ensembles, part, work, meter),
-  ]);
+  const context = meter.timedStep(lastMs);
+  const observing = runPatterns(ensembles, part, work, context);
+  const runDriven = async (): Promise<void> => {
+    // A refusal has to last twice as long as the start of its ensemble, so no other servers start at that time.
+    await Promise.race([observing, setTimeout(START_MS, undefined, { ref: false })]);
+    for (const run of driven)
+      if (!hasEngineFailed(part))
+        await runOne(run, part, { ...work, track: 'beside tolerance' }, context);
+  };
+  await allEnded([observing, runDriven()]);
   return part;
 }
 
-/** Runs follow each other, because judging one holds up the thread that drives the clients of all. */
-async function runInTurn(
-  listed: readonly ScenarioPlan[],
+async function runOne(
+  { scenario, plan }: ScenarioPlan,
   part: RealPart,
   work: RealWork,
-  meter: Meter<ZooKeeperEngine>,
+  context: Lane['context'],
 ): Promise<void> {
-  const [{ lane }, { world }, { context }] = [work, part, meter];
-  for (const { scenario, plan } of listed) {
-    if (scenario.note !== undefined) note(part, lane, scenario.note);
-    meter.step();
-    const attempts: FinishedRun[] = [];
-    const run = await attempt(scenario.name, part, work, async () => {
-      const finished = await carryOut(plan, world, context);
-      attempts.push(finished);
-      return [finished, finished.result];
-    });
-    if (run === undefined) continue;
-    part.runs.push(run);
-    part.setAside.push(...attempts.slice(0, -1));
-    part.modelRuns.push(...compareWithModel(scenario, run));
-    if (hasEngineFailed(part)) return;
-    context.onResult?.(run.result);
-  }
+  if (scenario.note !== undefined) note(part, work.lane, scenario.note);
+  const attempts: FinishedRun[] = [];
+  const run = await attempt(scenario.name, part, work, async () => {
+    const finished = await carryOut(plan, part.world, context);
+    attempts.push(finished);
+    return [finished, finished.result];
+  });
+  if (run === undefined) return;
+  part.runs.push(run);
+  part.setAside.push(...attempts.slice(0, -1));
+  part.modelRuns.push(...compareWithModel(scenario, run));
+  if (!hasEngineFailed(part)) context.onResult?.(run.result);
 }
 
 async function runPatterns(
   ensembles: readonly Ensemble[],
   part: RealPart,
   work: RealWork,
-  meter: Meter<ZooKeeperEngine>,
+  context: Lane['context'],
 ): Promise<void> {
-  const [{ request }, { world }, { context }] = [work, part, meter];
+  const [{ request }, { world }] = [work, part];
   if (ensembles.length === 0) return;
-  meter.step(ensembles.length);
+  const attempts: FinishedRun[][] = [];
   const seen = await attempt('tolerance', part, work, async () => {
     const errors: string[] = [];
     const failed: FinishedRun[] = [];
+    attempts.push(failed);
     const options = { world, workers: ensembles.length };
     const observations = await observe(ensembles, request, options, context, (run) =>
       failed.push(run),
@@ -169,6 +181,7 @@ async function runPatterns(
   part.observations.push(...(seen?.observations ?? []));
   part.errors.push(...(seen?.errors ?? []));
   part.runs.push(...(seen?.failed ?? []));
+  part.setAside.push(...attempts.slice(0, -1).flat());
   if (hasEngineFailed(part)) return;
   for (const { result } of seen?.failed ?? []) context.onResult?.(result);
 }
@@ -177,12 +190,12 @@ type Judged<T> = readonly [T, Pick<FinishedRun['result'], 'verdict' | 'sentence'
 
 /**
  * Returns undefined if the budget has ended. Work whose verdict is unknown, as on a machine that stood still, is done once
- * more when the simulation has ended. No other verdict is ever tried again.
+ * more, while the simulation pauses. No other verdict is ever tried again.
  */
 async function attempt<T>(
   name: string,
   part: RealPart,
-  { lane, simulated, track }: RealWork,
+  { lane, alone, track }: RealWork,
   act: () => Promise<Judged<T>>,
 ): Promise<T | undefined> {
   if (lane.isOver) {
@@ -194,11 +207,8 @@ async function attempt<T>(
   let [value, judged] = await lane.timed(name, act, track);
   if (judged.verdict === 'unknown' && !lane.isOver) {
     part.notes.push(`Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
-    progress.line(`A real run was undecided, and is repeated: ${name}`);
-    progress.detail?.(`  ${judged.sentence}`);
-    progress.update(`waiting for the end of the simulation, to repeat ${name}`);
-    await simulated;
-    [value, judged] = await lane.timed(name, act, track);
+    progress.line(`A real run was undecided, and is repeated: ${name}. ${judged.sentence}`);
+    [value, judged] = await alone(() => lane.timed(name, act, track));
   }
   // The triage prints a failure, with its command.
   if (!isFailure(judged))

@@ -1,76 +1,92 @@
 /** The main job. Real servers mostly wait, so the simulation runs beside them. */
 
-import type { RunContext } from '../../../harness/runner/context.ts';
+import { prngStream } from '../../../base/prng.ts';
+import { cores, openPool, type RunContext } from '../../../harness/runner/context.ts';
 import { withUpdate } from '../../../harness/runner/meter.ts';
 import { checkFaults } from '../../../harness/runner/plan-run.ts';
 import type { SelfCheckRuns } from '../../../harness/runner/self-check.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import type { Draw, JobRequest } from '../scenarios/job-scenario.ts';
-import { simulatedList } from './default-plans.ts';
-import { aimedRuns, lockstepRuns } from './job-list.ts';
-import { type JudgedJob, judgeJob } from './judge-job.ts';
+import { SimulatedList } from './default-plans.ts';
+import { realList } from './job-list.ts';
+import { type JobParts, type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
 import { checkModels } from './models.ts';
 import { runRealPart } from './real-part.ts';
-import { runSimulatedPart } from './simulated-part.ts';
+import { runSimulatedPart, type SimulatedWork } from './simulated-part.ts';
+
+/** The simulation leaves so many cores to real servers. Without them the servers take several times as long to start. */
+const REAL_CORES = Math.min(2, Math.floor(cores / 2));
 
 export async function runJob(
   request: JobRequest,
   checks: SelfCheckRuns,
   context: RunContext<ZooKeeperEngine>,
 ): Promise<JudgedJob> {
-  const {
-    world,
-    seed,
-    zoo = [],
-    isFromModel = false,
-    budgetMs = Number.POSITIVE_INFINITY,
-  } = request;
+  const { world, zoo = [], budgetMs = Number.POSITIVE_INFINITY } = request;
   await checkFaults(request, world ?? 'simulation', context);
   const startedMs = performance.now();
-  const hasSimulation = world === undefined || world === 'simulation';
-  const { workloads } = await context.testbed.importEngine([]);
+  const lanes = new Lanes(context, startedMs + budgetMs);
+  const [{ testbed }, { signal }] = [context, lanes];
+  const realWorld = world === 'simulation' ? undefined : world;
+  const { workloads } = await testbed.importEngine([]);
+  const pool = realWorld ? undefined : await openPool({ ...context, testbed, signal }, zoo);
   // This work holds up the thread, so it is done before any real server runs.
   const models = checkModels();
-  const draw: Draw = { seed, zoo, workloads, world: 'simulation' };
-  const list = hasSimulation ? simulatedList(request, draw) : undefined;
-  // A plan for real servers is the same in all their worlds.
-  const ofReal: Draw = { ...draw, world: 'process' };
-  const listed = world === 'simulation' ? [] : aimedRuns(request, ofReal);
-  const driven =
-    world === 'simulation' ? [] : lockstepRuns(request, ofReal).map((drawRun) => drawRun());
+  const forSimulation = pool && { ...simulatedWork(request, workloads, checks), pool };
+  const forReal = world === 'simulation' ? undefined : realList(request, workloads);
   const durationMs = Math.round(performance.now() - startedMs);
+  const sparing = <T>(count: number, act: () => Promise<T>): Promise<T> =>
+    pool?.sparing(count, act) ?? act();
+  const alone = <T>(act: () => Promise<T>): Promise<T> => sparing(cores, act);
+  try {
+    const [simulated, real] = await Promise.all([
+      forSimulation && lanes.run('simulation', (lane) => runSimulatedPart(forSimulation, lane)),
+      forReal &&
+        lanes.run('real servers', (lane) =>
+          sparing(REAL_CORES, () => runRealPart({ request, ...forReal, lane, alone }, realWorld)),
+        ),
+    ]);
+    lanes.throwIfFailed();
+    return judgeJob(request, {
+      ...{ models, simulated, real, branches: forSimulation?.branches },
+      times: [
+        { lane: 'start', part: 'bundling, checking models, drawing plans', durationMs },
+        ...lanes.all.flatMap(({ times }) => times),
+      ],
+      leftOut: lanes.all.flatMap(({ name, leftOut }) =>
+        leftOut.length === 0 ? [] : [`${name}: ${leftOut.join(', ')}`],
+      ),
+      isInterrupted: context.signal.aborted,
+    });
+  } finally {
+    await pool?.close();
+  }
+}
 
-  const lanes = new Lanes(context, startedMs + budgetMs);
-  const ownChecks = isFromModel || zoo.length > 0 ? undefined : checks;
-  const simulated =
-    list === undefined
-      ? Promise.resolve(undefined)
-      : lanes.run('simulation', (lane) => runSimulatedPart(request, list, ownChecks, lane));
-  const real =
-    world === 'simulation'
-      ? undefined
-      : await lanes.run('real servers', (lane) =>
-          runRealPart({ request, listed, driven, lane, simulated }, world),
-        );
-  const parts = { models, real, simulated: await simulated };
-  lanes.throwIfFailed();
-  return judgeJob(request, {
-    ...parts,
-    times: [
-      { lane: 'start', part: 'checking models, drawing plans', durationMs },
-      ...lanes.all.flatMap(({ times }) => times),
-    ],
-    leftOut: lanes.all.flatMap(({ name, leftOut }) =>
-      leftOut.length === 0 ? [] : [`${name}: ${leftOut.join(', ')}`],
-    ),
-    isInterrupted: context.signal.aborted,
-  });
+function simulatedWork(
+  request: JobRequest,
+  workloads: Draw['workloads'],
+  checks: SelfCheckRuns,
+): Omit<SimulatedWork, 'pool'> & Pick<JobParts, 'branches'> {
+  const { seed, zoo = [], isFromModel = false, isShort = false, budgetMs } = request;
+  const list = new SimulatedList(request, workloads);
+  const goesOn = budgetMs !== undefined && !isFromModel;
+  const rest = isShort && !goesOn ? [] : list.rest();
+  const bugs = isShort ? [prngStream(seed, 'job/canary').pick(checks.bugs)] : checks.bugs;
+  return {
+    request,
+    listed: isShort ? list.short : [...list.short, ...rest],
+    more: goesOn ? list.more(isShort ? rest : []) : [],
+    checks: isFromModel || zoo.length > 0 ? undefined : { ...checks, bugs },
+    branches: isShort ? undefined : list.branches(),
+  };
 }
 
 /** Lanes share one bar, which follows the slower one. An error in one stops the others, so that no server is left running. */
 class Lanes {
   readonly all: Lane[] = [];
+  readonly signal: AbortSignal;
   readonly #context: RunContext<ZooKeeperEngine>;
   readonly #deadlineMs: number;
   readonly #failure = new AbortController();
@@ -81,11 +97,12 @@ class Lanes {
   constructor(context: RunContext<ZooKeeperEngine>, deadlineMs: number) {
     this.#context = context;
     this.#deadlineMs = deadlineMs;
+    this.signal = AbortSignal.any([context.signal, this.#failure.signal]);
   }
 
   async run<T>(name: string, work: (lane: Lane) => Promise<T>): Promise<T | undefined> {
     const { testbed, commit, onResult, progress: shared } = this.#context;
-    const signal = AbortSignal.any([this.#context.signal, this.#failure.signal]);
+    const { signal } = this;
     const progress = withUpdate(shared, (text, status) => {
       const share = status?.share ?? this.#states.get(name)?.share ?? 0;
       this.#states.set(name, { text: `${name}: ${text}`, share });

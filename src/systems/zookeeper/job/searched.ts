@@ -72,10 +72,10 @@ export function plansIn({ count, planAt }: Slice): Plan[] {
   return Array.from({ length: count }, (_, index) => planAt(index) as Plan);
 }
 
-/** Returns undefined if the job has neither searches nor branches. */
+/** Returns undefined if the job has neither searches nor branches. `branches` are those that it had to run. */
 export function judgeSearches(
   results: readonly RunResult[],
-  branches: Slice,
+  branches = NONE,
 ): JobDetails['searches'] {
   const searched = results.filter(({ workload }) => workload === 'search');
   const branched = results.filter(({ faults }) =>
@@ -88,14 +88,18 @@ export function judgeSearches(
     .filter(({ verified }) => verified !== undefined);
   const unreached = pairs.filter((pair) => !met.some(({ branch }) => branch === pair)).sort();
   const cases = searched.reduce((sum, { measures }) => sum + (measures?.cases ?? 0), 0);
+  const places =
+    pairs.length === 0
+      ? 'one event each'
+      : `${pairs.length - unreached.length} of ${counted(pairs.length, 'pair')} of event and role`;
   const failed = [...searched, ...branched].filter(isFailure);
   return {
     id: 'searches',
     title: 'Searches',
     verdict: mergeVerdicts([...failed.map(({ verdict }) => verdict), 'pass']),
     sentence:
-      `${counted(cases, 'case')} of the storage and the client; ${counted(branched.length, 'branch', 'branches')} ` +
-      `put a fault at ${pairs.length - unreached.length} of ${counted(pairs.length, 'pair')} of event and role.`,
+      `${counted(cases, 'case')} in ${counted(searched.length, 'search', 'searches')} of the storage and the client` +
+      `${branched.length === 0 ? '' : `; ${counted(branched.length, 'branch', 'branches')} put a fault at ${places}`}.`,
     unreached,
   };
 }

@@ -14,6 +14,8 @@ export interface JobRequest extends RunRequest {
   readonly world?: WorldName | undefined;
   /** Only the plans and patterns that come from models. `maxRuns` is then the number of behaviours of ZAB in each world. */
   readonly isFromModel?: boolean;
+  /** Only the beginning of the list of runs. Default: the full job. */
+  readonly isShort?: boolean;
 }
 
 /** The input for drawing plans of the job. */

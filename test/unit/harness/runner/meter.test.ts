@@ -39,3 +39,14 @@ test('a caller that has only update and line gets no details', () => {
   context.progress.line('line');
   expect(lines).toEqual(['line']);
 });
+
+test('a timed step follows its work, and is never ahead of its expected time', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  const { meter, shares } = open(20_000);
+  const { progress } = meter.timedStep(10_000);
+  vi.advanceTimersByTime(2_000);
+  progress.update('', { share: 0.9 });
+  vi.advanceTimersByTime(20_000);
+  progress.update('', { share: 0.5 });
+  expect(shares).toEqual([0.1, 0.25]);
+});

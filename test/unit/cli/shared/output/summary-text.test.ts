@@ -123,3 +123,9 @@ test('a planted bug is found or missed, and never passes', () => {
   const claims = [{ title: 'CP', verdict: 'pass', sentence: 'Good.' }];
   expect(summaryText({ ...single('pass', 'Good.', ['bug']), claims })).not.toContain('PASS');
 });
+
+test('only a pass says what the full job adds', () => {
+  const style = { fullAdds: '--full adds the rest.' };
+  expect(summaryText({ ...red, verdict: 'pass', failures: [] }, style)).toContain(style.fullAdds);
+  expect(summaryText(red, style)).not.toContain(style.fullAdds);
+});

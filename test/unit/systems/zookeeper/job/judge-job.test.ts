@@ -155,3 +155,22 @@ test('JUnit and Markdown have the claims, and JUnit fails exactly when the job d
   expect(renderPortfolioJunit(input)).not.toContain('<failure');
   expect(renderPortfolioMarkdown(input)).toContain('| No split brain | ⭕ Not exercised |');
 });
+
+test('the short job requires only what its own plans guarantee', () => {
+  const goals = [{ name: 'operation take succeeded', isOwed: true, count: 0 }];
+  const thin = sampleResult('simulation', { seed: '1-190', verdict: NOT, goals, faults: [] });
+  const results = [sampleResult('simulation', { faults: [] }), thin];
+  const verdictOf = (isShort, byChance, more = {}) => {
+    const simulated = { byChance: new Set(byChance), observations: observations([3, 4]) };
+    const tally = { results, goals: [{ name: 'TRUNC', count: 0 }] };
+    const parts = sampleParts({ tally, simulated, ...more });
+    return judgeMany(judgeJob({ ...request, isShort }, parts)).verdict;
+  };
+  expect(verdictOf(true, ['1-190'])).toBe('pass');
+  expect(verdictOf(false, ['1-190'])).toBe(NOT);
+  expect(verdictOf(true, [])).toBe(NOT);
+  expect(verdictOf(true, ['1-190'], { realResult: { faults: [] } })).toBe(NOT);
+  expect(verdictOf(true, ['1-190'], without('evenSplits'))).toBe(NOT);
+  thin.verdict = 'violation';
+  expect(verdictOf(true, ['1-190'])).toBe('violation');
+});

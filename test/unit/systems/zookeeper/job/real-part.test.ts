@@ -22,7 +22,8 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     runPlan(plan, world, _workload, _settings, done) {
       if (plan.workload === tolerance.name)
         return done(observedRun(plan, world === toleranceFailsIn));
-      const ending = endings[worlds.push(world) - 1] ?? 'pass';
+      worlds.push(world);
+      const ending = endings.shift() ?? 'pass';
       if (ending === 'throws') throw new Error(ending);
       const [verdict, endNs] = ending === 'no start' ? ['violation', 0] : [ending, 1];
       done({
@@ -51,10 +52,11 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
       },
     },
   ];
-  const part = await runRealPart(
-    { request, listed, driven: [], lane, simulated: Promise.resolve() },
-    asked,
-  );
+  const alone = (act) => {
+    worlds.push('alone');
+    return act();
+  };
+  const part = await runRealPart({ request, listed, driven: [], lane, alone }, asked);
   const verdicts = part.runs.map(({ result }) => result.verdict);
   return {
     worlds,
@@ -106,12 +108,13 @@ test('a server that starts nowhere is a violation, and a named world has no fall
   ]);
 });
 
-test('repeats only an unknown run, once, and says so', async () => {
+test('repeats only an unknown run, once and without the simulation, and says why', async () => {
   expect(await run(['unknown'])).toMatchObject({
+    worlds: ['container', 'alone', 'container'],
     verdicts: ['pass'],
     setAside: 1,
-    notes: expect.stringContaining('Repeated'),
-    lines: expect.arrayContaining([expect.stringContaining('is repeated')]),
+    notes: expect.stringMatching(/^Repeated .*\. unknown$/),
+    lines: expect.arrayContaining([expect.stringMatching(/is repeated: .*\. unknown$/)]),
   });
   expect((await run(['unknown', 'unknown'])).verdicts).toEqual(['unknown']);
   expect((await run(['not-exercised'])).verdicts).toEqual(['not-exercised']);

@@ -16,7 +16,7 @@ import { nameOfPlan, parsePrintedSeed } from '../../../../../src/harness/plan/pr
 import { seriesOf } from '../../../../../src/harness/runner/series.ts';
 import { withTestbed } from '../../../../../src/pipeline/context.ts';
 import { engine } from '../../../../../src/pipeline/systems/engine.ts';
-import { simulatedList } from '../../../../../src/systems/zookeeper/job/default-plans.ts';
+import { SimulatedList } from '../../../../../src/systems/zookeeper/job/default-plans.ts';
 import { aimedRuns, jobEnsembles } from '../../../../../src/systems/zookeeper/job/job-list.ts';
 import { tolerancePlan } from '../../../../../src/systems/zookeeper/job/tolerance.ts';
 import { scratchFolder } from '../../../../support/cli/releases.ts';
@@ -42,7 +42,7 @@ async function expectRepeated(argumentsFor, plan, world = 'simulation') {
 }
 
 test.each([
-  [{}, ''],
+  [{ full: true }, ''],
   [
     { job: true, zoo: 'half-is-enough', nemesis: 'kill,partition', concurrency: '2' },
     ' --nemesis kill,partition --concurrency 2 --zoo half-is-enough',
@@ -52,17 +52,18 @@ test.each([
   const request = jobRequest(options, parseRunOptions(options));
   const draw = { seed: '5eed', zoo: request.zoo, workloads: engine.workloads, world: 'simulation' };
   const real = { ...draw, world: 'process' };
-  const { aimed, lockstep, grid, random } = simulatedList(request, draw);
+  const list = new SimulatedList(request, engine.workloads);
   const argumentsFor = mainJobArguments(options);
-  const ofRandom = Array.from({ length: 6 }, () => random.next().value);
-  const pattern = tolerancePlan(jobEnsembles(request, 'simulation')[1], draw);
-  const driven = lockstep.slice(99, 102).map((drawRun) => drawRun().plan);
-  for (const plan of [aimed[0].plan, aimed[4].plan, ...driven, grid[7](), pattern, ...ofRandom]) {
+  const [short, rest] = [list.short.slice(0, 18), list.rest().slice(0, 12)];
+  for (const { plan } of [...short, ...rest].map((run) => run.draw())) {
     const hash = planHash(plan).slice(0, 6);
     expect(await expectRepeated(argumentsFor, plan)).toBe(`${plan.seed}@${hash}${printed}`);
   }
-  const realPattern = tolerancePlan(jobEnsembles(request, 'container')[0], real);
-  for (const plan of [aimedRuns(request, real)[0].plan, realPattern])
+  const patterns = [true, false].map((isShort) =>
+    tolerancePlan(jobEnsembles({ ...request, isShort }, 'container')[0], real),
+  );
+  expect(patterns[0].seed).not.toBe(patterns[1].seed);
+  for (const plan of [aimedRuns(request, real)[0].plan, ...patterns])
     expect(await expectRepeated(argumentsFor, plan, 'container')).toContain('--world container');
 });
 
