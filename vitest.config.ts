@@ -1,6 +1,6 @@
 /** One project for each kind of test. The scripts `test` and `test:real` of package.json share them; `long` runs all. */
 import { randomInt } from 'node:crypto';
-import { defineConfig } from 'vitest/config';
+import { defaultExclude, defineConfig } from 'vitest/config';
 import { BriefReporter } from './test/support/setup/reporter.ts';
 
 const MINUTE = 60_000;
@@ -30,10 +30,14 @@ delete process.env.GITHUB_STEP_SUMMARY;
 /** The time limits only end a test that hangs. They leave room for a busy host. */
 const LIMIT = 15 * MINUTE;
 
+/** Tests that take seconds stay beside their kind, and form a project of `test:real`. */
+const SLOW = '{test,examples}/**/*.slow.test.ts';
+
 const project = (name: string, timeout = LIMIT, folder = `test/${name}`) => ({
   test: {
     name,
     include: [`${folder}/**/*.test.ts`],
+    exclude: [...defaultExclude, SLOW],
     testTimeout: size === 'large' ? 180 * MINUTE : timeout,
     hookTimeout: timeout,
     expect: { poll: { timeout: MINUTE } },
@@ -63,6 +67,7 @@ export default defineConfig({
       project('golden'),
       withPrograms('simulation'),
       project('examples', LIMIT, 'examples'),
+      { test: { ...withPrograms('slow').test, include: [SLOW], exclude: defaultExclude } },
       withPrograms('smoke'),
       withPrograms('process'),
       // These tests change what a library remembers, so each file has a process of its own.
@@ -76,7 +81,8 @@ export default defineConfig({
       withPrograms('planted'),
       withPrograms('bench'),
       withPrograms('manual'),
-      project('package', 30 * MINUTE),
+      // It runs the short job, which needs both cores, so it begins when the others have ended.
+      { test: { ...project('package', 30 * MINUTE).test, sequence: { groupOrder: 1 } } },
     ],
   },
 });

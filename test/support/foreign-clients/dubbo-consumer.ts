@@ -3,7 +3,14 @@
  * input, and prints each answer.
  */
 import { createInterface } from 'node:readline';
+import util from 'node:util';
 import { Dubbo, java, setting } from 'apache-dubbo-js';
+
+// The library calls these two functions, which Node.js 23 has removed.
+Object.assign(util, {
+  isString: (value: unknown) => typeof value === 'string',
+  isFunction: (value: unknown) => typeof value === 'function',
+});
 
 interface Greeter {
   sayHello(name: string): Promise<{ readonly res: string; readonly err: Error | null }>;

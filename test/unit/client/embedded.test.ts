@@ -141,23 +141,6 @@ test('a client can be closed while a registration is being made', async () => {
   await refused;
 });
 
-test('a client with a burst of 100,000 watches on one signal still releases its lock', async () => {
-  const { client } = await open({ sessionTimeoutMs: 60_000 });
-  const lock = new Lock(client, '/many');
-  const held = await lock.acquire();
-  const ending = new AbortController();
-  const fired: string[] = [];
-  const options = { signal: ending.signal, watch: ({ path }) => fired.push(path) };
-  const reads = Promise.all(
-    Array.from({ length: 100_000 }, (_, at) => client.exists(`/many/${at}`, options)),
-  );
-  expect((await Promise.all([lock.release(held), reads]))[0]).toBe('released');
-  await client.create('/many/99999');
-  await expect.poll(() => fired).toEqual(['/many/99999']);
-  ending.abort();
-  await client.close();
-}, 120_000);
-
 test('a watch is called after the reads before its change, and before the reads that show it', async () => {
   const { client } = await open();
   await client.create('/ordered');

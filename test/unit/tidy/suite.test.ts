@@ -8,7 +8,9 @@ test('each test file is in one project that CI runs', () => {
   const projects = [...`${scripts.test} ${scripts['test:real']}`.matchAll(/--project (\w+)/g)];
   const folders = readSources(['test', 'examples', 'src', 'spec', 'workloads', 'bench', 'scripts'])
     .filter(({ path }) => path.endsWith('.test.ts'))
-    .map(({ path }) => path.replace(/^test\//, '').split('/')[0]);
+    .map(({ path }) =>
+      path.endsWith('.slow.test.ts') ? 'slow' : path.replace(/^test\//, '').split('/')[0],
+    );
   // test/process/namespaces.test.ts runs the project `namespace`.
   const run = [...projects.map(([, name]) => name), 'namespace'];
   expect([...new Set(folders)].sort()).toEqual(run.sort());

@@ -9,7 +9,6 @@ import {
   type MonitorCheckpoint,
   type MonitorViolation,
 } from '../../../../src/checker/linearizability/monitor.ts';
-import { counterModel } from '../../../../src/checker/models/counter.ts';
 import { registerModel } from '../../../../src/checker/models/register.ts';
 import { drawEvents, subjects } from './objects.ts';
 
@@ -80,32 +79,6 @@ describe('Monitor', () => {
       return second.end().verdict;
     });
     expect(verdicts).toEqual(['linearizable', 'non-linearizable']);
-  });
-
-  test('keeps as much after a hundred thousand operations as after a hundred', () => {
-    const prng = prngStream('monitor', 'long');
-    const monitor = new Monitor(counterModel());
-    let count = 0;
-    let most = 0;
-    const running = new Map<number, number | undefined>();
-    for (let turn = 0; turn < 300_000; turn++) {
-      const process = prng.int(0, 3);
-      if (!running.has(process)) {
-        running.set(process, undefined);
-        monitor.push(event(process, 'invoke', 'increment'));
-      } else if (running.get(process) === undefined) {
-        running.set(process, ++count);
-      } else {
-        monitor.push(event(process, 'ok', 'increment', running.get(process)));
-        running.delete(process);
-      }
-      const { configurations, waiting } = monitor.size;
-      most = Math.max(most, configurations + waiting);
-    }
-    expect(count).toBeGreaterThan(90_000);
-    expect(most).toBeLessThan(200);
-    expect(JSON.stringify(monitor.checkpoint()).length).toBeLessThan(20_000);
-    expect(monitor.end().verdict).toBe('linearizable');
   });
 
   test('gives up honestly: too many configurations, too much that waits, a model that throws', () => {
