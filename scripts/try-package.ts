@@ -1,8 +1,8 @@
 /**
- * `npm run try-package`: installs the package into two projects, from the file of `npm pack` and from git, and runs the main
- * job in both. The first project has an old ioredis, and uses every export and more commands. With `--quick` there is one
- * build with a small zoo, and a short simulation replaces the main jobs. npm stays offline, and uses the cache that `npm ci`
- * filled. The clone is only read.
+ * `npm run try-package`: installs the package into two projects, from the file of `npm pack` and from git, and runs the short
+ * job in the first and one simulation in the second. The first project has an old ioredis, and uses every export and more
+ * commands. With `--quick` there is one build, with a small zoo. npm stays offline, and uses the cache that `npm ci` filled. The
+ * clone is only read.
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import {
@@ -313,16 +313,9 @@ try {
   checkOwnModel();
   catchBug();
   await serveStore();
-  if (options.quick === true) {
-    runToPass(
-      gitProject,
-      'git',
-      ...'run --world simulation --workload register --time-limit 1s'.split(' '),
-    );
-  } else {
-    runToPass(project, 'a tarball');
-    runToPass(gitProject, 'git');
-  }
+  runToPass(project, 'a tarball');
+  const oneRun = 'run --world simulation --workload register --time-limit 1s'.split(' ');
+  runToPass(gitProject, 'git', ...oneRun);
   console.log(`\nnpm install umpire: ${size}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });

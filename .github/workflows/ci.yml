@@ -1,5 +1,6 @@
-# The same check as on any machine: .ci/run. Results are kept as an artifact, failures are annotated with the
-# command that replays them, and each night the harness runs for half an hour with a fresh seed, beside the tests at their large size.
+# The same check as on any machine: .ci/run. Results are kept as an artifact, and failures are annotated with the command that
+# replays them. A pull request also gets the short job with a fresh seed. Each night the full job runs, and goes on for half an
+# hour, beside the tests at their large size.
 name: ci
 on:
   push:
@@ -44,8 +45,8 @@ jobs:
             !store/ci/**/latest
           include-hidden-files: true # `check` reads the folders `.removed` of the servers.
           retention-days: 14
-  nightly:
-    if: github.event_name == 'schedule' || inputs.nightly
+  jepsen:
+    if: github.event_name != 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -55,13 +56,14 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: npm run jepsen -- --budget 30m
+      - run: npm run jepsen -- $SIZE
         env:
+          SIZE: ${{ (github.event_name == 'schedule' || inputs.nightly) && '--full --budget 30m' || '' }}
           UMPIRE_BASE_IMAGE: host
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: umpire-nightly
+          name: umpire-jepsen
           # The upload would follow the link `latest`, and so take its job twice.
           path: |
             store

@@ -28,6 +28,6 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:portable
-      - run: npm test
+      - run: npm test -- --project slow
       - name: Simulate an ordinary program
-        run: npx tsx src/cli/main.ts test examples/key-value-store/umpire.ts --world simulation --seed 5eed --time-limit 5s
+        run: npm run umpire -- test examples/key-value-store/umpire.ts --world simulation --seed 5eed --time-limit 5s
