@@ -161,7 +161,8 @@ export type RunOptions = { readonly [Name in keyof typeof runOptions]?: string }
 export const runFlags = {
   job: {
     flags: '--job',
-    about: 'the short main job, also with --zoo or --nemesis; with --world only its part in that world',
+    about:
+      'the short main job, also with --zoo or --nemesis; with --world only its part in that world',
   },
   full: {
     flags: '--full',
