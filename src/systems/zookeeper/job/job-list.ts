@@ -28,7 +28,7 @@ import { branchSlice, hasSearches, searchSlice } from './searched.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from './tolerance.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;
-/** The short job also simulates only these. */
+/** The sizes of the real ensembles. The short job simulates its models' plans and patterns only for these sizes. */
 export const REAL_SIZES = [3, 4] as const;
 const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;

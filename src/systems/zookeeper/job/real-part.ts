@@ -101,7 +101,9 @@ function hasEngineFailed(part: RealPart): boolean {
 
 /** The start, the end and the judging of a run take about this long. */
 const RUN_MS = 15_000;
+/** The ensembles of the patterns have usually started after this time. */
 const START_MS = 10_000;
+/** One pattern takes about this long. */
 const PATTERN_MS = 10_000;
 
 async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
