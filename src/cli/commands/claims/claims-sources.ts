@@ -2,9 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { chapters } from '../../../../spec/claims/index.ts';
-import { models } from '../../../../spec/index.ts';
+import type { chapters } from '../../../../spec/claims/index.ts';
+import type { models } from '../../../../spec/index.ts';
 import { projectRoot } from '../../../build/installation.ts';
 
 /** Hash of everything that the findings of a claim depend on, given the models that it asks. */
@@ -37,7 +36,10 @@ export async function hashClaimSources(): Promise<HashSources> {
       return [file, createHash('sha256').update(contents).digest('hex')] as const;
     }),
   );
-  const fileOf = await exportersOf(files);
+  const { chapters, models, modules } = await load(files);
+  const fileOf = new Map<unknown, string | undefined>(
+    modules.flatMap((module, index) => Object.values(module).map((one) => [one, files[index]])),
+  );
   return (claim, asked) => {
     const chapter = chapters.find(({ claims }) => claims.some(({ id }) => id === claim));
     const parts = [chapter, ...[...asked].sort().map((name) => models.get(name))];
@@ -53,12 +55,24 @@ function sourcesBelow(directory: string): string[] {
     .map((name) => `${directory}/${name.replaceAll('\\', '/')}`);
 }
 
-/** Exported value → the file that exports it. */
-async function exportersOf(files: readonly string[]): Promise<ReadonlyMap<unknown, string>> {
-  const exporters = new Map<unknown, string>();
-  for (const file of files) {
-    const module: object = await import(pathToFileURL(join(projectRoot, file)).href);
-    for (const value of Object.values(module)) exporters.set(value, file);
-  }
-  return exporters;
+interface Loaded {
+  readonly chapters: typeof chapters;
+  readonly models: typeof models;
+  /** The exports of each file. */
+  readonly modules: readonly object[];
+}
+
+/** Loads the sources as one module, because the bundle of a clone has other copies of them and cannot import TypeScript. */
+async function load(files: readonly string[]): Promise<Loaded> {
+  const contents = [
+    "export { chapters } from './spec/claims/index.ts';",
+    "export { models } from './spec/index.ts';",
+    ...files.map((file, index) => `import * as m${index} from './${file}';`),
+    `export const modules = [${files.map((_, index) => `m${index}`)}];`,
+  ].join('\n');
+  const { outputFiles } = await (await import('esbuild')).build({
+    stdin: { contents, resolveDir: projectRoot },
+    ...{ bundle: true, format: 'esm', write: false, logLevel: 'silent' },
+  });
+  return await import(`data:text/javascript,${encodeURIComponent(outputFiles?.[0]?.text ?? '')}`);
 }
