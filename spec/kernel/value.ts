@@ -2,6 +2,7 @@
  * Plain data for states: sets are sorted arrays without duplicates, bags are sorted arrays, queues are
  * arrays, functions from names are records. Everything returns new values and keeps what did not change.
  */
+import { assert } from '../../src/base/assert.ts';
 
 /** 0 … count − 1. */
 export function range(count: number): readonly number[] {
@@ -94,7 +95,7 @@ export function at<T>(row: readonly T[], index: number): T {
 
 /**
  * A total order over plain data: null, booleans, numbers, strings, arrays, records. Records compare by
- * `type` if they have one, then by their keys and values in the order of the sorted keys.
+ * `type` if they have one, then by their keys and values in the order of the sorted keys. `undefined` is last.
  */
 export function compare(a: unknown, b: unknown): number {
   if (a === b) return 0;
@@ -102,9 +103,10 @@ export function compare(a: unknown, b: unknown): number {
     if (Array.isArray(a)) return Array.isArray(b) ? compareArrays(a, b) : -1;
     return Array.isArray(b) ? 1 : compareRecords(a as Fields, b as Fields);
   }
-  if (typeof a === typeof b && a !== null && b !== null)
-    return (a as number) < (b as number) ? -1 : 1;
-  return rankOf(a) - rankOf(b);
+  if (typeof a !== typeof b || a === null || b === null) return rankOf(a) - rankOf(b);
+  if ((a as number) < (b as number)) return -1;
+  // NaN equals itself, as in the store of states, and follows all other numbers.
+  return Number.isNaN(b) ? Number(Number.isNaN(a)) - 1 : 1;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -113,13 +115,18 @@ export function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** A simulated program has an `Object.prototype` of its own, so the prototype cannot decide. */
+const isPlainRecord = (value: object): boolean =>
+  Object.prototype.toString.call(value) === '[object Object]';
+
 function rankOf(value: unknown): number {
   if (value === null) return 0;
   if (typeof value === 'boolean') return 1;
   if (typeof value === 'number') return 2;
   // Only the states of ITF traces and of driven systems have bigints.
   if (typeof value === 'bigint') return 3;
-  return typeof value === 'string' ? 4 : 5;
+  if (typeof value === 'string') return 4;
+  return typeof value === 'object' ? 5 : 6;
 }
 
 function compareArrays(a: readonly unknown[], b: readonly unknown[]): number {
@@ -132,7 +139,8 @@ function compareArrays(a: readonly unknown[], b: readonly unknown[]): number {
 }
 
 function compareRecords(a: Fields, b: Fields): number {
-  if (a.type !== b.type) return compare(a.type ?? null, b.type ?? null);
+  const byType = a.type === b.type ? 0 : compare(a.type ?? null, b.type ?? null);
+  if (byType !== 0) return byType;
   // If both have the same keys, the least key whose values differ decides. The order of the keys does not
   // matter.
   let decisive: string | undefined;
@@ -140,13 +148,17 @@ function compareRecords(a: Fields, b: Fields): number {
   let count = 0;
   for (const key in a) {
     const other = b[key];
-    if (other === undefined) return compareEntries(a, b);
+    // Every record inherits some keys, such as `constructor`.
+    if (other === undefined || typeof other === 'function' || other === Object.prototype)
+      return compareEntries(a, b);
     count++;
     const order = compare(a[key], other);
     if (order === 0 || (decisive !== undefined && decisive < key)) continue;
     decisive = key;
     decision = order;
   }
+  // A Map, a Set and a Date have no keys, so each would equal any other.
+  if (count === 0) assert(isPlainRecord(a) && isPlainRecord(b), 'only plain data can be compared');
   for (const _ in b) count--;
   return count === 0 ? decision : compareEntries(a, b);
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ModelStep } from '../../spec/kernel/behaviour.ts';
 import type { Params } from '../../spec/kernel/model.ts';
-import { isRecord, setOf } from '../../spec/kernel/value.ts';
+import { isRecord } from '../../spec/kernel/value.ts';
 import { decodeText } from '../base/decode-text.ts';
 import { exactText } from '../base/exact-text.ts';
 import { messageOf } from '../base/thrown.ts';
@@ -14,7 +14,7 @@ import {
   checkOptionsBy,
   RULES,
 } from '../harness/world/programs/script-arguments.ts';
-import { plainData, plainMap } from './plain-data.ts';
+import { plainData, plainMap, plainSet } from './plain-data.ts';
 import type { Behaviour } from './types.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -184,10 +184,10 @@ function valueOf(value: unknown, place: string): unknown {
   if (Array.isArray(content)) {
     const items = valueOf(content, place) as unknown[];
     if (mark === '#tup') return items;
-    if (mark === '#set') return setOf(items);
+    if (mark === '#set') return plainSet(items);
     if (mark === '#map' && items.every(isPair)) {
-      const pairs = setOf(items);
-      if (setOf(pairs.map(([key]) => key)).length === pairs.length) return plainMap(pairs);
+      const pairs = plainSet(items);
+      if (plainSet(pairs.map(([key]) => key)).length === pairs.length) return plainMap(pairs);
       throw malformed(place, value, 'a map with one value for each key');
     }
   }

@@ -1,8 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { exactText } from '../../../src/base/exact-text.ts';
 import { readItf } from '../../../src/drive/itf.ts';
+import { differences, plainData } from '../../../src/drive/plain-data.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-itf-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -76,4 +79,71 @@ test.for<[string, string | object]>([
   ['Run Quint with --mbt', twoStates({ x: 1 })],
 ])('refuses: %s', ([text, content]) => {
   expect(() => readItf(fileOf(content))).toThrow(text);
+});
+
+/** Each value has its form in ITF, and the form in which a system would hold it. */
+const { anyValue } = fc.letrec((tie) => {
+  const inner = tie('anyValue');
+  const distinct = fc.uniqueArray(inner, { maxLength: 3, selector: ({ name }) => name });
+  const each = (all, part) => all.map((one) => one[part]);
+  const list = (mark) =>
+    fc.array(inner, { maxLength: 3 }).map((all) => ({
+      itf: mark ? { [mark]: each(all, 'itf') } : each(all, 'itf'),
+      held: each(all, 'held'),
+      name: `[${each(all, 'name')}]`,
+    }));
+  const key = fc.constantFrom('type', 'from', 'constructor', '__proto__');
+  return {
+    anyValue: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom(true, 'a', '1').map((one) => ({ itf: one, held: one, name: `"${one}"` })),
+      fc
+        .constantFrom(1n, 2n ** 70n)
+        .map((one) => ({ itf: { '#bigint': `${one}` }, held: one, name: `${one}` })),
+      list(''),
+      list('#tup'),
+      distinct.map((all) => ({
+        itf: { '#set': each(all, 'itf') },
+        held: new Set(each(all, 'held').reverse()),
+        name: `[${each(all, 'name').sort()}]`,
+      })),
+      distinct.map((all) => ({
+        itf: { '#map': all.map(({ itf }) => [{ '#tup': [itf] }, itf]) },
+        held: new Map(all.map(({ held }) => [[held], held]).reverse()),
+        name: `[${all.map(({ name }) => `[[${name}],${name}]`).sort()}]`,
+      })),
+      fc
+        .uniqueArray(fc.tuple(key, inner), { minLength: 1, selector: ([name]) => name })
+        .map((fields) => ({
+          itf: Object.fromEntries(fields.map(([name, { itf }]) => [name, itf])),
+          held: Object.fromEntries(fields.map(([name, { held }]) => [name, held]).reverse()),
+          name: `{${fields.map(([field, { name }]) => `${field}:${name}`).sort()}}`,
+        })),
+    ),
+  };
+});
+const read = (itf) => readItf(fileOf(holding(JSON.stringify(itf))))[0].start.x;
+/** The keys and atoms in the text of a value, in any order. */
+const atomsOf = (text) => text.match(/[\w]+/g)?.sort() ?? [];
+
+test('a value that is written as ITF is read back whole', () => {
+  fc.assert(
+    fc.property(anyValue, ({ itf, held, name }) => {
+      expect(differences(read(itf), plainData(held, 'x'))).toEqual([]);
+      expect(atomsOf(exactText(read(itf)))).toEqual(atomsOf(name));
+    }),
+  );
+});
+
+test('records whose types are equal variants stay apart', () => {
+  const votes = ['a', 'b'].map((from) => ({ type: { tag: 'Vote' }, from }));
+  expect(read({ '#set': votes })).toEqual(votes);
+});
+
+test('an empty map matches both forms of a map, also inside of a set', () => {
+  const [empty, full] = [[], [[{ '#tup': ['a'] }, true]]].map((pairs) => ({ '#map': pairs }));
+  const differs = (itf, held) => differences(plainData(read(itf), 'x'), plainData(held, 'x'));
+  for (const held of [[], {}, new Map()]) expect(differs(empty, held)).toEqual([]);
+  expect(differs({ '#set': [full, empty] }, new Set([[[['a'], true]], []]))).toEqual([]);
+  expect(differs(empty, [[['a'], true]])).toHaveLength(1);
 });
