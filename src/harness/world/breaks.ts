@@ -7,18 +7,24 @@ export interface BreakOrder {
   readonly percent: number;
 }
 
-/** Of the connections that are opened during the fault, only one breaks in this time. So a retry mostly gets through. */
+/**
+ * Of the connections that are opened during the fault, only one breaks in this time. So a retry mostly gets through. Each kind
+ * of write has its own turns, so that a frequent one does not shield the others.
+ */
 export const BREAK_EVERY_MS = 250;
+
+/** After a write has lost its reply, so many per mille of the reads can lose theirs: a view can hide a write. */
+const READS_PER_MILLE = 50;
 
 export class Breaks {
   /** One text for each connection that has ended by this fault. It names the lost message, if that is known. */
   readonly broken: string[] = [];
-  /** While this is true, a link that reads its protocol loses only the replies to writes. */
+  /** While this is true, a link that reads its protocol loses mostly the replies to writes. */
   prefersWrites = true;
   readonly order: BreakOrder;
   readonly #prng: Prng;
   readonly #older = new WeakSet<object>();
-  #lastMs = -Infinity;
+  readonly #lastMs = new Map<string, number>();
 
   constructor(order: BreakOrder, prng: Prng) {
     this.order = order;
@@ -29,17 +35,25 @@ export class Breaks {
   meets(connection: object, nowMs: number): boolean {
     this.#older.add(connection);
     if (this.order.how !== 'reset') return false;
-    this.#lastMs = nowMs;
+    this.#lastMs.set('', nowMs);
     return true;
   }
 
+  /** Returns true if a message that is known as no reply to a write has to pass. */
+  sparesRead(): boolean {
+    if (this.order.how !== 'lose-reply' || !this.prefersWrites) return false;
+    return this.broken.length === 0 || !this.#prng.chance(READS_PER_MILLE);
+  }
+
   /** Returns true if the connection has to be reset in the place of a message. A reply comes from the end that accepted. */
-  takes(connection: object, isReply: boolean, nowMs: number): boolean {
+  takes(connection: object, isReply: boolean, nowMs: number, write = ''): boolean {
     const { how, percent } = this.order;
     if (how === 'lose-reply' && !isReply) return false;
-    if (!this.#older.has(connection) && nowMs < this.#lastMs + BREAK_EVERY_MS) return false;
+    const kind = how === 'lose-reply' ? write : '';
+    const dueMs = (this.#lastMs.get(kind) ?? -Infinity) + BREAK_EVERY_MS;
+    if (!this.#older.has(connection) && nowMs < dueMs) return false;
     if (!this.#prng.chance(10 * percent)) return false;
-    this.#lastMs = nowMs;
+    this.#lastMs.set(kind, nowMs);
     return true;
   }
 }

@@ -6,10 +6,14 @@ import type { Parser } from '../../harness/world/wire-tap/stream-parser.ts';
 /** Receives what the parsers of one connection read. */
 export interface Listener {
   message(text: string, fields?: object): void;
-  /** The server has acknowledged this write. */
-  acknowledged(write: string): void;
+  /** The server has answered a request that is not certainly a read. Requests of one `kind` differ only in their values. */
+  acknowledged(write: string, kind: string): void;
 }
 
+/** So many requests may wait for their replies, or have names. This bounds the memory of a connection. */
+export const MOST_REQUESTS = 10_000;
+
+/** The parser of replies returns if it can no longer match them with their requests. Any reply then counts as a write. */
 export type Protocol = (listener: Listener) => readonly [requests: Parser, replies: Parser];
 
 export interface ServiceDescription {

@@ -1,23 +1,31 @@
 /** As much of PostgreSQL's protocol (version 3) as is needed to name statements and to recognize a commit. */
-import { connect } from 'node:net';
-import type { HostAndPort } from '../../harness/world/service-program.ts';
-import {
-  type Parser,
-  StreamParser,
-  viewOf,
-  type Want,
-} from '../../harness/world/wire-tap/stream-parser.ts';
-import type { Protocol } from './description.ts';
+import { type Parser, viewOf, type Want } from '../../harness/world/wire-tap/stream-parser.ts';
+import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer message is skipped. */
 const HEAD_BYTES = 4096;
 const VERSION = 3;
-const WRITE_TAG = /^((INSERT 0|UPDATE|DELETE|MERGE|COPY) [1-9]|CALL|DO|COMMIT)/;
-/** The tag of such a statement is that of a read. */
-const HIDDEN_WRITE = /^with\b.*\b(insert|update|delete)\b/i;
-const ANSWER_MS = 60_000;
+/** These statements change no data, unless they have a sign of a write or call a function. */
+const READ =
+  /^(select|with|values|table|show|set|reset|begin|start|rollback|discard|deallocate|(un)?listen|$)/i;
+const SIGN_OF_WRITE = /\b(insert|update|delete|merge|into|prepared)\b|;|--|\/\*/i;
+/** The name in front of each opening parenthesis. */
+const CALLED = /(?<![\w$".\P{ASCII}])[\w$".\P{ASCII}]+(?=\s*\()/gu;
+const CALLS_NO_WRITE =
+  /^(select|from|join|where|and|or|not|in|on|as|by|any|all|exists|values|over|filter|using|array|cast|coalesce|count|sum|min|max|avg|now|lower|upper|(array|jsonb?|string)_agg)$/i;
 
-function* readBody(): Generator<Want, Buffer, Uint8Array> {
+function isCertainlyRead(sql: string): boolean {
+  const bare = sql
+    .replace(/^(\s|--.*\n|\/\*[^*/]*\*\/)*/, '')
+    .trimEnd()
+    .replace(/;$/, '');
+  const called = bare.match(CALLED) ?? [];
+  return (
+    READ.test(bare) && !SIGN_OF_WRITE.test(bare) && called.every((one) => CALLS_NO_WRITE.test(one))
+  );
+}
+
+export function* readBody(): Generator<Want, Buffer, Uint8Array> {
   const sizeBytes = viewOf(yield { take: 4 }).getUint32(0) - 4;
   const head =
     sizeBytes > 0 ? Buffer.from(yield { take: Math.min(sizeBytes, HEAD_BYTES) }) : Buffer.alloc(0);
@@ -54,76 +62,83 @@ function parametersOf(body: Buffer): Record<string, string> {
   return values;
 }
 
+/** One field of a message ErrorResponse. */
+export const errorField = (body: Buffer, code: string): string | undefined =>
+  textsOf(body)
+    .find((text) => text.startsWith(code))
+    ?.slice(1);
+
+interface Statement {
+  readonly text: string;
+  readonly isRead: boolean;
+}
+
 export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
-  const prepared = new Map<string, string>();
-  let statement = '';
+  const prepared = new Map<string, Statement>();
+  /** The server ends each batch of requests with ReadyForQuery. This has the last write of each, beginning with the handshake. */
+  const unanswered: (string | undefined)[] = [undefined];
   /** The server answers a request for encryption with a single byte. */
   let asksEncryption = false;
-  let isEncrypted = false;
+  let isInStep = true;
 
   function* requests(): Parser {
     do asksEncryption = (yield* readBody())[1] !== VERSION;
-    while (asksEncryption && !isEncrypted);
-    while (!isEncrypted) {
+    while (asksEncryption && isInStep);
+    let write: string | undefined;
+    let lastEnd = '';
+    while (isInStep) {
       const type = String.fromCharCode(...(yield { take: 1 }));
       const body = yield* readBody();
-      const [first = '', second = ''] = textsOf(body);
-      if (type === 'P') prepared.set(first, second);
-      if (type !== 'Q' && type !== 'B') continue;
-      statement = type === 'Q' ? first : (prepared.get(second) ?? second);
-      message(statement, type === 'B' ? parametersOf(body) : {});
+      const [first = '', second = ''] = type === 'd' ? [] : textsOf(body);
+      const statementOf = (text: string, at: number): Statement => ({
+        text,
+        isRead: body.length < HEAD_BYTES && isCertainlyRead(body.toString().split('\0')[at] ?? ''),
+      });
+      if (type === 'P') {
+        // A statement that is forgotten counts as a write.
+        if (prepared.size >= MOST_REQUESTS) prepared.clear();
+        prepared.set(first, statementOf(second, 1));
+      } else if (type === 'Q' || type === 'B') {
+        const statement = type === 'Q' ? statementOf(first, 0) : prepared.get(second);
+        const { text = second, isRead = false } = statement ?? {};
+        message(text, type === 'B' ? parametersOf(body) : {});
+        if (!isRead) write = text;
+      } else if (type === 'F') write = 'a call of a function';
+      // The server ignores a Sync that comes during COPY, so that batch is still open.
+      else if ('cf'.includes(type) && lastEnd === 'S' && write === undefined)
+        write = unanswered.pop();
+      if (!'QSF'.includes(type)) continue;
+      isInStep = unanswered.push(write) < MOST_REQUESTS;
+      [write, lastEnd] = [undefined, type];
     }
   }
 
   function* replies(): Parser {
-    let write: string | undefined;
-    while (!isEncrypted) {
+    let [tag, hasFailed, hasCommitted] = ['', false, false];
+    while (isInStep) {
       const type = String.fromCharCode(...(yield { take: 1 }));
-      isEncrypted = asksEncryption && type !== 'N';
+      isInStep &&= !asksEncryption || type === 'N';
       if (asksEncryption) continue;
       const body = yield* readBody();
       if (type === 'E') {
-        write = undefined;
-        const field = (code: string): string | undefined =>
-          textsOf(body)
-            .find((text) => text.startsWith(code))
-            ?.slice(1);
-        message(`ERROR ${field('C')}: ${field('M')}`);
+        hasFailed = true;
+        message(`ERROR ${errorField(body, 'C')}: ${errorField(body, 'M')}`);
       } else if (type === 'C') {
-        const [tag = ''] = textsOf(body);
+        [tag = ''] = textsOf(body);
+        hasCommitted ||= tag === 'COMMIT' || tag === 'PREPARE TRANSACTION';
         message(tag);
-        if (WRITE_TAG.test(tag) || HIDDEN_WRITE.test(statement)) write = statement;
       } else if (type === 'Z') {
-        // A write counts only if no transaction is open afterwards.
-        if (write !== undefined && body.toString() === 'I') acknowledged(write);
-        write = undefined;
+        const write = unanswered.shift();
+        // A procedure can commit before it fails.
+        const isUndone =
+          tag === 'ROLLBACK' ||
+          (hasFailed && !/\b(call|do)\b(?! (nothing|update))/i.test(write ?? ''));
+        // A write in an open transaction counts only with its COMMIT.
+        if (write !== undefined && (hasCommitted || (body.toString() === 'I' && !isUndone)))
+          acknowledged(write, `${write.replace(/'[^']*'|\d+/g, '')} ${tag.endsWith(' 0')}`);
+        [tag, hasFailed, hasCommitted] = ['', false, false];
       }
     }
   }
   return [requests(), replies()];
 };
-
-function framed(type: string, body: string): Buffer {
-  const bytes = Buffer.from(`${type}size${body}`);
-  bytes.writeUInt32BE(bytes.length - type.length, type.length);
-  return bytes;
-}
-
-/** Runs statements as the user `postgres`, and rejects with the first error. */
-export async function runSql(at: HostAndPort, sql: string): Promise<void> {
-  const said: string[] = [];
-  const parser = new StreamParser(
-    postgresProtocol({ message: (text) => said.push(text), acknowledged(): void {} })[1],
-  );
-  const socket = connect({ ...at, signal: AbortSignal.timeout(ANSWER_MS) });
-  socket.write(
-    Buffer.concat([
-      framed('', '\0\x03\0\0user\0postgres\0\0'),
-      framed('Q', `${sql}\n;SELECT 1\0`),
-      framed('X', ''),
-    ]),
-  );
-  for await (const chunk of socket) parser.push(chunk);
-  if (said.at(-1) !== 'SELECT 1')
-    throw new Error(said.at(-1) ?? 'the server closed the connection');
-}

@@ -2,7 +2,8 @@
 import type { UsedService } from '../../harness/used-service.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
-import { postgresProtocol, runSql } from './postgres-protocol.ts';
+import { postgresProtocol } from './postgres-protocol.ts';
+import { runScript } from './postgres-script.ts';
 import {
   COMMON_RULES,
   type CommonServiceOptions,
@@ -14,7 +15,7 @@ import {
 
 /** The options of `postgres`. */
 export interface PostgresOptions extends CommonServiceOptions {
-  /** SQL that runs once, before the nodes start. */
+  /** SQL that runs once, before the nodes start. It may be a plain dump of `pg_dump`. */
   readonly schema?: string;
   /** Settings of `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string | number>>;
@@ -57,13 +58,13 @@ export function postgres(options: PostgresOptions = {}): UsedService<ServiceAcce
       ...(image === undefined ? { refusesRoot: true } : { user: 'postgres' }),
     }),
     urlOf: ({ host, port }) => `postgres://postgres@${host}:${port}/postgres`,
-    ping: (at) => runSql(at, ''),
+    ping: (at) => runScript(at, ''),
     async prepare(at) {
-      await runSql(at, schema).catch((cause: Error) => {
-        throw new Error(`its \`schema\` failed with ${cause.message}`, { cause });
+      await runScript(at, schema).catch((cause: Error) => {
+        throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
       });
       // The schema has to outlast a power loss, also with synchronous_commit=off.
-      await runSql(at, 'CHECKPOINT');
+      await runScript(at, 'CHECKPOINT');
     },
   });
 }

@@ -5,7 +5,7 @@ import { awaitServing } from '../../harness/world/ensemble.ts';
 import { describeMessage, narrateAny } from '../../harness/world/narrator.ts';
 import type { NodeAddress } from '../../harness/world/node-address.ts';
 import { ProcessWorld } from '../../harness/world/process/process-world.ts';
-import { type Follower, LinkProxy } from '../../harness/world/real/link-proxy.ts';
+import { type Follower, LinkProxy, type Passage } from '../../harness/world/real/link-proxy.ts';
 import { roundTripMs } from '../../harness/world/real/probes.ts';
 import type { RealWorld } from '../../harness/world/real/real-world.ts';
 import type {
@@ -143,17 +143,17 @@ function linkThrough(
 }
 
 /** Records the messages of one connection for the report. */
-function follower(
+export function follower(
   protocol: Protocol | undefined,
   node: number,
   { name, recorder, nowUs }: ServiceRun,
   onData: () => void,
 ): Follower {
   const texts: MessageText[] = [];
-  const writes: string[] = [];
+  const writes: Passage['write'][] = [];
   const parsers = protocol?.({
     message: (text, fields) => texts.push(describeMessage(text, fields)),
-    acknowledged: (write) => writes.push(describeMessage(write).text),
+    acknowledged: (write, kind) => writes.push({ text: describeMessage(write).text, kind }),
   }).map((parser) => new StreamParser(parser));
   return (direction, chunk) => {
     const isRequest = direction === 'forward';
@@ -166,7 +166,7 @@ function follower(
     const link = isRequest ? { from: node, to: name } : { from: name, to: node };
     const messages = texts.splice(0).map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));
     return {
-      write: parsers && (writes.splice(0)[0] ?? false),
+      write: writes.splice(0)[0] ?? (parsers?.[1]?.hasEnded === false ? false : undefined),
       passed(): void {
         for (const message of messages) message.arrivedUs = nowUs() + 1;
       },

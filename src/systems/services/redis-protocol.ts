@@ -1,6 +1,6 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
 import type { Parser, Want } from '../../harness/world/wire-tap/stream-parser.ts';
-import type { Protocol } from './description.ts';
+import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer value is skipped. */
 const HEAD_BYTES = 200;
@@ -14,6 +14,11 @@ const READS = new RegExp(
   ].join('|')})( |$)`,
   'i',
 );
+/** These have changed nothing if they answer nil. A script or GETSET may have. */
+const NIL_IF_IDLE =
+  /^(b?[lr]pop|b?rpoplpush|b?lmove|b?[lz]mpop|b?zpopm(in|ax)|xreadgroup|exec)( |$)/i;
+/** A script or a module can fail after it has written. */
+const SCRIPT = /^(eval\w*|fcall|\S+\.\S+)( |$)/i;
 /** The number of values for each element of an aggregate. */
 const WIDTHS: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2, '|': 2 };
 
@@ -53,23 +58,38 @@ function* readValue(): Reading<{ readonly type: string; readonly text: string }>
 
 export const redisProtocol: Protocol = ({ message, acknowledged }) => {
   const unanswered: string[] = [];
+  let hasSubscribed = false;
+  let isInStep = true;
 
   function* requests(): Parser {
     for (;;) {
       const { text } = yield* readValue();
       message(text);
+      isInStep &&= unanswered.length < MOST_REQUESTS && !/^(monitor|client reply)\b/i.test(text);
       // The replies to these are pushed, as many as there are channels.
-      if (!/^([ps]?(un)?subscribe\b|$)/i.test(text)) unanswered.push(text);
+      if (/^[ps]?(un)?subscribe\b/i.test(text)) hasSubscribed = true;
+      else if (text !== '' && isInStep) unanswered.push(text);
     }
   }
 
   function* replies(): Parser {
-    for (;;) {
+    let isQueueing = false;
+    while (isInStep) {
       const { type, text } = yield* readValue();
       message(text);
-      const command = type === '>' ? undefined : unanswered.shift();
-      const isIdle = type === '-' || text === NIL || (type === '+' && text === 'QUEUED');
-      if (command !== undefined && !READS.test(command) && !isIdle) acknowledged(command);
+      // RESP 2 has no type for what is pushed.
+      const isPushed =
+        hasSubscribed && type === '*' && /^[ps]?((un)?subscribe|message) /.test(text);
+      if (type === '>' || isPushed) continue;
+      const command = unanswered.shift() ?? '';
+      if (/^(multi|exec|discard|reset)$/i.test(command))
+        isQueueing = /^multi/i.test(command) && type === '+';
+      const isScript = SCRIPT.test(command);
+      const hasFailed = type === '-' && (!isScript || text.startsWith('NOSCRIPT'));
+      const isIdle = isQueueing || hasFailed || (text === NIL && NIL_IF_IDLE.test(command));
+      const kind = command.split(' ', isScript ? 2 : 1).join(' ');
+      if (!isIdle && !READS.test(command))
+        acknowledged(command, text === NIL ? `${kind} nil` : kind);
     }
   }
   return [requests(), replies()];

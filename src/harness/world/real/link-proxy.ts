@@ -30,8 +30,8 @@ type Stalled = { readonly kind: 'end' } | { readonly kind: 'reset' };
 
 /** What a reader of the protocol knows about one chunk. */
 export interface Passage {
-  /** The write that it acknowledges, or false if there is none. Undefined if the protocol is not known. */
-  readonly write: string | false | undefined;
+  /** The first write that it acknowledges, or false if there is none. Undefined if the protocol is not known. */
+  readonly write: { readonly text: string; readonly kind: string } | false | undefined;
   /** Called when it is passed on. */
   passed(): void;
 }
@@ -148,10 +148,11 @@ export class LinkProxy {
 
   /** Returns true if a fault has reset the connection in the place of a chunk. */
   #isTaken(link: Link, direction: Direction, write: Passage['write']): boolean {
+    const { text = '', kind = '' } = write || {};
     for (const breaks of this.#breaks) {
-      if (write === false && breaks.order.how === 'lose-reply' && breaks.prefersWrites) continue;
-      if (!breaks.takes(link, direction === 'backward', performance.now())) continue;
-      this.#sever(link, breaks, write || '');
+      if (write === false && breaks.sparesRead()) continue;
+      if (!breaks.takes(link, direction === 'backward', performance.now(), kind)) continue;
+      this.#sever(link, breaks, text);
       return true;
     }
     return false;

@@ -27,6 +27,11 @@ export class StreamParser {
     this.#resume(NOTHING);
   }
 
+  /** True once the parser has returned. It then ignores all bytes. */
+  get hasEnded(): boolean {
+    return this.#want === undefined;
+  }
+
   push(chunk: Uint8Array): void {
     let at = 0;
     while (this.#want !== undefined && at < chunk.length) at = this.#feed(this.#want, chunk, at);

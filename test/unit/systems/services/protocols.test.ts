@@ -1,7 +1,15 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { Prng } from '../../../../src/base/prng.ts';
+import { MessageRecorder } from '../../../../src/harness/message-trace.ts';
+import { Breaks } from '../../../../src/harness/world/breaks.ts';
+import { LinkProxy } from '../../../../src/harness/world/real/link-proxy.ts';
 import { StreamParser } from '../../../../src/harness/world/wire-tap/stream-parser.ts';
+import { MOST_REQUESTS } from '../../../../src/systems/services/description.ts';
 import { postgresProtocol } from '../../../../src/systems/services/postgres-protocol.ts';
+import { follower } from '../../../../src/systems/services/real-service.ts';
 import { redisProtocol } from '../../../../src/systems/services/redis-protocol.ts';
 
 /** Requests and replies take turns, and come byte by byte. */
@@ -24,7 +32,17 @@ const done = (tag: string, state: string) => frame('C', `${tag}\0`) + frame('Z',
 test.each([
   ['INSERT INTO a', 'INSERT 0 1', 'I', true],
   ['INSERT INTO a', 'INSERT 0 1', 'T', false],
-  ['UPDATE a', 'UPDATE 0', 'I', false],
+  ['UPDATE a', 'UPDATE 0', 'I', true],
+  ['SELECT place(1)', 'SELECT 1', 'I', true],
+  ['SELECT * FROM shop.count (1)', 'SELECT 1', 'I', true],
+  ['SELECT "place"/**/(1)', 'SELECT 1', 'I', true],
+  ['/* tag */ WITH b AS (INSERT INTO a) SELECT 1', 'SELECT 1', 'I', true],
+  ['SELECT 1; TRUNCATE a', 'TRUNCATE TABLE', 'I', true],
+  ['SELECT 1 INTO b', 'SELECT 1', 'I', true],
+  ['EXECUTE place', 'SELECT 1', 'I', true],
+  ['COMMIT AND CHAIN', 'COMMIT', 'T', true],
+  ['/* tag */ SELECT count(*) FROM a WHERE b IN (1);', 'SELECT 1', 'I', false],
+  ['SET a = 1', 'SET', 'I', false],
   ['COMMIT', 'COMMIT', 'I', true],
   ['COMMIT', 'ROLLBACK', 'I', false],
   ["SELECT 'COMMIT'", 'SELECT 1', 'I', false],
@@ -57,18 +75,147 @@ test('only the reply to a write of Redis acknowledges it, also in a pipeline', (
   expect(follow(redisProtocol, [requests, replies]).writes).toEqual(['EXEC', 'SET "" a b']);
 });
 
-test('no bytes make a reader throw', () => {
-  const piece = fc.oneof(
-    fc.string({ unit: 'binary-ascii' }),
-    fc.constantFrom('$', '*', '-', '9', '\r\n', '\xff', '\0'),
-  );
-  const text = fc.array(piece).map((pieces) => pieces.join(''));
-  fc.assert(
-    fc.property(text, text, (one, other) => {
-      expect(() =>
-        follow(postgresProtocol, [...START, frame('B', one) + other, frame('E', one) + other]),
-      ).not.toThrow();
-      expect(() => follow(redisProtocol, [one, other])).not.toThrow();
-    }),
-  );
+const execute = (sql) =>
+  frame('P', `\0${sql}\0\0\0`) + frame('B', '\0\0\0\0\0\0\0\0') + frame('S', '');
+
+test.each([
+  ['a pipeline', execute('SELECT f()') + execute('SELECT 1'), 2, ['SELECT f()']],
+  ['a comment', frame('Q', '-- name: Place\nSELECT f()\0'), 1, ['-- name: Place SELECT f()']],
+  ['a comment before a read', frame('Q', '-- name: insert\nSELECT 1\0'), 1, []],
+  ['a long statement', frame('Q', `SELECT ${' '.repeat(5000)}f()\0`), 1, ['SELECT']],
+  [
+    'a COPY',
+    `${execute('COPY a')}${frame('c', '')}${frame('S', '')}${execute('CALL b')}`,
+    2,
+    ['COPY a', 'CALL b'],
+  ],
+])('the writes of PostgreSQL are found in %s', (_, requests, count, writes) => {
+  const replies = done('SELECT 1', 'I').repeat(count);
+  expect(follow(postgresProtocol, [...START, requests, replies]).writes).toEqual(writes);
 });
+
+test.each([
+  ['EVAL s 0', '$-1', true],
+  ['GETSET a 1', '_', true],
+  ['EVAL s 0', '-ERR after a write', true],
+  ['EVAL s 0', '+QUEUED', true],
+  ['EVALSHA s 0', '-NOSCRIPT', false],
+  ['BRPOP a 1', '*-1', false],
+])('%s with the reply %s may have written: %s', (command, reply, isWrite) => {
+  const { writes } = follow(redisProtocol, [`${command}\r\n`, `${reply}\r\n`]);
+  expect(writes).toEqual(isWrite ? [command] : []);
+});
+
+test('the confirmations of RESP 2 answer no command', () => {
+  const confirmed = '*3\r\n+unsubscribe\r\n+a\r\n:0\r\n';
+  expect(follow(redisProtocol, ['UNSUBSCRIBE\r\nSET a 1\r\n', confirmed]).writes).toEqual([]);
+});
+
+test('a frequent write does not use up the turns of another', () => {
+  const breaks = new Breaks({ how: 'lose-reply', percent: 100 }, new Prng(1));
+  const taken = ['seen', 'seen', 'order'].map((kind) => breaks.takes({}, true, 0, kind));
+  expect(taken).toEqual([true, false, true]);
+});
+
+const followerOf = (protocol) =>
+  follower(protocol, 1, { name: 'db', recorder: new MessageRecorder(), nowUs: () => 0 }, () => {});
+
+test.each([
+  ['PostgreSQL', postgresProtocol, frame('', '\0\x03\0\0\0'), frame('S', ''), frame('Z', 'I')],
+  ['Redis', redisProtocol, '', 'GET a\r\n', '$-1\r\n'],
+])(
+  'the reader of %s gives up a connection with too many requests',
+  (_, protocol, start, request, reply) => {
+    const pass = followerOf(protocol);
+    pass('forward', Buffer.from(start + request.repeat(MOST_REQUESTS + 1), 'latin1'));
+    expect(pass('backward', Buffer.from(reply, 'latin1')).write).toBeUndefined();
+  },
+);
+
+const word = fc.oneof(
+  fc.string({ unit: 'binary-ascii' }),
+  fc.constantFrom(
+    '$',
+    '*',
+    '%',
+    '|',
+    '-',
+    '1',
+    '99999999999',
+    '\r\n',
+    '\xff',
+    '\0',
+    'SELECT f(',
+    '/*',
+  ),
+);
+const words = fc.array(word).map((all) => all.join(''));
+const message = fc.tuple(fc.constantFrom(...'QPBSFcdECZ'), words).map((parts) => frame(...parts));
+const stream = fc.array(fc.oneof(message, message, words)).map((all) => all.join(''));
+const pieces = (text) =>
+  fc.array(fc.nat(text.length)).map((cuts) => {
+    const ends = [0, ...cuts, text.length].sort((a, b) => a - b);
+    return ends.slice(1).map((end, at) => Buffer.from(text.slice(ends[at], end), 'latin1'));
+  });
+const dialogue = fc
+  .tuple(fc.constantFrom('', START[2]), stream, stream)
+  .chain(([start, requests, replies]) => fc.tuple(pieces(start + requests), pieces(replies)));
+const PROTOCOLS = Object.entries({ postgresProtocol, redisProtocol });
+
+test.each(PROTOCOLS)(
+  '%s reads any bytes alike in any pieces, and asks for no large piece',
+  (_, protocol) => {
+    const read = (directions) => {
+      const seen = [];
+      const note = (...said) => seen.push(said);
+      for (const [side, parser] of protocol({ message: note, acknowledged: note }).entries()) {
+        const next = (piece) => {
+          const asked = parser.next(piece);
+          if (asked.value?.take > 4096) throw new Error(`it takes ${asked.value.take} bytes`);
+          return asked;
+        };
+        const reader = new StreamParser({ next });
+        for (const piece of directions[side]) reader.push(piece);
+      }
+      return seen;
+    };
+    fc.assert(
+      fc.property(dialogue, (directions) => {
+        expect(read(directions)).toEqual(read(directions.map((all) => [Buffer.concat(all)])));
+      }),
+    );
+  },
+);
+
+test.each(PROTOCOLS)(
+  'any bytes pass unchanged through a link that %s follows',
+  async (_, protocol) => {
+    const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const proxy = new LinkProxy(server.address().port, {
+      announces: false,
+      follow: () => followerOf(protocol),
+    });
+    onTestFinished(() => [proxy.close(), server.close()]);
+    const port = await proxy.open();
+    const exchange = async (socket, own) => {
+      const received = [];
+      const ended = once(
+        socket.setNoDelay().on('data', (chunk) => received.push(chunk)),
+        'end',
+      );
+      for (const piece of own)
+        await new Promise((sent) => socket.write(piece, () => setImmediate(sent)));
+      socket.end();
+      await ended;
+      return Buffer.concat(received);
+    };
+    const property = fc.asyncProperty(dialogue, async ([requests, replies]) => {
+      const client = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
+      const [accepted] = await once(server, 'connection');
+      const got = await Promise.all([exchange(accepted, replies), exchange(client, requests)]);
+      expect(got).toEqual([requests, replies].map((all) => Buffer.concat(all)));
+    });
+    await fc.assert(property, { numRuns: 30 });
+  },
+);

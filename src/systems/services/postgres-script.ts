@@ -1,0 +1,142 @@
+/** Runs a script on a new PostgreSQL server, such as a dump of `pg_dump`. */
+import { connect, type Socket } from 'node:net';
+import { shortened } from '../../base/plain-text.ts';
+import type { HostAndPort } from '../../harness/world/service-program.ts';
+import { type Parser, StreamParser } from '../../harness/world/wire-tap/stream-parser.ts';
+import { errorField, readBody } from './postgres-protocol.ts';
+import { linesIn, type SqlStatement, splitSql } from './sql-statements.ts';
+
+const ANSWER_MS = 60_000;
+/** A dump drops what a new server lacks, makes what it has, and has the settings of its own version. */
+const EXPECTED_IN_DUMP = [
+  /^(42P01|42704|42883|3F000|3D000) (ALTER .*)?DROP /,
+  /^42704 SET /,
+  /^42(710|P04|P06) CREATE ((ROLE|DATABASE) postgres|SCHEMA public)\b/,
+];
+
+function framed(type: string, body: string): Buffer {
+  const bytes = Buffer.from(`${type}size${body}`);
+  bytes.writeUInt32BE(bytes.length - type.length, type.length);
+  return bytes;
+}
+
+/** A connection of the user `postgres`. Its calls resolve with the body of an ErrorResponse, if there was one. */
+class Session {
+  readonly #socket: Socket;
+  #answered: (error: Buffer | undefined) => void = () => {};
+  readonly #closed: Promise<never>;
+  #error: Buffer | undefined;
+  isInTransaction = false;
+
+  constructor(at: HostAndPort) {
+    const parser = new StreamParser(this.#replies());
+    const socket = connect({ ...at, noDelay: true, timeout: ANSWER_MS });
+    this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
+    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
+    this.#closed = new Promise((_, failed) => {
+      const why = (): string | undefined => this.#error && errorField(this.#error, 'M');
+      socket.on('error', failed);
+      socket.on('close', () => failed(new Error(why() ?? 'the server closed the connection')));
+    });
+  }
+
+  *#replies(): Parser {
+    for (;;) {
+      const type = String.fromCharCode(...(yield { take: 1 }));
+      const body = yield* readBody();
+      if (type === 'E') this.#error ??= body;
+      if (type !== 'Z') continue;
+      this.isInTransaction = body.toString() !== 'I';
+      this.#answered(this.#error);
+    }
+  }
+
+  #ask(...messages: Buffer[]): Promise<Buffer | undefined> {
+    this.#error = undefined;
+    this.#socket.write(Buffer.concat(messages));
+    const answer = new Promise<Buffer | undefined>((answered) => {
+      this.#answered = answered;
+    });
+    return Promise.race([answer, this.#closed]);
+  }
+
+  async open(database: string): Promise<void> {
+    await this.#ask(framed('', `\0\x03\0\0user\0postgres\0database\0${database}\0\0`));
+  }
+
+  /** The server ignores the rows unless it waits for some. */
+  query(sql: string, rows = ''): Promise<Buffer | undefined> {
+    return this.#ask(framed('Q', `${sql}\0`), framed('d', rows), framed('c', ''));
+  }
+
+  close(): void {
+    this.#socket.end(framed('X', ''));
+  }
+}
+
+/** Statements share a transaction, for deferred constraints. One that fails in it, as CREATE DATABASE does, runs alone. */
+async function attempt(
+  session: Session,
+  { text, rows }: SqlStatement,
+): Promise<Buffer | undefined> {
+  await session.query(session.isInTransaction ? 'SAVEPOINT umpire' : 'BEGIN; SAVEPOINT umpire');
+  const first = await session.query(text, rows);
+  if (first === undefined) return undefined;
+  const isOwnCommit = !session.isInTransaction;
+  if (isOwnCommit || (await session.query('ROLLBACK TO umpire; COMMIT'))) return first;
+  for (const made = new Set<string>(); ; ) {
+    const error = await session.query(text, rows);
+    // A dump names the roles of its server as owners, and does not make them.
+    const role = error && /^role "(.*)" does not exist$/.exec(errorField(error, 'M') ?? '')?.[1];
+    if (role === undefined || made.has(role)) return error;
+    made.add(role);
+    await session.query(`CREATE ROLE "${role.replaceAll('"', '""')}" LOGIN`);
+  }
+}
+
+function describeError(error: Buffer, { text, line }: SqlStatement): string {
+  const position = Number(errorField(error, 'P') ?? 0);
+  const row = Number(/^COPY .*?, line (\d+)/.exec(errorField(error, 'W') ?? '')?.[1] ?? 0);
+  const before = row > 0 ? text : [...text].slice(0, position).join('');
+  return `at line ${line + linesIn(before) + row} with ${textOf(error)}`;
+}
+
+const textOf = (error: Buffer): string =>
+  `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
+
+/** Rejects with the first error, and its line. */
+export async function runScript(at: HostAndPort, script: string): Promise<void> {
+  const isDump = /^-- PostgreSQL database (cluster )?dump/m.test(script);
+  let session = new Session(at);
+  const commit = async (): Promise<void> => {
+    const error = session.isInTransaction ? await session.query('COMMIT') : undefined;
+    if (error !== undefined) throw new Error(`at its commit with ${textOf(error)}`);
+  };
+  try {
+    await session.open('postgres');
+    for (const statement of splitSql(script)) {
+      const { text, line } = statement;
+      const database = /^\\c(?:onnect)? +(?:.*dbname='(.*)'"|"(.*)"|(\S+))$/.exec(text);
+      if (database !== null) {
+        await commit();
+        session.close();
+        session = new Session(at);
+        await session.open(database.slice(1).join('')).catch(({ message }: Error) => {
+          throw new Error(`at line ${line}: ${message}`);
+        });
+      } else if (!text.startsWith('\\')) {
+        const error = await attempt(session, statement);
+        if (error === undefined) continue;
+        const seen = `${errorField(error, 'C')} ${text}`;
+        if (!isDump || !EXPECTED_IN_DUMP.some((one) => one.test(seen)))
+          throw new Error(describeError(error, statement));
+      } else if (!/^\\((un)?restrict|encoding SQL_ASCII|set ON_ERROR_STOP)\b/.test(text))
+        throw new Error(
+          `at line ${line}: ${shortened(text, 40)} is a command of psql. Write SQL in its place`,
+        );
+    }
+    await commit();
+  } finally {
+    session.close();
+  }
+}

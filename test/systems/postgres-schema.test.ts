@@ -1,0 +1,52 @@
+/** `postgres({ schema })` with a real server, and with what its own pg_dump writes. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { postgres } from '../../src/entry/services.ts';
+import { UsedServices } from '../../src/harness/world/used-services.ts';
+import { runScript } from '../../src/systems/services/postgres-script.ts';
+
+const SCHEMA = `CREATE TYPE state AS ENUM ('new');
+  ALTER TYPE state ADD VALUE 'paid';
+  CREATE TABLE orders (id INT PRIMARY KEY, next INT REFERENCES orders INITIALLY DEFERRED, note TEXT, state state DEFAULT 'paid');
+  INSERT INTO orders VALUES (1, 2, E'it''s;\\n\\\\.');
+  INSERT INTO orders VALUES (2, 1, 'größer');
+  CREATE INDEX CONCURRENTLY ON orders (note);
+  CREATE FUNCTION total() RETURNS BIGINT LANGUAGE sql BEGIN ATOMIC SELECT count(*) FROM orders; END;
+  ALTER TABLE orders OWNER TO shop;
+  CREATE DATABASE other`;
+const used = new UsedServices();
+const server = (name) => used.get(name);
+const output = async (program, name, ...args) =>
+  (await promisify(execFile)(program, [...args, server(name).accessOf(1).directUrl])).stdout;
+
+beforeAll(() => {
+  const run = { seed: '1', cluster: { nodes: 1 }, print() {}, nowUs: () => 0, isOver: () => false };
+  return used.start(
+    { first: postgres({ schema: SCHEMA }), second: postgres() },
+    '127.0.0.1',
+    1,
+    run,
+  );
+});
+afterAll(() => used.stop());
+
+test('a dump gives the same database on a server that lacks its tables and its roles', async () => {
+  const dumpOf = async (name, ...flags) =>
+    (await output('pg_dump', name, ...flags)).replace(/(?<=^\\(un)?restrict ).*/gm, 'key');
+  await runScript(server('second'), await dumpOf('first', '--clean'));
+  expect(await dumpOf('second')).toBe(await dumpOf('first'));
+  expect(await output('psql', 'second', '-Atc', 'SELECT total()')).toBe('2\n');
+});
+
+test.each([
+  ['SELECT 1;\n\nSELECT\n  missing;', 'at line 4 with ERROR 42703'],
+  ['CREATE TEMP TABLE a (b INT);\nCOPY a FROM stdin;\n1\nx\n\\.\n', 'at line 4 with ERROR 22P02'],
+  ['\\connect other\nSELECT * FROM orders', 'at line 2 with ERROR 42P01'],
+  ['\\connect none', 'at line 1: database "none" does not exist'],
+  ['\n\\i other.sql', 'at line 2: \\i other.sql is a command of psql'],
+  ['DROP TABLE none', 'at line 1 with ERROR 42P01'],
+  ['INSERT INTO orders VALUES (3, 9)', 'at its commit with ERROR 23503'],
+])('%j fails %s', async (script, text) => {
+  await expect(runScript(server('first'), script)).rejects.toThrow(text);
+});
