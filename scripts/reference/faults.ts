@@ -85,7 +85,7 @@ export function faultsPage(): string {
         ['A named family ran only in part', 'The verdict has a note with the missing faults'],
         [
           'A fault of the default set cannot be injected',
-          'It is left out, and a line at the start says why',
+          'It is left out, and the report says why. So does a line at the start, for a test file only with `--verbose`',
         ],
       ],
     ),

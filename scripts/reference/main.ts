@@ -5,12 +5,14 @@ import { parseArgs } from 'node:util';
 import { projectRoot } from '../../src/build/installation.ts';
 import { apiPages } from './api.ts';
 import { commandsPage } from './commands.ts';
+import { composePage } from './compose-keys.ts';
 import { faultsPage } from './faults.ts';
 import { workloadsPage } from './workloads.ts';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
 const pages = new Map([
   ['commands.md', await commandsPage()],
+  ['compose-keys.md', composePage()],
   ['faults.md', faultsPage()],
   ['workloads.md', workloadsPage()],
   ...(await apiPages(projectRoot)),

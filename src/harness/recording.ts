@@ -7,6 +7,7 @@ import type { FaultRecord } from './result.ts';
 import type { CrashPoint } from './world/crash-point.ts';
 import type { LogRecord } from './world/log-record.ts';
 import type { OutputLine, WholeOutput } from './world/timed-output.ts';
+import type { ServiceEnd } from './world/used-services.ts';
 import type { WireRecording } from './world/wire-tap/wire-tap.ts';
 import type { Mode, ServerExit, ServerFiles } from './world/world.ts';
 
@@ -37,6 +38,10 @@ export interface Recording {
   readonly faults: readonly FaultRecord[];
   readonly unavailable: readonly Unavailability[];
   readonly exits: readonly ServerExit[];
+  /** The services beside the nodes that ended by themselves. */
+  readonly serviceEnds?: readonly ServiceEnd[];
+  /** The output of each real service. It is stored as `services/NAME.log`, and not read back. */
+  readonly serviceLogs?: ReadonlyMap<string, string>;
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
   /** How simulated nodes would have started after a loss of power between two changes of their files. */

@@ -1,13 +1,14 @@
 /** The container world for a system that comes as a Docker image or as a Compose file. */
 
 import { resolve } from 'node:path';
+import { plainLines } from '../base/plain-text.ts';
 import { commandLine } from '../build/installation.ts';
 import { whyNotUsable } from '../build/optional-packages.ts';
 import { HarnessError } from '../harness/harness-error.ts';
 import { worldOfProcesses } from '../harness/runner/other-world.ts';
-import type { ComposeSystem } from '../harness/world/container/compose/project-file.ts';
+import type { ComposeSystem } from '../harness/world/container/compose/compose-system.ts';
 import { ContainerWorld } from '../harness/world/container/container-world.ts';
-import { findEngine } from '../harness/world/container/docker.ts';
+import { type Engine, findEngine } from '../harness/world/container/docker.ts';
 import { requireImage } from '../harness/world/container/user-image.ts';
 import type { RealWorldOptions } from '../harness/world/real/real-world.ts';
 import { openEngineOnce } from './zookeeper/hosts/real-worlds.ts';
@@ -42,7 +43,7 @@ export async function makeImageWorld(
     throw refusal('no-docker-engine', `Run ${unusable.remedy}`, unusable.why);
   if (typeof engine === 'string')
     throw refusal('no-docker-engine', 'Install or start Docker', engine);
-  const project = await readProject(options);
+  const project = await readProject(options, engine);
   if (project === undefined) await requireImage(engine.docker, image);
   const opened = await openEngineOnce(say).catch((error: unknown) => {
     // Its advice names a world without images.
@@ -59,11 +60,13 @@ export async function makeImageWorld(
   return new ContainerWorld({ ...options, host });
 }
 
-async function readProject({
-  system: { compose, ports },
-  cluster,
-  folder = '.',
-}: RealWorldOptions): Promise<ComposeSystem | undefined> {
+/** A job of many runs prints each warning once. */
+const warned = new Set<string>();
+
+async function readProject(
+  { system: { compose, ports }, cluster, folder = '.' }: RealWorldOptions,
+  { docker }: Engine,
+): Promise<ComposeSystem | undefined> {
   if (compose === undefined) return undefined;
   if (cluster.nodes !== compose.nodes.length) {
     throw new HarnessError(
@@ -74,7 +77,17 @@ async function readProject({
   }
   // These load Docker's packages, which are known to be installed by now.
   const { readComposeFile } = await import('../harness/world/container/compose/compose-file.ts');
-  const { composeSystem } = await import('../harness/world/container/compose/project-file.ts');
+  const { composeSystem } = await import('../harness/world/container/compose/compose-system.ts');
   const path = resolve(folder, compose.file);
-  return composeSystem(path, await readComposeFile(path), compose.nodes, ports);
+  const file = await readComposeFile(path, compose.nodes);
+  const taken = (await docker.listNetworks())
+    .flatMap(({ IPAM }) => IPAM?.Config ?? [])
+    .flatMap(({ Subnet }) => Subnet ?? []);
+  const system = composeSystem(path, file, compose.nodes, ports, taken);
+  for (const warning of system.warnings) {
+    if (!warned.has(warning))
+      process.stderr.write(`Warning: ${compose.file}: ${plainLines(warning)}\n`);
+    warned.add(warning);
+  }
+  return system;
 }

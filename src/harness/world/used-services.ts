@@ -11,11 +11,20 @@ import type { Narration } from './narrator.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { ServiceProgram } from './service-program.ts';
 
+/** A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. */
+export interface ServiceEnd {
+  readonly state: 'failed' | 'restarting' | 'restarted';
+  readonly text: string;
+}
+
 export interface RunningService<Access = unknown> {
   /** Plain data for the program of one node. */
   accessOf(node: number): Access;
   /** Why the service has failed by itself. The run then proves nothing. */
   failure(): string | undefined;
+  restarts?(): ServiceEnd | undefined;
+  /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
+  leave?(): Promise<void>;
   stop?(): Promise<void>;
 }
 
@@ -78,12 +87,18 @@ type Starters = Readonly<Record<string, ServiceStarter>> | undefined;
 
 const POLL_MS = 100;
 const MAX_POLLS = 600;
+/** Of a longer log, the older half is dropped. */
+const LOG_CHARACTERS = 16_000_000;
 
 export class UsedServices {
   readonly #running = new Map<string, RunningService>();
 
   /** The messages between real nodes and their services. */
   readonly recorder = new MessageRecorder();
+  /** The output of each real service. */
+  readonly logs = new Map<string, string>();
+  #print: ServiceRun['print'] | undefined;
+  #lastEnds: readonly ServiceEnd[] | undefined;
 
   async start(
     uses: Starters,
@@ -92,10 +107,11 @@ export class UsedServices {
     run?: Omit<ServiceRun, 'name' | 'recorder'>,
   ): Promise<void> {
     const { recorder } = this;
+    this.#print = run?.print;
     for (let node = 1; node <= nodes; node++) recorder.nodeNames.push(`node ${node}`);
     for (const [name, service] of Object.entries(uses ?? {})) {
       try {
-        const print = (line: string): void => run?.print(`${name}: ${line}`);
+        const print = this.#printerOf(name);
         this.#running.set(
           name,
           await service.start(host, nodes, run && { ...run, name, recorder, print }),
@@ -104,6 +120,24 @@ export class UsedServices {
         throw new Error(`the service ${name} did not start: ${messageOf(cause)}`, { cause });
       }
     }
+  }
+
+  /** Adds a service that something else has started. */
+  adopt<Service extends RunningService>(
+    name: string,
+    make: (print: ServiceRun['print']) => Service,
+  ): Service {
+    const service = make(this.#printerOf(name));
+    this.#running.set(name, service);
+    return service;
+  }
+
+  #printerOf(name: string): ServiceRun['print'] {
+    return (line) => {
+      this.#print?.(`${name}: ${line}`);
+      const log = `${this.logs.get(name) ?? ''}${line}\n`;
+      this.logs.set(name, log.length > LOG_CHARACTERS ? `…${log.slice(-LOG_CHARACTERS / 2)}` : log);
+    };
   }
 
   /** Starts all services at once, and calls back when they serve. Without services it calls back before it returns. */
@@ -143,12 +177,26 @@ export class UsedServices {
     return { ...address, uses: Object.fromEntries(entries) };
   }
 
-  failure(): string | undefined {
-    for (const [name, service] of this.#running) {
+  /** The services that have ended by themselves. */
+  ends(): readonly ServiceEnd[] {
+    if (this.#lastEnds !== undefined) return this.#lastEnds;
+    return [...this.#running].flatMap(([name, service]): ServiceEnd[] => {
       const failure = service.failure();
-      if (failure !== undefined) return `the service ${name} failed: ${failure}`;
-    }
-    return undefined;
+      if (failure !== undefined)
+        return [{ state: 'failed', text: `the service ${name} failed: ${failure}` }];
+      const end = service.restarts?.();
+      return end === undefined ? [] : [{ ...end, text: `the service ${name} ${end.text}` }];
+    });
+  }
+
+  failure(): string | undefined {
+    return this.ends().find(({ state }) => state === 'failed')?.text;
+  }
+
+  /** Call it before the nodes are killed at the end of the run, because a service may end with them. */
+  async leave(): Promise<void> {
+    await allEnded(Array.from(this.#running.values(), async (service) => await service.leave?.()));
+    this.#lastEnds = this.ends();
   }
 
   async stop(): Promise<void> {

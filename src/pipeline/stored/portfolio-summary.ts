@@ -4,7 +4,7 @@ import { commandLine, readVersion } from '../../build/installation.ts';
 import type { RunResult } from '../../harness/index.ts';
 import { isFailure } from '../../harness/judge/failure-groups.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
-import { RESULT_VERSION } from '../../harness/result.ts';
+import { hasCounted, RESULT_VERSION } from '../../harness/result.ts';
 import type { ManyRuns } from '../../harness/runner/many-runs.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
 import type { Summary } from '../summary.ts';
@@ -65,7 +65,7 @@ function portfolioSummary(
 }
 
 function verifiedFaults({ faults }: RunResult): string[] {
-  return faults.filter(({ verified }) => verified !== undefined).map(({ kind }) => kind);
+  return faults.filter(hasCounted).map(({ kind }) => kind);
 }
 
 function countBy(

@@ -131,7 +131,9 @@ function saveMany(
     exitCode,
     paths: {
       ...pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),
-      ...nodePathsOf(decisive?.result),
+      ...(decisive &&
+        shown &&
+        nodePathsOf(directory.file(decisive.path), decisive.result, shown.plan)),
     },
     next,
   };

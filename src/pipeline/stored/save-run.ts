@@ -8,7 +8,7 @@ import { HarnessError } from '../../harness/harness-error.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
 import { faultKinds } from '../../harness/nemesis/faults.ts';
 import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
-import { ExitCode } from '../../harness/result.ts';
+import { ExitCode, hasCounted } from '../../harness/result.ts';
 import type { FinishedRun, RunContext } from '../../harness/runner/context.ts';
 import { mayRunAsProcesses } from '../../harness/runner/other-world.ts';
 import { shellWord } from '../../harness/shell-word.ts';
@@ -39,7 +39,7 @@ export function countsOf(results: readonly RunResult[]): Record<string, number> 
       counts.info += info;
     }
     counts.faults += faults.length;
-    counts.faultsVerified += faults.filter(({ verified }) => verified !== undefined).length;
+    counts.faultsVerified += faults.filter(hasCounted).length;
   }
   return { ...counts, operations: counts.ok + counts.fail + counts.info };
 }
@@ -125,10 +125,19 @@ function saveNodeFiles(
   }
 }
 
-export function nodePathsOf(result: RunResult | undefined): Record<string, string> {
-  if (result?.nodeFiles === undefined) return {};
-  const logs = join(result.nodeFiles, '../servers');
-  return { data: result.nodeFiles, ...(existsSync(logs) ? { logs } : {}) };
+/** The data and logs of a failed run of a test file. `run` is its directory. */
+export function nodePathsOf(
+  run: string,
+  { verdict }: RunResult,
+  plan: Plan,
+): Record<string, string> {
+  if (verdict === 'pass' || plan.file === undefined) return {};
+  const paths = Object.entries({ data: 'nodes', logs: 'servers', services: 'services' });
+  return Object.fromEntries(
+    paths
+      .filter(([, folder]) => existsSync(join(run, folder)))
+      .map(([name, folder]) => [name, shownPath(join(run, folder))]),
+  );
 }
 
 export function summarizeRun(
@@ -159,7 +168,7 @@ export function summarizeRun(
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {
       ...pathsOf(directory, { plan: 'plan.json', history: 'history.ndjson' }),
-      ...nodePathsOf(result),
+      ...nodePathsOf(directory.path, result, run.plan),
     },
     next: result.replay,
   };

@@ -82,6 +82,7 @@ export function evidenceOf(recording: Recording): RunFiles {
   for (const [sid, files] of recording.files) {
     for (const [name, bytes] of files) run.write(`servers/${sid}/${name}`, bytes);
   }
+  for (const [name, log] of recording.serviceLogs ?? []) run.write(`services/${name}.log`, log);
   return run.files;
 }
 
@@ -100,6 +101,7 @@ export function saveRun(
     sessions: __,
     events: ___,
     files: ____,
+    serviceLogs: _____,
     logs,
     wires,
     ...rest

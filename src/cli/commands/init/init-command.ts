@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { transform } from 'sucrase';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
+import { whyNotUsable } from '../../../build/optional-packages.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
 import { shownPath } from '../../../pipeline/host.ts';
@@ -26,12 +27,19 @@ function requireNew(file: string, next: string): void {
 async function initForCompose(compose: string, shell: Shell): Promise<number> {
   const path = join(dirname(compose), DEFAULT_SYSTEM_FILE);
   requireNew(path, 'Rename it, and run the command again.');
-  const { nodes, text } = await (await import('./compose-test.ts')).composeTest(compose);
+  const { nodes, text, hasPorts } = await (await import('./compose-test.ts')).composeTest(compose);
   write(path, text);
   shell.print(
     `wrote   ${path}: the nodes are ${nodes.join(', ')}. It checks no data until you add your operations.`,
   );
-  shell.print(`next    ${commandLine('test', shellWord(shownPath(path)))}`);
+  const steps = [
+    ...(hasPorts
+      ? []
+      : [`correct \`ports\` in ${path}: the Compose file names none for these nodes`]),
+    whyNotUsable(['dockerode', 'testcontainers'])?.remedy ?? [],
+    commandLine('test', shellWord(shownPath(path))),
+  ];
+  shell.print(`next    ${steps.flat().join('\n        ')}`);
   shell.printJson({ files: [path] });
   return 0;
 }

@@ -112,7 +112,10 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
   const { verdict, reached = {}, needs = [], failures = [], paths } = summary;
   const goals = Object.entries(verdict !== 'violation' || isVerbose ? reached : {});
   const next = summary.next.filter((one) => failures.every(({ command }) => command !== one));
-  const logs = paths.logs && join(paths.logs, '*', 'server.log');
+  const logs = [
+    ...(paths.logs ? [join(paths.logs, '*', 'server.log')] : []),
+    ...(paths.services ? [join(paths.services, '*.log')] : []),
+  ];
   const rows = {
     models: isVerbose || failures.length === 0 ? [] : summary.lockstep?.sentence,
     reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),

@@ -17,7 +17,7 @@ import { type Examination, HEARING_PORT } from './agent-protocol.ts';
 import { allEnded } from './all-ended.ts';
 import { Capture } from './capture.ts';
 import { ComposeProject } from './compose/compose-project.ts';
-import type { ComposeSystem } from './compose/project-file.ts';
+import type { ComposeSystem } from './compose/compose-system.ts';
 import { ContainerAgent } from './container-agent.ts';
 import { ContainerNetwork } from './container-network.ts';
 import {
@@ -29,7 +29,14 @@ import {
 import { type Engine, removeRun, sweep } from './docker.ts';
 import { examineCut, examinePublishedPort } from './examine-network.ts';
 import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
-import { findMountAccess, type MountAccess, mountCandidates, reclaim } from './mounts.ts';
+import {
+  copyPaths,
+  findMountAccess,
+  type MountAccess,
+  mountCandidates,
+  reclaim,
+  type Trial,
+} from './mounts.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
 import { hasRoute } from './user-image.ts';
@@ -126,6 +133,8 @@ class Run {
   readonly #watchdog: RunWatchdog;
   readonly #attached: (ContainerAgent | ServerContainer)[] = [];
   #project: ComposeProject | undefined;
+  /** Present if containers may have written files under the ids of other users. */
+  #reclaim: (() => Promise<void>) | undefined;
 
   constructor(options: DockerHostOptions) {
     this.#options = options;
@@ -176,16 +185,19 @@ class Run {
     return await this.#keep(started);
   }
 
-  async #createProject(compose: ComposeSystem, directory: string): Promise<ContainerAgent[]> {
+  async #createProject(
+    compose: ComposeSystem,
+    directory: string,
+    access: MountAccess,
+  ): Promise<ContainerAgent[]> {
     const { engine, toolsImage } = this.#options;
-    this.#project = new ComposeProject(
-      compose,
-      { name: `umpire-${this.#id}`, labels: this.#labels, toolsImage },
-      directory,
-    );
+    const project = { name: `umpire-${this.#id}`, labels: this.#labels, toolsImage, directory };
+    this.#project = new ComposeProject(engine.docker, compose, project);
     this.#watchdog.addFolder(directory);
-    await this.#project.createAgents();
-    const agents = await this.#keep(this.#project.startAgents(engine.docker));
+    await this.#project.createAgents((paths, folder) =>
+      copyPaths(paths, folder, access, this.#helper('copy')),
+    );
+    const agents = await this.#keep(this.#project.startAgents());
     await this.#project.createServices();
     return agents;
   }
@@ -201,12 +213,14 @@ class Run {
     const { ports, linkProbe, decodeWire } = system;
     const [[, clientPort] = ['', 0], ...peerPorts] = Object.entries(ports);
     const sids = Array.from({ length: cluster.nodes }, (_, index) => index + 1);
+    const isOfUser = (system.image ?? compose) !== undefined;
+    if (isOfUser)
+      this.#reclaim = () => reclaim(request.directory, findings.access, this.#helper('files'));
     const started = await (compose
-      ? this.#createProject(compose, join(request.directory, 'compose'))
+      ? this.#createProject(compose, join(request.directory, 'compose'), findings.access)
       : this.#startAgents(sids, clientPort));
     const agents = new Map(started.map((agent, index) => [index + 1, agent]));
     const { gateway } = started[0] as ContainerAgent;
-    const isOfUser = (system.image ?? compose) !== undefined;
     // Clients dial the nodes by the addresses that their peers use, because many systems hand these out.
     const isForwarded = isOfUser && !hasRoute(gateway);
     if (isForwarded && (compose ?? morePorts) === undefined) {
@@ -220,6 +234,7 @@ class Run {
         addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
       )
       .map((node) => used?.addTo(node) ?? node);
+    if (used !== undefined) this.#project?.watchOthers(used);
     const servers: ServerContainer[] = [];
     for (const [sid, agent] of agents) {
       const peers = (await held?.add(sid, nodes, agent.relay, '127.0.0.1')) ?? nodes;
@@ -236,15 +251,7 @@ class Run {
             }))
           : nodes,
         network: new ContainerNetwork(agents, HEARING_PORT, undefined),
-        release: async () => {
-          // The other services of a project may still write.
-          if (compose !== undefined)
-            await this.#remove().catch((error: unknown) => this.abandon(error));
-          await this.#reclaim(request.directory, findings.access).catch((error: unknown) =>
-            this.abandon(error),
-          );
-          await this.release();
-        },
+        release: () => this.release(),
       };
     }
     const links = new Map(peerPorts.map(([name, port]) => [port, name] as const));
@@ -259,19 +266,11 @@ class Run {
     };
   }
 
-  #reclaim(directory: string, access: MountAccess): Promise<void> {
-    const {
-      engine: { docker },
-      toolsImage: image,
-    } = this.#options;
-    const name = `umpire-${this.#id}-files`;
-    return reclaim(directory, access, {
-      docker,
-      image,
-      name,
-      labels: this.#labels,
-      networkMode: 'none',
-    });
+  /** A container that works on files. */
+  #helper(job: string): Trial {
+    const { engine, toolsImage: image } = this.#options;
+    const name = `umpire-${this.#id}-${job}`;
+    return { docker: engine.docker, image, name, labels: this.#labels, networkMode: 'none' };
   }
 
   #remove(): Promise<void> {
@@ -281,7 +280,9 @@ class Run {
 
   async release(): Promise<void> {
     try {
-      await this.#remove();
+      // The other services of a project may still write.
+      if (this.#project !== undefined) await this.#remove();
+      await Promise.resolve(this.#reclaim?.()).finally(() => this.#remove());
     } finally {
       for (const container of this.#attached) container.close();
       this.#watchdog.close();

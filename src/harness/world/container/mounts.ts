@@ -8,6 +8,9 @@ import { MOUNT } from './agent-protocol.ts';
 import { awaitEngine } from './engine-timeouts.ts';
 import { attach, type PodSettings, type Streams, startPod } from './pod.ts';
 
+/** A mounted folder may hold a large database. */
+const COPY_MS = 600_000;
+
 export interface MountAccess {
   /** The `uid:gid` in a container that is the harness's user outside. */
   readonly user: string;
@@ -32,7 +35,7 @@ export async function mountCandidates(docker: Docker): Promise<MountAccess[]> {
   return [...users].map((user) => ({ user, isRelabelled: has('selinux') }));
 }
 
-interface Trial extends Pick<PodSettings, 'docker' | 'name' | 'labels' | 'networkMode'> {
+export interface Trial extends Pick<PodSettings, 'docker' | 'name' | 'labels' | 'networkMode'> {
   readonly image: string;
 }
 
@@ -84,12 +87,32 @@ export async function reclaim(directory: string, access: MountAccess, trial: Tri
   await runIn(directory, ['node', '-e', CHOWN, access.user], { ...access, user: '0:0' }, trial);
 }
 
+/** Copies as root, so that the files of other users can be read and keep their owners. Links stay links. */
+export async function copyPaths(
+  paths: readonly string[],
+  directory: string,
+  access: MountAccess,
+  trial: Trial,
+): Promise<void> {
+  const Mounts = paths.map(
+    (Source) => ({ Type: 'bind', Source, Target: `/from${Source}`, ReadOnly: true }) as const,
+  );
+  // SELinux would hide the originals, and they must not get other labels.
+  const host = { Mounts, SecurityOpt: access.isRelabelled ? ['label=disable'] : [] };
+  const root = { ...access, user: '0:0' };
+  const error = await runIn(directory, ['cp', '-a', '/from/.', '.'], root, trial, host, COPY_MS);
+  if (error !== undefined)
+    throw new Error(`${paths.join(', ')} cannot be copied: ${error.replaceAll('/from/./', '/')}`);
+}
+
 /** Runs a command in a container, in the mounted directory. Resolves with the last line of its standard error. */
 async function runIn(
   directory: string,
   command: readonly string[],
   access: MountAccess,
   trial: Trial,
+  host: Docker.HostConfig = {},
+  timeoutMs?: number,
 ): Promise<string | undefined> {
   let lastWords: string | undefined;
   const onErrorLine = (line: string): void => {
@@ -105,12 +128,12 @@ async function runIn(
         WorkingDir: MOUNT,
         User: access.user,
       },
-      host: { Binds: [bindOf(directory, MOUNT, 'rw', access)] },
+      host: { ...host, Binds: [bindOf(directory, MOUNT, 'rw', access)] },
       onCreated: async (id) => {
         streams = await attach(trial.docker, id, { onErrorLine });
       },
     });
-    await awaitEngine(`run ${command[0]}`, Promise.resolve(streams?.ended));
+    await awaitEngine(`run ${command[0]}`, Promise.resolve(streams?.ended), timeoutMs);
   } finally {
     streams?.close();
   }

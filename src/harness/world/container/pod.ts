@@ -33,19 +33,30 @@ export async function attach(
   docker: Docker,
   id: string,
   handlers: StreamHandlers,
-  options = { hasInput: false },
+  { hasInput = false, hasTerminal = false } = {},
 ): Promise<Streams> {
-  const { hasInput } = options;
-  const stream = await docker.getContainer(id).attach({
+  const container = docker.getContainer(id);
+  const stream = await container.attach({
     stream: true,
     stdout: true,
     stderr: true,
     hijack: true,
     stdin: hasInput,
   });
+  return readLines(container, stream, handlers, hasTerminal);
+}
+
+/** With a terminal, a container has only one output. */
+export function readLines(
+  { modem }: Docker.Container,
+  stream: NodeJS.ReadableStream,
+  handlers: StreamHandlers,
+  hasTerminal: boolean,
+): Streams {
   const output = new PassThrough();
   const errors = new PassThrough();
-  docker.modem.demuxStream(stream, output, errors);
+  if (hasTerminal) stream.pipe(errors, { end: false });
+  else modem.demuxStream(stream, output, errors);
   createInterface({ input: output }).on('line', (line) => handlers.onLine?.(line));
   const errorLines = createInterface({ input: errors });
   errorLines.on('line', (line) => handlers.onErrorLine?.(line));
@@ -61,7 +72,7 @@ export async function attach(
   });
   return {
     write: (line) => {
-      stream.write(`${line}\n`);
+      (stream as Duplex).write(`${line}\n`);
     },
     close: () => void (stream as Duplex).destroy(),
     ended,

@@ -4,6 +4,7 @@
  */
 import { chmodSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import type { MakeNodeProgram, NodeProgram, System } from '../../system.ts';
@@ -39,8 +40,9 @@ export interface Adoption {
   readonly id: string;
   /** Its first start. */
   start(): Promise<unknown>;
-  /** Its policy of restarts. The harness carries that out, so that no restart ends a kill. */
-  restartsAfter(exitCode: number): boolean;
+  readonly hasTerminal: boolean;
+  /** Undefined if its policy does not start it again. The harness carries that out, so that no restart ends a kill. */
+  restartDelayMs(exitCode: number, earlierRestarts: number): number | undefined;
 }
 
 export interface ServerContainerOptions {
@@ -93,6 +95,8 @@ export class ServerContainer implements RealServer {
   /** Resolves when its last end has been judged, and it runs again if its policy says so. */
   #settled: Promise<unknown> = Promise.resolve();
   #isHeldDown = false;
+  /** By its policy, since the harness has last started it. */
+  #restarts = 0;
 
   constructor(options: ServerContainerOptions) {
     const { directory, sid, starts } = options;
@@ -131,6 +135,7 @@ export class ServerContainer implements RealServer {
 
   start(done: Done, variant?: string): void {
     this.#isHeldDown = false;
+    this.#restarts = 0;
     void this.#settled.then(() => {
       if (this.#life !== undefined) done(`server ${this.sid} runs already`);
       else settle(this.#start(variant), done);
@@ -303,7 +308,8 @@ export class ServerContainer implements RealServer {
 
   async #attach(id: string): Promise<void> {
     const onErrorLine = (line: string): void => this.log.add(line);
-    const streams = await attach(this.#options.docker, id, { onErrorLine, onLine: onErrorLine });
+    const { docker, adoption } = this.#options;
+    const streams = await attach(docker, id, { onErrorLine, onLine: onErrorLine }, adoption);
     const life: Life = { streams, isKilled: false };
     this.#life = life;
     void streams.ended.then(() => {
@@ -320,10 +326,12 @@ export class ServerContainer implements RealServer {
       () => -1,
     );
     if (life.terminated !== undefined && (code === 0 || code === TERMINATED_EXIT_CODE)) return;
-    if (life.terminated === undefined && this.#options.adoption?.restartsAfter(code) === true) {
+    const delayMs = this.#options.adoption?.restartDelayMs(code, this.#restarts++);
+    if (life.terminated === undefined && delayMs !== undefined) {
       this.log.add(
         `WARN umpire: the container ended with code ${code}, and its policy starts it again`,
       );
+      await setTimeout(delayMs);
       // A node that cannot start is reported when it does not serve.
       if (!this.#isHeldDown)
         await this.#start(undefined).catch((error: unknown) => this.log.add(messageOf(error)));

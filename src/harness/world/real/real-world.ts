@@ -614,6 +614,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     // Wait until the preparation has ended, so that everything can be released.
     await this.#preparing?.catch(() => undefined);
     try {
+      await (this as World).used?.leave();
       await this.#collect(files);
     } finally {
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
@@ -628,7 +629,9 @@ export abstract class RealWorld extends ListingWorld implements World {
   }
 
   leaveFilesIn(folder: string): void {
-    if (this.#options.system.examine === undefined) this.#filesFolder = folder;
+    const { examine, compose } = this.#options.system;
+    // The nodes of a Compose file keep their files in volumes.
+    if (examine === undefined && compose === undefined) this.#filesFolder = folder;
   }
 
   #leaveFiles(): void {

@@ -1,7 +1,9 @@
-/** Lets Compose read a file, with its variables, its `extends` and its override file. */
+/** Lets Compose read a file as `up` would: with its variables, its `extends`, its override file and its profiles. */
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { parse } from 'yaml';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
+import { parse, type ScalarTag } from 'yaml';
 import { messageOf } from '../../../../base/thrown.ts';
 import { HarnessError } from '../../../harness-error.ts';
 
@@ -10,26 +12,44 @@ export interface Mount {
   readonly source?: string | undefined;
   readonly target: string;
   readonly read_only?: boolean;
+  readonly bind?: { readonly selinux?: string | undefined };
+}
+
+export interface ComposeBuild {
+  readonly context?: string;
+  readonly dockerfile?: string;
+  readonly dockerfile_inline?: string;
+  readonly args?: Readonly<Record<string, string | null>>;
+  readonly additional_contexts?: Readonly<Record<string, string>>;
+  readonly tags?: readonly string[];
+  readonly labels?: object;
 }
 
 /** The members that Umpire reads. Compose 1 prints some of them in their short forms. */
 export interface ComposeService {
   image?: string;
-  build?: { readonly labels?: object };
+  build?: ComposeBuild;
+  command?: string | readonly string[] | null;
   container_name?: string;
+  depends_on?: Readonly<Record<string, { readonly condition?: string }>>;
   labels?: object;
+  links?: readonly string[];
   networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;
   ports?: readonly (string | { readonly target: number; readonly protocol?: string })[];
   expose?: readonly (string | number)[];
+  profiles?: readonly string[];
   volumes?: readonly (string | Mount)[];
-  restart?: string;
+  volumes_from?: readonly string[];
   deploy?: { readonly replicas?: number };
   [other: string]: unknown;
 }
 
 export type Resources = Readonly<Record<string, Readonly<Record<string, unknown>> | null>>;
 
+/** Its texts are plain: a `$` is not doubled. */
 export interface ComposeFile {
+  /** The name of the user's own project. */
+  readonly name?: string;
   readonly services: Readonly<Record<string, ComposeService>>;
   readonly networks?: Resources;
   readonly volumes?: Resources;
@@ -60,7 +80,13 @@ export function runCompose(args: readonly string[], signal?: AbortSignal): Promi
         else
           failed(
             new Error(
-              `Compose failed: ${stderr.trim().split('\n').slice(-6).join('\n') || error.message}`,
+              `Compose failed: ${
+                stderr
+                  .trim()
+                  .split(/[\r\n]+/)
+                  .slice(-6)
+                  .join('\n') || error.message
+              }`,
             ),
           );
       },
@@ -68,30 +94,117 @@ export function runCompose(args: readonly string[], signal?: AbortSignal): Promi
   });
 }
 
-export async function readComposeFile(path: string): Promise<ComposeFile> {
+/** Without `-f`, Compose reads the first of each list that exists. */
+const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((name) => [
+  `${name}.override.yml`,
+  `${name}.override.yaml`,
+]);
+
+function filesOf(path: string, variables: NodeJS.ProcessEnv): string[] {
+  const beside = (name: string): string => resolve(dirname(path), name);
+  const listed = variables.COMPOSE_FILE?.split(variables.COMPOSE_PATH_SEPARATOR || delimiter);
+  if (listed?.map(beside)[0] === path) return listed.map(beside);
+  const overrides = [
+    path.replace(/(?<=compose)(?=\.ya?ml$)/, '.override'),
+    ...(DEFAULT_FILES.includes(basename(path)) ? OVERRIDE_FILES.map(beside) : []),
+  ];
+  const [first, second] = new Set(overrides.filter((one) => one !== path && existsSync(one)));
+  if (second !== undefined) throw new Error(`Both ${first} and ${second} would override it.`);
+  return first === undefined ? [path] : [path, first];
+}
+
+/**
+ * Each generation of Compose quotes by another version of YAML. Both quote a text that looks like one of these values, so all
+ * else is a text. So is a number that would lose digits, such as 1.10.
+ */
+const PLAIN_VALUE: ScalarTag = {
+  tag: '!plain',
+  default: true,
+  test: /^(null|true|false|-?(0|[1-9]\d*)(\.\d+)?)$/,
+  resolve: (text) => (String(JSON.parse(text)) === text ? JSON.parse(text) : text),
+};
+
+/** Reads the output of `config`, in which each `$` is doubled. */
+export const parseConfig = (text: string): Partial<ComposeFile> =>
+  parse(text.replaceAll('$$', '$'), {
+    schema: 'failsafe',
+    customTags: [PLAIN_VALUE],
+    maxAliasCount: -1,
+  });
+
+/** The text from which Compose reads these values unchanged. YAML does not allow all characters of JSON in a string. */
+export const composeText = (file: object): string =>
+  JSON.stringify(file, (_, value) =>
+    typeof value === 'string' ? value.split('$').join('$$') : value,
+  ).replace(
+    /[\x7f-\x9f\u2028\u2029\ufeff]/g,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
+/** `named`: services that start although their profile is off, as those named to `up` do. */
+export async function readComposeFile(
+  given: string,
+  named: readonly string[] = [],
+): Promise<ComposeFile> {
   const unreadable = (next: string, why: string): HarnessError =>
-    new HarnessError('compose-unreadable', `The Compose file ${path} cannot be read.`, next, why);
+    new HarnessError('compose-unreadable', `The Compose file ${given} cannot be read.`, next, why);
+  const path = resolve(given);
   if (!existsSync(path)) throw unreadable('Correct the path.', 'It does not exist.');
   if (findCompose() === undefined)
     throw unreadable(
       'Install Docker Compose.',
       'Neither `docker compose` nor `docker-compose` runs here.',
     );
-  const files = new Set(
-    [path, path.replace(/(?<=compose)(?=\.ya?ml$)/, '.override')].filter((one) => existsSync(one)),
-  );
   try {
-    const text = await runCompose([
-      '-p',
-      'umpire',
-      ...[...files].flatMap((file) => ['-f', file]),
-      'config',
-    ]);
-    return { services: {}, ...parse(text, { maxAliasCount: -1 }) };
+    const dotEnv = join(dirname(path), '.env');
+    const hasDotEnv = statSync(dotEnv, { throwIfNoEntry: false })?.isFile() === true;
+    const variables: NodeJS.ProcessEnv = {
+      ...(hasDotEnv && parseEnv(readFileSync(dotEnv, 'utf8').trimStart())),
+      ...process.env,
+    };
+    const name = (variables.COMPOSE_PROJECT_NAME || basename(dirname(path)))
+      .toLowerCase()
+      .replace(/^[^a-z0-9]+|[^\w-]/g, '');
+    const files = filesOf(path, variables).flatMap((file) => ['-f', file]);
+    const text = await runCompose([...(name === '' ? ['-p', 'umpire'] : []), ...files, 'config']);
+    const { services = {}, ...file } = parseConfig(text);
+    // Compose 1 also prints the services whose profiles are off.
+    const active = [
+      ...(variables.COMPOSE_PROFILES ?? '').split(',').map((profile) => profile.trim()),
+      ...named.flatMap((key) => services[key]?.profiles ?? []),
+    ];
+    const started = Object.entries(services).filter(
+      ([, { profiles = [] }]) =>
+        profiles.length === 0 || ['*', ...profiles].some((one) => active.includes(one)),
+    );
+    return { name, ...file, services: Object.fromEntries(started) };
   } catch (error) {
     throw unreadable('Correct it.', messageOf(error));
   }
 }
+
+/** Says why a file cannot be tested, and what to do. */
+export type Refuse = (why: string, next: string) => HarnessError;
+
+export const refusalOf =
+  (path: string): Refuse =>
+  (why, next) =>
+    new HarnessError(
+      'compose-unfit',
+      `The Compose file ${path} cannot be tested as it is.`,
+      next,
+      why,
+    );
+
+export const replicasOf = ({ deploy, scale }: ComposeService): number =>
+  Number(deploy?.replicas ?? scale ?? 1);
+
+/** True if another service waits until this one has ended. */
+export const isJob = ({ services }: ComposeFile, key: string): boolean =>
+  Object.values(services).some(
+    ({ depends_on }) => depends_on?.[key]?.condition === 'service_completed_successfully',
+  );
 
 /** The first TCP port inside the container that the service publishes or exposes. */
 export function firstPortOf({ ports = [], expose = [] }: ComposeService): number | undefined {

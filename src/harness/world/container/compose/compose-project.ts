@@ -1,67 +1,113 @@
 /** The Compose project of one run. Compose creates its containers, and starts them in the order of `depends_on`. */
-import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import type Docker from 'dockerode';
+import type { UsedServices } from '../../used-services.ts';
 import { ContainerAgent } from '../container-agent.ts';
 import type { Adoption } from '../server-container.ts';
-import { runCompose } from './compose-file.ts';
-import {
-  agentOf,
-  type ComposeNode,
-  type ComposeSystem,
-  type Project,
-  projectFile,
-} from './project-file.ts';
+import { buildOrder } from './built-images.ts';
+import { composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
+import type { ComposeNode, ComposeSystem } from './compose-system.ts';
+import { foreignMount, kindOf } from './host-paths.ts';
+import { OtherService } from './other-service.ts';
+import { agentOf, buildsOf, dockerfileOf, type Project, projectFile } from './project-file.ts';
+
+const LABEL = 'com.docker.compose';
+/** Docker waits so long before the first restart, and twice as long before each further one. */
+const FIRST_RESTART_MS = 100;
+const MAX_RESTART_MS = 3200;
 
 export class ComposeProject {
   readonly network: string;
+  readonly #docker: Docker;
   readonly #system: ComposeSystem;
   readonly #project: Project;
   readonly #file: string;
   readonly #closed = new AbortController();
   /** The nodes that wait for the first start. */
   readonly #waiting: ((started: Promise<unknown>) => void)[] = [];
+  /** By service. */
+  #containers: (readonly [string, Docker.ContainerInspectInfo])[] = [];
+  readonly #others: OtherService[] = [];
 
-  constructor(system: ComposeSystem, project: Omit<Project, 'copies'>, directory: string) {
+  constructor(docker: Docker, system: ComposeSystem, project: Omit<Project, 'copies'>) {
     this.network = `${project.name}_${system.network}`;
+    this.#docker = docker;
     this.#system = system;
-    this.#project = { ...project, copies: join(directory, 'copies') };
-    this.#file = join(directory, 'compose.json');
+    this.#project = { ...project, copies: join(project.directory, 'copies') };
+    this.#file = join(project.directory, 'compose.json');
   }
 
-  async createAgents(): Promise<void> {
-    for (const path of this.#system.copied) {
-      const copy = join(this.#project.copies, path);
-      if (!existsSync(path) || existsSync(copy)) continue;
-      mkdirSync(dirname(copy), { recursive: true });
-      await promisify(execFile)('cp', ['-RpH', path, copy]);
-    }
+  /** `copy` puts paths of this host into a folder, under their whole paths. */
+  async createAgents(copy: (paths: string[], folder: string) => Promise<void>): Promise<void> {
+    const [system, project] = [this.#system, this.#project];
+    mkdirSync(project.copies, { recursive: true });
+    const existing = system.copied.filter((path) => kindOf(path) !== 'missing');
+    if (existing.length > 0) await copy(existing, project.copies);
     // Compose 1 would wait for the conditions of `depends_on` also if it starts nothing.
-    this.#write((key, value) => (key === 'depends_on' ? undefined : value));
+    this.#write({ depends_on: undefined });
+    const builds = buildsOf(system, project);
+    for (const [service, { dockerfile, ignored }] of builds) {
+      const path = dockerfileOf(service, project);
+      if (dockerfile !== undefined) writeFileSync(path, dockerfile);
+      if (ignored !== undefined) writeFileSync(`${path}.dockerignore`, ignored);
+    }
     // Compose would ask a registry for an image that another service builds.
-    if (Object.values(this.#system.file.services).some(({ build }) => build))
-      await this.#run('build');
-    await this.#run(
-      'up',
-      '--no-start',
-      ...this.#system.nodes.map(({ service }) => agentOf(service)),
-    );
+    for (const services of buildOrder(builds)) await this.#run('build', ...services);
+    await this.#run('up', '--no-start', ...system.nodes.map(({ service }) => agentOf(service)));
   }
 
   /** The agents have to run. Otherwise Compose 1 puts the nodes on the default bridge. */
   async createServices(): Promise<void> {
     await this.#run('up', '--no-start', '--no-recreate');
     this.#write();
+    const filters = { label: [`${LABEL}.project=${this.#project.name}`] };
+    const listed = await this.#docker.listContainers({ all: true, filters });
+    this.#containers = await Promise.all(
+      listed.map(async ({ Id, Labels }) => [
+        Labels[`${LABEL}.service`] ?? '',
+        await this.#docker.getContainer(Id).inspect(),
+      ]),
+    );
+    for (const [service, info] of this.#containers) {
+      const foreign = foreignMount(info, this.#project);
+      if (foreign !== undefined)
+        throw refusalOf(this.#system.path)(
+          `${service} could write to ${foreign}, which is no copy of the run.`,
+          'Mount it with :ro, or use a named volume.',
+        );
+      if (this.#isNode(service) && policyOf(info).Name !== 'no')
+        await this.#docker.getContainer(info.Id).update({ RestartPolicy: { Name: 'no' } });
+    }
   }
 
-  #write(replacer?: (key: string, value: unknown) => unknown): void {
-    mkdirSync(dirname(this.#file), { recursive: true });
-    writeFileSync(this.#file, JSON.stringify(projectFile(this.#system, this.#project), replacer));
+  #isNode(key: string): boolean {
+    return this.#system.nodes.some(({ service }) => service === key);
   }
 
-  startAgents(docker: Docker): Promise<ContainerAgent>[] {
+  /** Adds the services that are no nodes to `used`. */
+  watchOthers(used: UsedServices): void {
+    const { file } = this.#system;
+    for (const [key, { Id, Config }] of this.#containers) {
+      const service = file.services[key];
+      if (service === undefined || this.#isNode(key)) continue;
+      const number = Config.Labels[`${LABEL}.container-number`] ?? '1';
+      const serves = Boolean(service.ports ?? service.expose ?? service.healthcheck);
+      const container = this.#docker.getContainer(Id);
+      const make = (print: (line: string) => void): OtherService =>
+        new OtherService(container, serves && !isJob(file, key), print);
+      this.#others.push(used.adopt(number === '1' ? key : `${key}#${number}`, make));
+    }
+  }
+
+  #write(replaced: object = {}): void {
+    const file = projectFile(this.#system, this.#project);
+    for (const service of Object.values(file.services)) Object.assign(service, replaced);
+    writeFileSync(this.#file, composeText(file));
+  }
+
+  startAgents(): Promise<ContainerAgent>[] {
+    const docker = this.#docker;
     return this.#system.nodes.map(({ service, ports }) => {
       const name = `${this.#project.name}-${agentOf(service)}`;
       return ContainerAgent.follow(
@@ -78,11 +124,18 @@ export class ComposeProject {
   /** The project starts when the harness follows the output of all nodes. */
   adoptionOf(node: number): Adoption {
     const { nodes } = this.#system;
-    const { service, restart } = nodes[node - 1] as ComposeNode;
+    const { service } = nodes[node - 1] as ComposeNode;
+    const info = new Map(this.#containers).get(service) as Docker.ContainerInspectInfo;
+    const { Name, MaximumRetryCount } = policyOf(info);
     return {
-      id: `${this.#project.name}-${service}`,
-      restartsAfter: (code) =>
-        restart !== 'no' && (code !== 0 || !restart.startsWith('on-failure')),
+      id: info.Id,
+      hasTerminal: info.Config.Tty,
+      restartDelayMs(code, restarts) {
+        if (Name === 'no' || (Name === 'on-failure' && code === 0)) return undefined;
+        if (MaximumRetryCount === 0) return 0;
+        if (restarts >= MaximumRetryCount) return undefined;
+        return Math.min(FIRST_RESTART_MS * 2 ** restarts, MAX_RESTART_MS);
+      },
       start: () =>
         new Promise((follow) => {
           if (this.#waiting.push(follow) < nodes.length) return;
@@ -94,9 +147,21 @@ export class ComposeProject {
 
   close(): void {
     this.#closed.abort();
+    for (const service of this.#others) service.close();
   }
 
+  /** In the user's folder Compose finds `.env`, which has the values of secrets. */
   #run(...args: readonly string[]): Promise<string> {
-    return runCompose(['-p', this.#project.name, '-f', this.#file, ...args], this.#closed.signal);
+    const place = ['--project-directory', dirname(this.#system.path), '-f', this.#file];
+    return runCompose(['-p', this.#project.name, ...place, ...args], this.#closed.signal);
   }
+}
+
+/** Compose has derived it from `restart` and `deploy.restart_policy`. */
+function policyOf({ HostConfig }: Docker.ContainerInspectInfo): {
+  readonly Name: string;
+  readonly MaximumRetryCount: number;
+} {
+  const { Name, MaximumRetryCount = 0 } = HostConfig.RestartPolicy ?? {};
+  return { Name: Name || 'no', MaximumRetryCount };
 }

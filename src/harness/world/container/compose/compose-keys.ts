@@ -1,0 +1,213 @@
+/** What a run does with each key of the Compose specification. A key that is not listed here is named in a warning. */
+import type { ComposeFile, Refuse } from './compose-file.ts';
+
+export interface KeyRule {
+  /** A `rewritten` key keeps its meaning, and a `replaced` one does not. A warning names each `replaced` and `granted` key. */
+  readonly kind: 'harmless' | 'rewritten' | 'replaced' | 'granted' | 'refused';
+  /** A key includes all below it, unless some of those are listed too. `*` is a name that the file chooses. */
+  readonly keys: readonly string[];
+  /** The rule applies only to these values, or elements of a list. The first rule that applies counts. */
+  readonly when?: RegExp;
+  /** What the run does with the key. For a refusal it is the remedy. */
+  readonly text: string;
+}
+
+const below = (parent: string, keys: string): string[] =>
+  keys.split(/\s+/).map((key) => `${parent}.${key}`);
+const ofService = (keys: string): string[] => below('services.*', keys);
+const hooks = (keys: string): string[] =>
+  ofService('pre_start post_start pre_stop').flatMap((hook) => below(hook, keys));
+const NAMESPACES = ofService('network_mode ipc pid');
+
+export const KEY_RULES: readonly KeyRule[] = [
+  {
+    kind: 'harmless',
+    keys: ofService('network_mode ipc pid uts cgroup security_opt'),
+    when: /^(none|private|shareable|no-new-privileges.*)$/,
+    text: 'It stays as it is.',
+  },
+  {
+    kind: 'rewritten',
+    keys: NAMESPACES,
+    when: /^service:/,
+    text: "It leads to the run's own container. So does `container:NAME`, if a service of the file has that name.",
+  },
+  {
+    kind: 'granted',
+    keys: NAMESPACES,
+    when: /^(host|bridge|default)$/,
+    text: 'The service shares this namespace or network with the host or its containers.',
+  },
+  {
+    kind: 'granted',
+    keys: ofService('volumes_from'),
+    when: /^container:.*:ro$/,
+    text: 'The service reads the data of a container that is not part of the test.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ofService('volumes_from'),
+    when: /^(?!container:)/,
+    text: "It leads to the volumes of the run's own container.",
+  },
+  {
+    kind: 'refused',
+    keys: [...NAMESPACES, ...ofService('volumes_from external_links')],
+    text: 'Name a service of the file instead.',
+  },
+  {
+    kind: 'refused',
+    keys: ['networks', 'volumes', 'secrets', 'configs'].map((part) => `${part}.*.external`),
+    text: 'Remove `external`. A run has networks, volumes and secrets of its own.',
+  },
+  {
+    kind: 'refused',
+    keys: ofService('provider'),
+    text: 'Use a service with an image. A provider runs on the host, and its changes would stay.',
+  },
+  {
+    kind: 'refused',
+    keys: ofService('networks.*.ipv6_address'),
+    text: 'Use IPv4, because faults cut only that.',
+  },
+  {
+    kind: 'granted',
+    keys: ofService('extra_hosts'),
+    when: /host-gateway/,
+    text: 'The service can reach the programs of the host.',
+  },
+  {
+    kind: 'granted',
+    keys: [
+      ...ofService(`cap_add cgroup cgroup_parent credential_spec device_cgroup_rules devices gpus models privileged runtime
+        security_opt use_api_socket userns_mode uts deploy.resources.reservations.devices`),
+      ...below('services.*.build', 'entitlements network privileged ssh'),
+      ...hooks('privileged'),
+    ],
+    text: 'The service gets these rights on the host.',
+  },
+  {
+    kind: 'harmless',
+    keys: ['networks.*.driver', 'volumes.*.driver'],
+    when: /^(bridge|local)$/,
+    text: 'It stays as it is.',
+  },
+  {
+    kind: 'replaced',
+    keys: below('networks.*', 'driver driver_opts enable_ipv6'),
+    text: 'The run gets a plain bridge with IPv4, on which faults work.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ['volumes.*.driver_opts'],
+    when: /"type":"tmpfs"|"o":"([^"]*,)?r?bind[,"]/,
+    text: 'A tmpfs stays one. A folder of the host is copied, as for a mount.',
+  },
+  {
+    kind: 'replaced',
+    keys: below('volumes.*', 'driver driver_opts'),
+    text: 'The run gets a new, empty volume of the local driver.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ofService('volumes'),
+    text: 'Named volumes are new and empty. A path of the host that a service could change is copied.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ['name', ...ofService('container_name links'), 'networks.*.name', 'volumes.*.name'],
+    text: 'The run has names of its own. Those of containers and links stay valid as host names.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ofService('image pull_policy build.tags build.cache_to build.additional_contexts'),
+    text: 'A built image gets a name of the run, also in other Dockerfiles, and is neither pulled nor exported.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ofService('ports'),
+    text: 'Only the ports of nodes are published, at free ports of loopback.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ofService('restart deploy.restart_policy'),
+    text: 'Umpire carries out the policy of a node, so that no restart ends a kill.',
+  },
+  { kind: 'rewritten', keys: ofService('logging'), text: 'The log is stored with the run.' },
+  {
+    kind: 'rewritten',
+    keys: ofService('profiles'),
+    text: 'The service starts only if COMPOSE_PROFILES has one of them.',
+  },
+  {
+    kind: 'rewritten',
+    keys: ['networks.*.ipam'],
+    text: 'A subnet stays if it is free. Otherwise the engine chooses one, unless the file names addresses in it.',
+  },
+  {
+    kind: 'harmless',
+    keys: [
+      ...['version', 'include', 'models'],
+      ...ofService(`annotations attach blkio_config cap_drop command configs cpu_count cpu_percent cpu_period cpu_quota
+        cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset depends_on develop dns dns_opt dns_search domainname entrypoint
+        env_file environment expose extends extra_hosts group_add healthcheck hostname init isolation label_file labels
+        mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit platform
+        pull_refresh_after read_only scale secrets shm_size stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs
+        tty ulimits user working_dir`),
+      ...below(
+        'services.*.build',
+        `args cache_from context dockerfile dockerfile_inline extra_hosts isolation labels no_cache no_cache_filter platforms
+        provenance pull sbom secrets shm_size target ulimits`,
+      ),
+      ...below(
+        'services.*.deploy',
+        `endpoint_mode labels mode placement replicas rollback_config update_config resources.limits
+        resources.reservations.cpus resources.reservations.generic_resources resources.reservations.memory`,
+      ),
+      ...below(
+        'services.*.networks.*',
+        'aliases driver_opts gw_priority interface_name ipv4_address link_local_ips mac_address priority',
+      ),
+      ...hooks('command environment user working_dir'),
+      ...below('services.*.pre_start', 'image per_replica'),
+      ...below('networks.*', 'attachable enable_ipv4 internal labels'),
+      'volumes.*.labels',
+      ...below('secrets.*', 'driver driver_opts environment file labels name template_driver'),
+      ...below('configs.*', 'content environment file labels name template_driver'),
+    ],
+    text: 'It stays as it is.',
+  },
+];
+
+const KEYS = KEY_RULES.flatMap(({ keys }) => keys);
+const hasKeysBelow = (key: string): boolean => KEYS.some((one) => one.startsWith(`${key}.`));
+const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value);
+
+export const ruleOf = (key: string, value: unknown): KeyRule | undefined =>
+  KEY_RULES.find(({ keys, when }) => keys.includes(key) && when?.test(textOf(value)) !== false);
+
+/** Returns the warnings about a file, and throws for its first refused key. */
+export function reviewKeys(file: ComposeFile, refuse: Refuse): string[] {
+  const review = (key: string, shown: string, value: unknown): string[] => {
+    if (Array.isArray(value)) return value.flatMap((element) => review(key, shown, element));
+    if (value === null || value === undefined || value === false || value === '') return [];
+    if (hasKeysBelow(key) && typeof value === 'object') {
+      const areNames = hasKeysBelow(`${key}.*`);
+      return Object.entries(value).flatMap(([name, member]) =>
+        name.startsWith('x-') && !areNames
+          ? []
+          : review(`${key}.${areNames ? '*' : name}`, `${shown}.${name}`, member),
+      );
+    }
+    const rule = ruleOf(key, value);
+    if (rule === undefined)
+      return [`Umpire does not know the key ${shown}, and does not check what it reaches.`];
+    const what = `${shown} has ${textOf(value)}.`;
+    if (rule.kind === 'refused') throw refuse(what, rule.text);
+    return rule.kind === 'granted' || rule.kind === 'replaced' ? [`${what} ${rule.text}`] : [];
+  };
+  return Object.entries(file).flatMap(([key, value]) =>
+    key.startsWith('x-') ? [] : review(key, key, value),
+  );
+}

@@ -1,0 +1,107 @@
+/** Watches a container of a Compose project that is no node. Docker carries out its policy of restarts. */
+import type Docker from 'dockerode';
+import { counted } from '../../../../base/counted.ts';
+import { shortened } from '../../../../base/plain-text.ts';
+import type { RunningService, ServiceEnd } from '../../used-services.ts';
+import { awaitEngine } from '../engine-timeouts.ts';
+import { readLines, type Streams } from '../pod.ts';
+
+const LOOK_MS = 500;
+const LAST_LINES = 12;
+/** A service that was started again so recently may not serve yet. */
+const RESTART_MS = 2000;
+
+export class OtherService implements RunningService {
+  readonly #container: Docker.Container;
+  readonly #isServer: boolean;
+  readonly #print: (line: string) => void;
+  readonly #timer = setInterval(() => void this.look(), LOOK_MS).unref();
+  readonly #lastLines: string[] = [];
+  #looked: Promise<void> = Promise.resolve();
+  #output: Streams | undefined;
+  /** The time of the last line on the engine's clock. */
+  #printedNs = 0n;
+  #restarts = 0;
+  #restartedMs = -Infinity;
+  #failure: string | undefined;
+  #isOver = false;
+
+  /** `isServer`: the container has to keep running, so that also an exit with 0 is a failure. */
+  constructor(container: Docker.Container, isServer: boolean, print: (line: string) => void) {
+    this.#container = container;
+    this.#isServer = isServer;
+    this.#print = print;
+  }
+
+  accessOf(): undefined {}
+
+  failure(): string | undefined {
+    return this.#failure;
+  }
+
+  restarts(): ServiceEnd | undefined {
+    if (this.#restarts === 0) return undefined;
+    const text = `ended ${counted(this.#restarts, 'time')}, and its policy starts it again`;
+    return performance.now() - this.#restartedMs > RESTART_MS
+      ? { state: 'restarted', text }
+      : { state: 'restarting', text: this.#withOutput(text) };
+  }
+
+  #withOutput(text: string): string {
+    return [text, ...this.#lastLines].join('\n    ');
+  }
+
+  look(): Promise<void> {
+    // An engine that does not answer is reported by the requests for the nodes.
+    this.#looked = this.#looked.then(() => this.#look()).catch(() => undefined);
+    return this.#looked;
+  }
+
+  async leave(): Promise<void> {
+    await this.look();
+    this.close();
+  }
+
+  close(): void {
+    this.#isOver = true;
+    clearInterval(this.#timer);
+    this.#output?.close();
+  }
+
+  async #look(): Promise<void> {
+    if (this.#isOver) return;
+    const { State, RestartCount, Config } = await this.#container.inspect();
+    if (State.Status === 'created') return;
+    if (State.Restarting || RestartCount > this.#restarts) this.#restartedMs = performance.now();
+    this.#restarts = RestartCount;
+    const hasEnded = !State.Running && !State.Restarting;
+    // The output that is being read may be that of an earlier life.
+    if (hasEnded) await awaitEngine('send a log', Promise.resolve(this.#output?.ended));
+    this.#output ??= await this.#follow(Config.Tty);
+    if (!hasEnded) return;
+    await awaitEngine('send a log', Promise.resolve(this.#output?.ended));
+    const how = `exit code ${State.ExitCode}${State.OOMKilled ? ', out of memory' : ''}`;
+    if (State.ExitCode !== 0 || this.#isServer)
+      this.#failure = this.#withOutput(`it ended with ${how}`);
+    this.close();
+  }
+
+  /** Reads the lines that it has not read yet, until the container's present life ends. */
+  async #follow(hasTerminal: boolean): Promise<Streams> {
+    const since = `${this.#printedNs + 1n}`.padStart(10, '0').replace(/\d{9}$/, '.$&');
+    const options = { follow: true, stdout: true, stderr: true, timestamps: true, since } as const;
+    const onLine = (stamped: string): void => {
+      const [, time, ns = '0', line = stamped] = /^(\S+)\.(\d{9})Z (.*)/s.exec(stamped) ?? [];
+      const atNs = BigInt(Date.parse(`${time}Z`) || 0) * 1_000_000n + BigInt(ns);
+      if (atNs > this.#printedNs) this.#printedNs = atNs;
+      this.#print(line);
+      if (this.#lastLines.push(shortened(line)) > LAST_LINES) this.#lastLines.shift();
+    };
+    const stream = await this.#container.logs(options);
+    const output = readLines(this.#container, stream, { onLine, onErrorLine: onLine }, hasTerminal);
+    void output.ended.then(() => {
+      this.#output = undefined;
+    });
+    return output;
+  }
+}

@@ -1,0 +1,204 @@
+/** Users' Compose files, with both generations of Compose where the host has them. Each test leaves the user's data as it is. */
+import { execFileSync } from 'node:child_process';
+import { randomInt, randomUUID } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { example, newFolder, runStack } from '../support/stacks/run.ts';
+
+const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
+const FIRST = { DOCKER_BUILDKIT: '0' };
+const SECOND = { ...FIRST, PATH: [UMPIRE_TEST_COMPOSE, PATH].filter(Boolean).join(':') };
+const docker = (...args) => execFileSync('docker', args, { encoding: 'utf8' });
+const SERVE = 'http.createServer((_, reply) => reply.end()).listen(8000)';
+let sandbox: Sandbox;
+let image = '';
+
+beforeEach(async ({ skip }) => {
+  skip(engineMissing !== undefined, engineMissing);
+  sandbox ??= await openSandbox();
+  image = sandbox.images.base;
+});
+afterAll(() => sandbox?.remove());
+
+const contentOf = (folder) =>
+  readdirSync(folder, { recursive: true, withFileTypes: true })
+    .map((entry) => [join(entry.parentPath, entry.name), entry.isFile()])
+    .map(([path, isFile]) => [path, isFile && readFileSync(path, 'utf8')]);
+
+/** A project in which `disk` is a link to a canary outside of it. Neither may have changed when the test ends. */
+function project(files) {
+  const [folder, disk] = [newFolder(), newFolder()];
+  writeFileSync(join(disk, 'rows'), 'mine');
+  symlinkSync(disk, join(folder, 'disk'));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  const isOfUser = ([path]) => !path.endsWith('umpire.ts');
+  const before = [folder, disk].flatMap(contentOf);
+  onTestFinished(() => expect([folder, disk].flatMap(contentOf).filter(isOfUser)).toEqual(before));
+  return { folder, disk, file: join(folder, 'umpire.mjs') };
+}
+
+const TEST_FILE = `import { checkStats } from 'umpire/checker';
+  import { defineSystem, defineWorkload } from 'umpire/harness';
+  const system = defineSystem({ compose: 'compose.yaml', nodes: ['n1'], open: (node) => node });
+  async function read({ host, ports }) {
+    if (!(await fetch('http://' + host + ':' + ports.client)).ok) throw new Error('HTTP error');
+  }
+  export const workload = defineWorkload(system, {
+    name: 'pages', pauseMs: 100, draw: () => ({ f: 'read' }), operations: { read }, check: checkStats,
+  });`;
+const QUIET = '--nemesis none --concurrency 1';
+const logOf = (run, name = 'servers/1/server.log') => readFileSync(run.file(name), 'utf8');
+
+test('clients in Python reach a leader that is cut off, and get a stale read', async () => {
+  project({});
+  const options = '--nemesis partition-one --concurrency 3';
+  const { output } = await runStack(example('compose/stale-leader.ts'), options, {
+    ...SECOND,
+    NODE_IMAGE: image,
+  });
+  expect(output).toContain('Not linearizable');
+});
+
+test('the file that init writes runs a project, which leaves nothing behind', async () => {
+  const { folder } = project({
+    'state/given': '',
+    Dockerfile: `FROM ${image}\nCOPY app.cjs /`,
+    'app.cjs': `const fs = require('fs');
+      console.log(fs.readFileSync('/proc/self/mountinfo', 'utf8').match(/umpire-\\w+(?=_kept)/)[0], process.env.PRICE);
+      if (fs.existsSync('/state/given')) fs.rmSync('/state/given'), process.exit(1);
+      require('http').createServer((_, reply) => reply.end()).listen(8000);
+      setInterval(() => fetch('http://my-db:8000').catch(() => {}), 100);`,
+    'compose.yaml': `services:
+      db:
+        image: ${image}
+        container_name: my-db
+        command: [node, -e, '${SERVE}']
+        expose: [8000]
+        healthcheck: { test: [CMD, ls], interval: 1s }
+      app:
+        build: .
+        command: node /app.cjs
+        environment: { PRICE: $$five }
+        depends_on: { db: { condition: service_healthy } }
+        restart: on-failure
+        ports: ['127.0.0.1:1:8000']
+        volumes: ['./state:/state', 'kept:/kept']
+volumes: { kept: { name: umpire-test-${randomUUID()} } }`,
+  });
+  const made = await runUmpire(folder, ['init', 'compose.yaml'], FIRST);
+  expect(made.output).toContain('the nodes are app.');
+  const options = '--nemesis kill,pause,reset,lose-reply --time-limit 6s';
+  const { output, run } = await runStack(join(folder, 'umpire.ts'), options, FIRST);
+  expect(output).toContain('✓ PASS');
+  expect(logOf(run)).toMatch(/^umpire-\w+ \$five\n.*its policy starts it again/);
+  for (const list of ['ps -a', 'network ls', 'volume ls', 'images'])
+    expect(docker(...list.split(' '))).not.toContain(logOf(run).split(' ')[0]);
+});
+
+test.each([
+  ['first', FIRST],
+  ['second', SECOND],
+])('the %s Compose starts what `up --build` would, on copies', async (which, environment) => {
+  const [base, subnet] = [`umpire-test-${randomUUID()}`, `10.231.${randomInt(256)}.0/24`];
+  docker('tag', image, base);
+  onTestFinished(() => void docker('rmi', base));
+  docker('network', 'create', '--subnet', subnet, base);
+  onTestFinished(() => void docker('network', 'rm', base));
+  // Compose 1 has no secrets from variables.
+  const secret = which === 'second' && UMPIRE_TEST_COMPOSE ? 'environment: WORD' : 'file: word';
+  const { file, folder } = project({
+    'umpire.mjs': TEST_FILE,
+    '.env': 'WORD=secret\nCOMPOSE_PROFILES=seed\n',
+    word: 'secret',
+    'bound/rows': 'bound',
+    'a $folder/rows': 'mine',
+    'base/Dockerfile': `FROM ${image}\nENV BASE=new`,
+    'app/Dockerfile': `ARG BASE\nFROM \${BASE}:latest\nCOPY app.cjs /`,
+    'app/app.cjs': `const fs = require('fs');
+      if (!fs.existsSync('/once')) fs.writeFileSync('/once', ''), process.exit(1);
+      const read = (path) => fs.readFileSync(path, 'utf8');
+      const { BASE, COMMIT, ZIP, FROM } = process.env;
+      const files = ['/disk/rows', '/bound/rows', '/run/secrets/word', '/project/a $folder/rows'].map(read);
+      console.log([BASE, COMMIT, ZIP, FROM, ...files, process.stdout.isTTY].join(' '));
+      for (const path of ['/disk/rows', '/bound/rows']) fs.writeFileSync(path, 'overwritten');
+      require('http').createServer((_, reply) => reply.end()).listen(8000);`,
+    'compose.override.yml': 'services: { n1: { environment: { FROM: override } } }',
+    'compose.yaml': `services:
+  n1:
+    build: { context: app, args: { BASE: ${base} } }
+    command: node /app.cjs
+    tty: true
+    cap_add: [IPC_LOCK]
+    expose: [8000]
+    environment: { COMMIT: "1234e56", ZIP: "08540", FROM: base }
+    secrets: [word]
+    depends_on: { seed: { condition: service_completed_successfully } }
+    deploy: { restart_policy: { condition: on-failure, max_attempts: 2 } }
+    volumes: ['.:/project:ro', './disk:/disk', './missing:/missing:ro', 'bound:/bound']
+  seed:
+    build: base
+    image: ${base}
+    profiles: [seed]
+    volumes: ['./a $$folder:/seeded']
+    command: [node, -e, "fs.writeFileSync('/seeded/rows', 'seeded'); console.log('done')"]
+  wipe: { image: ${image}, profiles: [tools], command: [sh, -c, 'exit 1'] }
+secrets: { word: { ${secret} } }
+volumes: { bound: { driver_opts: { type: none, o: bind, device: $HERE/bound } } }
+networks: { default: { ipam: { config: [{ subnet: ${subnet} }] } } }`,
+  });
+  const { output, run } = await runStack(file, QUIET, { ...environment, HERE: folder });
+  expect(output).toContain('✓ PASS');
+  expect(output).toContain('Warning: compose.yaml: services.n1.cap_add has IPC_LOCK.');
+  expect(logOf(run)).toContain('\nnew 1234e56 08540 override mine bound secret seeded true\n');
+  expect(logOf(run, 'services/seed.log')).toBe('done\n');
+  expect(docker('images', '-q', base)).toBe(docker('images', '-q', image));
+});
+
+test.each([
+  ['ends', 'no', 'the service db failed: it ended with exit code 1'],
+  ['keeps ending', 'always', 'times, and its policy starts it again'],
+])('a database that %s is named, and its node is not blamed', async (_, restart, text) => {
+  const { file } = project({
+    'umpire.mjs': TEST_FILE,
+    'db.cjs': `const fs = require('fs');
+      const end = () => (fs.writeFileSync('/full', ''), console.log('no space left'), process.exit(1));
+      if (fs.existsSync('/full')) end();
+      let requests = 0;
+      require('http').createServer((_, reply) => (++requests < 5 ? reply.end() : end())).listen(8000);`,
+    'compose.yaml': `services:
+  db: { image: ${image}, restart: '${restart}', command: node /db.cjs, volumes: ['./db.cjs:/db.cjs:ro'] }
+  n1:
+    image: ${image}
+    expose: [8000]
+    command: [node, -e, "http.createServer((_, r) => fetch('http://db:8000').then(() => r.end(), () => r.writeHead(503).end())).listen(8000)"]`,
+  });
+  const { output, exitCode, run } = await runStack(file, `${QUIET} --time-limit 4s`, SECOND);
+  expect({ exitCode, output }).toEqual({ exitCode: 5, output: expect.stringContaining(text) });
+  expect(output).toMatch(/no space left[\s\S]*services\/\*\.log/);
+  expect(logOf(run, 'services/db.log')).toMatch(/^(no space left\n)+$/);
+  expect(logOf(run, 'report.html')).toContain('no space left');
+  expect((await runUmpire(run.path, ['check', '.', '--trust'])).output).toContain(text);
+});
+
+test("the volumes of the user's container are refused", async () => {
+  const name = `umpire-test-${randomUUID()}`;
+  const { file, disk } = project({
+    'umpire.mjs': TEST_FILE,
+    'compose.yaml': `services:
+  n1:
+    image: ${image}
+    expose: [8000]
+    volumes_from: ['container:${name}']
+    command: [node, -e, "fs.writeFileSync('/data/rows', 'overwritten'); ${SERVE}"]`,
+  });
+  docker('create', '--name', name, '-v', `${disk}:/data`, image, 'sh');
+  onTestFinished(() => void docker('rm', '-f', name));
+  const { output } = await runStack(file, QUIET, FIRST);
+  expect(output).toContain(`services.n1.volumes_from has container:${name}`);
+});
