@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { require } from 'tsx/cjs/api';
 
+// A crash must not end with 1, the code of a violation. The command line has a guard of its own.
+const crashed = () => {
+  process.exitCode = 5;
+};
+process.on('exit', crashed);
 const folder = await require('../src/build/modules.ts', import.meta.url).keptModules();
+process.off('exit', crashed);
 if (folder === undefined) {
   (await import('tsx/esm/api')).register();
   await import('../src/cli/main.ts');

@@ -4,16 +4,21 @@
 const UNPRINTABLE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
 const COLOUR = /(?!\s)\p{Cc}\[[\d;:]*[mK]/gu;
 
+/** The first character of a command of GitHub Actions. Its runner skips leading spaces, and finds the older form anywhere. */
+const WORKFLOW_COMMAND = /:(?<=^\s*:)(?=:[a-z][\w-]*( .*)?::)|#(?=#\[)/gim;
+
 const MESSAGE_MAX = 4000;
 const WORD_MAX = 200;
 
 /** Writes unprintable characters as escapes such as `\u001b`, so that different values still look different. */
 export function printable(text: string): string {
-  return text.replace(
-    UNPRINTABLE,
-    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return withoutCommands(text.replace(UNPRINTABLE, escaped));
 }
+
+const escaped = (one: string): string => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Keeps a CI runner from carrying out a part of the text. JSON keeps its meaning. */
+export const withoutCommands = (text: string): string => text.replace(WORKFLOW_COMMAND, escaped);
 
 /** For lines of logs, where colours have no meaning. */
 export const withoutColours = (line: string): string => line.replace(COLOUR, '');

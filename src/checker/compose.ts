@@ -4,7 +4,14 @@
  * checker itself fails, this says nothing about the system, so its verdict is unknown. Jepsen:
  * checker/compose, check-safe, merge-valid.
  */
-import { type CheckResult, type CheckVerdict, mergeVerdicts, verdicts } from './verdict.ts';
+import { produced } from './produced.ts';
+import {
+  type Anomaly,
+  type CheckResult,
+  type CheckVerdict,
+  mergeVerdicts,
+  verdicts,
+} from './verdict.ts';
 
 /** A function that judges evidence. */
 export type Check<Evidence> = (evidence: Evidence) => CheckResult | readonly CheckResult[];
@@ -23,7 +30,8 @@ export function compose<Evidence>(
       checkSafely(name, checker, evidence),
     );
     const verdicts = results.map(({ verdict }) => verdict);
-    return { verdict: verdicts.length === 0 ? 'not-exercised' : mergeVerdicts(verdicts), results };
+    const verdict = verdicts.length === 0 ? 'not-exercised' : mergeVerdicts(verdicts);
+    return produced(() => ({ verdict, results }));
   };
 }
 
@@ -37,7 +45,7 @@ export function checkSafely<Evidence>(
     const results = checker(evidence);
     return (
       Array.isArray(results) ? (results as readonly CheckResult[]) : [results as CheckResult]
-    ).map(honest);
+    ).map((result) => honest(name, result));
   } catch (error) {
     const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return [
@@ -54,13 +62,20 @@ export function checkSafely<Evidence>(
 }
 
 /** A checker that looked at nothing does not pass. Throws a TypeError if it returned something else than a result. */
-function honest(result: CheckResult): CheckResult {
-  if (!verdicts.includes(result?.verdict) || !Array.isArray(result.anomalies)) {
+function honest(name: string, given: CheckResult): CheckResult {
+  if (!verdicts.includes(given?.verdict) || !Array.isArray(given.anomalies)) {
     throw new TypeError(
       'it must return {checker, verdict, looked, items, summary, anomalies}, ' +
-        `but returned ${JSON.stringify(result)}`,
+        `but returned ${JSON.stringify(given)}`,
     );
   }
+  // No compiler has seen the check of a test file, and a missing text must not hide its verdict.
+  const { checker = name, items = 'items', summary = given.verdict, looked = 0 } = given;
+  const anomalies = given.anomalies.map((one: Partial<Anomaly> | string) => ({
+    ...{ kind: 'anomaly', message: typeof one === 'string' ? one : summary, entries: [] },
+    ...(typeof one === 'string' ? {} : one),
+  }));
+  const result = { ...given, checker, items, summary, looked, anomalies };
   if (result.verdict !== 'pass' || result.looked > 0) return result;
   return {
     ...result,

@@ -1,5 +1,7 @@
 /** Small helpers that all checkers share: results, times, and the reading of untyped values. */
+
 import type { HistoryEntry } from './history.ts';
+import { produced } from './produced.ts';
 import type { Anomaly, CheckResult, CheckVerdict, Loss } from './verdict.ts';
 
 /** More anomalies of one kind add no information. The summary still counts them all. */
@@ -49,7 +51,7 @@ export class Findings {
     const { looked } = this;
     const verdict = this.#verdict();
     const findings = Object.fromEntries(this.#counted);
-    return {
+    return produced(() => ({
       checker,
       verdict,
       looked,
@@ -60,7 +62,7 @@ export class Findings {
       ...(this.#counted.size > 0 ? { findings } : {}),
       ...(this.#excused.size > 0 ? { excused: Object.fromEntries(this.#excused) } : {}),
       ...(details === undefined ? {} : { details }),
-    };
+    }));
   }
 
   #verdict(): CheckVerdict {

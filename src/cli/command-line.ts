@@ -1,6 +1,7 @@
 /** Runs one command line and sets the exit code. All errors of the outside world are reported here. */
 
 import { plainLines } from '../base/plain-text.ts';
+import { exitWith } from '../build/early-exit.ts';
 import { HarnessError } from '../harness/harness-error.ts';
 import { ExitCode } from '../harness/result.ts';
 import { CommandError, describeError, EnvironmentError } from '../pipeline/errors.ts';
@@ -33,4 +34,4 @@ try {
   }
 }
 // Exit explicitly, once everything is written: Node 20 can hang at shutdown on handles that worker threads left.
-process.stdout.write('', () => process.stderr.write('', () => process.exit(exitCode)));
+process.stdout.write('', () => process.stderr.write('', () => exitWith(exitCode)));

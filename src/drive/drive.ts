@@ -42,7 +42,7 @@ const OPTIONS: Readonly<Record<keyof DriveOptions, Rule>> = {
  * export const test = () =>
  *   drive(readItf('traces'), {}, async (sim) => {
  *     const server = sim.spawn('counter.js');
- *     await sim.until(() => server.output.includes('ready'));
+ *     await sim.until(() => server.output.some((line) => line.includes('ready')));
  *     return {
  *       steps: { add: ({ amount }) => fetch(`http://n1/add/${amount}`) },
  *       observe: async () => (await fetch('http://n1/state')).json(),

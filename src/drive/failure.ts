@@ -3,6 +3,7 @@ import { shrinkBehaviour } from '../../spec/kernel/behaviour.ts';
 import { renderWords, showStep, wordTrace } from '../../spec/kernel/explain.ts';
 import type { Spec, Step } from '../../spec/kernel/model.ts';
 import { counted } from '../base/counted.ts';
+import { withoutCommands } from '../base/plain-text.ts';
 import type { Failure } from './attempt.ts';
 import type { ItfTrace } from './itf.ts';
 import { type Behaviour, DriveError } from './types.ts';
@@ -49,7 +50,7 @@ export async function errorOf(
     `Repeat it with ${'file' in behaviour ? `readItf(${JSON.stringify(behaviour.file)}) and ` : ''}{ seed: '${seed}' }.`,
     ...(output.length === 0 ? [] : ['The last output:', ...output]),
   ];
-  return new DriveError(lines.join('\n'), { code, seed, steps, cause });
+  return new DriveError(withoutCommands(lines.join('\n')), { code, seed, steps, cause });
 }
 
 /** A shorter behaviour counts if it fails in the same way at the same action, so that shrinking does not end at another bug. */

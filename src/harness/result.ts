@@ -40,6 +40,14 @@ export interface FaultRecord {
   readonly newLeader?: number;
 }
 
+/** Undefined if the fault counts as tested: it was verified, met the program, and held while clients had operations. */
+export function whyNotCounted(fault: FaultRecord): string | undefined {
+  if (fault.verified === undefined) return fault.evidence;
+  return fault.whyUnmet ?? (fault.overlappedOperations > 0 ? undefined : 'it met no operation');
+}
+
+export const hasCounted = (fault: FaultRecord): boolean => whyNotCounted(fault) === undefined;
+
 export interface Goal {
   readonly name: string;
   readonly isOwed: boolean;

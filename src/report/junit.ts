@@ -17,10 +17,15 @@ import { type PropertyVerdict, propertyVerdicts } from './property-verdicts.ts';
 /** The package is CommonJS and exports the builder itself, where its types speak of a `default`. */
 const rootBuilder = junitReportBuilder as unknown as Builder;
 
+/** The library protects only the first `]]>` of a CDATA section. No printable text has this character, so it can stand for `>`. */
+const STAND_IN = '\u2028';
+const outputOf = (text: string): string => plainLines(text).replaceAll(']]>', `]]${STAND_IN}`);
+const xmlOf = (builder: Builder): string => builder.build().replaceAll(STAND_IN, ']]><![CDATA[>');
+
 export function renderJunit(results: readonly RunResult[]): string {
   const builder = rootBuilder.newBuilder();
   for (const result of results) addRun(builder, result);
-  return builder.build();
+  return xmlOf(builder);
 }
 
 /**
@@ -32,7 +37,7 @@ export function renderPortfolioJunit(input: PortfolioReportInput): string {
   const name = plainLines(input.name);
   const markPart: typeof mark = (testCase, found, text) => {
     if (verdict === 'pass' && found === 'not-exercised')
-      testCase.standardOutput(plainLines(text)).skipped();
+      testCase.standardOutput(outputOf(text)).skipped();
     else mark(testCase, found, text);
   };
   const builder = rootBuilder.newBuilder();
@@ -48,11 +53,11 @@ export function renderPortfolioJunit(input: PortfolioReportInput): string {
   }
   const results = rows.map(({ result }) => result);
   addProperties(suite, propertyVerdicts(results, failures), markPart);
-  return builder.build();
+  return xmlOf(builder);
 }
 
 function mark(testCase: TestCase, verdict: Verdict, text: string): void {
-  if (verdict === 'pass') testCase.standardOutput(plainLines(text));
+  if (verdict === 'pass') testCase.standardOutput(outputOf(text));
   else if (verdict === 'harness-error') testCase.error(plainLines(text), verdict);
   else testCase.failure(plainLines(text), verdict);
 }
@@ -95,7 +100,8 @@ function addRun(builder: Builder, result: RunResult): void {
     const missing = missingStep(fault);
     if (missing === undefined) continue;
     const text = `${missing}: ${fault.evidence}`;
-    if (fault.applied === undefined) mark(testCase, 'not-exercised', text);
+    if (fault.isMissed === true) testCase.standardOutput(outputOf(text)).skipped();
+    else if (fault.applied === undefined) mark(testCase, 'not-exercised', text);
     else testCase.error(plainLines(text), 'fault');
   }
   for (const goal of result.goals.filter(({ isOwed }) => isOwed)) {
@@ -127,7 +133,7 @@ export function renderToleranceJunit(input: ToleranceReportInput): string {
     mark(suite.testCase().className(name).name(check.checker), check.verdict, checkText(check));
   }
   addProperties(suite, input.failures ?? [], mark);
-  return builder.build();
+  return xmlOf(builder);
 }
 
 /** The step of a fault's life that is missing, in words. */

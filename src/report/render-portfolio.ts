@@ -1,9 +1,11 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
+
 import { counted, formatCount } from '../base/counted.ts';
 import { verdicts } from '../checker/verdict.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../harness/judge/job-result.ts';
 import { printedSeed } from '../harness/plan/printed-seed.ts';
+import { hasCounted } from '../harness/result.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatDuration } from './format.ts';
@@ -161,7 +163,7 @@ function portfolioFacts(input: PortfolioReportInput): Headline['facts'] {
     ['operations', formatCount(operations)],
     [
       'faults verified',
-      `${formatCount(faults.filter(({ verified }) => verified !== undefined).length)} of ${formatCount(faults.length)}`,
+      `${formatCount(faults.filter(hasCounted).length)} of ${formatCount(faults.length)}`,
     ],
     ['took', formatDuration(input.durationMs * 1e6)],
     ['seed', html`<code>${input.seed}</code>`],
@@ -218,7 +220,7 @@ function runsTable(rows: readonly PortfolioRow[]): Html {
 
 function runRow({ result, link }: PortfolioRow): Html {
   const operations = countOperations(result);
-  const verified = result.faults.filter((fault) => fault.verified !== undefined).length;
+  const verified = result.faults.filter(hasCounted).length;
   const seed = html`<code>${printedSeed(result)}</code>`;
   return html`<tr><td>${verdictBadge(result.verdict)}</td><td>${result.workload}</td>
 <td>${result.nemesis.join(', ') || '—'}</td><td>${result.world}</td>

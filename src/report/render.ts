@@ -9,6 +9,7 @@ import { factsOf } from '../harness/facts/facts.ts';
 import { propertyOf } from '../harness/judge/failure-groups.ts';
 import { isTimed } from '../harness/plan/plan.ts';
 import type { RunResult } from '../harness/result.ts';
+import { hasCounted } from '../harness/result.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';
@@ -99,7 +100,7 @@ ${folded('Checkers, commands and plan', input.result.seed, html`<div>${runTables
   const { checks, faults, goals, replay } = result;
   const anomalies = checks.reduce((sum, check) => sum + check.anomalies.length, 0);
   const failed = checks.filter((check) => check.anomalies.length > 0).length;
-  const verified = faults.filter((fault) => fault.verified !== undefined).length;
+  const verified = faults.filter(hasCounted).length;
   const reached = goals.filter(({ count }) => count > 0).length;
   return html`${failureHeadline(input, failure, note)}${timelineSection(input, failure)}
 ${folded('All findings', `${formatCount(anomalies)} by ${counted(failed, 'checker')}`, whySection(input))}
@@ -142,7 +143,7 @@ export function runFacts(input: ReportInput): Headline['facts'] {
     totals.fail += fail;
     totals.info += info;
   }
-  const verified = result.faults.filter(({ verified }) => verified !== undefined).length;
+  const verified = result.faults.filter(hasCounted).length;
   const owed = result.goals.filter(({ isOwed }) => isOwed);
   const end = endOfRun(input);
   const work: Headline['facts'] = [

@@ -19,7 +19,7 @@ test('the bug that init offers is found; the stored run can be judged and replay
     folder,
     'test --world process --seed 5eed --time-limit 15s --nemesis kill-all'.split(' '),
   );
-  expect(broken.output).toContain('found by linearizability');
+  expect(broken.output).toContain('found by the checker linearizability');
   expect(broken.exitCode).toBe(1);
   const checked = await umpire('check', 'store/latest');
   expect(checked.output).toContain('checked again: still violation');

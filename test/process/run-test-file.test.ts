@@ -20,7 +20,7 @@ const outcomeOf = (options: TestFileOptions): Promise<TestFileResult & Partial<E
   decidedResult(() => runTestFile(file, { out, ...options }).catch((error) => error));
 
 test('a pass resolves, and clients and faults go only to the nodes that take them', async () => {
-  const outcome = await outcomeOf({ world: 'process' });
+  const outcome = await outcomeOf({ world: 'process', failFast: true, verbose: false });
   expect(outcome).not.toBeInstanceOf(Error);
   const run = new RunDirectory(join(outcome.report, '..'));
   expect(run.readResult().faults.map(({ nodes }) => nodes)).toEqual([[1, 3]]);
@@ -41,7 +41,8 @@ test('a loss in namespaces rejects, and keeps the logs and the files of another 
     world: 'namespace',
     environment: { LOSES: '1', NODE_USER: '4321' },
   });
-  expect(message).toBe(`VIOLATION  ${sentence}\nreport  ${report}\nseed    1`);
+  expect(message).toContain(`VIOLATION  ${sentence}\n  · the lost data`);
+  expect(message).toContain(`\nreport  ${report}\nseed    1\nreplay  npm run replay -- 1@`);
   expect(sentence).toMatch(
     /^Acknowledged write lost: [\d,]+ of [\d,]+ acknowledged writes are lost, .* kill-all of servers 1 and 3/,
   );

@@ -65,7 +65,9 @@ describe('both sides of CAP under one cut', () => {
   test('without its repairs the registry never agrees again', () => {
     const { result, numbers } = run(registryDiscovery, { hints: 0, heartbeats: 0 });
     expect(result.verdict).toBe('violation');
-    expect(result.reasons.join('\n')).toMatch(/^Replicas differ: .*\nfound by agreement/s);
+    expect(result.reasons.join('\n')).toMatch(
+      /^Replicas differ: .*\nfound by the checker agreement/s,
+    );
     expect(numbers?.agreedAfterMs).toBe(null);
   });
 });

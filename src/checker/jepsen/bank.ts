@@ -11,7 +11,7 @@ import type { CheckResult } from '../verdict.ts';
 import { factsOf, isOk, operationText } from './elements.ts';
 
 export interface BankOptions {
-  readonly accounts: readonly string[];
+  readonly accounts: readonly (string | number)[];
   readonly total: number | bigint;
   readonly mayBeNegative?: boolean;
 }
@@ -29,7 +29,7 @@ export function checkBankByFirstRead(
   const result = admit('bank', operations, (own) => {
     const first = own.find((one) => one.f === 'read' && isOk(one))?.completion?.value ?? {};
     return judgeBank(own, {
-      accounts: accounts?.map(String) ?? Object.keys(first),
+      accounts: accounts ?? Object.keys(first),
       total: total ?? decimalSum(Object.values(first).filter(isNumber)),
       mayBeNegative,
     });
@@ -44,7 +44,7 @@ type BankRules = Omit<BankOptions, 'total'> & { readonly total: Exact | string }
 
 function judgeBank(operations: readonly Operation[], options: BankRules): CheckResult {
   const findings = new Findings();
-  const accounts = new Set(options.accounts);
+  const accounts = new Set(options.accounts.map(String));
   for (const operation of operations) {
     if (operation.f !== 'read' || !isOk(operation)) continue;
     findings.looked++;

@@ -12,6 +12,7 @@
 import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
+import { produced } from '../produced.ts';
 import { Findings, formatTime } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
@@ -59,23 +60,25 @@ export function checkSetFull(
   operations: readonly Operation[],
   options: SetFullOptions = {},
 ): CheckResult {
-  const unread: Element[] = [];
-  const result = admit('set-full', operations, (own) => judgeSetFull(own, options, unread), {
-    add: options.add,
-    read: options.read,
+  return produced(() => {
+    const unread: Element[] = [];
+    const result = admit('set-full', operations, (own) => judgeSetFull(own, options, unread), {
+      add: options.add,
+      read: options.read,
+    });
+    if (result.verdict !== 'pass') return result;
+    const late = unread.filter(({ knownBy }) => knownBy !== undefined).length;
+    const notes = [result.summary];
+    if (late > 0)
+      notes.push(
+        `${formatCount(late)} of the elements not judged: no read began after they were known to be added`,
+      );
+    if (unread.length > late)
+      notes.push(
+        `${formatCount(unread.length - late)} of the elements may never have been added: neither acknowledged nor read`,
+      );
+    return { ...result, summary: notes.join('; ') };
   });
-  if (result.verdict !== 'pass') return result;
-  const late = unread.filter(({ knownBy }) => knownBy !== undefined).length;
-  const notes = [result.summary];
-  if (late > 0)
-    notes.push(
-      `${formatCount(late)} of the elements not judged: no read began after they were known to be added`,
-    );
-  if (unread.length > late)
-    notes.push(
-      `${formatCount(unread.length - late)} of the elements may never have been added: neither acknowledged nor read`,
-    );
-  return { ...result, summary: notes.join('; ') };
 }
 
 /** Appends the elements that are neither stable nor lost to `unread`. */
@@ -230,7 +233,9 @@ function judgeLastRead(
   const nodeName = nodeNameOf(read);
   const where = nodeName === undefined ? '' : ` on node ${nodeName}`;
   const seen =
-    present === undefined ? 'it was never read' : `last seen by ${operationText(present)}`;
+    present === undefined
+      ? 'it was never read, so it may also be stuck on its way, as a job in a queue can be'
+      : `last seen by ${operationText(present)}`;
   const message =
     `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
     `and ${operationText(read)} does not list it; ${seen}`;

@@ -3,7 +3,9 @@
  * was not exercised. After an unknown error the run has no verdict. Jepsen: checker/stats,
  * checker/unhandled-exceptions.
  */
+
 import type { HistoryEntry, Operation } from '../history.ts';
+import { produced } from '../produced.ts';
 import { Findings, whenAndWhere } from '../report.ts';
 import { checkOperations, operationStats } from '../stats.ts';
 import type { CheckResult } from '../verdict.ts';
@@ -20,9 +22,11 @@ function entriesOf(recorded: Recorded): readonly HistoryEntry[] {
 
 /** Every kind of operation in the history must have succeeded at least once. */
 export function checkStats(recorded: Recorded): CheckResult {
-  const history = entriesOf(recorded);
-  const owedKinds = Object.keys(operationStats(history).byKind);
-  return { ...checkOperations(history, { owedKinds }), checker: 'stats' };
+  return produced(() => {
+    const history = entriesOf(recorded);
+    const owedKinds = Object.keys(operationStats(history).byKind);
+    return { ...checkOperations(history, { owedKinds }), checker: 'stats' };
+  });
 }
 
 /** Reports the errors of operations that are not in `known`. */

@@ -6,7 +6,7 @@
  *
  * A dequeue without an answer may have removed a value that no client got. So as many acknowledged values may be missing
  * as there are such dequeues, unless the queue promises to deliver these values again (`isRedelivered`).
- * If the queue refused to be drained at the end, it may still hold the missing values, and the verdict is left open.
+ * If the queue was not drained at the end, it may still hold the missing values, and the verdict is left open.
  */
 
 import { formatCount } from '../../base/counted.ts';
@@ -99,7 +99,8 @@ function judgeTotalQueue(
     }
   }
   const excuses = isRedelivered ? { dequeue: 0, drain: 0 } : unanswered;
-  judgeMissing(findings, [...flows.values()], excuses, isLeftUndrained(operations));
+  const all = [...flows.values()];
+  judgeMissing(findings, all, excuses, isLeftUndrained(operations, all));
   for (const [name, flow] of flows) judgeFlow(findings, name, flow, isOnce);
   return findings.result('total-queue', 'attempted values', 'Every acknowledged value came out');
 }
@@ -107,11 +108,17 @@ function judgeTotalQueue(
 /** An empty queue may answer a dequeue with null, or with nothing. */
 const isEmpty = (value: unknown): boolean => value === undefined || value === null;
 
-/** True if drains began after the last enqueue, and none of them was answered. */
-function isLeftUndrained(operations: readonly Operation[]): boolean {
+/** True if the queue may still hold values: its final drains failed, or it was never empty after a missing value went in. */
+function isLeftUndrained(operations: readonly Operation[], flows: readonly Flow[]): boolean {
+  const isEmptying = (one: Operation): boolean =>
+    isOk(one) && (one.f === 'drain' || (one.f === 'dequeue' && isEmpty(one.completion?.value)));
   const lastPut = operations.findLastIndex((one) => one.f === 'enqueue' && !isRefused(one));
   const drains = operations.slice(lastPut + 1).filter(({ f }) => f === 'drain');
-  return drains.length > 0 && !drains.some(isOk);
+  if (drains.length > 0) return !drains.some(isOk);
+  // As in Jepsen, a history that no plan has made counts as drained.
+  if (operations[0]?.invoke.op === undefined) return false;
+  const emptied = operations.findLast(isEmptying)?.invoke.index ?? -1;
+  return flows.every((flow) => missingOf(flow) === 0 || endOf(flow.put as Operation) > emptied);
 }
 
 /** Equal values count one by one. */

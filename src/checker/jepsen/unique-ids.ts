@@ -4,7 +4,7 @@ import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
-import { factsOf, isOk, nameOf, operationText } from './elements.ts';
+import { endOf, factsOf, isOk, nameOf, operationText } from './elements.ts';
 
 /** Checks that no two operations of the kind `f` return the same id. */
 export function checkUniqueIds(operations: readonly Operation[], f = 'generate'): CheckResult {
@@ -23,11 +23,15 @@ function judgeUniqueIds(operations: readonly Operation[], f = 'generate'): Check
       first.set(id, operation);
       continue;
     }
+    const [one, other] = [before, operation].sort((a, b) => endOf(a) - endOf(b)) as [
+      Operation,
+      Operation,
+    ];
     findings.add({
-      ...factsOf(operation),
+      ...factsOf(other),
       entries: [...factsOf(before).entries, ...factsOf(operation).entries],
       kind: 'id-twice',
-      message: `${id} was given to ${operationText(before)} and to ${operationText(operation)}`,
+      message: `the id ${id} was returned twice: ${operationText(one)}, and ${operationText(other)}`,
     });
   }
   return findings.result('unique-ids', 'ids', 'Every id was given once');

@@ -4,6 +4,7 @@ import { formatCount } from '../../base/counted.ts';
 import type { Operation } from '../history.ts';
 import type { Model } from '../models/model.ts';
 import { describeOp } from '../models/model.ts';
+import { produced } from '../produced.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
 import { checkLinearizable, type LinearizabilityOptions, type PartitionResult } from './check.ts';
@@ -22,37 +23,39 @@ export function checkModel(
   model: Model,
   { factsOf = () => ({}), ...options }: ModelCheckOptions = {},
 ): CheckResult {
-  const result = checkLinearizable(operations, model, options);
-  const anomalies = result.partitions.flatMap((part) => {
-    const anomaly = anomalyOf(part, model);
-    return anomaly === undefined ? [] : [{ ...anomaly, ...factsOf(part.key) }];
-  });
-  const looked = operations.filter(({ completion }) => completion?.type === 'ok').length;
-  const details = {
-    steps: result.steps,
-    partitions: result.partitions.map(({ key, verdict, operations: count, crashed, steps }) => {
-      return { key, verdict, operations: count, crashed, steps };
-    }),
-  };
-  const base = { checker: 'linearizability', looked, items: 'operations', anomalies, details };
-  if (result.notExercised !== undefined) {
-    return { ...base, verdict: 'not-exercised', summary: result.notExercised };
-  }
-  switch (result.verdict) {
-    case 'non-linearizable':
-      return { ...base, verdict: 'violation', summary: anomalies[0]?.message ?? '' };
-    case 'unknown':
-      return { ...base, verdict: 'unknown', summary: unknownSummary(result.partitions) };
-    default: {
-      if (looked === 0) {
-        const summary = 'there were no operations to look at';
-        return { ...base, verdict: 'not-exercised', summary };
-      }
-      const keys = result.partitions.length;
-      const summary = `All ${formatCount(looked)} operations are linearizable, in ${keys} keys`;
-      return { ...base, verdict: 'pass', summary };
+  return produced(() => {
+    const result = checkLinearizable(operations, model, options);
+    const anomalies = result.partitions.flatMap((part) => {
+      const anomaly = anomalyOf(part, model);
+      return anomaly === undefined ? [] : [{ ...anomaly, ...factsOf(part.key) }];
+    });
+    const looked = operations.filter(({ completion }) => completion?.type === 'ok').length;
+    const details = {
+      steps: result.steps,
+      partitions: result.partitions.map(({ key, verdict, operations: count, crashed, steps }) => {
+        return { key, verdict, operations: count, crashed, steps };
+      }),
+    };
+    const base = { checker: 'linearizability', looked, items: 'operations', anomalies, details };
+    if (result.notExercised !== undefined) {
+      return { ...base, verdict: 'not-exercised', summary: result.notExercised };
     }
-  }
+    switch (result.verdict) {
+      case 'non-linearizable':
+        return { ...base, verdict: 'violation', summary: anomalies[0]?.message ?? '' };
+      case 'unknown':
+        return { ...base, verdict: 'unknown', summary: unknownSummary(result.partitions) };
+      default: {
+        if (looked === 0) {
+          const summary = 'there were no operations to look at';
+          return { ...base, verdict: 'not-exercised', summary };
+        }
+        const keys = result.partitions.length;
+        const summary = `All ${formatCount(looked)} operations are linearizable, in ${keys} keys`;
+        return { ...base, verdict: 'pass', summary };
+      }
+    }
+  });
 }
 
 const on = (key: string): string => (key === '' ? '' : ` on ${key}`);

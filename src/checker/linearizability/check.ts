@@ -12,6 +12,7 @@ import {
 } from '../history/columns.ts';
 import type { Operation } from '../history.ts';
 import { type Call, callOf, type Model } from '../models/model.ts';
+import { produced } from '../produced.ts';
 import type { Budget, UnknownCause } from './budget.ts';
 import { check } from './check-history.ts';
 import { type CheckOptions, check as decide, type PartVerdict } from './decide.ts';
@@ -88,15 +89,17 @@ export function checkLinearizable<State>(
   model: Model<State>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
-  const toCall = options.callOf ?? callOf;
-  const keyOf = options.partition ?? ((operation: Operation) => operation.key ?? '');
-  const calls = operations.map(toCall).sort((a, b) => a.start - b.start);
-  const keys = calls.map(({ operation }) => keyOf(operation));
-  const history = columnsOf(calls, keys);
-  const judge = options.callOf === undefined ? check : decide;
-  const { parts, model: _, ...verdict } = judge(history, model, options);
-  const partitions = parts.map((part) => withCalls(part, calls));
-  return { ...verdict, partitions };
+  return produced(() => {
+    const toCall = options.callOf ?? callOf;
+    const keyOf = options.partition ?? ((operation: Operation) => operation.key ?? '');
+    const calls = operations.map(toCall).sort((a, b) => a.start - b.start);
+    const keys = calls.map(({ operation }) => keyOf(operation));
+    const history = columnsOf(calls, keys);
+    const judge = options.callOf === undefined ? check : decide;
+    const { parts, model: _, ...verdict } = judge(history, model, options);
+    const partitions = parts.map((part) => withCalls(part, calls));
+    return { ...verdict, partitions };
+  });
 }
 
 /** Calls in the order of their starts. */

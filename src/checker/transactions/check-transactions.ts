@@ -1,10 +1,12 @@
 /** The way into the checkers of transactions: it tests their forms, and judges each `key` of the history separately. */
+
 import { HistoryFormatError } from '../history/builder.ts';
 import type { History } from '../history/columns.ts';
 import { partition } from '../history/partition.ts';
 import { lackOfExercise, NOTHING_SUCCEEDED } from '../input/exercise.ts';
 import { fitHistory } from '../input/fit.ts';
 import { vocabularyOf } from '../models/vocabulary.ts';
+import { produced } from '../produced.ts';
 import {
   checkListAppend as judgeLists,
   checkRwRegister as judgeRegisters,
@@ -48,14 +50,17 @@ function admitted(
   history: History,
   judge: Judge,
 ): TransactionVerdict {
-  const vocabulary = vocabularyOf(name);
-  const fitted = fitHistory(history, vocabulary);
-  if (fitted instanceof HistoryFormatError) throw new TransactionError(fitted.message);
-  const verdict = byKey(fitted, judge);
-  const notExercised = verdict.verdict === 'valid' ? lackOfExercise(fitted, vocabulary) : undefined;
-  if (notExercised === undefined) return verdict;
-  if (notExercised !== NOTHING_SUCCEEDED) return { ...verdict, notExercised };
-  return { ...verdict, verdict: 'unknown', why: notExercised, notExercised };
+  return produced(() => {
+    const vocabulary = vocabularyOf(name);
+    const fitted = fitHistory(history, vocabulary);
+    if (fitted instanceof HistoryFormatError) throw new TransactionError(fitted.message);
+    const verdict = byKey(fitted, judge);
+    const notExercised =
+      verdict.verdict === 'valid' ? lackOfExercise(fitted, vocabulary) : undefined;
+    if (notExercised === undefined) return verdict;
+    if (notExercised !== NOTHING_SUCCEEDED) return { ...verdict, notExercised };
+    return { ...verdict, verdict: 'unknown', why: notExercised, notExercised };
+  });
 }
 
 function byKey(history: History, judge: Judge): TransactionVerdict {

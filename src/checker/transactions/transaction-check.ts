@@ -3,6 +3,7 @@
 import { shortened } from '../../base/plain-text.ts';
 import { historyOf } from '../history/builder.ts';
 import type { HistoryEntry, Operation } from '../history.ts';
+import { produced } from '../produced.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
 import type { TransactionAnomaly, TransactionOptions } from './check.ts';
@@ -25,7 +26,7 @@ export function transactionCheck({
   kind,
   ...options
 }: TransactionCheckOptions): (operations: readonly Operation[]) => CheckResult {
-  return (operations) => {
+  const judge = (operations: readonly Operation[]): CheckResult => {
     const entries = operations
       .flatMap(({ invoke, completion }) =>
         completion === undefined ? [invoke] : [invoke, completion],
@@ -60,6 +61,7 @@ export function transactionCheck({
         : `, but ${loss.lost} of ${loss.acknowledged} acknowledged appends look lost; strict-serializable forbids that`;
     return { ...base, verdict: 'pass', summary: `An order explains them as ${level}${but}` };
   };
+  return (operations) => produced(() => judge(operations));
 }
 
 function anomalyOf(

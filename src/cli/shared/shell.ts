@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { assert } from '../../base/assert.ts';
-import { printable } from '../../base/plain-text.ts';
+import { printable, withoutCommands } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
 import { ExitCode } from '../../harness/result.ts';
@@ -111,7 +111,7 @@ export class Shell implements RunContext<CommandEngine>, PipelineContext {
 
   /** The one last line of `--json`. */
   printJson(value: unknown): void {
-    if (this.options.json) process.stdout.write(`${jsonText(value)}\n`);
+    if (this.options.json) process.stdout.write(`${withoutCommands(jsonText(value))}\n`);
   }
 
   close(): void {

@@ -1,6 +1,7 @@
 /** `checkRwRegister` with the former option `hasLinearizableKeys`. */
 
 import * as current from '../../checker/index.ts';
+import { produced } from '../../checker/produced.ts';
 import type { TransactionOptions, TransactionVerdict } from '../../checker/transactions/check.ts';
 import { isRead, type Micro, microsIn, outcomeOf } from '../../checker/transactions/input.ts';
 import { isOrdered } from '../../checker/transactions/rules.ts';
@@ -18,6 +19,10 @@ export function checkRwRegister(
   history: current.History,
   options: RegisterTransactionOptions = {},
 ): TransactionVerdict {
+  return produced(() => judge(history, options));
+}
+
+function judge(history: current.History, options: RegisterTransactionOptions): TransactionVerdict {
   const plain = current.checkRwRegister(history, options);
   const isDecided = plain.verdict !== 'valid' || plain.order === 'real-time';
   if (options.hasLinearizableKeys !== true || isDecided) return plain;

@@ -46,7 +46,7 @@ export class ClientProcess implements CommandClient {
   ): Promise<ClientProcess> {
     const client = new ClientProcess(command, site);
     const silence = new Error(
-      `the client did not answer "open" within ${OPEN_MS / 1000} s: flush its output after each line`,
+      `the client did not answer "open" within ${OPEN_MS / 1000} s: print {"type":"ok"} on one line, and flush the output`,
     );
     const limit = setTimeout(() => {
       if (site.isOfSetup) site.problem(silence.message);

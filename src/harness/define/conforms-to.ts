@@ -9,6 +9,7 @@ import { messageOf } from '../../base/thrown.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../evidence.ts';
+import { factsOf } from '../facts/facts.ts';
 import { HarnessError } from '../harness-error.ts';
 import { type ConformanceSearch, conform, type NodeStep } from '../judge/model-conformance.ts';
 import type { Goal } from '../result.ts';
@@ -161,11 +162,39 @@ function specOf(
   return spec;
 }
 
-function judgeOutput(
-  model: Model<object>,
-  options: Options,
-  { plan, wholeOutput }: Evidence,
-): Judged {
+const TORN = ['an incomplete line', 'Print each line with one write'] as const;
+const HIDDEN = [
+  'a step behind other text',
+  'Print each step on a line of its own, or let step() ignore such objects',
+] as const;
+const CUT_OFF = [
+  'output that still waited at the end',
+  'Print less, because a program that prints faster than Umpire reads loses its last lines',
+] as const;
+
+/** So many characters in this time fill a pipe. Each line counts 64 more. */
+const FLOOD = { characters: 64_000, withinNs: 250e6 };
+
+/** The number of the first line with which a life of a real node was ended in a flood of output. More may have waited in the node. */
+function floodAtEnd(lines: readonly OutputLine[], evidence: Evidence): number | undefined {
+  const { isSimulated, history } = evidence;
+  if (isSimulated === true) return undefined;
+  const kills = factsOf(evidence).timeline.faults.filter(
+    (fault) => fault.effects.includes('stop') && fault.nodes.includes(lines[0]?.node ?? 0),
+  );
+  const ends = kills.map(({ requested, healRequested }) => [requested, healRequested] as const);
+  for (const [fromNs = 0, untilNs = Infinity] of [...ends, [history.at(-1)?.time]]) {
+    const count = lines.findLastIndex(({ time }) => time < untilNs) + 1;
+    const lastNs = lines[count - 1]?.time ?? 0;
+    const recent = lines.slice(0, count).filter(({ time }) => time > lastNs - FLOOD.withinNs);
+    const characters = recent.reduce((sum, { text }) => sum + text.length + 64, 0);
+    if (lastNs > fromNs - FLOOD.withinNs && characters >= FLOOD.characters) return count;
+  }
+  return undefined;
+}
+
+function judgeOutput(model: Model<object>, options: Options, evidence: Evidence): Judged {
+  const { plan, wholeOutput } = evidence;
   const checker = nameOf(model);
   const empty = { checker, looked: 0, items: 'steps', anomalies: [] };
   if (wholeOutput === undefined) {
@@ -195,15 +224,30 @@ function judgeOutput(
       streams,
       sourceOf,
     });
-    const [gap] = logs.flatMap(({ torn: [first] }, index) =>
-      first === undefined || first.stepsBefore > (reached[index] as number)
-        ? []
-        : `server ${index + 1} (${sourceOf({ node: index + 1, line: first.line })})`,
-    );
+    // An incomplete line excuses a violation. The other gaps may also hide one.
+    const gaps = logs.flatMap(({ steps, torn, hidden }, index) => {
+      const node = index + 1;
+      const flood = floodAtEnd(outputs[index] as OutputLine[], evidence);
+      const cutOff =
+        flood === undefined
+          ? []
+          : [{ line: flood, stepsBefore: steps.filter(({ line }) => line <= flood).length }];
+      const found = [
+        ...hidden.map((gap) => ({ ...gap, why: HIDDEN })),
+        ...cutOff.map((gap) => ({ ...gap, why: CUT_OFF })),
+        ...(result.verdict === 'pass' ? [] : torn.map((gap) => ({ ...gap, why: TORN }))),
+      ];
+      return found
+        .filter(({ stepsBefore }) => stepsBefore <= (reached[index] as number))
+        .map(
+          ({ line, why: [what, next] }) =>
+            `${what} of server ${node} (${sourceOf({ node, line })}). ${next}`,
+        );
+    });
     const required = Object.keys(spec.actions)
       .filter((name) => options.optional?.includes(name) !== true)
       .map((name) => actionGoal(name, model.name, streams));
-    return { result: withUnusedLines(result, logs, gap), goals: [...required, ...goals] };
+    return { result: withUnusedLines(result, logs, gaps[0]), goals: [...required, ...goals] };
   } catch (error) {
     let summary = messageOf(error);
     if (error instanceof ModelFailure) {
@@ -230,7 +274,7 @@ function actionGoal(
   };
 }
 
-/** `gap` names a torn line that the search came to. Its step may be the one that the model misses. */
+/** `gap` names a place that the search came to, and at which a step may be missing. */
 function withUnusedLines(
   result: CheckResult,
   logs: readonly LoggedSteps[],
@@ -246,7 +290,7 @@ function withUnusedLines(
   const annotated =
     unused.length === 0 ? result : { ...result, excused: Object.fromEntries(unused) };
   const { verdict, summary } = result;
-  if (verdict === 'not-exercised') {
+  if (verdict === 'not-exercised' && gap === undefined) {
     const why =
       unused.map(([reason, count]) => `${count} × ${reason}`).join('; ') ||
       'the nodes printed nothing';
@@ -260,11 +304,11 @@ function withUnusedLines(
       ...annotated,
       summary: `${summary}. To decide it, set \`maxDelayMs\` or \`eager\`, or raise \`budget\``,
     };
-  if (verdict === 'pass' || gap === undefined) return annotated;
+  if (gap === undefined) return annotated;
   return {
     ...annotated,
     verdict: 'unknown',
     anomalies: [],
-    summary: `${summary}. The cause may be an incomplete line of ${gap}. Print each line with one write`,
+    summary: `${summary}. ${verdict === 'pass' ? 'But that leaves out' : 'The cause may be'} ${gap}`,
   };
 }

@@ -6,7 +6,7 @@ import { HarnessError } from '../harness-error.ts';
 import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../nemesis/fault-kind.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import type { Node } from './define-system.ts';
-import { checkMilliseconds, requireMembers } from './required-members.ts';
+import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
 
 /** One use of a fault. All its functions get the same object. */
@@ -109,7 +109,10 @@ export function defineFault<Port extends string = string>(
       warn(definition);
       const target = checkedTarget(subject, definition.target ?? 'any', nodes);
       try {
-        return { target, params: checkedParams(subject, definition.draw?.(prng) ?? {}) };
+        return {
+          target,
+          params: checkedParams(subject, definition.draw?.(withCheckedChance(prng)) ?? {}),
+        };
       } catch (error) {
         throw new HarnessError(
           'draw-failed',

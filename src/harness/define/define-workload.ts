@@ -26,7 +26,7 @@ import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
 import { runCheck } from './function-check.ts';
-import { checkMilliseconds, requireMembers } from './required-members.ts';
+import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
 
 /** An operation as it is drawn. It is stored as JSON. */
@@ -177,7 +177,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     Array.from({ length: params.concurrency }, (_, id) => {
       const nodes = nodesTaking('clients', system, params.nodes);
       const client = { client: id, node: nodes[id % nodes.length] as number };
-      const prng = params.prng(`client/${id}`);
+      const prng = withCheckedChance(params.prng(`client/${id}`));
       const length = Math.ceil((params.timeLimitMs * 1.1) / Math.max(1, pauseMs));
       const ops = Array.from({ length }, (_each, index): PlanOperation => {
         const number = index * params.concurrency + id + 1;
@@ -261,10 +261,27 @@ function isOutputCheck(check: Check): check is OutputCheck {
   return typeof (check as Partial<OutputCheck> | undefined)?.goals === 'function';
 }
 
+/** Only a function that is named like those of `umpire/checker` is tried. */
+function makesModel(check: Check): boolean {
+  if (typeof check !== 'function' || !check.name.endsWith('Model')) return false;
+  try {
+    return typeof (check as unknown as () => Model)().step === 'function';
+  } catch {
+    return false;
+  }
+}
+
 function checksOf(name: string, check: Check | readonly Check[]): readonly Check[] {
   const checks: readonly Check[] = [check].flat();
   const isCheck = (one: Check): boolean =>
     typeof one === 'function' || isOutputCheck(one) || typeof one?.step === 'function';
+  const uncalled = checks.find(makesModel);
+  if (uncalled !== undefined)
+    throw new HarnessError(
+      'definition-invalid',
+      `\`check\` of the workload ${name} has a function that makes a model`,
+      `Call it: ${uncalled.name}().`,
+    );
   if (checks.length > 0 && checks.every(isCheck)) return checks;
   throw new HarnessError(
     'definition-invalid',

@@ -3,6 +3,7 @@ import { AssertionError } from '../../base/assert.ts';
 import { withoutColours } from '../../base/plain-text.ts';
 import type { Composed } from '../../checker/compose.ts';
 import type { Operation } from '../../checker/history.ts';
+import { type Produced, within } from '../../checker/produced.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 
 /** Node's `assert`, Chai and vitest throw the first kind, and Jest's `expect` the second. Our own assertions are about Umpire. */
@@ -11,18 +12,16 @@ const isFailedAssertion = (error: unknown): error is Error =>
   !(error instanceof AssertionError) &&
   (error.name === 'AssertionError' || 'matcherResult' in error);
 
-/** `{ checkSetFull(operations); }` would pass whatever the checker finds. */
-const DROPS_RESULT = /[{;\n]\s*check[A-Z]\w*\(/;
-
 export function runCheck(
   checker: string,
   check: (operations: readonly Operation[]) => unknown,
   operations: readonly Operation[],
 ): readonly CheckResult[] {
   const common = { checker, looked: operations.length, items: 'operations' };
+  const unseen = new Set<Produced>();
   let found: unknown;
   try {
-    found = check(operations);
+    found = within(unseen, () => check(operations));
   } catch (error) {
     if (!isFailedAssertion(error)) throw error;
     const story = withoutColours(error.message).trim().split('\n');
@@ -44,16 +43,24 @@ export function runCheck(
     found.catch(() => {});
     throw new TypeError('it must not be async: read the data in an operation of `final`');
   }
-  if (found === undefined) {
-    if (DROPS_RESULT.test(`${check}`))
-      throw new TypeError(
-        'it calls a function check…() and returns nothing: return the result, or name a helper that asserts assert…()',
-      );
-    return [{ ...common, verdict: 'pass', summary: 'no assertion failed', anomalies: [] }];
-  }
-  const results = [found]
+  const passed: CheckResult = {
+    ...common,
+    verdict: 'pass',
+    summary: 'no assertion failed',
+    anomalies: [],
+  };
+  // The copy reads each verdict, so a result that is returned counts as seen.
+  const results = [found === undefined ? passed : found]
     .flat()
-    .flatMap((one) => (one as Composed | undefined)?.results ?? (one as CheckResult));
+    .flatMap((one) => (one as Composed | undefined)?.results ?? (one as CheckResult))
+    .map((one) => (typeof one === 'object' && one !== null ? { ...one } : one));
   if (results.length === 0) throw new TypeError('it returned no result');
-  return results;
+  const dropped = [...unseen].map(
+    ({ verdict, summary = verdict }): CheckResult => ({
+      ...passed,
+      verdict: 'unknown',
+      summary: `it calls a checker and drops the result (${verdict}: ${summary}): return the result, or a list of all results`,
+    }),
+  );
+  return found === undefined && dropped.length > 0 ? dropped : [...results, ...dropped];
 }

@@ -21,7 +21,15 @@ export interface LoggedSteps {
   readonly texts: number;
   readonly ignored: number;
   /** The lines that begin as a JSON object and are cut off, as by a kill. */
-  readonly torn: readonly { readonly line: number; readonly stepsBefore: number }[];
+  readonly torn: readonly Gap[];
+  /** The lines that have a step behind other text. It may be a step, or only mention one. */
+  readonly hidden: readonly Gap[];
+}
+
+/** A place at which steps may be missing. */
+export interface Gap {
+  readonly line: number;
+  readonly stepsBefore: number;
 }
 
 export const quotedLine = (lines: readonly OutputLine[], line: number): string =>
@@ -37,12 +45,20 @@ export function readSteps(
   const node: LoggingNode = { id, memory: new Map() };
   const checked = stepChecker(spec);
   const steps: NodeStep[] = [];
-  const torn: LoggedSteps['torn'][number][] = [];
+  const [torn, hidden]: [Gap[], Gap[]] = [[], []];
+  const isStep = (fields: LogFields): boolean => {
+    try {
+      return [stepOf(fields, { id, memory: new Map(node.memory) }) ?? []].flat().length > 0;
+    } catch {
+      return false;
+    }
+  };
   let [texts, ignored] = [0, 0];
   for (const [index, { text, time }] of lines.entries()) {
     const line = index + 1;
-    const fields = fieldsOfLine(text.trim());
+    const fields = fieldsOfLine(text);
     if (fields === undefined) {
+      if (objectsIn(text).some(isStep)) hidden.push({ line, stepsBefore: steps.length });
       if (!/^\s*\{\s*"/.test(text)) texts++;
       else if (hasOpenBrace(text)) torn.push({ line, stepsBefore: steps.length });
       else {
@@ -65,7 +81,29 @@ export function readSteps(
       );
     }
   }
-  return { steps, texts, ignored, torn };
+  return { steps, texts, ignored, torn, hidden };
+}
+
+const MOST_OBJECTS = 16;
+
+/** The outermost JSON objects in a line that has other text too. */
+function objectsIn(text: string): LogFields[] {
+  const objects: LogFields[] = [];
+  let end = 0;
+  for (const { index: start } of [...text.matchAll(/\{\s*"/g)].slice(0, MOST_OBJECTS)) {
+    let depth = 0;
+    const tokens = start < end ? [] : text.slice(start).matchAll(/"(?:[^"\\]|\\.)*"|[{}]/g);
+    for (const { 0: token, index } of tokens) {
+      depth += Number(token === '{') - Number(token === '}');
+      if (depth > 0) continue;
+      const fields = fieldsOfLine(text.slice(start, start + index + 1));
+      if (fields === undefined) break;
+      objects.push(fields);
+      end = start + index;
+      break;
+    }
+  }
+  return objects;
 }
 
 function hasOpenBrace(text: string): boolean {

@@ -1,4 +1,5 @@
 /** What a definition of a system or workload has to have. */
+import type { Prng } from '../../base/prng.ts';
 import { HarnessError } from '../harness-error.ts';
 
 /** Throws if a definition lacks a member. The compiler does not see files that `umpire test` loads. */
@@ -43,4 +44,16 @@ export function checkMilliseconds(subject: string, name: string, ms: unknown, le
     `\`${name}\` of ${subject} is ${String(ms)}, but must be a whole number from ${least} to ${MAX_MS}`,
     'Write a number of milliseconds, such as 30_000.',
   );
+}
+
+/** The chance 0.5 would almost never come true, and the test would pass without its rare branch. */
+export function withCheckedChance(prng: Prng): Prng {
+  const chance = prng.chance.bind(prng);
+  prng.chance = (perMille) => {
+    if (!(perMille > 0 && perMille < 1)) return chance(perMille);
+    throw new RangeError(
+      `random.chance() takes thousandths, but got ${perMille}. For that probability, write ${Math.ceil(perMille * 1000)}`,
+    );
+  };
+  return prng;
 }

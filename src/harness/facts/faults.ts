@@ -17,7 +17,7 @@ export const effectOf = (injection: HeldInjection): Effect => rowOf(injection).e
 /** A fault that was applied. A checker excuses the system while the fault is `open`, and blames it only while it is `certain`. */
 export interface Fault extends FaultRecord {
   readonly applied: number;
-  /** From its request until its heal was verified. It may act before its injector returns, and after it is undone. */
+  /** From its request until its heal was verified and its last delay has passed. It may act before its injector returns, and after it is undone. */
   readonly open: Span;
   /** From its injection until it was undone. Reports show this span. */
   readonly held: Span;
@@ -44,11 +44,14 @@ export function faultsIn({ history, plan, faults }: FactSource): readonly Fault[
     // Earlier releases did not record when a heal began.
     const isEndKnown = healRequested !== undefined || healed === undefined;
     const isCertain = verified !== undefined && isSteady && isEndKnown;
+    // A flush or a message that began before the heal keeps its whole delay.
+    const delaysMs = injections.map((one) => ('delayMs' in one ? one.delayMs : 0));
+    const lastNs = (healed ?? 0) + Math.max(0, ...delaysMs) * 1e6;
     return [
       {
         ...record,
         applied,
-        open: { from: requested, until: healVerified ?? Infinity },
+        open: { from: requested, until: Math.max(healVerified ?? Infinity, lastNs) },
         held: { from: applied, until: healed ?? Infinity },
         certain: isCertain ? { from: applied, until: healRequested ?? Infinity } : undefined,
         injections,

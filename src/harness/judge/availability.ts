@@ -30,21 +30,23 @@ function placeIn(stack: readonly string[]): string {
 }
 
 export function checkServersLived(recording: Recording): CheckResult {
-  const anomalies = recording.exits.map((exit): Anomaly => {
-    const seconds = (exit.time / 1e9).toFixed(3);
-    const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
-    const [reason, ...stack] = exit.reason
-      .replace(/^exit code \d+; /, '')
-      .split(/\n(?=\s+at )/) as [string, ...string[]];
-    return {
-      kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-      message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
-      ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
-      entries: [],
-      time: exit.time,
-      nodes: exit.node === CLIENTS ? [] : [exit.node],
-    };
-  });
+  const anomalies = recording.exits
+    .filter(({ excuse }) => excuse === undefined)
+    .map((exit): Anomaly => {
+      const seconds = (exit.time / 1e9).toFixed(3);
+      const how = exit.isCrash ? 'crashed' : `ended by itself with code ${exit.code}`;
+      const [reason, ...stack] = exit.reason
+        .replace(/^exit code \d+; /, '')
+        .split(/\n(?=\s+at )/) as [string, ...string[]];
+      return {
+        kind: exit.isCrash ? 'server-crashed' : 'server-ended',
+        message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
+        ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
+        entries: [],
+        time: exit.time,
+        nodes: exit.node === CLIENTS ? [] : [exit.node],
+      };
+    });
   const looked = recording.events.size;
   const ends = countExcusedEnds(recording);
   return {
@@ -75,11 +77,20 @@ export function checkAvailability(recording: Recording): CheckResult {
     checker: 'availability',
     verdict: anomalies.length > 0 ? 'violation' : 'pass',
     looked: 2,
-    items: 'waits for a whole serving ensemble',
+    items: 'waits for all nodes to serve',
     summary:
       anomalies.length === 0
-        ? 'the ensemble served after its start and after everything was healed'
+        ? 'all nodes served after the start and after everything was healed'
         : (anomalies[0]?.message ?? ''),
     anomalies,
   };
+}
+
+export function excusedStarts({ exits }: Recording): string[] {
+  const notes = exits.flatMap(({ node, excuse }) =>
+    excuse === undefined
+      ? []
+      : `node ${node} ended at its start during ${excuse}, and was started again`,
+  );
+  return [...new Set(notes)];
 }

@@ -1,6 +1,8 @@
 /** Which workloads met which families of faults, in each world. */
+
 import { familyOf } from '../nemesis/faults.ts';
 import type { RunResult } from '../result.ts';
+import { hasCounted } from '../result.ts';
 
 export interface Coverage {
   readonly world: string;
@@ -19,7 +21,7 @@ export function coverageOf(results: readonly RunResult[]): Coverage[] {
     const isJudged = verdict !== 'harness-error' && verdict !== 'unknown';
     for (const fault of faults) {
       const family = familyOf(fault.kind);
-      const isMet = isJudged && fault.verified !== undefined && fault.overlappedOperations > 0;
+      const isMet = isJudged && hasCounted(fault);
       for (const workload of fault.overlappedParts ?? [whole]) {
         const key = `${world} ${workload} ${family}`;
         const verified = (cells.get(key)?.verified ?? 0) + (isMet ? 1 : 0);

@@ -1,4 +1,4 @@
-/** What a verdict has to say about disk faults beside its findings: excused ends, the harness's help, and idle faults. */
+/** What a verdict has to say about disk faults beside its findings: excused ends, and the harness's help. */
 import { factsOf } from '../facts/facts.ts';
 import type { Recording } from '../recording.ts';
 import type { DiskEvent } from '../world/world.ts';
@@ -39,10 +39,6 @@ export function excusedEnds(run: Run): string[] {
   return describe(run, ['stopped-by-error', 'stopped-by-damage', 'repaired']);
 }
 
-/** Only a pass names the faults that met nothing. Otherwise a missed goal does, or they do not matter. */
-export function diskNotes(run: Run, isPass: boolean): string[] {
-  const unmet = run.faults
-    .filter(({ whyUnmet }) => isPass && whyUnmet !== undefined)
-    .map(({ id, kind, whyUnmet }) => `fault ${id} (${kind}) did not count: ${whyUnmet}`);
-  return [...excusedEnds(run), ...describe(run, ['restarted']), ...unmet];
+export function diskNotes(run: Run): string[] {
+  return [...excusedEnds(run), ...describe(run, ['restarted'])];
 }

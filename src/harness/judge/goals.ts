@@ -6,10 +6,11 @@
 
 import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
+import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
-import type { Goal } from '../result.ts';
+import { type FaultRecord, type Goal, hasCounted, whyNotCounted } from '../result.ts';
 import type { Workload } from '../workload.ts';
 import { requiredKinds } from '../workload.ts';
 import { answersGoal } from './answers.ts';
@@ -42,28 +43,22 @@ export function goalsOf(
   // Otherwise it would look like a goal that many runs must reach together.
   if (answers.isOwed) goals.push(answers);
   const kinds = [...new Set(plan.faults.map((fault) => fault.kind))];
+  const counted = recording.faults.filter(hasCounted).map(({ kind }) => kind);
+  const usedServices = faultsByService(workload.system).filter((own) =>
+    own.some((kind) => counted.includes(kind)),
+  );
   for (const kind of kinds) {
-    const met = recording.faults.filter(
-      (record) =>
-        record.kind === kind &&
-        record.verified !== undefined &&
-        record.whyUnmet === undefined &&
-        record.overlappedOperations > 0,
-    );
-    const missed = recording.faults.find(
-      (record) => record.kind === kind && (record.isMissed || record.whyUnmet !== undefined),
-    );
+    const count = counted.filter((one) => one === kind).length;
+    const missed = recording.faults.find((record) => record.kind === kind && hasMetNothing(record));
+    // A system may have no TCP connections, and a service may write nothing. `judgeNamedFaults` requires what the user has named.
+    const mayNotApply =
+      faultKindsOf(workload.system).get(kind)?.family === 'connection' ||
+      (missed !== undefined && usedServices.some((own) => own.includes(kind)));
     goals.push({
       name: `${FAULT_GOAL}${kind} verified and met operations`,
-      // A system may have no TCP connections. If the user has named the fault, `judgeNamedFaults` requires it.
-      isOwed:
-        met.length > 0 ||
-        faultKindsOf(workload.system).get(kind)?.family !== 'connection' ||
-        workload.script !== undefined,
-      count: met.length,
-      ...(met.length === 0 && missed !== undefined
-        ? { detail: missed.whyUnmet ?? missed.evidence }
-        : {}),
+      isOwed: count > 0 || !mayNotApply || workload.script !== undefined,
+      count,
+      ...(count === 0 && missed !== undefined ? { detail: whyNotCounted(missed) ?? '' } : {}),
     });
   }
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
@@ -83,6 +78,21 @@ export function goalsOf(
   return goals;
 }
 
+const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
+  isMissed === true || whyUnmet !== undefined;
+
+/** The notes of a pass on faults that met nothing. With another verdict a missed goal names them, or they do not matter. */
+export function uncountedFaults(faults: readonly FaultRecord[]): string[] {
+  return faults.filter(hasMetNothing).flatMap((fault) => {
+    const { id, kind, whyUnmet } = fault;
+    if (whyUnmet !== undefined) return `fault ${id} (${kind}) did not count: ${whyUnmet}`;
+    const own = faults.filter((other) => other.kind === kind);
+    return fault !== own.find(hasMetNothing) || own.some(hasCounted)
+      ? []
+      : `${kind} is left out: ${fault.evidence}`;
+  });
+}
+
 function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
   const bound = plan.faults.filter(({ during }) => during !== undefined);
   if (bound.length === 0) return [];
@@ -91,7 +101,7 @@ function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
       return `${id} (${kind}) waits for "${during}", which is not an operation of the plan`;
     const record = faults.find((one) => one.id === id);
     if (record === undefined) return `${id} (${kind}) never began`;
-    const why = record.verified === undefined ? record.evidence : record.whyUnmet;
+    const why = whyNotCounted(record);
     return why === undefined ? [] : `${id} (${kind}) did not count: ${why}`;
   });
   const goal = { name: BOUND_FAULTS_GOAL, isOwed: true };
@@ -102,7 +112,7 @@ function boundFaults(plan: Plan, { faults }: Recording): readonly Goal[] {
 /** A fault that ends before any operation has succeeded can lose nothing and split nothing. Counts the other faults. */
 export function workAtStake(plan: Plan, { history, faults }: Recording): readonly Goal[] {
   const first = history.find(({ type, process }) => type === 'ok' && process !== 'nemesis');
-  const verified = faults.filter((fault) => fault.verified !== undefined);
+  const verified = faults.filter(hasCounted);
   // Other goals report a run without a success or without a fault.
   if (plan.clients.length === 0 || first === undefined || verified.length === 0) return [];
   const count = verified.filter(

@@ -16,11 +16,13 @@ import { PROGRAM_FAILED } from '../outcome.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording.ts';
 import type { FaultRecord, Goal, Verdict } from '../result.ts';
+import { hasCounted } from '../result.ts';
 import type { Workload } from '../workload.ts';
+import type { ServiceEnd } from '../world/used-services.ts';
 import { checkAnswers } from './answers.ts';
-import { checkAvailability, checkServersLived } from './availability.ts';
+import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
-import { goalsOf } from './goals.ts';
+import { goalsOf, uncountedFaults } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { searchChecker } from './search.ts';
 import { violationReasons } from './violation-text.ts';
@@ -71,7 +73,7 @@ const lives: readonly Checker<Run>[] = [
   serversLived,
   {
     name: 'availability',
-    promise: 'the ensemble serves at the start and after everything is healed',
+    promise: 'all nodes serve at the start and after everything is healed',
     layer: 'progress',
     check: ({ recording }) => [checkAvailability(recording)],
   },
@@ -105,6 +107,9 @@ export function judge(
   const { system } = workload;
   const faults = withOverlaps(recorded, workload);
   if (recorded.isInterrupted === true) return interrupted(plan, { ...recorded, faults });
+  const { serviceEnds = [] } = recorded;
+  const failed = serviceEnds.find(({ state }) => state === 'failed');
+  if (failed !== undefined) return withoutService(plan, { ...recorded, faults }, failed);
   const mistakes = workload.mistakes?.(recorded.history) ?? [];
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;
@@ -176,12 +181,20 @@ export function judge(
     system.clock !== undefined && system.runsOnNode !== true,
   );
   const [verdict, reasons] = decide(found);
+  const down = serviceEnds.find(({ state }) => state === 'restarting');
+  if (down !== undefined && verdict !== 'pass')
+    return withoutService(plan, { ...recorded, faults }, down);
   // What a run did not reach says nothing about a violation.
   if (verdict === 'violation') found.delete('not-exercised');
   return {
     verdict,
     sentence: sentenceOf(verdict, reasons, checks, recording),
-    reasons: [...found.values(), diskNotes(recording, verdict === 'pass')].flat(),
+    reasons: [
+      ...[...found.values(), diskNotes(recording)].flat(),
+      ...(verdict === 'pass' ? uncountedFaults(faults) : []),
+      ...excusedStarts(recording),
+      ...serviceEnds.map(({ text }) => text),
+    ],
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),
     goals,
@@ -204,6 +217,19 @@ function interrupted(plan: Plan, { history, events, faults, problems }: Recordin
     faults,
     evidence: { plan, history, events, faults },
     checkMs: {},
+  };
+}
+
+/** No checker counts: the nodes would be blamed for a service that they need. */
+function withoutService(plan: Plan, recording: Recording, { text }: ServiceEnd): Judgement {
+  const ends = (recording.serviceEnds ?? []).map((end) => end.text);
+  const exits = recording.exits.map(({ node, reason }) => `node ${node} ended too: ${reason}`);
+  const problems = recording.problems.filter((problem) => !ends.includes(problem));
+  return {
+    ...interrupted(plan, recording),
+    verdict: 'harness-error',
+    sentence: sentenceOf('harness-error', [text], [], recording),
+    reasons: [...new Set([text, ...ends]), ...exits, ...problems],
   };
 }
 
@@ -322,7 +348,7 @@ function sentenceOf(
       const entries = history.filter(({ process }) => process !== 'nemesis');
       const count = entries.filter(({ type }) => type === 'invoke').length;
       const succeeded = entries.filter(({ type }) => type === 'ok').length;
-      const verified = faults.filter((fault) => fault.verified !== undefined);
+      const verified = faults.filter(hasCounted);
       const failovers = faults.filter(({ newLeader }) => newLeader !== undefined).length;
       return (
         `${counted(checks.length, 'check')}, 0 violations; ` +

@@ -68,7 +68,7 @@ export function lossHeadline(
     if (last <= applied) return `${formatTime(applied - last)} before ${name}`;
     return last <= healed
       ? `during ${name}`
-      : `${formatTime(last - healed)} after the end of ${name}`;
+      : `${formatTime(last - healed)} after the end of ${faultName(fault)} (at ${formatTime(healed)})`;
   });
   if (near.length === 0) return `${amountOfLoss(loss)}, without any fault`;
   return `${amountOfLoss(loss)}, ${loss.entries.length === 1 ? '' : 'the last one '}written ${near.join(' and ')}`;

@@ -95,7 +95,7 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   if (cause === undefined) return [];
   const { checker, promise } = cause.check;
   const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
-  const found = `found by ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
+  const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
   const [searched] = factsOf(run).notes('search');
   if (searched !== undefined)
     return [`its faults: ${searched.value.faults.join(' ').slice(0, -1) || 'none'}`, found];

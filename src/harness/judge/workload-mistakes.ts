@@ -108,13 +108,16 @@ function refusedByAnswer(
   ];
 }
 
+/** Only the answers of these are compared with what was written. A write may return anything, such as its revision. */
+const READING = /^(read|get|contains|dequeue|pop|poll|drain)$/;
+
 /** A client library that returns numbers as texts: nothing that is read equals what was written. */
 function otherTypes(entries: readonly HistoryEntry[]): readonly string[] {
   const written = new Set<unknown>();
   for (const { type, value } of entries) if (type === 'invoke') written.add(value);
   for (const { type, f, value } of entries) {
     if (type !== 'ok' || typeof value !== 'string' || written.has(value) || value === '') continue;
-    if (!written.has(Number(value))) continue;
+    if (!READING.test(f) || !written.has(Number(value))) continue;
     return [
       `${f} returns the text ${JSON.stringify(value)} where the number ${value} was written: convert it`,
     ];
@@ -134,7 +137,9 @@ function unconverted(
   const texts = new Set(written.filter((value) => typeof value !== 'object').map(String));
   for (const { type, f, value } of entries) {
     const bytes =
-      type === 'ok' && field(value, 'type') === 'Buffer' ? field(value, 'data') : undefined;
+      type === 'ok' && READING.test(f) && field(value, 'type') === 'Buffer'
+        ? field(value, 'data')
+        : undefined;
     if (!Array.isArray(bytes) || !texts.has(new TextDecoder().decode(Uint8Array.from(bytes))))
       continue;
     return [`${f} returns bytes where a text or a number was written: convert them`];
@@ -157,8 +162,6 @@ function unreturnedReads(entries: readonly HistoryEntry[]): readonly string[] {
     ? []
     : [`${name} returns nothing: return its list with the results of the reads`];
 }
-
-const READING = /^(read|get|contains|dequeue|pop|poll|drain)$/;
 
 /** A write may return the Response of `fetch`, because no checker looks at it. A read has to return the content. */
 function hiddenAnswers(entries: readonly HistoryEntry[]): readonly string[] {

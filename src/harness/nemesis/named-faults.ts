@@ -1,5 +1,7 @@
 /** Each fault or family that the user has named must really have run. These functions judge that from results. */
+
 import type { RunResult } from '../result.ts';
+import { hasCounted } from '../result.ts';
 import type { FaultKind } from './fault-kind.ts';
 import { type FaultKinds, faultKinds, faultKindsNamed } from './faults.ts';
 
@@ -54,8 +56,7 @@ export function judgeNamedFaults(
   kinds: FaultKinds = faultKinds,
 ): NamedFaultsJudgement {
   const records = results.flatMap(({ faults }) => faults);
-  const counted = records.filter((one) => one.verified !== undefined && one.whyUnmet === undefined);
-  const ran = new Set(counted.map(({ kind }) => kind));
+  const ran = new Set(records.filter(hasCounted).map(({ kind }) => kind));
   const whyMissing = (name: string): string => {
     if (records.some(({ kind }) => kind === name)) return 'no injection of it counted';
     const [why, ...others] = results.map(({ notInjected }) => notInjected[name]);

@@ -14,10 +14,11 @@ import type { HistoryRecorder } from '../history.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { FaultRecord } from '../result.ts';
 import { probeModes } from '../world/ensemble.ts';
-import { primitives, rowOf } from '../world/primitives.ts';
+import { type Expectation, primitives, rowOf } from '../world/primitives.ts';
 import { injectInto } from '../world/released-world.ts';
 import type { Injection, World } from '../world/world.ts';
 import { BoundFaults } from './bound-faults.ts';
+import { FailedStarts } from './failed-starts.ts';
 import type { FaultEffect, FaultKind, FaultSite, FaultSteps, HeldInjection } from './fault-kind.ts';
 import {
   excludeEachOther,
@@ -95,6 +96,8 @@ export class Nemesis {
   readonly bound: BoundFaults;
   /** After a failover, these faults wait for a read that reaches the old leader: see old-leader.ts. */
   readonly unvisited = new Set<PlanFault>();
+  /** Present if the nodes have services. */
+  readonly failedStarts: FailedStarts | undefined;
   readonly #reactions: Reactions;
   readonly #plan: Plan;
   readonly #kinds: FaultKinds;
@@ -123,6 +126,7 @@ export class Nemesis {
     recorder: HistoryRecorder,
     kinds: FaultKinds,
     spared: readonly number[] = [],
+    ofServices: readonly string[] = [],
   ) {
     this.#kinds = kinds;
     this.#plan = plan;
@@ -135,6 +139,15 @@ export class Nemesis {
     this.#nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.#exposed = this.#nodes.filter((node) => !spared.includes(node));
     this.#unstarted = plan.faults.length;
+    if (ofServices.length > 0)
+      this.failedStarts = new FailedStarts({
+        ...{ world, recorder, ledger: this.#ledger },
+        outagesSince: (timeNs) =>
+          this.#active
+            .filter(({ state, record }) => state !== 'done' || (record.healVerified ?? 0) >= timeNs)
+            .flatMap(({ record }) => (ofServices.includes(record.kind) ? record : [])),
+        onStarted: () => this.#free(this.#waiting.splice(0)),
+      });
     world.expect?.(plan.faults.flatMap(({ kind }) => kinds.get(kind)?.needs ?? []));
     world.onEvent((event) => this.#observe(event));
     world.onLoggedStep?.((node, act) => this.#reached(node, act));
@@ -313,6 +326,7 @@ export class Nemesis {
   /** True while a fault is open that it must not overlap with. */
   #mustWait(fault: PlanFault): boolean {
     if (fault.isScripted === true || fault.branch !== undefined) return false;
+    if (this.failedStarts?.waiting.size) return true;
     const kind = this.#kinds.get(fault.kind);
     // An old leader shows its mistakes only briefly, and only to requests that reach it.
     const disturbs = (other: ActiveFault): boolean =>
@@ -443,8 +457,12 @@ export class Nemesis {
     if (kinds.some((kind) => kind?.isAlone || kind?.family === 'connection')) {
       freed.push(...this.#waiting.splice(0));
     }
-    for (const next of freed) this.#world.schedule(0, () => this.#request(next));
+    this.#free(freed);
     this.#checkHealed();
+  }
+
+  #free(waiting: readonly Due[]): void {
+    for (const next of waiting) this.#world.schedule(0, () => this.#request(next));
   }
 
   #fail(active: ActiveFault, reason: string): void {
@@ -566,6 +584,7 @@ export class Nemesis {
       else if (!isStop && others.length === active.held.length) {
         done(`this fault has not stopped server ${node}, so it cannot start it`);
       } else if (this.#exchange(active, isStop ? [...others, kill] : others).some(Boolean)) {
+        if (!isStop) this.failedStarts?.watch(node);
         this.#world.inject(wanted, done);
       } else done(isStop ? undefined : `another fault keeps server ${node} down`);
     };
@@ -591,6 +610,7 @@ export class Nemesis {
       return;
     }
     for (const injection of wanted) {
+      if (injection.action === 'start') this.failedStarts?.watch(injection.node);
       injectInto(this.#world, injection, (error) => {
         if (error !== undefined) errors.push(error);
         if (--left === 0) done(errors);
@@ -796,11 +816,14 @@ export class Nemesis {
         }
         this.#finish(active);
       };
-      verify(this.#world, expectations, VERIFY_HEAL_MS, (failures) => {
+      const isWaived = (one: Expectation): boolean =>
+        one.probe === 'process' && this.failedStarts?.waiting.has(one.node ?? 0) === true;
+      const probed = (failures: readonly string[]): void => {
         const isSound = record.verified !== undefined && errors.length + failures.length === 0;
         if (steps?.heal !== undefined && isSound) verifyStep(this.#world, steps, 'heal', verified);
         else verified(failures);
-      });
+      };
+      verify(this.#world, expectations, VERIFY_HEAL_MS, probed, isWaived);
     });
   }
 }

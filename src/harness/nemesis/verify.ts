@@ -137,6 +137,7 @@ export function verify(
   expectations: readonly Expectation[],
   timeoutMs: number,
   done: (failures: readonly string[]) => void,
+  isWaived: (expectation: Expectation) => boolean = () => false,
 ): void {
   const deadlineNs = world.nowNs() + timeoutMs * 1e6;
   const readings = new Map<Expectation, Reading>();
@@ -157,7 +158,7 @@ export function verify(
           failures.set(expectation, `${describe(expectation)}: seen ${seen(result)}`);
         }
         if (++answered < open.length) return;
-        const failed = open.filter((item) => failures.has(item));
+        const failed = open.filter((item) => failures.has(item) && !isWaived(item));
         if (failed.length === 0) done([]);
         else if (world.nowNs() < deadlineNs) world.schedule(RETRY_MS, () => attempt(failed));
         else done(failed.map((item) => failures.get(item) as string));

@@ -13,6 +13,7 @@ import type { Program } from '../../program/program.ts';
 import type { TimedEvent } from '../evidence.ts';
 import { HistoryRecorder } from '../history.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
+import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { nodesTaking, sparedNodes } from '../node-kinds.ts';
@@ -138,6 +139,7 @@ class Interpreter {
       this.#recorder,
       faultKindsOf(workload.system),
       sparedNodes(workload.system, plan.cluster.nodes),
+      faultsByService(workload.system).flat(),
     );
     this.#run = {
       plan,
@@ -696,6 +698,7 @@ class Interpreter {
     world.stop((files, error) => {
       if (error !== undefined) this.#problems.push(`the world could not be stopped well: ${error}`);
       const wires = world.wires?.();
+      const [serviceEnds = [], serviceLogs] = [world.used?.ends(), world.used?.logs];
       this.#done({
         ...cause,
         isSimulated: world.name === 'simulation',
@@ -706,7 +709,12 @@ class Interpreter {
         files,
         faults: this.#nemesis.records,
         unavailable: this.#unavailable,
-        exits: world.exits(),
+        exits: world.exits().map((exit) => {
+          const excuse = this.#nemesis.failedStarts?.excuses.get(exit);
+          return excuse === undefined ? exit : { ...exit, excuse };
+        }),
+        ...(serviceEnds.length > 0 && { serviceEnds }),
+        ...(serviceLogs?.size ? { serviceLogs } : {}),
         logRecords: world.logRecords,
         crashPoints: world.crashPoints,
         logs: new Map(this.#nodes.map((sid) => [sid, world.logs(sid)] as const)),

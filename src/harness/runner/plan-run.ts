@@ -86,7 +86,9 @@ export async function checkFaults(
     const { gaps } = await fitFaults(request, name, world, context);
     for (const text of describeGaps(gaps)) lines.add(`left out: ${text}`);
   }
-  for (const line of lines) context.progress.line(line);
+  // The user of a test file has not asked for these faults. The report lists them.
+  for (const line of lines)
+    context.progress[request.file === undefined ? 'line' : 'detail']?.(line);
 }
 
 /** Draws a plan from the kinds that can run here. It rejects as `checkFaults` does, for this workload. */

@@ -4,10 +4,13 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { plainLines } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { RunResult } from '../result.ts';
 
 /** The options of `umpire test`, in camel case. Times have a unit, as in `'20s'`. They replace the file's own options. */
 export interface TestFileOptions {
@@ -20,11 +23,18 @@ export interface TestFileOptions {
   readonly seed?: string;
   readonly runs?: number;
   readonly budget?: string;
+  readonly shard?: string;
+  readonly twice?: number | string;
+  readonly failFast?: boolean;
+  readonly shrinkBudget?: string;
+  /** The error of a failed run has all its reasons, and not only the first ones. */
+  readonly verbose?: boolean;
   readonly failoverTime?: string;
   readonly faultLength?: string;
   readonly nemesisInterval?: string;
   /** For a cluster that runs already: its addresses, and the commands of its faults. */
   readonly connect?: string | readonly string[];
+  readonly path?: string;
   readonly kill?: string;
   readonly start?: string;
   readonly pause?: string;
@@ -48,9 +58,11 @@ export interface TestFileResult {
 
 /** The last line of `--json`. */
 interface Summary extends Omit<TestFileResult, 'report'> {
-  readonly paths: { readonly report?: string };
+  readonly reasons: readonly string[];
+  readonly paths: { readonly report?: string; readonly result: string };
 }
 
+const REASONS_MAX = 3;
 const OUTPUT_MAX = 4_000_000;
 const COMPLAINT_MAX = 4000;
 
@@ -124,16 +136,24 @@ export async function runTestFile(
   };
   if (verdict === 'pass') return result;
   const title = verdict.toUpperCase().replace('-', ' ');
-  throw Object.assign(
-    new Error(`${title}  ${sentence}\nreport  ${result.report}\nseed    ${seed}`),
-    result,
-  );
+  const reasons = summary.reasons.filter((reason) => !sentence.includes(reason));
+  const { replay } = JSON.parse(readFileSync(resolve(cwd, paths.result), 'utf8')) as RunResult;
+  const lines = [
+    `${title}  ${sentence}`,
+    ...reasons.slice(0, options.verbose ? Infinity : REASONS_MAX).map((reason) => `  · ${reason}`),
+    `report  ${result.report}`,
+    `seed    ${seed}`,
+    ...replay.slice(0, 1).map((command) => `replay  ${command}`),
+  ];
+  throw Object.assign(new Error(plainLines(lines.join('\n'))), result);
 }
 
+/** The command line has the table of the options, and refuses a name that it lacks. */
 function flagsOf(options: Omit<TestFileOptions, 'environment' | 'signal'>): readonly string[] {
   return Object.entries(options)
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}=${String(value)}`);
+    .filter(([, value]) => value !== undefined && value !== false)
+    .map(([name, value]) => [name.replace(/[A-Z]/g, '-$&').toLowerCase(), value])
+    .map(([flag, value]) => (value === true ? `--${flag}` : `--${flag}=${String(value)}`));
 }
 
 /** The test file may print lines of its own. */

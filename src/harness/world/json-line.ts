@@ -10,9 +10,11 @@ export type LogFields = Readonly<Record<string, unknown>>;
 
 /** Returns undefined for any other line. Large integers keep their digits. */
 export function fieldsOfLine(line: string): LogFields | undefined {
-  if (!line.trimStart().startsWith('{')) return undefined;
+  // This also removes a byte order mark.
+  const text = line.trim();
+  if (!text.startsWith('{')) return undefined;
   try {
-    return parseJson(line) as LogFields;
+    return parseJson(text) as LogFields;
   } catch {
     return undefined;
   }

@@ -61,6 +61,8 @@ export interface ServerExit {
   readonly reason: string;
   /** A thrown exception or a broken invariant, not a decision of the server to stop. */
   readonly isCrash: boolean;
+  /** The kind of the fault that kept the node from its service at its start. Such an exit is no violation. */
+  readonly excuse?: string;
   /** Its last lines of output, where the world reads them. */
   readonly output?: readonly string[];
 }

@@ -79,3 +79,12 @@ test('ZooKeeper survives broken connections', () => {
   const { result } = runSimulated(plan, counter, { now: () => 0, commit: null });
   expect(result.sentence).toMatch(/0 violations.* [2-9] faults verified/);
 });
+
+test('a node that cannot start without its service is started again, but no longer than that is down', async () => {
+  const { verdict, reasons } = await resultOf('needs-service', 1);
+  expect({ verdict, reasons }).toEqual({
+    verdict: 'pass',
+    reasons: ['node 1 ended at its start during db-kill, and was started again'],
+  });
+  expect((await resultOf('starts-once', 1)).sentence).toMatch(/^Crash: .*it starts only once/);
+});

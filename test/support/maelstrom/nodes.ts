@@ -178,18 +178,18 @@ export const pairs: readonly Pair[] = [
     workload: 'txn-list-append',
     right: transacting(true),
     wrong: transacting(false),
-    sentence: /\nfound by strict-serializable/,
+    sentence: /\nfound by the checker strict-serializable/,
   },
   {
     workload: 'txn-rw-register',
     right: transacting(true),
     wrong: transacting(false),
-    sentence: /\nfound by strict-serializable/,
+    sentence: /\nfound by the checker strict-serializable/,
   },
   {
     workload: 'kafka',
     right: logging(true),
     wrong: logging(false),
-    sentence: /\nfound by kafka/,
+    sentence: /\nfound by the checker kafka/,
   },
 ];

@@ -4,7 +4,7 @@ import { createServer, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 const [host, port, upstream] = process.argv.slice(2);
-const { FIXED, UNFLUSHED, STARTS_ONCE } = process.env;
+const { FIXED, UNFLUSHED, STARTS_ONCE, NEEDS_UPSTREAM } = process.env;
 if (STARTS_ONCE && existsSync('data/list')) throw new Error('it starts only once');
 appendFileSync('data/list', '');
 
@@ -12,6 +12,9 @@ const ask = (method, path) =>
   new Promise((done, failed) => {
     request(upstream + path, { method }, (reply) => done(text(reply))).on('error', failed).end();
   });
+
+// The first request of a start is not repeated.
+if (NEEDS_UPSTREAM) await ask('GET', '/');
 
 async function answer({ method, url }) {
   if (upstream) return await ask(method, url).catch(() => ask(method, url));

@@ -65,6 +65,13 @@ export const workloads = [
   workload('stays-down', { program: ({ host, ports }) => list(host, ports.http, '', { STARTS_ONCE: '1' }) }, {
     script: [{ fault: 'kill', target: 2 }],
   }),
+  ...[['needs-service', { NEEDS_UPSTREAM: '1' }], ['starts-once', { STARTS_ONCE: '1' }]].map(([name, environment]) =>
+    workload(name, {
+      ...onService({ FIXED: '1' }),
+      program: ({ host, ports }, _, { db }) => list(host, ports.http, db.url, environment),
+    }, {
+      script: [{ fault: 'db-kill', atMs: 500, forMs: 3000 }, { fault: 'kill', target: 1, atMs: 700, forMs: 300 }],
+    })),
   workload('wrong-schema', { uses: { db: postgres({ schema: 'CREATE TABEL' }) } }),
   workload('images', {
     uses: { db: postgres({ image: IMAGE }), queue: redis({ image: IMAGE }) },

@@ -35,6 +35,23 @@ describe('JUnit', () => {
     expect(xml).toMatch(/goal fault clock-bump[^/]*[\s\S]*never reached/);
   });
 
+  it('keeps each end of a CDATA section in a text', () => {
+    const { result } = sampleRun({ operations: 4, verdict: 'pass' });
+    const sentence = '<a[[1]]> equals <a[[1]]>';
+    const xml = renderJunit([{ ...result, sentence, reasons: [] }]);
+    const [, output] = /<system-out>(.*?)<\/system-out>/s.exec(xml);
+    expect(output.replace(/<!\[CDATA\[(.*?)\]\]>/gs, '$1').trim()).toBe(sentence);
+    expect(output.replace(/<!\[CDATA\[.*?\]\]>/gs, '').trim()).toBe('');
+  });
+
+  it('skips a fault that met nothing', () => {
+    const { result } = sampleRun({ operations: 4, verdict: 'pass' });
+    const faults = [
+      { id: 'f1', kind: 'reset', applied: 1, isMissed: true, evidence: 'no traffic' },
+    ];
+    expect(renderJunit([{ ...result, faults }])).toMatch(/errors="0" skipped="1"/);
+  });
+
   it('replaces characters that XML cannot hold', () => {
     const { result } = sampleRun({ operations: 40 });
     const xml = renderJunit([{ ...result, sentence: 'a\u0000b\u001bc <&>' }]);

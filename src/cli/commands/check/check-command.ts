@@ -1,5 +1,7 @@
 /** `check`: a history against a model, an index of histories with known verdicts, or a stored run. */
+
 import { existsSync, statSync } from 'node:fs';
+import { plainLines } from '../../../base/plain-text.ts';
 import { parseJson } from '../../../checker/index.ts';
 import { followLatest } from '../../../harness/store/latest-run.ts';
 import { isObject } from '../../../harness/stored-format.ts';
@@ -50,7 +52,7 @@ export function checkCommand(
       ...{ model, html, budgetMs },
       options: parseOptions(options.options),
       engine: parseEngine(engine),
-      onWarning: (text) => process.stderr.write(`warning: ${text}\n`),
+      onWarning: (text) => process.stderr.write(`warning: ${plainLines(text)}\n`),
     });
     show(output);
     return output.exitCode;

@@ -2,6 +2,7 @@
 
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import type { RunRequest } from '../../../harness/runner/plan-run.ts';
+import type { TestFileOptions } from '../../../harness/runner/run-test-file.ts';
 import { shellWord } from '../../../harness/shell-word.ts';
 import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
 import { requireWorld } from '../../../harness/world/platform.ts';
@@ -48,7 +49,7 @@ const forAnySystem = [
   'failoverTime',
   'faultLength',
   'nemesisInterval',
-] as const;
+] as const satisfies (keyof TestFileOptions)[];
 export const testOptions: Readonly<
   Record<string, { readonly flags: string; readonly about: string }>
 > = {

@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
+import { exitWith } from '../../../build/early-exit.ts';
 import { HarnessError } from '../../harness-error.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import { type Obstacle, requireWorld, whyNotOnPlatform } from '../platform.ts';
@@ -25,7 +26,7 @@ const MARK = 'UMPIRE_NAMESPACE';
  */
 const INIT = `
 export ${MARK}="$(readlink /proc/self/ns/net)"
-${SCRATCH}="$(mktemp -d -t umpire-XXXXXX)" || exit
+${SCRATCH}="$(mktemp -d -t umpire-XXXXXX)" || exit 5
 export ${SCRATCH}
 ip link set lo up
 [ ! -d /dev/shm ] || mount -t tmpfs tmpfs /dev/shm
@@ -101,7 +102,7 @@ function relay(child: ChildProcess): Promise<never> {
   return new Promise((_, failed) => {
     child.on('error', failed);
     child.on('exit', (code, signal) =>
-      process.exit(code ?? 128 + constants.signals[signal ?? 'SIGKILL']),
+      exitWith(code ?? 128 + constants.signals[signal ?? 'SIGKILL']),
     );
   });
 }

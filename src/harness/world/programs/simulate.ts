@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
+import { withoutCommands } from '../../../base/plain-text.ts';
 import { hash32, type Prng } from '../../../base/prng.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { type ServiceStarter, type SimulatedService, UsedServices } from '../used-services.ts';
@@ -95,7 +96,7 @@ const LAST_LINES = 20;
  *     await sim.sleep(sim.random.int(0, 5000));
  *     await server.losePower();
  *     server.start();
- *     await sim.until(() => server.output.includes('recovered'));
+ *     await sim.until(() => server.output.some((line) => line.startsWith('recovered')));
  *   });
  * ```
  */
@@ -232,11 +233,12 @@ function runScript<T>(
 function withSeed(thrown: unknown, seed: string, lines: readonly string[]): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const output = lines.length === 0 ? [] : ['The last output:', ...lines];
-  const message = [
+  const text = [
     `seed ${seed}: ${error.message}`,
     `Repeat it with { seed: '${seed}' }.`,
     ...output,
   ].join('\n');
+  const message = withoutCommands(text);
   const stack = error.stack?.replace(error.message, () => message);
   const own = { configurable: true, writable: true };
   return Object.defineProperties(error, {
@@ -294,9 +296,10 @@ function simulationOf(
       checkArgument('the condition of until()', condition, RULES.condition);
       checkArgument('the limit of until()', withinMs, RULES.limit);
       const endMs = main.uptimeMs() + withinMs;
+      // Only an error that is made here has the frame of the caller.
+      const late = new Error(`still false after ${withinMs} simulated ms: ${condition}`);
       while (!(await condition())) {
-        if (main.uptimeMs() >= endMs)
-          throw new Error(`still false after ${withinMs} simulated ms: ${condition}`);
+        if (main.uptimeMs() >= endMs) throw late;
         await sleep(POLL_MS);
       }
     },

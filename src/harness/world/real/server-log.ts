@@ -12,6 +12,8 @@ import type { ServerExit } from '../world.ts';
 const KEPT_LINES = 200;
 /** Node.js prints up to ten lines below the message of an uncaught error. */
 const LAST_LINES = 12;
+/** Node.js prints each field of an uncaught error on a line, and a database's errors have many. */
+const FIELD = /^ {2,}(?!why:)[\w$]+: /;
 /** A frame of JavaScript or Java, or either line of a frame of Go. */
 const STACK_FRAME = /^\s+at |^\t\S+\.(go|s):\d+|^[\w./*()-]+\((0x[\da-f]+\b|[{}?,._ ])*\)$/;
 const ERROR_LINES = 4;
@@ -52,7 +54,8 @@ export class ServerLog {
         : `a server's log cannot be written: ${messageOf(error)}`;
     }
     const plain = withoutColours(line);
-    if (plain.trim() !== '' && !STACK_FRAME.test(plain)) this.#lastLines.push(shortened(plain));
+    if (plain.trim() !== '' && !STACK_FRAME.test(plain) && !/: undefined,?$/.test(plain))
+      this.#lastLines.push(shortened(plain));
     const displaced = this.#lastLines.splice(0, this.#lastLines.length - LAST_LINES);
     this.#earlierErrors = [
       ...this.#earlierErrors,
@@ -82,7 +85,9 @@ export class ServerLog {
   #lastWarnings(): string[] {
     const end = this.warnings.findLastIndex((line) => line.startsWith(ENDED));
     const own = this.warnings.slice(end + 1);
-    return own.filter((line) => line.trim() !== '' && !STACK_FRAME.test(line)).slice(-LAST_LINES);
+    return own
+      .filter((line) => line.trim() !== '' && !STACK_FRAME.test(line) && !FIELD.test(line))
+      .slice(-LAST_LINES);
   }
 }
 

@@ -9,8 +9,10 @@ import type { Body, Message } from '../../../maelstrom-node/message.ts';
 
 /** The message, or what is wrong with the line. */
 export function parseMessage(
-  line: string,
+  given: string,
 ): { readonly message: Message } | { readonly problem: string } {
+  // This also removes a byte order mark.
+  const line = given.trim();
   if (isTooDeep(line)) return { problem: `is nested deeper than the limit of ${MAX_DEPTH} levels` };
   let value: unknown;
   try {

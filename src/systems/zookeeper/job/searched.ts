@@ -1,4 +1,5 @@
 /** The job's plans of searches and branches, and what they reached. */
+
 import { counted } from '../../../base/counted.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
@@ -7,6 +8,7 @@ import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import type { RunResult } from '../../../harness/result.ts';
+import { hasCounted } from '../../../harness/result.ts';
 import { recordingOf } from '../../../harness/runner/one-run.ts';
 import { branchRounds, pointsOf } from '../../../harness/search/branches.ts';
 import type { Workload } from '../../../harness/workload.ts';
@@ -83,9 +85,7 @@ export function judgeSearches(
   );
   if (searched.length + branched.length === 0) return undefined;
   const pairs = plansIn(branches).flatMap(({ faults }) => faults.at(-1)?.branch ?? []);
-  const met = branched
-    .flatMap(({ faults }) => faults)
-    .filter(({ verified }) => verified !== undefined);
+  const met = branched.flatMap(({ faults }) => faults).filter(hasCounted);
   const unreached = pairs.filter((pair) => !met.some(({ branch }) => branch === pair)).sort();
   const cases = searched.reduce((sum, { measures }) => sum + (measures?.cases ?? 0), 0);
   const places =

@@ -298,3 +298,31 @@ describe('composition', () => {
     },
   );
 });
+
+test('accounts may be numbers', () => {
+  const result = checkBank(sequence(['read', { 0: 5, 1: 5 }]), { accounts: [0, 1], total: 10 });
+  expect(result.verdict).not.toBe('violation');
+});
+
+test('a job that still waits in a queue at the end of a run is not lost', () => {
+  const planned = (...steps) =>
+    sequence(...steps).map((one) => ({ ...one, invoke: { ...one.invoke, op: 'c0-1' } }));
+  const steps = [
+    ['enqueue', 'a'],
+    ['dequeue', 'a'],
+    ['dequeue', null],
+    ['enqueue', 'b'],
+  ];
+  expect(checkTotalQueue(planned(...steps)).summary).toContain('may still hold 1 values');
+  expect(checkTotalQueue(planned(...steps, ['dequeue', null])).verdict).toBe('violation');
+});
+
+test('an id that is given twice is found at its second answer', () => {
+  const history = entries(
+    [0, 'invoke', 'generate'],
+    [1, 'invoke', 'generate'],
+    [1, 'ok', 'generate', 7],
+    [0, 'ok', 'generate', 7],
+  );
+  expect(checkUniqueIds(pairOperations(history)).anomalies[0].time).toBe(history[3].time);
+});

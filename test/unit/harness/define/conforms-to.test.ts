@@ -9,6 +9,7 @@ import {
 import { type Judgement, judge } from '../../../../src/harness/judge/judge.ts';
 import type { Recording } from '../../../../src/harness/recording.ts';
 import { TimedOutput } from '../../../../src/harness/world/timed-output.ts';
+import { recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
 type State = { readonly holders: readonly number[] };
 
@@ -78,6 +79,7 @@ function judged(
     );
   }
   const recording: Recording = {
+    isSimulated: true,
     ...{ history: [], faults: [], unavailable: [], exits: [], problems: [], maxLagMs: 0 },
     ...{ events: new Map(), files: new Map(), logs: new Map(), durationNs: 1e9, wholeOutput },
     workloadNs: [1, 1e9],
@@ -185,7 +187,7 @@ test('beyond the budget the verdict is unknown, and names the suspect', () => {
 });
 
 test('a run without a step does not pass', () => {
-  expect(checked(['1 INFO {"step":["take"]}'])).toMatchObject({
+  expect(checked(['1 INFO {"other":["take"]}'])).toMatchObject({
     verdict: 'not-exercised',
     summary: expect.stringContaining('1 × the line is not a JSON object'),
   });
@@ -226,4 +228,32 @@ test('wrong arguments are refused at once', () => {
 test('a misspelt member of the model is refused, because it would check nothing', () => {
   const misspelt = { ...lock, define: (scope) => ({ ...lock.define(scope), allways: {} }) };
   expect(() => conformsTo(misspelt, { step() {} })).toThrow('Did you mean `always`?');
+});
+
+test.each([
+  ['a wrong one', ['1 take', '1 saving... {"step":["take"]}']],
+  ['a right one', ['1 take', '1 saving {"a": 1}... {"step":["free"]} done', '1 take']],
+  ['behind a torn line', ['1 take', '1 {"ste{"step":["take"]}']],
+])('a step behind other text leaves the run undecided: %s', (_, lines) => {
+  expect(checked(lines)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining('a step behind other text of server 1 (line 2 '),
+  });
+});
+
+test('a real node that is ended in a flood of output may have lost its last steps', () => {
+  const flood = Array(100).fill(`1 ${'- '.repeat(500)}`);
+  const verdictOf = (lines, change) =>
+    checked(lines, {}, { isSimulated: false, ...change }).verdict;
+  const late = { history: [{ index: 0, process: 'nemesis', type: 'info', f: 'phase', time: 5e9 }] };
+  const kill = {
+    at: [1e8, 1e8, 1e8, 2e9, 2e9, 2e9],
+    nodes: [1],
+    injections: [{ action: 'kill', node: 1 }],
+  };
+  const { history, faults } = recordOfFaults([kill], 5e9);
+  expect(verdictOf(['1 take', ...flood], {})).toBe('unknown');
+  expect(verdictOf(['1 take', ...flood], late)).toBe('pass');
+  expect(verdictOf(['1 take', ...flood], { history, faults })).toBe('unknown');
+  expect(verdictOf(['1 take', '1 take', ...flood], {})).toBe('violation');
 });

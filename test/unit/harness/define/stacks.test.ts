@@ -1,6 +1,5 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
-import { checkStats } from '../../../../src/entry/checker.ts';
 import { postgres, redis, service } from '../../../../src/entry/services.ts';
 import { runCheck } from '../../../../src/harness/define/function-check.ts';
 import { defineFault, defineSystem } from '../../../../src/harness/index.ts';
@@ -10,7 +9,6 @@ import {
   faultKindsNamed,
   faultKindsOf,
 } from '../../../../src/harness/nemesis/faults.ts';
-import { composeSystem } from '../../../../src/harness/world/container/compose/project-file.ts';
 
 test.each([
   [() => assert.fail('charged twice'), 'violation', 'charged twice'],
@@ -23,12 +21,6 @@ test.each([
 test.each([
   [() => JSON.parse('{'), 'JSON'],
   [async () => assert.fail('late'), 'async'],
-  [
-    (operations) => {
-      checkStats(operations);
-    },
-    'return the result',
-  ],
 ])('the check %s is a mistake', (check, text) => {
   expect(() => runCheck('own', check, [])).toThrow(text);
 });
@@ -58,19 +50,4 @@ test.each([
   ],
 ])('%s is refused', (define, text) => {
   expect(define).toThrow(text);
-});
-
-test.each([
-  [{ expose: [] }, {}, 'no port'],
-  [{ network_mode: 'host' }, {}, 'network_mode'],
-  [{ deploy: { replicas: 2 } }, {}, 'replicas'],
-  [{ networks: { other: null } }, {}, 'no network in common'],
-  [{ volumes: ['/no-such-folder:/data:rw'] }, {}, 'outside of the project'],
-  [{}, { volumes: { data: { external: true } } }, 'external'],
-  [{}, { services: {} }, 'no service a'],
-])('a Compose file with %j and %j is refused', (node, more, why) => {
-  const file = { services: { a: { expose: [1], ...node }, b: { ports: ['80:1/tcp'] } }, ...more };
-  expect(() => composeSystem('/project/compose.yaml', file, ['a', 'b'], {})).toThrow(
-    expect.objectContaining({ why: expect.stringContaining(why) }),
-  );
 });

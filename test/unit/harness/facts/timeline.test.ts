@@ -112,3 +112,17 @@ test('it is calm while a minority has a fault, and not before the retransmission
   expect(calms({ hasSteps: true })).toMatchObject(around);
   expect(calms({ injections: [{ action: 'set-clock', node: 1 }] })).toHaveLength(1);
 });
+
+test.each([
+  { action: 'slow-disk', node: 1, delayMs: 8 },
+  { action: 'delay', from: 1, to: 2, delayMs: 8 },
+])(
+  'a server is not calm while a $action that began before the heal may still wait',
+  (injection) => {
+    const { timeline } = factsOf(
+      recordOfFaults([{ at, nodes: [1], injections: [injection] }], 1e9),
+    );
+    const untouched = timeline.calms(three).filter(({ touched }) => touched.size === 0);
+    expect(untouched.map(({ from }) => from)).toEqual([0, 21 + 8e6]);
+  },
+);

@@ -1,8 +1,17 @@
 import { expect, test } from 'vitest';
-import { workAtStake } from '../../../../src/harness/judge/goals.ts';
+import { redis } from '../../../../src/entry/services.ts';
+import { defineSystem, defineWorkload } from '../../../../src/harness/index.ts';
+import { goalsOf, uncountedFaults, workAtStake } from '../../../../src/harness/judge/goals.ts';
 
 const plan = { cluster: { nodes: 2 }, clients: [{}] };
-const faultOf = (kind, nodes) => ({ kind, nodes, applied: 10, verified: 11, healRequested: 20 });
+const faultOf = (kind, nodes) => ({
+  kind,
+  nodes,
+  applied: 10,
+  verified: 11,
+  healRequested: 20,
+  overlappedOperations: 1,
+});
 
 test.each([
   ['kill-all', [1, 2], 5, 1],
@@ -16,5 +25,27 @@ test.each([
   ];
   expect(workAtStake(plan, { history, faults: [faultOf(kind, nodes)] })).toMatchObject([
     { isOwed: true, count },
+  ]);
+});
+
+test('a fault that cannot apply to a service is left out, unless no fault has met that service', () => {
+  const system = defineSystem({
+    name: 'a',
+    ports: { a: 1 },
+    uses: { db: redis() },
+    program() {},
+    open() {},
+  });
+  const workload = defineWorkload(system, { name: 'a', draw() {}, operations: {}, check() {} });
+  const missed = { kind: 'db-power-loss', isMissed: true, evidence: 'db had written nothing' };
+  const missedGoals = (faults) => {
+    const evidence = { plan: { ...plan, clients: [], final: {}, faults }, history: [], faults: [] };
+    const goals = goalsOf(workload, { history: [], faults }, evidence);
+    return goals.filter(({ isOwed, count }) => isOwed && count === 0).length;
+  };
+  expect(missedGoals([missed, faultOf('db-kill', [])])).toBe(0);
+  expect(missedGoals([missed, faultOf('kill', [1])])).toBe(1);
+  expect(uncountedFaults([missed, { ...missed }])).toEqual([
+    'db-power-loss is left out: db had written nothing',
   ]);
 });

@@ -92,7 +92,7 @@ test.each([
   ],
   [
     [fault('cut', 1, 2.9), fault('kill', 9, 10)],
-    'written 0.100 s after the end of cut of server 1 (at 1.000 s)',
+    'written 0.100 s after the end of cut of server 1 (at 2.900 s)',
   ],
 ])('the headline names the faults at the last lost write: %#', (faults, end) => {
   const text = lossHeadline(

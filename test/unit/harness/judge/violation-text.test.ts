@@ -38,7 +38,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
     'at 9.000 s one fault was open: slow-disk of server 2 (8.000 s to 10.000 s); before it came kill of server 3 ' +
       '(1.000 s to 2.000 s), pause of server 1 (4.000 s to 4.500 s) and pause of server 1 (5.000 s to 5.500 s)',
     'clients saw nothing wrong yet: no check of their answers failed',
-    'found by conformance',
+    'found by the checker conformance',
   ]);
 });
 
@@ -47,7 +47,7 @@ test('a later fault is not named, and the symptom is named once', () => {
   expect(reasonsOf([read, vote], [fault('kill', 2, 11, 12)]).slice(1)).toEqual([
     'no fault had been injected by 9.000 s',
     'clients saw it as “Wrong answer” (zookeeper-reads): a read',
-    'found by conformance',
+    'found by the checker conformance',
   ]);
 });
 

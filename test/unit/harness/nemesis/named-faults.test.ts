@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { coverageOf } from '../../../../src/harness/judge/coverage.ts';
 import { familyOf, faultKinds, faultKindsNamed } from '../../../../src/harness/nemesis/faults.ts';
 import { judgeNamedFaults, withNamedFaults } from '../../../../src/harness/nemesis/named-faults.ts';
+import { countsOf } from '../../../../src/pipeline/stored/save-run.ts';
 
 const namesOf = (name: string, kinds = faultKinds) =>
   faultKindsNamed(name, kinds).map((kind) => kind.name);
@@ -12,7 +14,7 @@ const runWith = (kinds: string[], more = {}) => ({
   verdict: 'pass',
   reasons: [],
   notInjected: {},
-  faults: kinds.map((kind) => ({ kind, verified: 1 })),
+  faults: kinds.map((kind) => ({ kind, verified: 1, overlappedOperations: 1 })),
   ...more,
 });
 
@@ -31,7 +33,7 @@ test('released names keep their meaning', () => {
 });
 
 test('a name of which nothing was verified in any run is a reason against a pass', () => {
-  const unverified = runWith([], { faults: [{ kind: 'pause' }] });
+  const unverified = runWith([], { faults: [{ kind: 'pause', evidence: '' }] });
   const { reasons } = judgeNamedFaults(asking('kill', 'pause', 'clock', 'none'), [
     unverified,
     runWith(['kill']),
@@ -67,4 +69,17 @@ test('a single run without its fault is not exercised, unless it found a violati
   });
   const violation = runWith([], { verdict: 'violation' });
   expect(withNamedFaults(asking('crash'), violation)).toBe(violation);
+});
+
+test.each([
+  [{}, 1],
+  [{ verified: undefined }, 0],
+  [{ whyUnmet: 'it wrote nothing' }, 0],
+  [{ overlappedOperations: 0 }, 0],
+])('a fault with %j counts %i times in each place', (change, count) => {
+  const fault = { kind: 'kill', evidence: '', verified: 1, overlappedOperations: 1, ...change };
+  const run = runWith([], { faults: [fault], counts: {} });
+  expect(judgeNamedFaults(asking('kill'), [run]).reasons).toHaveLength(1 - count);
+  expect(coverageOf([run])[0].verified).toBe(count);
+  expect(countsOf([run]).faultsVerified).toBe(count);
 });

@@ -98,3 +98,13 @@ describe('what a server says', () => {
     expect(log.warnings.at(-1)).toBe('line 499');
   });
 });
+
+test("the fields of a database's error do not displace its message", () => {
+  const log = new ServerLog(join(folder, 'pg.log'));
+  const fields = Array.from({ length: 16 }, (_, at) => `  field${at}: ${at < 5 ? at : undefined},`);
+  for (const line of ['error: terminating connection', ...fields, '}', 'Node.js v20.20.2'])
+    log.add(line);
+  const { reason, output } = log.describeExit(1, 1, undefined);
+  expect(reason).toBe('exit code 1; last words: error: terminating connection');
+  expect(output[0]).toBe('error: terminating connection');
+});
