@@ -142,7 +142,7 @@ export const composeText = (file: object): string =>
     (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-/** `named`: services that start although their profile is off, as those named to `up` do. */
+/** `named`: with Compose 1, services that start although their profile is off, as those named to `up` do. */
 export async function readComposeFile(
   given: string,
   named: readonly string[] = [],
@@ -169,7 +169,8 @@ export async function readComposeFile(
     const files = filesOf(path, variables).flatMap((file) => ['-f', file]);
     const text = await runCompose([...(name === '' ? ['-p', 'umpire'] : []), ...files, 'config']);
     const { services = {}, ...file } = parseConfig(text);
-    // Compose 1 also prints the services whose profiles are off.
+    if (file.name !== undefined) return { ...file, services };
+    // Compose 1 prints no name, and also the services whose profiles are off.
     const active = [
       ...(variables.COMPOSE_PROFILES ?? '').split(',').map((profile) => profile.trim()),
       ...named.flatMap((key) => services[key]?.profiles ?? []),
