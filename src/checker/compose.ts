@@ -70,7 +70,8 @@ function honest(name: string, given: CheckResult): CheckResult {
     );
   }
   // No compiler has seen the check of a test file, and a missing text must not hide its verdict.
-  const { checker = name, items = 'items', summary = given.verdict, looked = 0 } = given;
+  const loose: Partial<CheckResult> = given;
+  const { checker = name, items = 'items', summary = given.verdict, looked = 0 } = loose;
   const anomalies = given.anomalies.map((one: Partial<Anomaly> | string) => ({
     ...{ kind: 'anomaly', message: typeof one === 'string' ? one : summary, entries: [] },
     ...(typeof one === 'string' ? {} : one),

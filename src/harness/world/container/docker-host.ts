@@ -282,7 +282,10 @@ class Run {
     try {
       // The other services of a project may still write.
       if (this.#project !== undefined) await this.#remove();
-      await Promise.resolve(this.#reclaim?.()).finally(() => this.#remove());
+      const reclaimed = Promise.resolve(this.#reclaim?.());
+      await Promise.allSettled([reclaimed]);
+      await this.#remove();
+      await reclaimed;
     } finally {
       for (const container of this.#attached) container.close();
       this.#watchdog.close();
