@@ -1,5 +1,4 @@
 /** The job's plans of searches and branches, and what they reached. */
-
 import { counted } from '../../../base/counted.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { mergeVerdicts } from '../../../checker/verdict.ts';
@@ -8,7 +7,6 @@ import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import type { RunResult } from '../../../harness/result.ts';
-import { hasCounted } from '../../../harness/result.ts';
 import { recordingOf } from '../../../harness/runner/one-run.ts';
 import { branchRounds, pointsOf } from '../../../harness/search/branches.ts';
 import type { Workload } from '../../../harness/workload.ts';
@@ -85,7 +83,9 @@ export function judgeSearches(
   );
   if (searched.length + branched.length === 0) return undefined;
   const pairs = plansIn(branches).flatMap(({ faults }) => faults.at(-1)?.branch ?? []);
-  const met = branched.flatMap(({ faults }) => faults).filter(hasCounted);
+  const met = branched
+    .flatMap(({ faults }) => faults)
+    .filter(({ verified }) => verified !== undefined);
   const unreached = pairs.filter((pair) => !met.some(({ branch }) => branch === pair)).sort();
   const cases = searched.reduce((sum, { measures }) => sum + (measures?.cases ?? 0), 0);
   const places =
