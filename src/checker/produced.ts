@@ -1,4 +1,4 @@
-/** Notices that a user's check calls a checker and never looks at its verdict. */
+/** Notices that a user's check calls a checker and does nothing about its verdict. */
 
 /** The results of the running check that it has not looked at. A test file may load another copy of this module. */
 const UNSEEN = Symbol.for('umpire.unseen-results');
@@ -10,16 +10,9 @@ export interface Produced {
 }
 
 /** A check that reads one of these members judges the result by itself. */
-const DECISIVE = [
-  'verdict',
-  'anomalies',
-  'loss',
-  'findings',
-  'details',
-  'parts',
-  'partitions',
-  'results',
-];
+const DECISIVE = ['anomalies', 'loss', 'findings', 'details', 'parts', 'partitions', 'results'];
+/** Reading such a verdict is not enough. An assertion on it would have failed, so it was only printed or compared. */
+const VIOLATIONS = ['violation', 'non-linearizable', 'invalid'];
 
 /** Each public checker returns through this function. The results that `judge` gets from other checkers do not count. */
 export function produced<Result extends Produced>(judge: () => Result): Result {
@@ -29,7 +22,9 @@ export function produced<Result extends Produced>(judge: () => Result): Result {
   unseen.add(result);
   return new Proxy(result, {
     get(_, member) {
-      if (DECISIVE.includes(member as string)) unseen.delete(result);
+      if (member === 'toJSON') return () => result;
+      const isHarmless = member === 'verdict' && !VIOLATIONS.includes(result.verdict);
+      if (isHarmless || DECISIVE.includes(member as string)) unseen.delete(result);
       return Reflect.get(result, member);
     },
   });

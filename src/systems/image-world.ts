@@ -85,8 +85,7 @@ async function readProject(
     .flatMap(({ Subnet }) => Subnet ?? []);
   const system = composeSystem(path, file, compose.nodes, ports, taken);
   for (const warning of system.warnings) {
-    if (!warned.has(warning))
-      process.stderr.write(`Warning: ${compose.file}: ${plainLines(warning)}\n`);
+    if (!warned.has(warning)) process.stderr.write(`Warning: Compose: ${plainLines(warning)}\n`);
     warned.add(warning);
   }
   return system;

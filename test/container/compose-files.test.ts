@@ -154,15 +154,16 @@ networks: { default: { ipam: { config: [{ subnet: ${subnet} }] } } }`,
   });
   const { output, run } = await runStack(file, QUIET, { ...environment, HERE: folder });
   expect(output).toContain('✓ PASS');
-  expect(output).toContain('Warning: compose.yaml: services.n1.cap_add has IPC_LOCK.');
+  expect(output).toContain('Warning: Compose: services.n1.cap_add has IPC_LOCK.');
   expect(logOf(run)).toContain('\nnew 1234e56 08540 override mine bound secret seeded true\n');
+  expect(run.readResult().environment['compose services']).toBe('n1, seed');
   expect(logOf(run, 'services/seed.log')).toBe('done\n');
   expect(docker('images', '-q', base)).toBe(docker('images', '-q', image));
 });
 
 test.each([
   ['ends', 'no', 'the service db failed: it ended with exit code 1'],
-  ['keeps ending', 'always', 'times, and its policy starts it again'],
+  ['keeps ending', 'always', ', and its policy starts it again'],
 ])('a database that %s is named, and its node is not blamed', async (_, restart, text) => {
   const { file } = project({
     'umpire.mjs': TEST_FILE,

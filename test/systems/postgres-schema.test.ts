@@ -23,7 +23,10 @@ const output = async (program, name, ...args) =>
 beforeAll(() => {
   const run = { seed: '1', cluster: { nodes: 1 }, print() {}, nowUs: () => 0, isOver: () => false };
   return used.start(
-    { first: postgres({ schema: SCHEMA }), second: postgres() },
+    {
+      first: postgres({ schema: SCHEMA }),
+      second: postgres({ schema: 'CREATE DATABASE shop;\n\\connect shop' }),
+    },
     '127.0.0.1',
     1,
     run,
@@ -34,7 +37,8 @@ afterAll(() => used.stop());
 test('a dump gives the same database on a server that lacks its tables and its roles', async () => {
   const dumpOf = async (name, ...flags) =>
     (await output('pg_dump', name, ...flags)).replace(/(?<=^\\(un)?restrict ).*/gm, 'key');
-  await runScript(server('second'), await dumpOf('first', '--clean'));
+  expect(server('second').accessOf(1).url).toMatch(/\/shop$/);
+  await runScript(server('second'), `\\connect shop\n${await dumpOf('first', '--clean')}`);
   expect(await dumpOf('second')).toBe(await dumpOf('first'));
   expect(await output('psql', 'second', '-Atc', 'SELECT total()')).toBe('2\n');
 });

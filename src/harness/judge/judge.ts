@@ -186,15 +186,13 @@ export function judge(
     return withoutService(plan, { ...recorded, faults }, down);
   // What a run did not reach says nothing about a violation.
   if (verdict === 'violation') found.delete('not-exercised');
+  const uncounted = verdict === 'pass' ? uncountedFaults(faults) : [];
+  const all = [...found.values(), diskNotes(recording), uncounted, excusedStarts(recording)].flat();
   return {
     verdict,
     sentence: sentenceOf(verdict, reasons, checks, recording),
-    reasons: [
-      ...[...found.values(), diskNotes(recording)].flat(),
-      ...(verdict === 'pass' ? uncountedFaults(faults) : []),
-      ...excusedStarts(recording),
-      ...serviceEnds.map(({ text }) => text),
-    ],
+    // The end of a service may be the cause, so it follows the first finding.
+    reasons: [...all.slice(0, 1), ...serviceEnds.map(({ text }) => text), ...all.slice(1)],
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),
     goals,

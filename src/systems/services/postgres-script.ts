@@ -104,24 +104,28 @@ function describeError(error: Buffer, { text, line }: SqlStatement): string {
 const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
 
-/** Rejects with the first error, and its line. */
-export async function runScript(at: HostAndPort, script: string): Promise<void> {
+/** The database that a command `\connect` names. */
+const databaseOf = ({ text }: SqlStatement): string | undefined =>
+  /^\\c(?:onnect)? +(?:.*dbname='(.*)'"|"(.*)"|(\S+))$/.exec(text)?.slice(1).join('');
+
+/** Resolves with the last database that the script has connected to. Rejects with the first error, and its line. */
+export async function runScript(at: HostAndPort, script: string): Promise<string> {
   const isDump = /^-- PostgreSQL database (cluster )?dump/m.test(script);
-  let session = new Session(at);
+  let [session, last] = [new Session(at), 'postgres'];
   const commit = async (): Promise<void> => {
     const error = session.isInTransaction ? await session.query('COMMIT') : undefined;
     if (error !== undefined) throw new Error(`at its commit with ${textOf(error)}`);
   };
   try {
-    await session.open('postgres');
+    await session.open(last);
     for (const statement of splitSql(script)) {
       const { text, line } = statement;
-      const database = /^\\c(?:onnect)? +(?:.*dbname='(.*)'"|"(.*)"|(\S+))$/.exec(text);
-      if (database !== null) {
+      const database = databaseOf(statement);
+      if (database !== undefined) {
         await commit();
         session.close();
-        session = new Session(at);
-        await session.open(database.slice(1).join('')).catch(({ message }: Error) => {
+        [session, last] = [new Session(at), database];
+        await session.open(database).catch(({ message }: Error) => {
           throw new Error(`at line ${line}: ${message}`);
         });
       } else if (!text.startsWith('\\')) {
@@ -136,6 +140,7 @@ export async function runScript(at: HostAndPort, script: string): Promise<void> 
         );
     }
     await commit();
+    return last;
   } finally {
     session.close();
   }

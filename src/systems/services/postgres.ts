@@ -49,6 +49,7 @@ export function postgres(options: PostgresOptions = {}): UsedService<ServiceAcce
   checkOptionsBy('postgres', options, { ...COMMON_RULES, schema: TEXT, settings: SETTINGS });
   const { image, schema = '', settings = {} } = options;
   const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  let database = 'postgres';
   return describedService(options, {
     port: 5432,
     protocol: postgresProtocol,
@@ -57,10 +58,11 @@ export function postgres(options: PostgresOptions = {}): UsedService<ServiceAcce
       environment: { PGDATA: `${image === undefined ? '.' : MOUNT}/data/main` },
       ...(image === undefined ? { refusesRoot: true } : { user: 'postgres' }),
     }),
-    urlOf: ({ host, port }) => `postgres://postgres@${host}:${port}/postgres`,
+    urlOf: ({ host, port }) =>
+      `postgres://postgres@${host}:${port}/${encodeURIComponent(database)}`,
     ping: (at) => runScript(at, ''),
     async prepare(at) {
-      await runScript(at, schema).catch((cause: Error) => {
+      database = await runScript(at, schema).catch((cause: Error) => {
         throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
       });
       // The schema has to outlast a power loss, also with synchronous_commit=off.

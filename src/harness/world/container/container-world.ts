@@ -72,6 +72,8 @@ export interface ContainerHost {
   readonly support: Support;
   /** Why the wires between peers cannot be tapped; undefined if they can. */
   readonly captureMissing: string | undefined;
+  /** Facts about the Compose project, which also depend on variables and override files. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** If it fails, it leaves nothing behind. */
   launch(request: LaunchRequest): Promise<Launched>;
 }
@@ -103,6 +105,7 @@ export class ContainerWorld extends RealWorld {
     if (system.compose !== undefined)
       return {
         'compose file': system.compose.file,
+        ...host.environment,
         servers: system.compose.nodes.map((name, index) => `${index + 1}: ${name}`).join(', '),
       };
     if (this.tap === undefined) return super.environment();

@@ -61,6 +61,7 @@ export class DockerHost implements ContainerHost {
   readonly support: Support;
   /** The reason why the messages between peers cannot be recorded here; undefined if they can. */
   readonly captureMissing: string | undefined;
+  readonly environment: ContainerHost['environment'];
   readonly #options: DockerHostOptions;
   readonly #findings: Findings;
 
@@ -73,6 +74,12 @@ export class DockerHost implements ContainerHost {
       disk: options.compose && 'the volumes of a Compose file are on no disk of the harness',
     });
     this.captureMissing = examination.capture;
+    const { compose } = options;
+    this.environment = compose && {
+      'compose services': Object.keys(compose.file.services).sort().join(', '),
+      'copied from the host': compose.copied.join(', ') || 'nothing',
+      'compose warnings': compose.warnings.join(' ') || 'none',
+    };
   }
 
   /** Cleans up after dead runs, and tests which faults work here. Throws if no run could work. */

@@ -23,6 +23,8 @@ test.each([
   [(all) => checkUniqueIds(all), ['violation']],
   [(all) => void checkUniqueIds(all), ['unknown']],
   [(all) => assert(checkUniqueIds(all).summary), ['unknown']],
+  [(all) => void String(checkUniqueIds(all).verdict), ['unknown']],
+  [(all) => void JSON.stringify(checkUniqueIds(all)), ['unknown']],
   [(all) => [checkUniqueIds(all), checkStats(all)][1], ['pass', 'unknown']],
   [(all) => ({ ...checkUniqueIds(all), property: 'Twice' }), ['violation']],
   [(all) => assert.equal(checkStats(all).verdict, 'pass'), ['pass']],

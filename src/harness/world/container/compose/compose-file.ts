@@ -193,7 +193,7 @@ export const refusalOf =
   (why, next) =>
     new HarnessError(
       'compose-unfit',
-      `The Compose file ${path} cannot be tested as it is.`,
+      `The Compose project of ${path} cannot be tested as it is.`,
       next,
       why,
     );

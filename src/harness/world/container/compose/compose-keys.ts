@@ -203,7 +203,7 @@ export function reviewKeys(file: ComposeFile, refuse: Refuse): string[] {
     const rule = ruleOf(key, value);
     if (rule === undefined)
       return [`Umpire does not know the key ${shown}, and does not check what it reaches.`];
-    const what = `${shown} has ${textOf(value)}.`;
+    const what = value === true ? `${shown} is set.` : `${shown} has ${textOf(value)}.`;
     if (rule.kind === 'refused') throw refuse(what, rule.text);
     return rule.kind === 'granted' || rule.kind === 'replaced' ? [`${what} ${rule.text}`] : [];
   };

@@ -23,6 +23,8 @@ export class OtherService implements RunningService {
   #printedNs = 0n;
   #restarts = 0;
   #restartedMs = -Infinity;
+  /** The engine shows the exit code only until the next start. */
+  #how = '';
   #failure: string | undefined;
   #isOver = false;
 
@@ -41,7 +43,7 @@ export class OtherService implements RunningService {
 
   restarts(): ServiceEnd | undefined {
     if (this.#restarts === 0) return undefined;
-    const text = `ended ${counted(this.#restarts, 'time')}, and its policy starts it again`;
+    const text = `ended ${counted(this.#restarts, 'time')}${this.#how}, and its policy starts it again`;
     return performance.now() - this.#restartedMs > RESTART_MS
       ? { state: 'restarted', text }
       : { state: 'restarting', text: this.#withOutput(text) };
@@ -74,6 +76,7 @@ export class OtherService implements RunningService {
     if (State.Status === 'created') return;
     if (State.Restarting || RestartCount > this.#restarts) this.#restartedMs = performance.now();
     this.#restarts = RestartCount;
+    if (State.Restarting) this.#how = ` with exit code ${State.ExitCode}`;
     const hasEnded = !State.Running && !State.Restarting;
     // The output that is being read may be that of an earlier life.
     if (hasEnded) await awaitEngine('send a log', Promise.resolve(this.#output?.ended));

@@ -128,7 +128,7 @@ function expectInRun(kind, [key, value, ...rest]) {
   const [wanted, more] = rest.length === 0 ? [value] : rest;
   const system = systemOf(fileWith(pathOf(key), value, more));
   const isNamed = kind === 'replaced' || kind === 'granted';
-  expect(system.warnings).toEqual(isNamed ? [expect.stringContaining(`${pathOf(key)} has `)] : []);
+  expect(system.warnings).toEqual(isNamed ? [expect.stringContaining(`${pathOf(key)} `)] : []);
   const found = pathOf(key)
     .split('.')
     .reduce((part, name) => part?.[name], runFileOf(system));
