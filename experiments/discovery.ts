@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { SourcePatch } from '../src/build/bundle.ts';
 import { zk } from '../src/client/index.ts';
-import { bundleOnce } from '../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
 import type { Host } from '../src/program/program.ts';
 import { awaited, type Ensemble, type Script } from './ensemble.ts';
 import { type Experiment, real } from './experiment.ts';
@@ -23,7 +23,7 @@ const KEYS = JSON.stringify({
 
 /** With this change the gateway has no providers once its session has ended. */
 const withoutCache: SourcePatch = {
-  file: 'src/discovery/node-list.ts',
+  file: 'src/client/discovery/node-list.ts',
   find: '        this.#endWatches(() => true);',
   replacement: '        this.#listed([]);',
 };

@@ -9,9 +9,9 @@ import type { EvidenceWorld, RecordedVerdict } from '../spec/claims/index.ts';
 import type { SourcePatch } from '../src/build/bundle.ts';
 import { ProcessWorld } from '../src/harness/index.ts';
 import { planHash } from '../src/harness/plan/plan-hash.ts';
-import { bundleOnce } from '../src/harness/runner/bundles.ts';
-import type { RunContext } from '../src/harness/runner/context.ts';
-import type { RealWorldName } from '../src/harness/runner/testbed.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
+import type { RunContext } from '../src/jobs/engine/run-context.ts';
+import type { RealWorldName } from '../src/jobs/engine/testbed.ts';
 import { patchesOf, zooEntries } from '../src/systems/zookeeper/zoo.ts';
 import type { RuleOutcome } from './evidence-rules.ts';
 import {

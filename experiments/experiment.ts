@@ -6,9 +6,9 @@
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
 import { generatePlan, type Plan } from '../src/harness/index.ts';
-import type { MakeServer } from '../src/harness/system.ts';
+import type { MakeServer } from '../src/harness/interfaces/system.ts';
+import type { World } from '../src/harness/interfaces/world.ts';
 import { SimulationWorld } from '../src/harness/world/simulation/simulation-world.ts';
-import type { World } from '../src/harness/world/world.ts';
 import { registry } from '../src/systems/registry/system.ts';
 import { shortTicks } from '../src/systems/zookeeper/scenarios/tolerance.ts';
 import { zookeeper } from '../src/systems/zookeeper/system.ts';

@@ -5,14 +5,14 @@
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
 import type { RunResult } from '../src/harness/index.ts';
+import type { WorldName } from '../src/harness/interfaces/world.ts';
 import { faultKinds } from '../src/harness/nemesis/faults.ts';
 import { toJson } from '../src/harness/plan/plan-hash.ts';
-import type { RunContext } from '../src/harness/runner/context.ts';
-import { runMany } from '../src/harness/runner/jobs.ts';
-import { catchBug } from '../src/harness/runner/known-bug.ts';
-import type { WorldName } from '../src/harness/world/world.ts';
+import type { RunContext } from '../src/jobs/engine/run-context.ts';
+import { catchBug } from '../src/jobs/runs/known-bug.ts';
+import { runMany } from '../src/jobs/runs/run-series.ts';
+import { observeTolerance } from '../src/main-job/tolerance/ensembles.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
-import { observeTolerance } from '../src/systems/zookeeper/job/tolerance.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import {
   type EvidenceRule,

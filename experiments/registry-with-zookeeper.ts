@@ -1,12 +1,13 @@
 /** A cluster of two systems: a ZooKeeper ensemble, and servers of the registry that keep persistent instances in it. */
-import { bundleOnce } from '../src/harness/runner/bundles.ts';
+
 import type {
   AnsweringSystem,
   MakeServer,
   NodeAddress,
   NodeProgram,
   System,
-} from '../src/harness/system.ts';
+} from '../src/harness/interfaces/system.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
 import { RegistryServer } from '../src/registry/core/server.ts';
 import { registry, registryProcesses } from '../src/systems/registry/system.ts';
 import { drawEnsemble } from '../src/systems/zookeeper/nodes/cluster.ts';

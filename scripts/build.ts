@@ -40,7 +40,7 @@ const programs = [
   'src/server/main.ts',
   'src/server/container/main.ts',
   'src/registry/main.ts',
-  'src/pipeline/systems/engine.ts',
+  'src/main-job/testbeds/engine.ts',
   'src/playground/match.ts',
   'src/cli/commands/spec/spec-worker.ts',
   'src/harness/world/container/agent.ts',

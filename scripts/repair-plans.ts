@@ -4,12 +4,12 @@ import { Command } from 'commander';
 import { messageOf } from '../src/base/thrown.ts';
 import { commandLine } from '../src/build/installation.ts';
 import { parseCount, parseSeed, unknownName } from '../src/cli/shared/arguments.ts';
+import { ExitCode } from '../src/harness/interfaces/result.ts';
 import type { Plan } from '../src/harness/plan/plan.ts';
-import { ExitCode } from '../src/harness/result.ts';
 import { formatPlan } from '../src/harness/store/plan-file.ts';
 import { createRunDirectory } from '../src/harness/store/store.ts';
-import { describeError, UsageError } from '../src/pipeline/errors.ts';
-import { describeShrunk, sizeOf } from '../src/pipeline/stored/shrunk.ts';
+import { describeShrunk, sizeOf } from '../src/jobs/stored/shrunk.ts';
+import { describeError, UsageError } from '../src/jobs/summary/errors.ts';
 import {
   type PlantedBug,
   plantedBugs,

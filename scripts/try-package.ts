@@ -22,7 +22,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import manifest from '../package.json' with { type: 'json' };
 import { projectRoot } from '../src/build/installation.ts';
-import { ExitCode } from '../src/harness/result.ts';
+import { ExitCode } from '../src/harness/interfaces/result.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import { entryPoints } from './entry-points.ts';
 

@@ -1,11 +1,12 @@
 /** Simulates plans in workers that load the engine themselves, and so can add to each run what they have observed. */
+
+import type { RunResult } from '../src/harness/interfaces/result.ts';
 import type { Plan } from '../src/harness/plan/plan.ts';
-import type { RunResult } from '../src/harness/result.ts';
-import { bundleOnce } from '../src/harness/runner/bundles.ts';
-import { cores, type RunContext } from '../src/harness/runner/context.ts';
-import type { Engine } from '../src/harness/runner/engine.ts';
-import { runAll } from '../src/harness/runner/run-all.ts';
-import { WorkerPool } from '../src/harness/runner/worker-pool.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
+import type { Engine } from '../src/jobs/engine/engine.ts';
+import { cores, type RunContext } from '../src/jobs/engine/run-context.ts';
+import { WorkerPool } from '../src/jobs/engine/worker-pool.ts';
+import { runAll } from '../src/jobs/runs/run-all.ts';
 
 export interface Observer {
   readonly name: string;

@@ -5,9 +5,9 @@
 import { closeSync, fdatasyncSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { makeTemporaryFolder } from '../../src/harness/support/temporary-folder.ts';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
 import { MountedDisk } from '../../src/harness/world/fuse/mounted-disk.ts';
-import { makeTemporaryFolder } from '../../src/harness/world/temporary-folder.ts';
 import { isFullScale, scaled } from '../scale.ts';
 
 const GOAL = 1 / 3;

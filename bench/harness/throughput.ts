@@ -13,7 +13,7 @@ import {
   generatePlan,
   ProcessWorld,
 } from '../../src/harness/index.ts';
-import type { Recording } from '../../src/harness/recording.ts';
+import type { Recording } from '../../src/harness/recording/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
 import { isFullScale, scaled } from '../scale.ts';
 

@@ -6,7 +6,7 @@
 import { availableParallelism, cpus, loadavg, totalmem } from 'node:os';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/thrown.ts';
-import { bundleOnce } from '../../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
 import { apacheMissing } from '../../test/support/real-servers/apache.ts';
 import { measureNodes, type NodeFigures } from './nodes.ts';
 import type { Kind } from './servers.ts';

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { ZkError, ZooKeeper } from '../../src/client/index.ts';
-import { bundleOnce } from '../../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
 import type { OutageTask } from './outage.ts';
 import { Ensemble, type Kind } from './servers.ts';
 

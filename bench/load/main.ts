@@ -4,7 +4,7 @@ import { availableParallelism, cpus, loadavg, tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { messageOf } from '../../src/base/thrown.ts';
-import { HarnessError } from '../../src/harness/harness-error.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
 import { compileGenerator, type Figures } from './generator.ts';
 import { sections } from './plan.ts';
 import { report, type Sample } from './report.ts';

@@ -3,7 +3,7 @@
  * Exit 1 where a promise is missed.
  */
 import { cpus, loadavg } from 'node:os';
-import type { SimulationRun } from '../../src/harness/runner/engine.ts';
+import type { SimulationRun } from '../../src/jobs/engine/engine.ts';
 import { applications } from '../../test/support/harness/zookeeper-applications.ts';
 import {
   applicationSimulator,

@@ -2,12 +2,13 @@
  * The runs that `main.ts` measures. Prints the simulated seconds for each second of processor time, by variant. The variants
  * take turns with each plan, so that all of them see the same machine.
  */
+
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
-import { runSimulated, traceHashOf } from '../../src/harness/runner/one-run.ts';
-import { possibleFaults } from '../../src/harness/runner/plan-run.ts';
-import { plansOf } from '../../src/harness/runner/portfolio.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import { runSimulated, traceHashOf } from '../../src/harness/run/one-run.ts';
+import { possibleFaults } from '../../src/jobs/plans/plan-run.ts';
+import { plansOf } from '../../src/jobs/plans/portfolio.ts';
 import { workloads } from '../../workloads/index.ts';
 
 /** Simulated seconds for each second of processor time. */

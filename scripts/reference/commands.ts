@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { operationsHelp } from '../../src/cli/commands/client/client-operations.ts';
 import { buildProgram } from '../../src/cli/program.ts';
 import { loadAllOptions } from '../../src/cli/shared/lazy-options.ts';
-import { ExitCode } from '../../src/harness/result.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
 import { code, page, table } from './markdown.ts';
 
 const meanings: Readonly<Record<keyof typeof ExitCode, string>> = {

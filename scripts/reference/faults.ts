@@ -1,5 +1,6 @@
 /** The reference of faults: what each world can inject on a host that has every tool. */
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Support } from '../../src/harness/interfaces/primitives.ts';
 import {
   familyOf,
   faultFamilies,
@@ -8,7 +9,6 @@ import {
 } from '../../src/harness/nemesis/faults.ts';
 import { containerSupport } from '../../src/harness/world/container/container-world.ts';
 import { namespaceLinks } from '../../src/harness/world/namespace/link-tools.ts';
-import type { Support } from '../../src/harness/world/primitives.ts';
 import { processSupport } from '../../src/harness/world/process/process-world.ts';
 import { childSupport } from '../../src/harness/world/real/child-world.ts';
 import { clientSupport } from '../../src/harness/world/real/real-world.ts';

@@ -43,9 +43,10 @@ export function exportedModules(): ExportedModule[] {
 export const moduleSources = (): Readonly<Record<string, string>> => ({
   ...Object.fromEntries(exportedModules().map(({ name, source }) => [name, source])),
   umpire: 'src/cli/main.ts',
-  'file-worker': 'src/pipeline/systems/file-worker.ts',
+  'file-worker': 'src/jobs/test-file/file-worker.ts',
+  'node-worker': 'src/systems/maelstrom/node-worker.ts',
   'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',
-  'typescript-hooks': 'src/pipeline/systems/typescript-hooks.ts',
+  'typescript-hooks': 'src/jobs/test-file/typescript-hooks.ts',
 });
 
 /** In the bundle of a clone, a module finds the project's files from the address of its source. */

@@ -2,9 +2,9 @@
 
 import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
-import { HarnessError } from '../harness/harness-error.ts';
-import { ExitCode } from '../harness/result.ts';
-import { CommandError, describeError, EnvironmentError } from '../pipeline/errors.ts';
+import { ExitCode } from '../harness/interfaces/result.ts';
+import { HarnessError } from '../harness/support/harness-error.ts';
+import { CommandError, describeError, EnvironmentError } from '../jobs/summary/errors.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 

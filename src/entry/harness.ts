@@ -24,3 +24,8 @@ export {
   type RealRun,
 } from '../drive/types.ts';
 export * from '../harness/index.ts';
+export {
+  runTestFile,
+  type TestFileOptions,
+  type TestFileResult,
+} from '../jobs/test-file/run-test-file.ts';

@@ -15,14 +15,14 @@ export {
 } from './define/define-system.ts';
 export { callLibrary, defineWorkload, type WorkloadDefinition } from './define/define-workload.ts';
 export { generatePlan, type PlanOptions } from './generate/generator.ts';
-export type { ScriptStep } from './generate/script.ts';
+export type { RunResult } from './interfaces/result.ts';
+export type { ScriptStep } from './interfaces/script-step.ts';
+export type { NodeStart, System } from './interfaces/system.ts';
+export type { UsedService } from './interfaces/used-service.ts';
+export type { Workload } from './interfaces/workload.ts';
+export type { Service } from './interfaces/world.ts';
 export type { Plan } from './plan/plan.ts';
-export type { RunResult } from './result.ts';
-export { runPlan, runSimulated } from './runner/one-run.ts';
-export { runTestFile, type TestFileOptions, type TestFileResult } from './runner/run-test-file.ts';
-export type { NodeStart, System } from './system.ts';
-export type { UsedService } from './used-service.ts';
-export type { Workload } from './workload.ts';
+export { runPlan, runSimulated } from './run/one-run.ts';
 export { enterNamespaces } from './world/namespace/enter.ts';
 export { NamespaceWorld } from './world/namespace/namespace-world.ts';
 export { ProcessWorld } from './world/process/process-world.ts';
@@ -34,4 +34,3 @@ export {
   simulate,
 } from './world/programs/simulate.ts';
 export type { SimulatedProgram } from './world/programs/spawned.ts';
-export type { Service } from './world/world.ts';

@@ -10,13 +10,14 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
 import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
+import { gapIn } from '../harness/interfaces/primitives.ts';
 import type { DockerHost } from '../harness/world/container/docker-host.ts';
+import { openDockerHost } from '../harness/world/container/open-engine.ts';
 import { whyNoFuse } from '../harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../harness/world/namespace/enter.ts';
 import { namespaceLinks, whyNoTool } from '../harness/world/namespace/link-tools.ts';
-import { whyNotOnPlatform } from '../harness/world/platform.ts';
-import { gapIn } from '../harness/world/primitives.ts';
 import { faketimeLibrary } from '../harness/world/real/clock-fault.ts';
+import { whyNotOnPlatform } from '../harness/world/shared/platform.ts';
 
 export interface Finding {
   readonly name: string;
@@ -192,8 +193,8 @@ async function containers(): Promise<Finding[]> {
   };
   if (typeof engine === 'string') return [found];
   try {
-    const { openDockerHost } = await import('../systems/zookeeper/hosts/real-worlds.ts');
-    const { images, host } = await openDockerHost(engine, () => {});
+    const { ownServers } = await import('../systems/zookeeper/hosts/real-worlds.ts');
+    const { images, host } = await openDockerHost(engine, ownServers, () => {});
     return [found, ...containerFindings(images.base, host)];
   } catch (error) {
     const what = messageOf(error);

@@ -1,12 +1,12 @@
 /** The input of a report. All of it is data from a run directory. */
 
 import type { HistoryEntry } from '../checker/history.ts';
-import type { TimedEvent } from '../harness/evidence.ts';
+import type { TimedEvent } from '../harness/interfaces/evidence.ts';
+import type { Claim, Goal, RunResult, Verdict } from '../harness/interfaces/result.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
-import type { Claim, JobDetails } from '../harness/judge/job-result.ts';
+import type { JobDetails } from '../harness/judge/job-result.ts';
 import type { Plan } from '../harness/plan/plan.ts';
-import type { Recording } from '../harness/recording.ts';
-import type { Goal, RunResult, Verdict } from '../harness/result.ts';
+import type { Recording } from '../harness/recording/recording.ts';
 import type { ToleranceJudgement } from '../harness/tolerance/judge-tolerance.ts';
 
 export type { TimedEvent };

@@ -2,7 +2,8 @@
 
 import { counted } from '../base/counted.ts';
 import { sentenceCase } from '../checker/report.ts';
-import type { Claim, JobDetails, ModelRun } from '../harness/judge/job-result.ts';
+import type { Claim } from '../harness/interfaces/result.ts';
+import type { JobDetails, ModelRun } from '../harness/judge/job-result.ts';
 import { formatDuration } from './format.ts';
 import { type Html, html } from './html.ts';
 import { stepTable } from './step-table.ts';

@@ -10,7 +10,7 @@ import junitReportBuilder, {
 import { counted } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import type { CheckResult } from '../checker/verdict.ts';
-import type { FaultRecord, RunResult, Verdict } from '../harness/result.ts';
+import type { FaultRecord, RunResult, Verdict } from '../harness/interfaces/result.ts';
 import type { PortfolioReportInput, ToleranceReportInput } from './input.ts';
 import { type PropertyVerdict, propertyVerdicts } from './property-verdicts.ts';
 

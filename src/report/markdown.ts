@@ -3,8 +3,8 @@
 import { counted, formatCount } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/verdict.ts';
+import type { RunResult, Verdict } from '../harness/interfaces/result.ts';
 import { type FailureGroup, faultsOfGroup } from '../harness/judge/failure-groups.ts';
-import type { RunResult, Verdict } from '../harness/result.ts';
 import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import type { PortfolioReportInput } from './input.ts';
 import { missingStep } from './junit.ts';

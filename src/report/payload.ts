@@ -3,8 +3,9 @@
  * times as differences), the faults, and what the servers did. Columns compress about ten times better than
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
-import type { MessageTrace } from '../harness/message-trace.ts';
-import type { Certainty } from '../harness/result.ts';
+
+import type { Certainty } from '../harness/interfaces/result.ts';
+import type { MessageTrace } from '../harness/messages/message-trace.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;

@@ -2,10 +2,10 @@
 
 import { counted, formatCount } from '../base/counted.ts';
 import { verdicts } from '../checker/verdict.ts';
+import { hasCounted } from '../harness/interfaces/result.ts';
 import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../harness/judge/job-result.ts';
 import { printedSeed } from '../harness/plan/printed-seed.ts';
-import { hasCounted } from '../harness/result.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatDuration } from './format.ts';

@@ -1,7 +1,7 @@
 /** The first window of a failure's timeline: from the faults that led to it, to its symptom. */
 import { faultsIn } from '../harness/facts/faults.ts';
+import type { FaultRecord } from '../harness/interfaces/result.ts';
 import { timesOfLoss } from '../harness/judge/losses.ts';
-import type { FaultRecord } from '../harness/result.ts';
 import { neededFaults } from '../harness/shrink/likelihood.ts';
 import type { Failure } from './failure.ts';
 import type { ReportInput } from './input.ts';

@@ -7,11 +7,11 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult } from '../../src/checker/verdict.ts';
+import { judgeJob } from '../../src/main-job/lanes/judge-job.ts';
 import { renderPortfolioReport, renderReport } from '../../src/report/index.ts';
 import type { ReportInput } from '../../src/report/input.ts';
-import { judgeJob } from '../../src/systems/zookeeper/job/judge-job.ts';
+import { request, sampleParts } from '../unit/main-job/lanes/sample-job.ts';
 import { samplePortfolio, sampleRun } from '../unit/report/sample-run.ts';
-import { request, sampleParts } from '../unit/systems/zookeeper/job/sample-job.ts';
 import { chromiumPath, explainSkip, launch } from './chromium.ts';
 
 explainSkip();

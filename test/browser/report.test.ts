@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { FaultRecord } from '../../src/harness/result.ts';
+import type { FaultRecord } from '../../src/harness/interfaces/result.ts';
 import { renderReport } from '../../src/report/index.ts';
 import { sampleRun } from '../unit/report/sample-run.ts';
 import { chromiumPath, explainSkip, launch } from './chromium.ts';

@@ -6,8 +6,13 @@ import { type AddressInfo, createServer as createSocketServer, type Socket } fro
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import {
+  curatorLayout,
+  Directory,
+  dubboLayout,
+  provide,
+} from '../../src/client/discovery/index.ts';
 import { ZooKeeper } from '../../src/client/index.ts';
-import { curatorLayout, Directory, dubboLayout, provide } from '../../src/discovery/index.ts';
 import { createServer, type EmbeddedServer } from '../../src/server/index.ts';
 import { canRunCurator, curatorArguments } from '../support/foreign-clients/curator.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { engineMissing } from '../support/container/sandbox.ts';
 import { rigCluster, rigSids, run, WorldRig } from '../support/harness/world-rig.ts';
 

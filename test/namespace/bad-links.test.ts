@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { gapIn } from '../../src/harness/interfaces/primitives.ts';
 import { namespaceLinks } from '../../src/harness/world/namespace/link-tools.ts';
 import { NamespaceNetwork } from '../../src/harness/world/namespace/namespace-network.ts';
-import { gapIn } from '../../src/harness/world/primitives.ts';
 
 const echo = `
 const udp = dgram.createSocket('udp4', (bytes, from) => udp.send(bytes, from.port, from.address));

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { shrinkPlan } from '../../src/harness/shrink/shrink.ts';
-import { plansIn, searchSlice } from '../../src/systems/zookeeper/job/searched.ts';
+import { plansIn, searchSlice } from '../../src/main-job/list/searched.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
 

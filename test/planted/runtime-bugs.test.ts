@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';
 import { defaultRequest } from '../../src/cli/shared/stored/kill-matrix.ts';
-import { contextFor } from '../../src/harness/runner/context.ts';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
-import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { realPlans, searchForReal } from '../../src/main-job/list/real-search.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { needsRealServers, readZoo } from '../../src/systems/zookeeper/zoo.ts';
 
 const entries = [...readZoo().values()].filter(needsRealServers);

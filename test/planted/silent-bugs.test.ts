@@ -1,8 +1,8 @@
 /** Planted bugs that no client notices in a short run. */
 
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { trunkScenarios } from '../../src/systems/zookeeper/scenarios/trunks.ts';
 import { workloads } from '../../workloads/index.ts';

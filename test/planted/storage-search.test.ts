@@ -6,7 +6,7 @@ import { compileFunction } from 'node:vm';
 import { transform } from 'sucrase';
 import { describe, expect, test } from 'vitest';
 import { applyPatches } from '../../src/build/bundle.ts';
-import { sampleCases } from '../../src/harness/search/search.ts';
+import { sampleCases } from '../../src/harness/interfaces/search.ts';
 import { patchesOf, readZoo } from '../../src/systems/zookeeper/zoo.ts';
 
 const STORAGE = 'src/server/core/storage/';

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { coordinate } from '../../src/harness/campaign/coordinator.ts';
-import { closeRedis, openRedis } from '../../src/harness/campaign/redis.ts';
-import { work } from '../../src/harness/campaign/worker.ts';
+import { coordinate } from '../../src/jobs/campaign/coordinator.ts';
+import { closeRedis, openRedis } from '../../src/jobs/campaign/redis.ts';
+import { work } from '../../src/jobs/campaign/worker.ts';
 import { startRedis } from '../support/cli/campaign.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;

@@ -41,7 +41,7 @@ test('a second start makes no bundle, and an edited source runs at once', () => 
   expect(run()).toMatchObject({ status: 0, bundles: first.bundles });
 
   // The workers run the first of these files, and the command line runs the second.
-  const word = { file: 'src/pipeline/summary.ts', find: 'VIOLATION', replacement: 'EDITED' };
+  const word = { file: 'src/jobs/summary/summary.ts', find: 'VIOLATION', replacement: 'EDITED' };
   for (const patch of [...patchesOf(zooEntries(['lock-ignores-predecessor'])), word]) {
     const file = join(clone, patch.file);
     writeFileSync(file, applyPatches(readFileSync(file, 'utf8'), [patch]));

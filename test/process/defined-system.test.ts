@@ -11,7 +11,6 @@ import {
   registerModel,
   transactionCheck,
 } from '../../src/checker/index.ts';
-import { HarnessError } from '../../src/harness/harness-error.ts';
 import {
   defineSystem,
   defineWorkload,
@@ -26,6 +25,7 @@ import {
   type SystemDefinition,
   type Workload,
 } from '../../src/harness/index.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
 import { decidedResult } from '../support/harness/decided.ts';
 
 const server = join(import.meta.dirname, '../../examples/key-value-store/kv-server.mjs');

@@ -1,7 +1,7 @@
 /** Calls `runDefaultJob` as a program for the release ca8249e8 does. */
 import { expect, test } from 'vitest';
 import { contextFor, runDefaultJob } from '../../src/entry/harness.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 
 test('it does the self-check, simulated runs, and one run on real servers', async () => {
   const request = {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { RunResult } from '../../src/harness/result.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
 import { runDecided } from '../support/cli/command-line.ts';
 import { cannotMount } from '../support/disk/disks.ts';
 

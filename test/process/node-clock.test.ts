@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
-import type { System } from '../../src/harness/system.ts';
+import type { System } from '../../src/harness/interfaces/system.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { faketimeClock } from '../../src/harness/world/real/clock-fault.ts';
 import { nodeClock } from '../../src/harness/world/real/node-clock.ts';

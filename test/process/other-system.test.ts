@@ -8,7 +8,7 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { ProcessWorld, runSimulated } from '../../src/harness/index.ts';
-import { traceHashOf } from '../../src/harness/runner/one-run.ts';
+import { traceHashOf } from '../../src/harness/run/one-run.ts';
 import { describeRegister, planFor, runForReal, settings } from '../support/register/suite.ts';
 import { registerWorkload } from '../support/register/system.ts';
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { engine } from '../../src/pipeline/systems/engine.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { restartsScenario } from '../../src/systems/zookeeper/scenarios/production.ts';
 import { runUmpire } from '../support/cli/command-line.ts';

@@ -9,7 +9,7 @@ import {
   runPlan,
   type Workload,
 } from '../../src/harness/index.ts';
-import { bundleOnce } from '../../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { cannotMount } from '../support/disk/disks.ts';

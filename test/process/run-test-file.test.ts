@@ -3,13 +3,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { RunDirectory } from '../../src/harness/store/store.ts';
+import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
 import {
   runTestFile,
   type TestFileOptions,
   type TestFileResult,
-} from '../../src/harness/runner/run-test-file.ts';
-import { RunDirectory } from '../../src/harness/store/store.ts';
-import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
+} from '../../src/jobs/test-file/run-test-file.ts';
 import { decidedResult } from '../support/harness/decided.ts';
 
 const file = new URL('../support/process/set-store.mjs', import.meta.url);

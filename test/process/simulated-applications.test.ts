@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runTestFile } from '../../src/harness/runner/run-test-file.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
+import { runTestFile } from '../../src/jobs/test-file/run-test-file.ts';
 import {
   applications,
   fileOf,

@@ -1,13 +1,13 @@
 /** The same plan as in simulation, on real processes: the smallest ensemble that tolerates anything. */
 
 import { expect, test } from 'vitest';
-import { carryOut } from '../../src/harness/runner/carry-out.ts';
-import { contextFor } from '../../src/harness/runner/context.ts';
 import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { observationsOf } from '../../src/harness/tolerance/pattern-fault.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { carryOut } from '../../src/jobs/runs/carry-out.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { zookeeperCheckers } from '../../src/systems/zookeeper/checkers/checkers.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { wordOf } from '../../src/systems/zookeeper/scenarios/quorum-patterns.ts';

@@ -7,9 +7,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import * as checker from '../../src/entry/checker.ts';
 import * as harness from '../../src/entry/harness.ts';
 import * as services from '../../src/entry/services.ts';
-import type { SimulationRun } from '../../src/harness/runner/engine.ts';
-import { programEngine } from '../../src/harness/runner/program-engine.ts';
 import { inNewTurn } from '../../src/harness/world/programs/simulate.ts';
+import type { SimulationRun } from '../../src/jobs/engine/engine.ts';
+import { programEngine } from '../../src/jobs/engine/program-engine.ts';
 import { blocksIn, patched, readPage } from '../support/cli/snippets.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { drawSettings } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../workloads/index.ts';
 

@@ -7,11 +7,11 @@
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../src/base/prng.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { MakeServer } from '../../src/harness/interfaces/system.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { World } from '../../src/harness/interfaces/world.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
-import { type RunOutcome, runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { MakeServer } from '../../src/harness/system.ts';
-import type { Workload } from '../../src/harness/workload.ts';
-import type { World } from '../../src/harness/world/world.ts';
+import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import { Server } from '../../src/server/core/server.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { workloads } from '../../workloads/index.ts';

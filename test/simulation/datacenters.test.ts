@@ -1,7 +1,7 @@
 /** Two data centres and the link between them: who may serve, who must, and when. */
 
 import { describe, expect, test } from 'vitest';
-import type { RunOutcome } from '../../src/harness/runner/one-run.ts';
+import type { RunOutcome } from '../../src/harness/run/one-run.ts';
 import { workloads } from '../../workloads/index.ts';
 import {
   type DataCentres,

@@ -5,8 +5,8 @@ import type { Checker } from '../../src/checker/checker.ts';
 import { Findings } from '../../src/checker/report.ts';
 import { zk } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {

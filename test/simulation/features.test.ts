@@ -4,7 +4,7 @@ import { generatePlan, runSimulated } from '../../src/harness/index.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
-import { portfolioPlans, swarmPlan } from '../../src/harness/runner/portfolio.ts';
+import { portfolioPlans, swarmPlan } from '../../src/jobs/plans/portfolio.ts';
 import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { workloads } from '../../workloads/index.ts';
 

@@ -2,8 +2,8 @@
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { Workload } from '../../src/harness/workload.ts';
-import type { CommandEngine } from '../../src/pipeline/systems/engine.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { CommandEngine } from '../../src/main-job/testbeds/engine.ts';
 import { programFile } from '../../src/systems/zookeeper/hosts/real-worlds.ts';
 import { workloads } from '../../workloads/index.ts';
 
@@ -36,7 +36,7 @@ test.each([
     /^Order broken: server \d answered client \d wrongly at .*: (a reply with xid \d+, which was not due|xid \d+ was answered before)/,
   ],
 ])('%s', async (bug, sentence) => {
-  const file = await programFile('engine', 'src/pipeline/systems/engine.ts', [bug]);
+  const file = await programFile('engine', 'src/main-job/testbeds/engine.ts', [bug]);
   const { engine } = (await import(pathToFileURL(file).href)) as { engine: CommandEngine };
   const { result } = engine.simulate({ plan, keep: 'never' });
   expect(result.sentence).toMatch(sentence);

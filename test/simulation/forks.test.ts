@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { generatePlan, type PlanOptions } from '../../src/harness/generate/generator.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { World } from '../../src/harness/interfaces/world.ts';
 import type { Fork } from '../../src/harness/plan/fork.ts';
 import type { Plan, PlanFault } from '../../src/harness/plan/plan.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { inNewTurn } from '../../src/harness/world/programs/simulate.ts';
-import type { World } from '../../src/harness/world/world.ts';
 import { defaultParams } from '../../src/systems/maelstrom/params.ts';
 import { makeWorkloads } from '../../src/systems/maelstrom/workloads/index.ts';
 import { counter } from '../../workloads/counter/workload.ts';

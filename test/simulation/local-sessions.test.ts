@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { treeWorkload } from '../../workloads/tree/workload.ts';
 import { sized } from '../support/setup/size.ts';
 

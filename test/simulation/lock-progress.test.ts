@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { parsePlan } from '../../src/harness/store/plan-file.ts';
-import type { Workload } from '../../src/harness/workload.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const file = new URL('../corpus/cases/lock-stuck.plan.json', import.meta.url);

@@ -1,8 +1,8 @@
 /** Behaviours of the models as plans, on server cores. */
 import { expect, test } from 'vitest';
-import { makeEngine } from '../../src/harness/runner/engine.ts';
-import { checkRunnable } from '../../src/harness/runner/plan-mistakes.ts';
+import { checkRunnable } from '../../src/harness/run/plan-mistakes.ts';
 import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
+import { makeEngine } from '../../src/jobs/engine/engine.ts';
 import { renderReport } from '../../src/report/render.ts';
 import { lockstep } from '../../src/systems/zookeeper/lockstep/workload.ts';
 import { lockstepWith, serverBugs } from '../support/schedule/bugs.ts';

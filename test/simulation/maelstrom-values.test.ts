@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { exactText } from '../../src/base/exact-text.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
-import { RpcError } from '../../src/maelstrom-node/index.ts';
-import { loadRun, saveRun } from '../../src/pipeline/stored/stored-run.ts';
+import { loadRun, saveRun } from '../../src/jobs/stored/stored-run.ts';
 import { simulateNode } from '../../src/systems/index.ts';
+import { RpcError } from '../../src/systems/maelstrom/node/index.ts';
 import { parseMessage } from '../../src/systems/maelstrom/protocol/parse-message.ts';
 import { scratchFolder, umpire } from '../support/cli/releases.ts';
 import { pairs } from '../support/maelstrom/nodes.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { toText, zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { workloads } from '../../workloads/index.ts';
 import { ChangingEnsemble, lineOf } from '../support/server/changing-ensemble.ts';
 import { runRandomly } from '../support/server/random-membership.ts';

@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import type { Checker } from '../../src/checker/checker.ts';
 import type { CheckVerdict } from '../../src/checker/verdict.ts';
-import type { Evidence } from '../../src/harness/evidence.ts';
 import { generatePlan, type Workload } from '../../src/harness/index.ts';
-import { type MessageTrace, messagesUnderWay } from '../../src/harness/message-trace.ts';
-import { makeEngine } from '../../src/harness/runner/engine.ts';
-import { defineNode } from '../../src/maelstrom-node/node.ts';
+import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
+import { type MessageTrace, messagesUnderWay } from '../../src/harness/messages/message-trace.ts';
+import { makeEngine } from '../../src/jobs/engine/engine.ts';
+import { defineNode } from '../../src/systems/maelstrom/node/node.ts';
 import { defaultParams } from '../../src/systems/maelstrom/params.ts';
 import { makeWorkloads } from '../../src/systems/maelstrom/workloads/index.ts';
 import { workloads } from '../../workloads/index.ts';

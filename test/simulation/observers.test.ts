@@ -1,9 +1,9 @@
 /** Runs with observers are judged by the quorums of the voters. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { type RunOutcome, runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { MakeServer } from '../../src/harness/system.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { MakeServer } from '../../src/harness/interfaces/system.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import type { EnsembleSpec } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { workloads } from '../../workloads/index.ts';
 import { votingObservers } from './broken-servers.ts';

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
-import { contextFor } from '../../src/harness/runner/context.ts';
-import { runMany } from '../../src/harness/runner/jobs.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { runMany } from '../../src/jobs/runs/run-series.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';
 

@@ -1,10 +1,10 @@
 /** The main job's plans for servers that are set up as in production. The job itself runs them on real servers. */
 import { expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
-import { judgeMany } from '../../src/harness/runner/many-runs.ts';
-import { runPlan } from '../../src/harness/runner/one-run.ts';
+import { runPlan } from '../../src/harness/run/one-run.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
+import { judgeMany } from '../../src/jobs/runs/many-runs.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import {
   ensembleScenario,

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { formatHex } from '../../src/base/zxid.ts';
 import { zk } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanFault } from '../../src/harness/plan/plan.ts';
-import { type RunOutcome, runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import { type RunOutcome, runSimulated } from '../../src/harness/run/one-run.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

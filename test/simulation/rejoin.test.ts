@@ -1,8 +1,8 @@
 /** The main job's plans in which several learners need a snapshot at once. */
 import { expect, test } from 'vitest';
 import { runSimulated } from '../../src/harness/index.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
-import { aimedRuns } from '../../src/systems/zookeeper/job/job-list.ts';
+import { aimedRuns } from '../../src/main-job/list/job-list.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'simulation' };
 const plansOf = (...nemesis) =>

@@ -3,17 +3,17 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { runPortfolio } from '../../src/deprecated/harness/portfolio.ts';
-import { carryOut } from '../../src/harness/runner/carry-out.ts';
-import { contextFor, openPool } from '../../src/harness/runner/context.ts';
-import type { Engine } from '../../src/harness/runner/engine.ts';
-import { judgePortfolio, runMany } from '../../src/harness/runner/jobs.ts';
-import { judgeMany, type ManyRuns } from '../../src/harness/runner/many-runs.ts';
-import { planRun } from '../../src/harness/runner/plan-run.ts';
-import { runAll } from '../../src/harness/runner/run-all.ts';
-import { seriesOf } from '../../src/harness/runner/series.ts';
-import type { KeptRun } from '../../src/harness/runner/tally.ts';
-import { simulationTestbed, type Testbed } from '../../src/harness/runner/testbed.ts';
-import { WorkerPool } from '../../src/harness/runner/worker-pool.ts';
+import type { Engine } from '../../src/jobs/engine/engine.ts';
+import { contextFor, openPool } from '../../src/jobs/engine/run-context.ts';
+import { simulationTestbed, type Testbed } from '../../src/jobs/engine/testbed.ts';
+import { WorkerPool } from '../../src/jobs/engine/worker-pool.ts';
+import { planRun } from '../../src/jobs/plans/plan-run.ts';
+import { seriesOf } from '../../src/jobs/plans/series.ts';
+import { carryOut } from '../../src/jobs/runs/carry-out.ts';
+import { judgeMany, type ManyRuns } from '../../src/jobs/runs/many-runs.ts';
+import { runAll } from '../../src/jobs/runs/run-all.ts';
+import { judgePortfolio, runMany } from '../../src/jobs/runs/run-series.ts';
+import type { KeptRun } from '../../src/jobs/runs/tally.ts';
 import type { OwnFunctions } from '../support/harness/own-engine.ts';
 import { timeless } from '../support/harness/timeless.ts';
 

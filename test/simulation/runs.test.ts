@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { World } from '../../src/harness/interfaces/world.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { faultKinds, usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
@@ -7,11 +9,9 @@ import {
   type RunOutcome,
   runSimulated,
   type SimulatedSettings,
-} from '../../src/harness/runner/one-run.ts';
-import { canBeSimulated } from '../../src/harness/runner/other-world.ts';
+} from '../../src/harness/run/one-run.ts';
 import { type FailedRun, shrinkPlan, signatureOf } from '../../src/harness/shrink/shrink.ts';
-import type { Workload } from '../../src/harness/workload.ts';
-import type { World } from '../../src/harness/world/world.ts';
+import { canBeSimulated } from '../../src/jobs/plans/other-world.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';

@@ -1,16 +1,16 @@
 /** The searches and the branches of the main job. The job runs a slice of them, and `npm run long` runs all. */
 import { describe, expect, test } from 'vitest';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
-import { checkRunnable } from '../../src/harness/runner/plan-mistakes.ts';
+import { checkRunnable } from '../../src/harness/run/plan-mistakes.ts';
 import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
-import { listedPlan } from '../../src/systems/zookeeper/job/job-list.ts';
+import { listedPlan } from '../../src/main-job/list/job-list.ts';
 import {
   branchSlice,
   judgeSearches,
   plansIn,
   searchSlice,
-} from '../../src/systems/zookeeper/job/searched.ts';
+} from '../../src/main-job/list/searched.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { sized } from '../support/setup/size.ts';
 
 const request = { nemesis: usualFaults };

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/index.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { ClusterSpec, Plan, PlanFault } from '../../src/harness/plan/plan.ts';
-import type { Workload } from '../../src/harness/workload.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
 import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.ts';
 import { tune, tunedConfig } from '../../src/systems/zookeeper/nodes/tuning.ts';

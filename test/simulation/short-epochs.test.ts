@@ -1,8 +1,8 @@
 /** An epoch ends when the counter of its zxids is used up. Then the leader steps down, and the ensemble goes on in the next one. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { workloads } from '../../workloads/index.ts';
 
 test('epochs of 40 transactions, with faults, judged by all checkers', () => {

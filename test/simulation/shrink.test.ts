@@ -3,10 +3,10 @@ import { beforeAll, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
-import { contextFor, type RunContext } from '../../src/harness/runner/context.ts';
-import { simulationTestbed } from '../../src/harness/runner/testbed.ts';
 import { describeLikelihood } from '../../src/harness/shrink/likelihood.ts';
-import { shrinkInSimulation } from '../../src/pipeline/shrink-plan.ts';
+import { contextFor, type RunContext } from '../../src/jobs/engine/run-context.ts';
+import { simulationTestbed } from '../../src/jobs/engine/testbed.ts';
+import { shrinkInSimulation } from '../../src/jobs/tasks/shrink-plan.ts';
 import { counter } from '../../workloads/counter/workload.ts';
 
 let context: RunContext;

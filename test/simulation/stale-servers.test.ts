@@ -1,8 +1,8 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
 import { expect, test } from 'vitest';
 import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
-import { aimedRuns } from '../../src/systems/zookeeper/job/job-list.ts';
+import { aimedRuns } from '../../src/main-job/list/job-list.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { perform } from '../../src/systems/zookeeper/nodes/operator/administration.ts';
 import { Bystanders } from '../../src/systems/zookeeper/nodes/operator/bystanders.ts';
 import type { Draw } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';

@@ -1,16 +1,16 @@
 /** Who is served, observed in simulation and compared with the model; and the comparison's own mutants. */
 
 import { describe, expect, test } from 'vitest';
-import { contextFor } from '../../src/harness/runner/context.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { judgeTolerance } from '../../src/harness/tolerance/judge-tolerance.ts';
 import type { Observation } from '../../src/harness/tolerance/observation.ts';
 import type { Pattern } from '../../src/harness/tolerance/pattern.ts';
 import { observationsOf, observingChecker } from '../../src/harness/tolerance/pattern-fault.ts';
-import { engine } from '../../src/pipeline/systems/engine.ts';
-import { testbed } from '../../src/pipeline/systems/testbed.ts';
-import { judgeClaims } from '../../src/systems/zookeeper/job/claims.ts';
-import { observeTolerance } from '../../src/systems/zookeeper/job/tolerance.ts';
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { testbed } from '../../src/main-job/testbeds/built-in.ts';
+import { engine } from '../../src/main-job/testbeds/engine.ts';
+import { observeTolerance } from '../../src/main-job/tolerance/ensembles.ts';
+import { judgeClaims } from '../../src/systems/zookeeper/claims.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import {
   tolerancePatterns,

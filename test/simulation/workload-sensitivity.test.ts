@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { formatHex, parseHex } from '../../src/base/zxid.ts';
 import type { HistoryEntry } from '../../src/checker/history.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../src/harness/workload.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { workloads } from '../../workloads/index.ts';
 

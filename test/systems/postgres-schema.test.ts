@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { postgres } from '../../src/entry/services.ts';
-import { UsedServices } from '../../src/harness/world/used-services.ts';
+import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { runScript } from '../../src/systems/services/postgres-script.ts';
 
 const SCHEMA = `CREATE TYPE state AS ENUM ('new');

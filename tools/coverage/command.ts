@@ -1,4 +1,5 @@
 /** `umpire coverage`: the lines of the cores that no simulated plan of the main job executes. */
+
 import { counted, formatCount } from '../../src/base/counted.ts';
 import { commandLine } from '../../src/build/installation.ts';
 import { runAndPrintJob } from '../../src/cli/commands/run/job-command.ts';
@@ -9,10 +10,11 @@ import {
   type RunOptions,
 } from '../../src/cli/shared/run-options.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
-import { ExitCode } from '../../src/harness/result.ts';
+import { withOwnServers } from '../../src/cli/shared/systems.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
 import { createRunDirectory } from '../../src/harness/store/store.ts';
-import { shownPath } from '../../src/pipeline/host.ts';
-import { defaultPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
+import { defaultPlans } from '../../src/main-job/list/default-plans.ts';
 import { CORES } from '../../src/systems/zookeeper/source-folders.ts';
 import {
   type CodeCoverage,
@@ -89,15 +91,19 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
 
 async function ofPlans(options: CoverageOptions, shell: Shell): Promise<Measured> {
   const request = parseRunOptions(onlyRunOptions(options));
-  const { workloads } = await shell.testbed.importEngine([]);
-  const coverage = await measureCoverage(defaultPlans(request, workloads), isCounted, shell);
+  const context = await withOwnServers(shell);
+  const { workloads } = await context.testbed.importEngine([]);
+  const coverage = await measureCoverage(defaultPlans(request, workloads), isCounted, context);
   shell.progress.done();
   return { coverage, runs: coverage.runs.length, finish: () => reportFailedRuns(coverage, shell) };
 }
 
 async function ofJob(options: CoverageOptions, shell: Shell): Promise<Measured> {
   const given = { ...onlyRunOptions(options), full: true };
-  const { testbed, coverage } = await measuringTestbed(isCounted, shell.testbed);
+  const { testbed, coverage } = await measuringTestbed(
+    isCounted,
+    (await withOwnServers(shell)).testbed,
+  );
   const { exitCode, results } = await runAndPrintJob(given, parseRunOptions(given), shell, testbed);
   const runs = results.filter(({ world }) => world === 'simulation').length;
   return { coverage, runs, finish: () => exitCode };

@@ -2,10 +2,10 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { projectRoot } from '../../src/build/installation.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
-import { bundleOnce } from '../../src/harness/runner/bundles.ts';
-import type { RunContext } from '../../src/harness/runner/context.ts';
-import type { Engine } from '../../src/harness/runner/engine.ts';
-import type { Testbed } from '../../src/harness/runner/testbed.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
+import type { Engine } from '../../src/jobs/engine/engine.ts';
+import type { RunContext } from '../../src/jobs/engine/run-context.ts';
+import type { Testbed } from '../../src/jobs/engine/testbed.ts';
 import { type ObservedRun, observeRuns } from '../observed-runs.ts';
 import { linesOf, type SourceLine } from './lines.ts';
 import type { CoverageData, Covered } from './worker.ts';

@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { getEnvironmentData } from 'node:worker_threads';
 import { assert } from '../../src/base/assert.ts';
-import type { Engine, SimulationRun, SimulationTask } from '../../src/harness/runner/engine.ts';
-import { serveCalls } from '../../src/harness/runner/worker-pool.ts';
+import type { Engine, SimulationRun, SimulationTask } from '../../src/jobs/engine/engine.ts';
+import { serveCalls } from '../../src/jobs/engine/worker-pool.ts';
 import { executedAt } from './lines.ts';
 
 export interface Covered {

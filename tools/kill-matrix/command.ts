@@ -26,20 +26,21 @@ import {
   readStored,
   type Stored,
 } from '../../src/cli/shared/stored/kill-matrix.ts';
+import { withOwnServers } from '../../src/cli/shared/systems.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
-import type { RunResult } from '../../src/harness/result.ts';
-import { ExitCode } from '../../src/harness/result.ts';
-import { type FoundBug, searchBug } from '../../src/harness/runner/bug-search.ts';
-import { carryOut } from '../../src/harness/runner/carry-out.ts';
-import { cores } from '../../src/harness/runner/context.ts';
-import { inOrder } from '../../src/harness/runner/in-order.ts';
-import { Meter } from '../../src/harness/runner/meter.ts';
 import { createRunDirectory, keepEarlier, RunDirectory } from '../../src/harness/store/store.ts';
-import { requireWorld } from '../../src/harness/world/platform.ts';
-import { shownPath } from '../../src/pipeline/host.ts';
-import { saveFinished } from '../../src/pipeline/stored/save-run.ts';
-import { defaultPlanCount, endlessPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
-import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import { requireWorld } from '../../src/harness/world/shared/platform.ts';
+import { inOrder } from '../../src/jobs/engine/in-order.ts';
+import { Meter } from '../../src/jobs/engine/meter.ts';
+import { cores } from '../../src/jobs/engine/run-context.ts';
+import { type FoundBug, searchBug } from '../../src/jobs/runs/bug-search.ts';
+import { carryOut } from '../../src/jobs/runs/carry-out.ts';
+import { saveFinished } from '../../src/jobs/stored/save-run.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
+import { defaultPlanCount, endlessPlans } from '../../src/main-job/list/default-plans.ts';
+import { realPlans, searchForReal } from '../../src/main-job/list/real-search.ts';
 import { patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
 import { isNoticed, withGoals } from './goals.ts';
@@ -68,7 +69,7 @@ export async function killMatrixCommand(
     options.budget === undefined
       ? Number.POSITIVE_INFINITY
       : parseDuration(options.budget, '--budget');
-  const engine = await shell.testbed.importEngine([]);
+  const engine = await (await withOwnServers(shell)).testbed.importEngine([]);
   const isCampaign = (options.workload ?? options.nemesis ?? options.nodes) !== undefined;
   // Counting the plans takes seconds, and a campaign with a number of runs has no use for it.
   const isCounted = !isCampaign || options.runs === undefined;
@@ -111,7 +112,7 @@ export async function killMatrixCommand(
   const count = waiting.length;
   const next: string[] = [];
   let done = 0;
-  const meter = new Meter(shell, count);
+  const meter = new Meter(await withOwnServers(shell), count);
   meter.step();
   let { cost = { cpuSeconds: 0, runs: 0 } } = stored;
   let used = process.cpuUsage();
@@ -127,7 +128,7 @@ export async function killMatrixCommand(
       onResult: (result: RunResult) => void results.push(result),
     };
     const { plan, ...found }: FoundBug = isReal(id)
-      ? await searchForReal([id], await realPlans(request, shell), meter.context)
+      ? await searchForReal([id], await realPlans(request, meter.context), meter.context)
       : await searchBug(bug, request, context, earlier, plans);
     const isWhole = !isCampaign && earlier === undefined && results.length >= jobRuns;
     const search = isWhole ? withGoals(found, results.slice(0, jobRuns), request.workloads) : found;
@@ -176,9 +177,10 @@ function patchHashOf(id: string): string {
 
 /** Runs the plan that found a bug again, and stores the run. Returns the lines for the user. */
 async function storeFinding(id: string, plan: Plan, shell: Shell): Promise<string[]> {
-  const run = await carryOut({ ...plan, zoo: [id] }, 'simulation', shell);
+  const context = await withOwnServers(shell);
+  const run = await carryOut({ ...plan, zoo: [id] }, 'simulation', context);
   const directory = createRunDirectory(shell.options.out, `zoo-${id}`, Date.now());
-  const { replay } = saveFinished(directory, run);
+  const { replay } = saveFinished(directory, run, { traits: context.testbed.traits });
   const report = shownPath(directory.file('report.html'));
   return [`report  ${report}`, ...replay.map((command) => `next    ${command}`)];
 }

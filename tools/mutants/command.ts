@@ -1,4 +1,5 @@
 /** `umpire zoo mutants`: the share of mechanical mutants that the plans of the main job find. */
+
 import { commandLine } from '../../src/build/installation.ts';
 import { parseCount } from '../../src/cli/shared/arguments.ts';
 import {
@@ -7,11 +8,12 @@ import {
   type RunOptions,
 } from '../../src/cli/shared/run-options.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
-import { ExitCode } from '../../src/harness/result.ts';
+import { withOwnServers } from '../../src/cli/shared/systems.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
 import { createRunDirectory } from '../../src/harness/store/store.ts';
-import { UsageError } from '../../src/pipeline/errors.ts';
-import { shownPath } from '../../src/pipeline/host.ts';
-import { ENGINE } from '../../src/pipeline/systems/testbed.ts';
+import { UsageError } from '../../src/jobs/summary/errors.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
+import { ENGINE } from '../../src/main-job/testbeds/built-in.ts';
 import { CORES, RUNTIME } from '../../src/systems/zookeeper/source-folders.ts';
 import type { Fate, MutantRow } from './hunt.ts';
 import { drawSites, measureMutants } from './measure.ts';
@@ -57,7 +59,7 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
   shell.progress.line(`Each result is added to ${shownPath(directory.file(FILE))}`);
   const scope = { path: options.path ?? null, runs: request.maxRuns ?? null };
   const measured = { v: 1, seed, commit: shell.commit, ...scope, drawn: sites.length, rows };
-  await measureMutants(sites, request, ENGINE, shell, (row) => {
+  await measureMutants(sites, request, ENGINE, await withOwnServers(shell), (row) => {
     rows.push(row);
     directory.write(FILE, `${JSON.stringify(measured, null, 1)}\n`);
     const mark = row.fate === 'found' ? '✓' : '✕';

@@ -2,10 +2,11 @@
  * A process that simulates plans on the engine of one mutant. A mutant may loop for ever, or allocate all memory of the machine. A
  * process of its own can count both, and threads of one process cannot.
  */
-import { findingOf } from '../../src/harness/runner/bug-search.ts';
-import { contextFor } from '../../src/harness/runner/context.ts';
-import { type RunTask, runAll } from '../../src/harness/runner/run-all.ts';
-import { simulationTestbed } from '../../src/harness/runner/testbed.ts';
+
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { simulationTestbed } from '../../src/jobs/engine/testbed.ts';
+import { findingOf } from '../../src/jobs/runs/bug-search.ts';
+import { type RunTask, runAll } from '../../src/jobs/runs/run-all.ts';
 import type { Hunted, HuntTask } from './hunt.ts';
 
 /** A run counts as endless if it takes this much more processor time than without the mutant. */

@@ -1,12 +1,12 @@
 /** Draws mutants of the cores and the runtime by seed, and measures which of them the main job's plans find. */
 import { prngStream } from '../../src/base/prng.ts';
 import { readSources } from '../../src/build/mutation.ts';
-import { HarnessError } from '../../src/harness/harness-error.ts';
-import { findingOf } from '../../src/harness/runner/bug-search.ts';
-import { cores, type RunContext } from '../../src/harness/runner/context.ts';
-import { inOrder } from '../../src/harness/runner/in-order.ts';
-import { defaultPlans } from '../../src/systems/zookeeper/job/default-plans.ts';
-import { realPlans, searchForReal } from '../../src/systems/zookeeper/job/real-search.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
+import { inOrder } from '../../src/jobs/engine/in-order.ts';
+import { cores, type RunContext } from '../../src/jobs/engine/run-context.ts';
+import { findingOf } from '../../src/jobs/runs/bug-search.ts';
+import { defaultPlans } from '../../src/main-job/list/default-plans.ts';
+import { realPlans, searchForReal } from '../../src/main-job/list/real-search.ts';
 import { mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';
 import { type JobRequest, planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { CORES, RUNTIME } from '../../src/systems/zookeeper/source-folders.ts';

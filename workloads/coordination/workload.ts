@@ -32,8 +32,8 @@ import { hasCode, retried, toTheEnd } from '../../src/client/core/recipes/retry.
 import { acquireLease } from '../../src/client/core/recipes/semaphore.ts';
 import { type Program, toText, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureSyncNodes,

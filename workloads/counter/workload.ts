@@ -14,7 +14,7 @@ import { formatHex } from '../../src/base/zxid.ts';
 import { counterValue, increment } from '../../src/client/core/recipes/counter.ts';
 import { NotAttemptedError, type Program, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult } from '../../src/harness/workload.ts';
+import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

@@ -8,8 +8,8 @@ import {
   checkNodesAnswer,
   type FaultSpan,
 } from '../../src/checker/discovery/check.ts';
-import type { Evidence } from '../../src/harness/evidence.ts';
 import { factsOf } from '../../src/harness/facts/facts.ts';
+import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
 import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';
 

@@ -16,8 +16,8 @@ import {
   type RunResult,
   type ScriptStep,
 } from '../../src/harness/index.ts';
+import type { WorldName } from '../../src/harness/interfaces/world.ts';
 import { faultKinds } from '../../src/harness/nemesis/faults.ts';
-import type { WorldName } from '../../src/harness/world/world.ts';
 import { type DiscoveryWorkload, discoveryClients, type Life, type Schedule } from './workload.ts';
 
 export interface ComparisonRequest {

@@ -8,12 +8,12 @@ import { NOT_REGISTERED, REGISTERED } from '../../src/checker/discovery/read.ts'
 import { register, withdraw } from '../../src/client/core/recipes/registration.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
 import type { Plan, System, Workload } from '../../src/harness/index.ts';
-import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import type {
   OperationContext,
   OperationResult,
   WorkloadParams,
-} from '../../src/harness/workload.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { discoveryCheckers, type RegistryPromises } from './checks.ts';

@@ -28,8 +28,8 @@ import {
 import { part } from '../../src/client/core/zk.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {

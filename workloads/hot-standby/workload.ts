@@ -45,8 +45,8 @@ import {
   zk,
 } from '../../src/client/index.ts';
 import type { Service, Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { type Draft, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { hotStandbyCheckers, hotStandbyGoals } from './checks.ts';

@@ -32,8 +32,8 @@ import { formatHex } from '../../src/base/zxid.ts';
 import { acquireLock, type LockMode, releaseLock } from '../../src/client/core/recipes/lock.ts';
 import { type Program, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {

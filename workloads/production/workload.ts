@@ -14,10 +14,10 @@ import { messageOf } from '../../src/base/thrown.ts';
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../src/harness/interfaces/world.ts';
 import type { ClusterSpec, PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import type { RealHost } from '../../src/harness/world/real/real-server.ts';
-import type { Service } from '../../src/harness/world/world.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import {

@@ -20,7 +20,7 @@
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, toText, ZkError, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult } from '../../src/harness/workload.ts';
+import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   type Draft,

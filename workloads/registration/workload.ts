@@ -24,8 +24,8 @@ import {
 } from '../../src/client/core/recipes/registration.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/index.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
 import type { PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/workload.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

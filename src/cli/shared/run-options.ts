@@ -1,9 +1,9 @@
 /** The options of `umpire run`: one table from which the help, the checks and the request are made. */
 
 import { resolve } from 'node:path';
-import { workloads as allWorkloads } from '../../../workloads/index.ts';
-import { mixed } from '../../../workloads/mixed/workload.ts';
+import { workloadNames } from '../../../workloads/names.ts';
 import { commandLine } from '../../build/installation.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
 import {
   type FaultKinds,
   faultFamilies,
@@ -13,11 +13,10 @@ import {
   whyNotWithNodes,
 } from '../../harness/nemesis/faults.ts';
 import { namedKinds, titleOf } from '../../harness/nemesis/named-faults.ts';
-import type { RunRequest } from '../../harness/runner/plan-run.ts';
-import { worldNames } from '../../harness/runner/testbed.ts';
-import { shellWord } from '../../harness/shell-word.ts';
-import type { WorldName } from '../../harness/world/world.ts';
-import { UsageError } from '../../pipeline/errors.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { worldNames } from '../../jobs/engine/testbed.ts';
+import type { RunRequest } from '../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 import type { SystemName } from '../../systems/zookeeper/system.ts';
 import {
   parseCount,
@@ -46,9 +45,8 @@ interface RunOption {
 }
 
 const DEFAULT_CONCURRENCY = 5;
-const workloadNames = [...allWorkloads.keys()];
 /** `mixed` repeats other workloads, so it runs only if it is named. */
-const nameable = [...workloadNames, mixed.name];
+const nameable = [...workloadNames, 'mixed'];
 const systemNames = ['umpire', 'apache', 'mixed'] as const satisfies SystemName[];
 
 /** By the name that commander gives each. */
@@ -342,3 +340,7 @@ export function resolveNemesis(
     .map(({ name }) => name);
   return { names, named };
 }
+
+/** The flag that decides which job runs. Undefined if none is given. */
+export const jobFlagOf = (options: RunFlags): keyof RunFlags | undefined =>
+  (['fromModel', 'full', 'job'] as const).find((name) => options[name] === true);

@@ -1,15 +1,11 @@
 /** Shared by all commands: output, progress, the directory for results, Ctrl-C, and facts about this host. */
 
 import { spawnSync } from 'node:child_process';
-import { assert } from '../../base/assert.ts';
 import { printable, withoutCommands } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
 import { jsonText } from '../../checker/history/values.ts';
-import { ExitCode } from '../../harness/result.ts';
-import type { RunContext } from '../../harness/runner/context.ts';
-import type { Testbed } from '../../harness/runner/testbed.ts';
-import type { PipelineContext, TriageOptions } from '../../pipeline/context.ts';
-import type { CommandEngine } from '../../pipeline/systems/engine.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import type { JobHost, TriageOptions } from '../../jobs/tasks/job-context.ts';
 import { parseDuration } from './arguments.ts';
 import { ProgressDisplay } from './output/progress.ts';
 import { Screen } from './output/screen.ts';
@@ -30,27 +26,7 @@ export interface GlobalOptions extends TriageFlags {
   readonly verbose?: boolean;
 }
 
-let loaded: Testbed<CommandEngine> | undefined;
-
-/** It is most of the package, and many commands never use it. */
-async function load(): Promise<Testbed<CommandEngine>> {
-  loaded ??= (await import('../../pipeline/systems/testbed.ts')).testbed;
-  return loaded;
-}
-
-const testbed: Testbed<CommandEngine> = {
-  engineFile: async (zoo) => (await load()).engineFile(zoo),
-  importEngine: async (zoo) => (await load()).importEngine(zoo),
-  makeWorld: async (name, plan, say) => (await load()).makeWorld(name, plan, say),
-  knownBugs() {
-    assert(loaded?.knownBugs !== undefined, 'the engine is asked for before its bugs');
-    return loaded.knownBugs();
-  },
-  whyNoContainers: async (say) => (await load()).whyNoContainers(say),
-};
-
-export class Shell implements RunContext<CommandEngine>, PipelineContext {
-  readonly testbed = testbed;
+export class Shell implements JobHost {
   readonly options: GlobalOptions;
   readonly progress: ProgressDisplay;
   readonly triage: TriageOptions;

@@ -1,11 +1,11 @@
 /** A job with a budget of time, for any testbed: the self-check, simulated runs, and the first workload on real servers. */
 
-import { carryOut } from '../../harness/runner/carry-out.ts';
-import { openPool, type RunContext } from '../../harness/runner/context.ts';
-import { runMany } from '../../harness/runner/jobs.ts';
-import type { ManyRuns } from '../../harness/runner/many-runs.ts';
-import { planRun, type RunRequest } from '../../harness/runner/plan-run.ts';
-import { type SelfCheck, type SelfCheckRuns, selfCheck } from '../../harness/runner/self-check.ts';
+import { openPool, type RunContext } from '../../jobs/engine/run-context.ts';
+import { planRun, type RunRequest } from '../../jobs/plans/plan-run.ts';
+import { carryOut } from '../../jobs/runs/carry-out.ts';
+import type { ManyRuns } from '../../jobs/runs/many-runs.ts';
+import { runMany } from '../../jobs/runs/run-series.ts';
+import { type SelfCheck, type SelfCheckRuns, selfCheck } from '../../jobs/runs/self-check.ts';
 
 const DEFAULT_BUDGET_MS = 75_000;
 /** This part of the budget is kept for the run on real servers. */

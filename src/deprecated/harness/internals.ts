@@ -16,10 +16,43 @@ export type {
   /** @deprecated Not in the documented API. */ Evidence,
   /** @deprecated Not in the documented API. */ SessionRecord,
   /** @deprecated Not in the documented API. */ TimedEvent,
-} from '../../harness/evidence.ts';
+} from '../../harness/interfaces/evidence.ts';
+export type {
+  /** @deprecated Not in the documented API. */ FaultEffect,
+  /** @deprecated Not in the documented API. */ FaultKind,
+} from '../../harness/interfaces/fault-kind.ts';
 export {
-  /** @deprecated Not in the documented API. */ HarnessError,
-} from '../../harness/harness-error.ts';
+  /** @deprecated Not in the documented API. */ ExitCode,
+  /** @deprecated Not in the documented API. */ type FaultRecord,
+  /** @deprecated Not in the documented API. */ type Goal,
+  /** @deprecated Not in the documented API. */ type Likelihood,
+  /** @deprecated Not in the documented API. */ RESULT_VERSION,
+} from '../../harness/interfaces/result.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ClientCore,
+  /** @deprecated Not in the documented API. */ MakeNodeProgram,
+  /** @deprecated Not in the documented API. */ MakeServer,
+  /** @deprecated Not in the documented API. */ NodeAddress,
+  /** @deprecated Not in the documented API. */ NodeProgram,
+  /** @deprecated Not in the documented API. */ SessionJournal,
+  /** @deprecated Not in the documented API. */ SystemGoal,
+} from '../../harness/interfaces/system.ts';
+export type {
+  /** @deprecated Not in the documented API. */ OperationContext,
+  /** @deprecated Not in the documented API. */ OperationResult,
+  /** @deprecated Not in the documented API. */ WorkloadParams,
+} from '../../harness/interfaces/workload.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ClientObserver,
+  /** @deprecated Not in the documented API. */ Injection,
+  /** @deprecated Not in the documented API. */ Probe,
+  /** @deprecated Not in the documented API. */ ProbeResult,
+  /** @deprecated Not in the documented API. */ ServerExit,
+  /** @deprecated Not in the documented API. */ ServerFiles,
+  /** @deprecated Not in the documented API. */ World,
+  /** @deprecated Not in the documented API. */ WorldClient,
+  /** @deprecated Not in the documented API. */ WorldName,
+} from '../../harness/interfaces/world.ts';
 export {
   /** @deprecated Not in the documented API. */ checkersIn,
   /** @deprecated Not in the documented API. */ type Judgement,
@@ -28,10 +61,6 @@ export {
 export {
   /** @deprecated Not in the documented API. */ namingPlantedBugs,
 } from '../../harness/judge/planted-bugs.ts';
-export type {
-  /** @deprecated Not in the documented API. */ FaultEffect,
-  /** @deprecated Not in the documented API. */ FaultKind,
-} from '../../harness/nemesis/fault-kind.ts';
 export {
   /** @deprecated Not in the documented API. */ faultKindsNamed,
   /** @deprecated Not in the documented API. */ usualFaults,
@@ -56,106 +85,13 @@ export {
 export type {
   /** @deprecated Not in the documented API. */ Recording,
   /** @deprecated Not in the documented API. */ Unavailability,
-} from '../../harness/recording.ts';
-export {
-  /** @deprecated Not in the documented API. */ ExitCode,
-  /** @deprecated Not in the documented API. */ type FaultRecord,
-  /** @deprecated Not in the documented API. */ type Goal,
-  /** @deprecated Not in the documented API. */ type Likelihood,
-  /** @deprecated Not in the documented API. */ RESULT_VERSION,
-} from '../../harness/result.ts';
-export {
-  /** @deprecated Not in the documented API. */ type BugSearch,
-  /** @deprecated Not in the documented API. */ searchBug,
-} from '../../harness/runner/bug-search.ts';
-export {
-  /** @deprecated Not in the documented API. */ carryOut,
-  /** @deprecated Not in the documented API. */ simulateIn,
-} from '../../harness/runner/carry-out.ts';
-export {
-  /** @deprecated Not in the documented API. */ codeVersion,
-} from '../../harness/runner/code-version.ts';
-export {
-  /** @deprecated Not in the documented API. */ contextFor,
-  /** @deprecated Not in the documented API. */ cores,
-  /** @deprecated Not in the documented API. */ describeWorld,
-  /** @deprecated Not in the documented API. */ type FinishedRun,
-  /** @deprecated Not in the documented API. */ openPool,
-  /** @deprecated Not in the documented API. */ type RunContext,
-} from '../../harness/runner/context.ts';
-export {
-  /** @deprecated Not in the documented API. */ type Engine,
-  /** @deprecated Not in the documented API. */ makeEngine,
-  /** @deprecated Not in the documented API. */ type SimulationRun,
-  /** @deprecated Not in the documented API. */ type SimulationTask,
-} from '../../harness/runner/engine.ts';
-export {
-  /** @deprecated Not in the documented API. */ judgePortfolio,
-  /** @deprecated Not in the documented API. */ runMany,
-  /** @deprecated Not in the documented API. */ withoutResult,
-} from '../../harness/runner/jobs.ts';
-export {
-  /** @deprecated Not in the documented API. */ type Catch,
-  /** @deprecated Not in the documented API. */ catchBug,
-  /** @deprecated Not in the documented API. */ type KnownBug,
-  /** @deprecated Not in the documented API. */ withFaultsOf,
-} from '../../harness/runner/known-bug.ts';
-export {
-  /** @deprecated Not in the documented API. */ judgeMany,
-  /** @deprecated Not in the documented API. */ type ManyJudgement,
-  /** @deprecated Not in the documented API. */ type ManyRuns,
-} from '../../harness/runner/many-runs.ts';
-export {
-  /** @deprecated Not in the documented API. */ type NumberedPlans,
-  /** @deprecated Not in the documented API. */ NumberedRunner,
-  /** @deprecated Not in the documented API. */ type RepeatedRuns,
-  /** @deprecated Not in the documented API. */ repeatForReport,
-} from '../../harness/runner/numbered-runs.ts';
+} from '../../harness/recording/recording.ts';
 export {
   /** @deprecated Not in the documented API. */ notInjectedIn,
   /** @deprecated Not in the documented API. */ type RunOutcome,
   /** @deprecated Not in the documented API. */ type RunSettings,
   /** @deprecated Not in the documented API. */ type SimulatedSettings,
-} from '../../harness/runner/one-run.ts';
-export {
-  /** @deprecated Not in the documented API. */ injectableFaults,
-  /** @deprecated Not in the documented API. */ planRun,
-  /** @deprecated Not in the documented API. */ possibleFaults,
-  /** @deprecated Not in the documented API. */ type RunRequest,
-  /** @deprecated Not in the documented API. */ type Shard,
-} from '../../harness/runner/plan-run.ts';
-export {
-  /** @deprecated Not in the documented API. */ swarmPlan,
-} from '../../harness/runner/portfolio.ts';
-export type {
-  /** @deprecated Not in the documented API. */ ReplayComparison,
-} from '../../harness/runner/replay.ts';
-export {
-  /** @deprecated Not in the documented API. */ type CheckedItem,
-  /** @deprecated Not in the documented API. */ type SelfCheck,
-  /** @deprecated Not in the documented API. */ type SelfCheckRuns,
-  /** @deprecated Not in the documented API. */ selfCheck,
-} from '../../harness/runner/self-check.ts';
-export {
-  /** @deprecated Not in the documented API. */ portfolioPlansOf,
-} from '../../harness/runner/series.ts';
-export type {
-  /** @deprecated Not in the documented API. */ KeptRun,
-  /** @deprecated Not in the documented API. */ PortfolioRun,
-  /** @deprecated Not in the documented API. */ PortfolioTally,
-} from '../../harness/runner/tally.ts';
-export {
-  /** @deprecated Not in the documented API. */ type RealWorldName,
-  /** @deprecated Not in the documented API. */ simulationTestbed,
-  /** @deprecated Not in the documented API. */ type Testbed,
-  /** @deprecated Not in the documented API. */ type WorldPlan,
-  /** @deprecated Not in the documented API. */ worldNames,
-} from '../../harness/runner/testbed.ts';
-export {
-  /** @deprecated Not in the documented API. */ PROGRAM_GONE,
-  /** @deprecated Not in the documented API. */ serveCalls,
-  /** @deprecated Not in the documented API. */ WorkerPool,
-} from '../../harness/runner/worker-pool.ts';
+} from '../../harness/run/one-run.ts';
 export type {
   /** @deprecated Not in the documented API. */ ShrinkTask,
 } from '../../harness/shrink/explain.ts';
@@ -173,23 +109,12 @@ export {
   /** @deprecated Not in the documented API. */ readPlan,
 } from '../../harness/store/plan-file.ts';
 export {
+  /** @deprecated Not in the documented API. */ HarnessError,
+} from '../../harness/support/harness-error.ts';
+export {
   /** @deprecated Not in the documented API. */ parseStored,
   /** @deprecated Not in the documented API. */ parseStoredLines,
-} from '../../harness/stored-format.ts';
-export type {
-  /** @deprecated Not in the documented API. */ ClientCore,
-  /** @deprecated Not in the documented API. */ MakeNodeProgram,
-  /** @deprecated Not in the documented API. */ MakeServer,
-  /** @deprecated Not in the documented API. */ NodeAddress,
-  /** @deprecated Not in the documented API. */ NodeProgram,
-  /** @deprecated Not in the documented API. */ SessionJournal,
-  /** @deprecated Not in the documented API. */ SystemGoal,
-} from '../../harness/system.ts';
-export type {
-  /** @deprecated Not in the documented API. */ OperationContext,
-  /** @deprecated Not in the documented API. */ OperationResult,
-  /** @deprecated Not in the documented API. */ WorkloadParams,
-} from '../../harness/workload.ts';
+} from '../../harness/support/stored-format.ts';
 export {
   /** @deprecated Not in the documented API. */ isInNamespaces,
   /** @deprecated Not in the documented API. */ whyNoNamespaces,
@@ -201,20 +126,95 @@ export {
   /** @deprecated Not in the documented API. */ RunningWorld,
   /** @deprecated Not in the documented API. */ type RunningWorldOptions,
 } from '../../harness/world/running/running-world.ts';
+export {
+  /** @deprecated Not in the documented API. */ type Engine,
+  /** @deprecated Not in the documented API. */ makeEngine,
+  /** @deprecated Not in the documented API. */ type SimulationRun,
+  /** @deprecated Not in the documented API. */ type SimulationTask,
+} from '../../jobs/engine/engine.ts';
+export {
+  /** @deprecated Not in the documented API. */ contextFor,
+  /** @deprecated Not in the documented API. */ cores,
+  /** @deprecated Not in the documented API. */ describeWorld,
+  /** @deprecated Not in the documented API. */ type FinishedRun,
+  /** @deprecated Not in the documented API. */ openPool,
+  /** @deprecated Not in the documented API. */ type RunContext,
+} from '../../jobs/engine/run-context.ts';
+export {
+  /** @deprecated Not in the documented API. */ type RealWorldName,
+  /** @deprecated Not in the documented API. */ simulationTestbed,
+  /** @deprecated Not in the documented API. */ type Testbed,
+  /** @deprecated Not in the documented API. */ type WorldPlan,
+  /** @deprecated Not in the documented API. */ worldNames,
+} from '../../jobs/engine/testbed.ts';
+export {
+  /** @deprecated Not in the documented API. */ PROGRAM_GONE,
+  /** @deprecated Not in the documented API. */ serveCalls,
+  /** @deprecated Not in the documented API. */ WorkerPool,
+} from '../../jobs/engine/worker-pool.ts';
+export {
+  /** @deprecated Not in the documented API. */ injectableFaults,
+  /** @deprecated Not in the documented API. */ planRun,
+  /** @deprecated Not in the documented API. */ possibleFaults,
+  /** @deprecated Not in the documented API. */ type RunRequest,
+  /** @deprecated Not in the documented API. */ type Shard,
+} from '../../jobs/plans/plan-run.ts';
+export {
+  /** @deprecated Not in the documented API. */ swarmPlan,
+} from '../../jobs/plans/portfolio.ts';
+export {
+  /** @deprecated Not in the documented API. */ portfolioPlansOf,
+} from '../../jobs/plans/series.ts';
+export {
+  /** @deprecated Not in the documented API. */ type BugSearch,
+  /** @deprecated Not in the documented API. */ searchBug,
+} from '../../jobs/runs/bug-search.ts';
+export {
+  /** @deprecated Not in the documented API. */ carryOut,
+  /** @deprecated Not in the documented API. */ simulateIn,
+} from '../../jobs/runs/carry-out.ts';
+export {
+  /** @deprecated Not in the documented API. */ codeVersion,
+} from '../../jobs/runs/code-version.ts';
+export {
+  /** @deprecated Not in the documented API. */ type Catch,
+  /** @deprecated Not in the documented API. */ catchBug,
+  /** @deprecated Not in the documented API. */ type KnownBug,
+  /** @deprecated Not in the documented API. */ withFaultsOf,
+} from '../../jobs/runs/known-bug.ts';
+export {
+  /** @deprecated Not in the documented API. */ judgeMany,
+  /** @deprecated Not in the documented API. */ type ManyJudgement,
+  /** @deprecated Not in the documented API. */ type ManyRuns,
+} from '../../jobs/runs/many-runs.ts';
+export {
+  /** @deprecated Not in the documented API. */ type NumberedPlans,
+  /** @deprecated Not in the documented API. */ NumberedRunner,
+  /** @deprecated Not in the documented API. */ type RepeatedRuns,
+  /** @deprecated Not in the documented API. */ repeatForReport,
+} from '../../jobs/runs/numbered-runs.ts';
+export {
+  /** @deprecated Not in the documented API. */ judgePortfolio,
+  /** @deprecated Not in the documented API. */ runMany,
+  /** @deprecated Not in the documented API. */ withoutResult,
+} from '../../jobs/runs/run-series.ts';
+export {
+  /** @deprecated Not in the documented API. */ type CheckedItem,
+  /** @deprecated Not in the documented API. */ type SelfCheck,
+  /** @deprecated Not in the documented API. */ type SelfCheckRuns,
+  /** @deprecated Not in the documented API. */ selfCheck,
+} from '../../jobs/runs/self-check.ts';
 export type {
-  /** @deprecated Not in the documented API. */ ClientObserver,
-  /** @deprecated Not in the documented API. */ Injection,
-  /** @deprecated Not in the documented API. */ Probe,
-  /** @deprecated Not in the documented API. */ ProbeResult,
-  /** @deprecated Not in the documented API. */ ServerExit,
-  /** @deprecated Not in the documented API. */ ServerFiles,
-  /** @deprecated Not in the documented API. */ World,
-  /** @deprecated Not in the documented API. */ WorldClient,
-  /** @deprecated Not in the documented API. */ WorldName,
-} from '../../harness/world/world.ts';
+  /** @deprecated Not in the documented API. */ KeptRun,
+  /** @deprecated Not in the documented API. */ PortfolioRun,
+  /** @deprecated Not in the documented API. */ PortfolioTally,
+} from '../../jobs/runs/tally.ts';
 export {
   /** @deprecated Not in the documented API. */ runPortfolio,
 } from './portfolio.ts';
+export type {
+  /** @deprecated Not in the documented API. */ ReplayComparison,
+} from './replay.ts';
 export {
   /** @deprecated Not in the documented API. */ brokenRun,
   /** @deprecated Not in the documented API. */ goalNames,

@@ -14,7 +14,7 @@ export type {
   SystemName,
 } from '../../systems/zookeeper/system.ts';
 
-declare module '../../harness/evidence.ts' {
+declare module '../../harness/interfaces/evidence.ts' {
   interface Evidence {
     /** Only runs of ZooKeeper have it. See `ZooKeeperEvidence` of `umpire/systems`. */
     readonly disks?: ReadonlyMap<number, ServerDisk>;
@@ -31,7 +31,7 @@ declare module '../../harness/plan/plan.ts' {
   }
 }
 
-declare module '../../harness/workload.ts' {
+declare module '../../harness/interfaces/workload.ts' {
   interface OperationResult {
     /** A workload of ZooKeeper reports the zxid of the reply here, as hex text. */
     readonly zxid?: unknown;

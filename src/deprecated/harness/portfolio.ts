@@ -3,16 +3,16 @@
 import { prngStream } from '../../base/prng.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Plan, RunResult } from '../../harness/index.ts';
-import type { Goal } from '../../harness/result.ts';
-import type { RunContext } from '../../harness/runner/context.ts';
-import type { Engine } from '../../harness/runner/engine.ts';
-import { runSeries } from '../../harness/runner/jobs.ts';
-import type { RunOutcome, SimulatedSettings } from '../../harness/runner/one-run.ts';
-import { possibleFaults, type RunRequest } from '../../harness/runner/plan-run.ts';
-import { plansOf } from '../../harness/runner/portfolio.ts';
-import { portfolioSeries, workloadsOf } from '../../harness/runner/series.ts';
-import type { PortfolioTally } from '../../harness/runner/tally.ts';
-import type { WorkerPool } from '../../harness/runner/worker-pool.ts';
+import type { Goal } from '../../harness/interfaces/result.ts';
+import type { RunOutcome, SimulatedSettings } from '../../harness/run/one-run.ts';
+import type { Engine } from '../../jobs/engine/engine.ts';
+import type { RunContext } from '../../jobs/engine/run-context.ts';
+import type { WorkerPool } from '../../jobs/engine/worker-pool.ts';
+import { possibleFaults, type RunRequest } from '../../jobs/plans/plan-run.ts';
+import { plansOf } from '../../jobs/plans/portfolio.ts';
+import { portfolioSeries, workloadsOf } from '../../jobs/plans/series.ts';
+import { runSeries } from '../../jobs/runs/run-series.ts';
+import type { PortfolioTally } from '../../jobs/runs/tally.ts';
 import { generatePlan, goalNames, runSimulated, traceHashOf } from './runs.ts';
 import type { AnyWorkload } from './workload.ts';
 

@@ -1,6 +1,7 @@
 /** The functions that plan, run and judge, also for callers that name no system and mean ZooKeeper. */
 
 import * as current from '../../harness/index.ts';
+import type { World } from '../../harness/interfaces/world.ts';
 import { goalNames as currentGoalNames } from '../../harness/judge/goals.ts';
 import { judge as currentJudge } from '../../harness/judge/judge.ts';
 import { interpret as currentInterpret } from '../../harness/run/interpreter.ts';
@@ -9,16 +10,15 @@ import {
   traceHashOf as currentTraceHashOf,
   type RunOutcome,
   type SimulatedSettings,
-} from '../../harness/runner/one-run.ts';
+} from '../../harness/run/one-run.ts';
+import type { SimulationOptions } from '../../harness/world/simulation/simulation-world.ts';
+import { SimulationWorld as CurrentSimulationWorld } from '../../harness/world/simulation/simulation-world.ts';
+import type { Evidence } from '../../systems/zookeeper/facts/evidence.ts';
+import { zookeeper } from '../../systems/zookeeper/system.ts';
 import {
   isDeterministic as currentIsDeterministic,
   replaySimulated as currentReplaySimulated,
-} from '../../harness/runner/replay.ts';
-import type { SimulationOptions } from '../../harness/world/simulation/simulation-world.ts';
-import { SimulationWorld as CurrentSimulationWorld } from '../../harness/world/simulation/simulation-world.ts';
-import type { World } from '../../harness/world/world.ts';
-import type { Evidence } from '../../systems/zookeeper/facts/evidence.ts';
-import { zookeeper } from '../../systems/zookeeper/system.ts';
+} from './replay.ts';
 import { type AnyWorkload, currentWorkload, type LegacyWorkload } from './workload.ts';
 
 type OfZooKeeper<Outcome> = Omit<Outcome, 'evidence'> & { readonly evidence: Evidence };

@@ -1,5 +1,5 @@
 /** Run directories whose `writeEvidence` also stores the journal of ZooKeeper's sessions. */
-import type { Evidence } from '../../harness/evidence.ts';
+import type { Evidence } from '../../harness/interfaces/evidence.ts';
 import * as current from '../../harness/store/store.ts';
 import type { JournalRecord } from '../../systems/zookeeper/contract/journal/journal.ts';
 import { formatRecord } from '../../systems/zookeeper/contract/journal/journal-format.ts';

@@ -1,6 +1,6 @@
 /** The former shape of a workload: it tests ZooKeeper, and has one function `check`. */
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Workload as CurrentWorkload } from '../../harness/workload.ts';
+import type { Workload as CurrentWorkload } from '../../harness/interfaces/workload.ts';
 import type { Evidence } from '../../systems/zookeeper/facts/evidence.ts';
 import { zookeeper } from '../../systems/zookeeper/system.ts';
 

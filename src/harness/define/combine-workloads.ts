@@ -4,9 +4,9 @@
  */
 import type { Checker } from '../../checker/checker.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import type { Evidence } from '../evidence.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import type { Workload } from '../interfaces/workload.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
-import type { Workload } from '../workload.ts';
 
 type Params = Plan['workloadParams'];
 

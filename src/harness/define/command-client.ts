@@ -3,9 +3,9 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/history/values.ts';
-import type { ClientSite } from '../system.ts';
-import { fieldsOfLine, fieldText, type LogFields } from '../world/json-line.ts';
-import { lastWordOf } from '../world/last-words.ts';
+import type { ClientSite } from '../interfaces/system.ts';
+import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
+import { lastWordOf } from '../output/last-words.ts';
 import { Refused } from './refused.ts';
 
 /** The member `client` of `defineSystem`. */

@@ -8,13 +8,13 @@ import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
-import { HarnessError } from '../harness-error.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import type { Goal } from '../interfaces/result.ts';
 import { type ConformanceSearch, conform, type NodeStep } from '../judge/model-conformance.ts';
-import type { Goal } from '../result.ts';
-import type { LogFields } from '../world/json-line.ts';
-import type { OutputLine } from '../world/timed-output.ts';
+import type { LogFields } from '../output/json-line.ts';
+import type { OutputLine } from '../output/timed-output.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import { type LoggedSteps, type LoggingNode, quotedLine, readSteps } from './logged-steps.ts';
 import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
 

@@ -1,10 +1,11 @@
 /** Describes a fault by async functions. It is drawn into plans as data, so it is replayed and shrunk like the others. */
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { checkedParams, checkedTarget, isRole, type ScriptTarget } from '../generate/script.ts';
-import { HarnessError } from '../harness-error.ts';
-import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../nemesis/fault-kind.ts';
+import { checkedParams, checkedTarget, isRole } from '../generate/script.ts';
+import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../interfaces/fault-kind.ts';
+import type { ScriptTarget } from '../interfaces/script-step.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import type { Node } from './define-system.ts';
 import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';

@@ -5,9 +5,7 @@
 
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError } from '../harness-error.ts';
-import { singleLeader } from '../judge/single-leader.ts';
-import type { FaultKind } from '../nemesis/fault-kind.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type {
   ClientLibrary,
   ClientSite,
@@ -17,8 +15,10 @@ import type {
   NodeProgram,
   NodeStart,
   System,
-} from '../system.ts';
-import type { UsedService } from '../used-service.ts';
+} from '../interfaces/system.ts';
+import type { UsedService } from '../interfaces/used-service.ts';
+import { singleLeader } from '../judge/single-leader.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';

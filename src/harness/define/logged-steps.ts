@@ -3,9 +3,9 @@ import type { Params, Spec } from '../../../spec/kernel/model.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { NodeStep } from '../judge/model-conformance.ts';
+import { fieldsOfLine, type LogFields } from '../output/json-line.ts';
+import type { OutputLine } from '../output/timed-output.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
-import { fieldsOfLine, type LogFields } from '../world/json-line.ts';
-import type { OutputLine } from '../world/timed-output.ts';
 
 /** The node that printed a line. */
 export interface LoggingNode {

@@ -1,7 +1,7 @@
 /** Checks the members of a system's definition that give its nodes a kind, an image, a Compose file or a client program. */
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError } from '../harness-error.ts';
-import type { NodeKind, NodeProgram, System } from '../system.ts';
+import type { NodeKind, NodeProgram, System } from '../interfaces/system.ts';
+import { HarnessError } from '../support/harness-error.ts';
 
 interface Definition {
   readonly name: string;

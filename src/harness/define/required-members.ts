@@ -1,6 +1,6 @@
 /** What a definition of a system or workload has to have. */
 import type { Prng } from '../../base/prng.ts';
-import { HarnessError } from '../harness-error.ts';
+import { HarnessError } from '../support/harness-error.ts';
 
 /** Throws if a definition lacks a member. The compiler does not see files that `umpire test` loads. */
 export function requireMembers<Definition extends object>(

@@ -1,9 +1,10 @@
 /** Checks `uses` of a system's definition, and passes the services' addresses on to its functions. */
-import { HarnessError } from '../harness-error.ts';
-import type { FaultKind } from '../nemesis/fault-kind.ts';
+
+import type { FaultKind } from '../interfaces/fault-kind.ts';
+import type { NodeAddress, NodeStart } from '../interfaces/system.ts';
+import type { UsedService } from '../interfaces/used-service.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
-import type { NodeAddress, NodeStart } from '../system.ts';
-import type { UsedService } from '../used-service.ts';
+import { HarnessError } from '../support/harness-error.ts';
 
 /** The faults of all services. Throws a HarnessError if `uses` is not what it has to be. */
 export function faultsOfUsed(

@@ -2,10 +2,10 @@
 
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
+import type { Searched } from '../interfaces/search.ts';
+import type { DiskEvent } from '../interfaces/world.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
-import type { LeadersSeen, RoleSeen } from '../recording.ts';
-import type { Searched } from '../search/search.ts';
-import type { DiskEvent } from '../world/world.ts';
+import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
 

@@ -2,9 +2,9 @@
 
 import type { HistoryEntry } from '../../checker/history.ts';
 import { field, textField } from '../../checker/report.ts';
-import type { Evidence } from '../evidence.ts';
-import type { FaultRecord } from '../result.ts';
-import { type Effect, type HeldInjection, rowOf } from '../world/primitives.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import { type Effect, type HeldInjection, rowOf } from '../interfaces/primitives.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
 import type { Span } from './spans.ts';
 
 /** Evidence, a recording, or only a history. */

@@ -7,7 +7,11 @@
 
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { isQuorum } from '../../base/quorum-rule.ts';
-import type { DrawContext, FaultKind } from '../nemesis/fault-kind.ts';
+import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
+import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
+import type { Failover, System } from '../interfaces/system.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import type { WorldName } from '../interfaces/world.ts';
 import { faultKindsOf, laneOf, lanes, leavesAlive } from '../nemesis/faults.ts';
 import {
   canDepose,
@@ -29,10 +33,6 @@ import {
   type SimulationKnobs,
 } from '../plan/plan.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
-import type { Failover, System } from '../system.ts';
-import type { Workload } from '../workload.ts';
-import type { WorldName } from '../world/world.ts';
-import type { Overrides, Scenario, ScenarioDraw } from './scenario.ts';
 import { checkOperations, type PlannedScript, planScript } from './script.ts';
 import { sparingNodes } from './spare-nodes.ts';
 

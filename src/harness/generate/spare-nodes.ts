@@ -1,8 +1,9 @@
 /** Fits the kinds of drawn faults to a cluster in which some nodes take no faults. */
-import { HarnessError } from '../harness-error.ts';
-import type { FaultKind } from '../nemesis/fault-kind.ts';
-import { nodesTaking, sparedNodes } from '../node-kinds.ts';
-import type { System } from '../system.ts';
+
+import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { nodesTaking, sparedNodes } from '../interfaces/node-kinds.ts';
+import type { System } from '../interfaces/system.ts';
+import { HarnessError } from '../support/harness-error.ts';
 
 /** Leaves out the kinds for which too few nodes remain. Throws HarnessError if no kind is left. */
 export function sparingNodes(

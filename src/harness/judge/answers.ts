@@ -3,15 +3,15 @@
 import type { Operation } from '../../checker/history.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Evidence } from '../evidence.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';
-import { CANCELLED, PROGRAM_FAILED } from '../outcome.ts';
+import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import type { Goal } from '../interfaces/result.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
-import type { Goal } from '../result.ts';
-import type { Workload } from '../workload.ts';
-import { requiredKinds } from '../workload.ts';
 import { recoveryPhase } from './recovery-phase.ts';
 
 const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);

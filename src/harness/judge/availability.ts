@@ -5,8 +5,8 @@
 
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
-import type { Recording } from '../recording.ts';
-import { CLIENTS } from '../world/world.ts';
+import { CLIENTS } from '../interfaces/world.ts';
+import type { Recording } from '../recording/recording.ts';
 import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
 
 const MAX_REASON_CHARACTERS = 1500;

@@ -1,8 +1,8 @@
 /** Which workloads met which families of faults, in each world. */
 
+import type { RunResult } from '../interfaces/result.ts';
+import { hasCounted } from '../interfaces/result.ts';
 import { familyOf } from '../nemesis/faults.ts';
-import type { RunResult } from '../result.ts';
-import { hasCounted } from '../result.ts';
 
 export interface Coverage {
   readonly world: string;

@@ -2,7 +2,7 @@
 import type { Property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../interfaces/result.ts';
 
 /** The failed runs of one property, as the terminal, the report and `result.json` show them. */
 export interface FailureGroup {

@@ -4,15 +4,15 @@
  * of a portfolio must reach them.
  */
 
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import { type FaultRecord, type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import { requiredKinds } from '../interfaces/workload.ts';
 import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Recording } from '../recording.ts';
-import { type FaultRecord, type Goal, hasCounted, whyNotCounted } from '../result.ts';
-import type { Workload } from '../workload.ts';
-import { requiredKinds } from '../workload.ts';
+import type { Recording } from '../recording/recording.ts';
 import { answersGoal } from './answers.ts';
 import { errorsIn } from './workload-mistakes.ts';
 

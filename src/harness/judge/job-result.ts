@@ -1,16 +1,7 @@
 /** The findings of a job that belong to no single run. */
+import type { Claim, Verdict } from '../interfaces/result.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
-import type { Verdict } from '../result.ts';
 import type { ToleranceTable } from '../tolerance/judge-tolerance.ts';
-
-/** A verdict on one statement about the system, from all runs of a job. */
-export interface Claim {
-  readonly id: string;
-  readonly title: string;
-  readonly verdict: Verdict;
-  /** The evidence, in one line. */
-  readonly sentence: string;
-}
 
 /** A run whose plan is a behaviour of a model. */
 export interface ModelRun {

@@ -2,8 +2,8 @@
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
 import type { Behaviour, Driven } from '../plan/behaviour.ts';
 
 /** A sentence names so many differences. The report shows all. */

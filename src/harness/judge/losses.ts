@@ -8,7 +8,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Loss } from '../../checker/verdict.ts';
 import { type Fault, faultsIn } from '../facts/faults.ts';
-import type { FaultRecord } from '../result.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
 
 /** A fault that follows a write so closely is named even if another one was open. */
 const SOON_NS = 1e9;

@@ -1,8 +1,8 @@
 /** The phase after all faults, in which clients must make progress. The harness records it in the history. */
 
-import type { SessionRecord } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FactSource } from '../facts/faults.ts';
+import type { SessionRecord } from '../interfaces/evidence.ts';
 
 /** In nanoseconds. */
 export interface RecoveryPhase {

@@ -1,8 +1,8 @@
 /** Reports the outcome of a plan's search. */
 import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
 import type { PlanSearch } from '../plan/plan.ts';
 
 export const searchChecker: Checker<Evidence> = {

@@ -1,10 +1,10 @@
 /** Judges the leaders that a run has recorded. */
 import type { Checker } from '../../checker/checker.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
 
 const CATCH_UP_NS = 2e9;
 

@@ -10,7 +10,7 @@ import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps } from '../facts/spans.ts';
-import type { FaultRecord } from '../result.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
 import {
   amountOfLoss,
   faultName,

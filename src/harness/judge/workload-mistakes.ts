@@ -9,9 +9,9 @@ import type { Model } from '../../checker/models/model.ts';
 import { isReadStep } from '../../checker/models/transaction-forms.ts';
 import { misfitOf } from '../../checker/models/vocabulary.ts';
 import { field } from '../../checker/report.ts';
-import { PROGRAM_FAILED } from '../outcome.ts';
+import { PROGRAM_FAILED } from '../history/outcome.ts';
+import type { System } from '../interfaces/system.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { System } from '../system.ts';
 
 /** True if servers that never serve show a mistake of the setup, as with a wrong command, class path or version of Java. */
 export function mayBeMisconfigured({ system: servers, zoo }: Plan, system: System): boolean {

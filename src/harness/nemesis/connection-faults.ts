@@ -1,7 +1,7 @@
 /** The faults that break connections while both ends live. */
 import type { Prng } from '../../base/prng.ts';
-import type { BreakOrder, Side } from '../world/breaks.ts';
-import type { FaultKind } from './fault-kind.ts';
+import type { BreakOrder, Side } from '../interfaces/breaks.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
 
 export const PERCENT = { least: 1, most: 100 } as const;
 export const drawPercent = (prng: Prng): number => prng.pick([100, 50, 30]);

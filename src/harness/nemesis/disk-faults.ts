@@ -1,8 +1,8 @@
 /** The faults of disks that fail, and of files that are damaged. A node may stop under them: see `DiskInjection`. */
 import type { Prng } from '../../base/prng.ts';
+import type { FaultEffect, FaultKind } from '../interfaces/fault-kind.ts';
+import type { DamageKind, DiskFailure } from '../interfaces/world.ts';
 import type { FaultTarget } from '../plan/plan.ts';
-import type { DamageKind, DiskFailure } from '../world/world.ts';
-import type { FaultEffect, FaultKind } from './fault-kind.ts';
 
 const common = { family: 'disk', minNodes: 1, maxHoldMs: 4000, isSpecial: true } as const;
 

@@ -2,10 +2,10 @@
  * Many programs exit at their start if a service is down, and count on a supervisor. Such a node is started again when the
  * faults of its services have ended. Once it has served, an exit is a violation as usual.
  */
-import type { HistoryRecorder } from '../history.ts';
-import type { FaultRecord } from '../result.ts';
-import type { System } from '../system.ts';
-import type { ServerExit, World } from '../world/world.ts';
+import type { HistoryRecorder } from '../history/history.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
+import type { System } from '../interfaces/system.ts';
+import type { ServerExit, World } from '../interfaces/world.ts';
 import type { Ledger } from './ledger.ts';
 
 const POLL_MS = 100;

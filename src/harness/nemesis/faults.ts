@@ -4,12 +4,6 @@
  */
 
 import type { Prng } from '../../base/prng.ts';
-import type { FaultTarget } from '../plan/plan.ts';
-import { type Party, type Primitive, primitivesWith } from '../world/primitives.ts';
-import { type Abilities, gapOf } from '../world/released-world.ts';
-import type { World } from '../world/world.ts';
-import { connectionFaults } from './connection-faults.ts';
-import { diskFaults } from './disk-faults.ts';
 import {
   type DrawContext,
   type Expectation,
@@ -17,7 +11,13 @@ import {
   type FaultEffect,
   type FaultKind,
   MIN_DELAY_MS,
-} from './fault-kind.ts';
+} from '../interfaces/fault-kind.ts';
+import { type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
+import type { World } from '../interfaces/world.ts';
+import type { FaultTarget } from '../plan/plan.ts';
+import { type Abilities, gapOf } from '../world/shared/released-world.ts';
+import { connectionFaults } from './connection-faults.ts';
+import { diskFaults } from './disk-faults.ts';
 
 type Link = readonly [from: number, to: number];
 

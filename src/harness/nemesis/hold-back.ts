@@ -1,6 +1,7 @@
 /** The fault that delays one message or one flush. A system whose cores are simulated can list it among its own. */
-import type { HeldItem } from '../world/primitives.ts';
-import type { FaultKind } from './fault-kind.ts';
+
+import type { FaultKind } from '../interfaces/fault-kind.ts';
+import type { HeldItem } from '../interfaces/primitives.ts';
 
 const items: readonly HeldItem[] = ['sent', 'received', 'flush'];
 

@@ -10,7 +10,7 @@ import {
   type Party,
   placeOf,
   rowOf,
-} from '../world/primitives.ts';
+} from '../interfaces/primitives.ts';
 
 type SetClock = Extract<HeldInjection, { action: 'set-clock' }>;
 

@@ -4,8 +4,8 @@
  */
 
 import type { Prng } from '../../base/prng.ts';
+import type { Failover } from '../interfaces/system.ts';
 import type { PlanFault } from '../plan/plan.ts';
-import type { Failover } from '../system.ts';
 import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
 import { STEP_TIMEOUT_MS } from './own-steps.ts';
 import { SLOW_PACE } from './plan-clock.ts';

@@ -1,8 +1,8 @@
 /** Each fault or family that the user has named must really have run. These functions judge that from results. */
 
-import type { RunResult } from '../result.ts';
-import { hasCounted } from '../result.ts';
-import type { FaultKind } from './fault-kind.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
+import type { RunResult } from '../interfaces/result.ts';
+import { hasCounted } from '../interfaces/result.ts';
 import { type FaultKinds, faultKinds, faultKindsNamed } from './faults.ts';
 
 /** The faults of a request. */

@@ -10,16 +10,22 @@
 import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { field } from '../../checker/report.ts';
-import type { HistoryRecorder } from '../history.ts';
+import type { HistoryRecorder } from '../history/history.ts';
+import type {
+  FaultEffect,
+  FaultKind,
+  FaultSite,
+  FaultSteps,
+  HeldInjection,
+} from '../interfaces/fault-kind.ts';
+import { type Expectation, primitives, rowOf } from '../interfaces/primitives.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
+import type { Injection, World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
-import type { FaultRecord } from '../result.ts';
-import { probeModes } from '../world/ensemble.ts';
-import { type Expectation, primitives, rowOf } from '../world/primitives.ts';
-import { injectInto } from '../world/released-world.ts';
-import type { Injection, World } from '../world/world.ts';
+import { probeModes } from '../world/shared/ensemble.ts';
+import { injectInto } from '../world/shared/released-world.ts';
 import { BoundFaults } from './bound-faults.ts';
 import { FailedStarts } from './failed-starts.ts';
-import type { FaultEffect, FaultKind, FaultSite, FaultSteps, HeldInjection } from './fault-kind.ts';
 import {
   excludeEachOther,
   type FaultKinds,

@@ -1,8 +1,8 @@
 /** Runs the steps of a fault that a system brings. A step that throws or hangs becomes a message. */
 import { messageOf } from '../../base/thrown.ts';
-import { probeModes } from '../world/ensemble.ts';
-import type { World } from '../world/world.ts';
-import type { FaultSteps } from './fault-kind.ts';
+import type { FaultSteps } from '../interfaces/fault-kind.ts';
+import type { World } from '../interfaces/world.ts';
+import { probeModes } from '../world/shared/ensemble.ts';
 
 export const STEP_TIMEOUT_MS = 30_000;
 const RETRY_MS = 150;

@@ -1,5 +1,5 @@
 /** The time of the workload phase. It stands still while the nemesis waits for the system, so later faults keep their spacing. */
-import type { World } from '../world/world.ts';
+import type { World } from '../interfaces/world.ts';
 
 /** A plan has a finite number of operations. So once a wait has lasted `afterMs`, clients pause for at least `pauseMs`. */
 export const SLOW_PACE = { afterMs: 3000, pauseMs: 100 } as const;

@@ -1,8 +1,8 @@
 /** Waits for the system to react: to the workload with writes, to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
-import type { HistoryRecorder } from '../history.ts';
-import { awaitServing, probeModes } from '../world/ensemble.ts';
-import type { World } from '../world/world.ts';
+import type { HistoryRecorder } from '../history/history.ts';
+import type { World } from '../interfaces/world.ts';
+import { awaitServing, probeModes } from '../world/shared/ensemble.ts';
 
 const POLL_MS = 250;
 const ANSWERED_MS = 1500;

@@ -1,8 +1,9 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
-import { type Expectation, nameOf, placeOf } from '../world/primitives.ts';
-import { probeIn } from '../world/released-world.ts';
-import type { Probe, ProbeResult, World } from '../world/world.ts';
-import { MIN_DELAY_MS } from './fault-kind.ts';
+
+import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
+import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
+import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
+import { probeIn } from '../world/shared/released-world.ts';
 
 /** Tolerance for wall clocks, because a reading takes time to arrive. */
 const CLOCK_TOLERANCE_MS = 250;

@@ -3,8 +3,8 @@
  * trial reads are not part of the history.
  */
 
-import { HistoryRecorder } from '../history.ts';
-import { type Ending, isRefusal } from '../outcome.ts';
+import { HistoryRecorder } from '../history/history.ts';
+import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { canonicalJson, toJson } from '../plan/plan-hash.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';

@@ -6,12 +6,12 @@
 import { prngStream } from '../../base/prng.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
-import type { HistoryRecorder } from '../history.ts';
-import { answerMarks, CANCELLED, type Ending, endingOf } from '../outcome.ts';
+import type { HistoryRecorder } from '../history/history.ts';
+import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
+import type { SessionJournal } from '../interfaces/system.ts';
+import type { OperationResult, Workload } from '../interfaces/workload.ts';
+import type { World, WorldClient } from '../interfaces/world.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
-import type { SessionJournal } from '../system.ts';
-import type { OperationResult, Workload } from '../workload.ts';
-import type { World, WorldClient } from '../world/world.ts';
 
 export interface RunContext {
   readonly plan: Plan;

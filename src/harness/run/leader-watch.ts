@@ -2,9 +2,9 @@
  * Asks all nodes for their roles throughout a run, and records each change. Two answers never belong to the same moment, so two
  * leaders are recorded only if both keep that answer while they are asked in turn.
  */
-import type { HistoryRecorder } from '../history.ts';
-import type { LeadersSeen, RoleSeen } from '../recording.ts';
-import type { Mode, World } from '../world/world.ts';
+import type { HistoryRecorder } from '../history/history.ts';
+import type { Mode, World } from '../interfaces/world.ts';
+import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 
 const POLL_MS = 400;
 const TURN_MS = 30;

@@ -3,9 +3,9 @@
  * to that event, so the fault meets a window that random faults meet only by luck.
  */
 import type { Prng } from '../../base/prng.ts';
-import type { TimedEvent } from '../evidence.ts';
+import type { TimedEvent } from '../interfaces/evidence.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
-import type { Recording } from '../recording.ts';
+import type { Recording } from '../recording/recording.ts';
 
 /** One event of a trunk. */
 export interface BranchPoint {

@@ -1,6 +1,7 @@
 /** The outcomes of a power loss, and the kinds of damage to a file, as choices of a search. */
+
+import type { Choices } from '../interfaces/search.ts';
 import { type Fates, SECTOR_BYTES } from '../world/disk/crash-model.ts';
-import type { Choices } from './search.ts';
 
 /** The offsets at which a write of this size is torn, or a file of this size is damaged. */
 export type Offsets = (sizeBytes: number) => readonly number[];

@@ -1,8 +1,5 @@
 /** Runs the cases of a plan's search. The run is then stored, replayed, shrunk and reported like any other. */
 
-import type { Plan, PlanSearch } from '../plan/plan.ts';
-import type { Workload } from '../workload.ts';
-import { TraceHash } from '../world/simulation/trace-hash.ts';
 import {
   type Case,
   ChoiceError,
@@ -11,7 +8,10 @@ import {
   type Searched,
   type Subject,
   sampleCases,
-} from './search.ts';
+} from '../interfaces/search.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import type { Plan, PlanSearch } from '../plan/plan.ts';
+import { TraceHash } from '../world/simulation/trace-hash.ts';
 
 function* casesOf(subject: Subject, { cases, path }: PlanSearch, seed: string): Generator<Case> {
   if (path !== undefined) yield replayCase(subject, path);

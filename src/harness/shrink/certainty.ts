@@ -4,8 +4,8 @@
  */
 import { violationsIn } from '../../checker/findings.ts';
 import { formatTime } from '../../checker/report.ts';
+import type { Certainty, RunResult, Share } from '../interfaces/result.ts';
 import type { Fork } from '../plan/fork.ts';
-import type { Certainty, RunResult, Share } from '../result.ts';
 
 type Point = Certainty['curve'][number];
 

@@ -3,12 +3,12 @@
  * share one budget, and each passes on the time that it does not use.
  */
 
+import type { Certainty, Likelihood, RunResult } from '../interfaces/result.ts';
+import type { Lockstep } from '../interfaces/workload.ts';
 import type { Fork } from '../plan/fork.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planHash } from '../plan/plan-hash.ts';
-import type { Recording } from '../recording.ts';
-import type { Certainty, Likelihood, RunResult } from '../result.ts';
-import type { Lockstep } from '../workload.ts';
+import type { Recording } from '../recording/recording.ts';
 import { certainties } from './certainty.ts';
 import { CLEAR_DIFFERENCE, likelihoods } from './likelihood.ts';
 import { type FailedRun, type ShrinkResult, shrinkPlan, signatureOf } from './shrink.ts';

@@ -7,11 +7,11 @@ import { deltaDebug } from '../../base/delta-debug.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { factsOf } from '../facts/facts.ts';
+import type { FaultRecord, RunResult } from '../interfaces/result.ts';
+import type { Lockstep } from '../interfaces/workload.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import type { Plan, PlanFault, PlanOperation } from '../plan/plan.ts';
-import type { FaultRecord, RunResult } from '../result.ts';
-import type { Lockstep } from '../workload.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {

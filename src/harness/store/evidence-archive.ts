@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { unzipSync, zipSync } from 'fflate';
 import { messageOf } from '../../base/thrown.ts';
-import { damaged } from '../stored-format.ts';
+import { damaged } from '../support/stored-format.ts';
 
 export const ARCHIVE = 'evidence.zip';
 

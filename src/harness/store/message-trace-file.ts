@@ -1,9 +1,9 @@
 /** Writes and reads `messages.json`, the message trace of a run. */
 import { existsSync, readFileSync } from 'node:fs';
-import { fromFilm, fromProgramFilm } from '../film-formats.ts';
-import type { MessageTrace } from '../message-trace.ts';
-import type { Recording } from '../recording.ts';
-import { parseStored, type StoredFormat } from '../stored-format.ts';
+import type { MessageTrace } from '../messages/message-trace.ts';
+import { fromFilm, fromProgramFilm } from '../recording/film-formats.ts';
+import type { Recording } from '../recording/recording.ts';
+import { parseStored, type StoredFormat } from '../support/stored-format.ts';
 import type { RunDirectory } from './store.ts';
 
 const FILE = 'messages.json';

@@ -1,7 +1,7 @@
 /** Holds the directories of a failed run's nodes in a temporary folder, until the run is stored. */
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeTemporaryFolder } from '../world/temporary-folder.ts';
+import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 
 /** Shrinking makes hundreds of failed runs. Only the first and the newest ones keep their files. */
 const HELD_MAX = 8;

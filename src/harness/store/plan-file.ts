@@ -7,16 +7,16 @@ import { isThisVersion } from '../../build/umpire-version.ts';
 import { hasRoundedInteger, parseExactJson } from '../../checker/history/json.ts';
 import { isTooDeep, TOO_DEEP } from '../../checker/history/limits.ts';
 import { parseNumber } from '../../checker/history/numbers.ts';
-import { HarnessError } from '../harness-error.ts';
 import { checkPlan, PLAN_VERSION, type Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
+import { HarnessError } from '../support/harness-error.ts';
 import {
   checkVersion,
   isObject,
   parseJson,
   parseStored,
   type StoredFormat,
-} from '../stored-format.ts';
+} from '../support/stored-format.ts';
 import { followLatest } from './latest-run.ts';
 
 /** Version 2 of the file adds `umpireVersion`. The plan in it keeps `PLAN_VERSION`, and so its hash. */

@@ -1,7 +1,7 @@
 /** The format of `runs.ndjson`, in which shards and campaigns store one run in each line. */
 import { z } from 'zod';
 import { verdicts } from '../../checker/verdict.ts';
-import type { StoredFormat } from '../stored-format.ts';
+import type { StoredFormat } from '../support/stored-format.ts';
 
 const count = z.int().nonnegative();
 const list = z.array(z.object({}));

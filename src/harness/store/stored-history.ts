@@ -4,7 +4,7 @@ import { canonicalText } from '../../checker/history/values.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import { field } from '../../checker/report.ts';
 import { toJson } from '../plan/plan-hash.ts';
-import { parseStored } from '../stored-format.ts';
+import { parseStored } from '../support/stored-format.ts';
 
 export function formatHistory(history: readonly HistoryEntry[]): string {
   return history.map((entry) => `${formatEntry(entry)}\n`).join('');

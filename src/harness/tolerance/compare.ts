@@ -4,7 +4,7 @@
  */
 import { Findings } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { WorldName } from '../world/world.ts';
+import type { WorldName } from '../interfaces/world.ts';
 import type { GroupObservation, Observation, Outcome } from './observation.ts';
 import { describePattern, type Pattern } from './pattern.ts';
 

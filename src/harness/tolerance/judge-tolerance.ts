@@ -3,7 +3,7 @@
  * side by side.
  */
 import { type CheckResult, type Verdict, verdicts } from '../../checker/verdict.ts';
-import type { WorldName } from '../world/world.ts';
+import type { WorldName } from '../interfaces/world.ts';
 import {
   compareWithWord,
   crashTable,

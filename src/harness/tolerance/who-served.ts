@@ -6,9 +6,9 @@
 import type { Checker } from '../../checker/checker.ts';
 import { Findings, formatTime } from '../../checker/report.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
-import type { Evidence } from '../evidence.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Span } from '../facts/spans.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Word } from './compare.ts';
 import { refusedForMs, writeAt } from './observation.ts';

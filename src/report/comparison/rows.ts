@@ -7,8 +7,8 @@ import type {
   SideNumbers,
 } from '../../checker/discovery/measure.ts';
 import { serversOf } from '../../checker/report.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import { injects } from '../../harness/nemesis/faults.ts';
-import type { RunResult } from '../../harness/result.ts';
 import { formatDuration } from '../format.ts';
 
 export interface ComparedSystem {

@@ -6,9 +6,9 @@ import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { type Verdict, verdicts } from '../../checker/verdict.ts';
-import { HarnessError } from '../../harness/harness-error.ts';
-import { RESULT_FORMAT } from '../../harness/result.ts';
-import { parseStored } from '../../harness/stored-format.ts';
+import { RESULT_FORMAT } from '../../harness/interfaces/result.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { parseStored } from '../../harness/support/stored-format.ts';
 
 export interface StoreEntry {
   /** Below the store, with `/`. */

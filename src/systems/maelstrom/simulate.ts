@@ -1,10 +1,10 @@
 /** Runs a node of `umpire/node` in simulation: the whole cluster, its network and its clients in one function call. */
 
-import { HarnessError } from '../../harness/harness-error.ts';
 import { generatePlan, runSimulated, type Workload } from '../../harness/index.ts';
-import type { RunOutcome } from '../../harness/runner/one-run.ts';
-import type { NodeDefinition } from '../../maelstrom-node/node.ts';
+import type { RunOutcome } from '../../harness/run/one-run.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { withNodeNames } from './names.ts';
+import type { NodeDefinition } from './node/node.ts';
 import { defaultParams, type TestParams } from './params.ts';
 import { makeWorkloads } from './workloads/index.ts';
 

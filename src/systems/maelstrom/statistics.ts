@@ -5,7 +5,7 @@ import { canonicalText } from '../../checker/history/values.ts';
 import type { Operation } from '../../checker/index.ts';
 import { listOf } from '../../checker/jepsen/elements.ts';
 import { factsOf } from '../../harness/facts/facts.ts';
-import type { Recording } from '../../harness/recording.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 
 /** One line each, for people. */
 export function statisticsOf(recording: Recording): readonly string[] {

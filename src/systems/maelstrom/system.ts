@@ -3,9 +3,9 @@
 import type { Program } from '../../client/core/program.ts';
 import { ProgramClient } from '../../harness/define/program-client.ts';
 import type { System } from '../../harness/index.ts';
-import { errorKinds, errorNameOf, RpcError } from '../../maelstrom-node/errors.ts';
-import type { Body } from '../../maelstrom-node/message.ts';
 import { replies } from './checks/replies.ts';
+import { errorKinds, errorNameOf, RpcError } from './node/errors.ts';
+import type { Body } from './node/message.ts';
 import { replyProblem, type WorkloadName } from './protocol/requests.ts';
 import type { Exchange } from './world/client.ts';
 

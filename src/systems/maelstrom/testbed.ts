@@ -1,10 +1,10 @@
-/** The runner's view of one test of Maelstrom: its workloads, and the worlds for its nodes. */
+/** A job's view of one test of Maelstrom: its workloads, and the worlds for its nodes. */
 
-import { HarnessError } from '../../harness/harness-error.ts';
-import { type Engine, makeEngine } from '../../harness/runner/engine.ts';
-import type { Testbed } from '../../harness/runner/testbed.ts';
-import type { NodeDefinition } from '../../maelstrom-node/node.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { type Engine, makeEngine } from '../../jobs/engine/engine.ts';
+import type { Testbed } from '../../jobs/engine/testbed.ts';
 import { withNodeNames } from './names.ts';
+import type { NodeDefinition } from './node/node.ts';
 import type { TestParams } from './params.ts';
 import type { MessageWatcher } from './protocol/router.ts';
 import { statisticsOf } from './statistics.ts';
@@ -48,6 +48,11 @@ export function maelstromTestbed({
   return {
     async engineFile() {
       throw new HarnessError('not-simulated', 'These nodes cannot be simulated.', whyNoContainers);
+    },
+    traits: {
+      isOfUser: true,
+      mayRunAsProcesses: () => true,
+      withNames: (result, plan) => withNodeNames(result, plan.workloadParams),
     },
     importEngine: async () => engine,
     describeRun: ({ recording }) => statisticsOf(recording),

@@ -1,6 +1,7 @@
 /** The AP service registry as a system under test. */
+
+import type { AnsweringSystem, NodeAddress, System } from '../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../harness/plan/plan.ts';
-import type { AnsweringSystem, NodeAddress, System } from '../../harness/system.ts';
 import {
   type RegistryConfig,
   type Repair,

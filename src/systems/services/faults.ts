@@ -1,18 +1,19 @@
 /** The faults of a service that is one program. */
+
+import { forAll } from '../../base/for-all.ts';
 import type { Prng } from '../../base/prng.ts';
-import { drawPercent, PERCENT } from '../../harness/nemesis/connection-faults.ts';
+import { type BreakOrder, Breaks } from '../../harness/interfaces/breaks.ts';
 import {
   type FaultContext,
   type FaultKind,
   type FaultSteps,
   MIN_DELAY_MS,
-} from '../../harness/nemesis/fault-kind.ts';
+} from '../../harness/interfaces/fault-kind.ts';
+import type { ServiceLink, ServiceProgram } from '../../harness/interfaces/service-program.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import { drawPercent, PERCENT } from '../../harness/nemesis/connection-faults.ts';
 import type { FaultTarget } from '../../harness/plan/plan.ts';
-import { type BreakOrder, Breaks } from '../../harness/world/breaks.ts';
-import { gapOf } from '../../harness/world/released-world.ts';
-import type { ServiceLink, ServiceProgram } from '../../harness/world/service-program.ts';
-import type { World } from '../../harness/world/world.ts';
-import { forAll } from '../zookeeper/service/deployment.ts';
+import { gapOf } from '../../harness/world/shared/released-world.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;

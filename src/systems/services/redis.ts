@@ -1,5 +1,5 @@
 /** Redis as a service that an application under test uses. */
-import type { UsedService } from '../../harness/used-service.ts';
+import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
 import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
 import { askText } from '../../harness/world/real/probes.ts';

@@ -1,6 +1,8 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
-import type { NodeProgram } from '../../harness/system.ts';
-import type { UsedService } from '../../harness/used-service.ts';
+
+import type { ServiceProgram } from '../../harness/interfaces/service-program.ts';
+import type { NodeProgram } from '../../harness/interfaces/system.ts';
+import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import {
   checkArgument,
   checkOptionsBy,
@@ -8,7 +10,6 @@ import {
   type Rule,
   whole,
 } from '../../harness/world/programs/script-arguments.ts';
-import type { ServiceProgram } from '../../harness/world/service-program.ts';
 import type { ServiceDescription } from './description.ts';
 import { SERVICE_FAULTS, type ServiceFault, serviceFault } from './faults.ts';
 import { startService } from './real-service.ts';

@@ -1,16 +1,16 @@
 /** ZooKeeper as a system under test: an ensemble of this project's servers, of Apache's, or of both. */
 
 import type { Checker } from '../../checker/checker.ts';
-import type { Evidence as AnyEvidence } from '../../harness/evidence.ts';
-import { HarnessError } from '../../harness/harness-error.ts';
-import { holdBack } from '../../harness/nemesis/hold-back.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
+import type { Evidence as AnyEvidence } from '../../harness/interfaces/evidence.ts';
 import type {
   AnsweringSystem,
   MakeNodeProgram,
   NodeAddress,
   System,
-} from '../../harness/system.ts';
+} from '../../harness/interfaces/system.ts';
+import { holdBack } from '../../harness/nemesis/hold-back.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
 import { zookeeperCheckers } from './checkers/checkers.ts';
 import { exceptionsIn } from './checkers/exceptions.ts';
@@ -34,6 +34,7 @@ import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
 import { tune } from './nodes/tuning.ts';
 import { features } from './scenarios/features.ts';
+import { traits } from './traits.ts';
 
 /** Every server is this project's, or every server is Apache's, or every second one is Apache's. */
 export type SystemName = 'umpire' | 'apache' | 'mixed';
@@ -128,6 +129,7 @@ export const zookeeper: AnsweringSystem = {
   checkers: zookeeperCheckers,
   goals: zookeeperGoals,
   measure: measureRun,
+  traits,
 };
 
 /** This project's servers as processes; `serverFile` is the bundle that `node` runs. */

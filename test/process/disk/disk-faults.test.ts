@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { defineSystem, ProcessWorld } from '../../../src/harness/index.ts';
-import type { Injection } from '../../../src/harness/world/world.ts';
+import type { Injection } from '../../../src/harness/interfaces/world.ts';
 import { bundledDisk, cannotMount, mountsBelow } from '../../support/disk/disks.ts';
 
 const patiently = { timeout: 60_000 };

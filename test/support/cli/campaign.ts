@@ -2,16 +2,12 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer } from 'node:net';
-import type { Campaign } from '../../../src/harness/campaign/campaign.ts';
-import {
-  type CampaignRuns,
-  openRuns,
-  portfolioRuns,
-} from '../../../src/harness/campaign/simulate.ts';
-import type { Runner } from '../../../src/harness/campaign/worker.ts';
-import { codeVersion } from '../../../src/harness/runner/code-version.ts';
-import type { RunContext } from '../../../src/harness/runner/context.ts';
-import type { RunRequest } from '../../../src/harness/runner/plan-run.ts';
+import type { Campaign } from '../../../src/jobs/campaign/campaign.ts';
+import { type CampaignRuns, openRuns, portfolioRuns } from '../../../src/jobs/campaign/simulate.ts';
+import type { Runner } from '../../../src/jobs/campaign/worker.ts';
+import type { RunContext } from '../../../src/jobs/engine/run-context.ts';
+import type { RunRequest } from '../../../src/jobs/plans/plan-run.ts';
+import { codeVersion } from '../../../src/jobs/runs/code-version.ts';
 
 export const request: RunRequest = {
   seed: '5eed',

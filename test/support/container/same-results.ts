@@ -1,7 +1,7 @@
 /** A plan whose results are the same in every world, and their comparison. */
 import { generatePlan, type Plan, runPlan, type Workload } from '../../../src/harness/index.ts';
-import type { RunOutcome } from '../../../src/harness/runner/one-run.ts';
-import type { World } from '../../../src/harness/world/world.ts';
+import type { World } from '../../../src/harness/interfaces/world.ts';
+import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { workloads } from '../../../workloads/index.ts';
 
 export const settings = { now: () => Date.now(), commit: null };

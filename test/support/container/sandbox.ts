@@ -8,13 +8,13 @@ import {
   DockerHost,
   type DockerHostOptions,
 } from '../../../src/harness/world/container/docker-host.ts';
-import { RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
 import {
   bundleWatchdog,
   type Images,
   prepareImages,
-  umpireServer,
-} from '../../../src/systems/zookeeper/hosts/image.ts';
+} from '../../../src/harness/world/container/images.ts';
+import { RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
+import { umpireServer } from '../../../src/systems/zookeeper/hosts/image.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 
 const found = await findEngine();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bundleServer } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
 import { findEngine } from '../../../src/harness/world/container/docker.ts';
-import { prepareImages } from '../../../src/systems/zookeeper/hosts/image.ts';
+import { prepareImages } from '../../../src/harness/world/container/images.ts';
 
 export interface ServerContext {
   readonly dockerfile: string;

@@ -2,8 +2,8 @@
 
 import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
-import { type RunOutcome, runSimulated } from '../../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../../src/harness/workload.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
+import { type RunOutcome, runSimulated } from '../../../src/harness/run/one-run.ts';
 import {
   type ContractOptions,
   checkZooKeeper,

@@ -1,7 +1,7 @@
 /** What every world of real servers must do: start, kill, pause and partition them, and move their clocks. */
 import { describe, expect, test } from 'vitest';
 import { zk } from '../../../src/client/core/zk.ts';
-import type { World } from '../../../src/harness/world/world.ts';
+import type { World } from '../../../src/harness/interfaces/world.ts';
 import { rigSids, run, until, WorldRig } from '../harness/world-rig.ts';
 
 /** `open`: a world of three of this project's servers, which is not started yet. */

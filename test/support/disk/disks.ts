@@ -1,7 +1,7 @@
 /** What the tests of mounted disks share. */
 import { readFileSync } from 'node:fs';
 import { Prng } from '../../../src/base/prng.ts';
-import { bundleOnce } from '../../../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../../../src/harness/support/bundles.ts';
 import { drawFates } from '../../../src/harness/world/disk/crash-model.ts';
 import { whyNoMount } from '../../../src/harness/world/fuse/mount.ts';
 

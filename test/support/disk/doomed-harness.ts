@@ -1,8 +1,8 @@
 /** Mounts a disk, keeps a file of it open in a child, prints a line and waits to be killed. Argument: the world. */
 import { spawn } from 'node:child_process';
+import { makeTemporaryFolder } from '../../../src/harness/support/temporary-folder.ts';
 import { MountedDisk } from '../../../src/harness/world/fuse/mounted-disk.ts';
 import { enterNamespaces } from '../../../src/harness/world/namespace/enter.ts';
-import { makeTemporaryFolder } from '../../../src/harness/world/temporary-folder.ts';
 
 const [world, ...program] = process.argv.slice(2);
 if (world === 'namespace') await enterNamespaces();

@@ -5,9 +5,9 @@
  */
 
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan, PlanOperation } from '../../../src/harness/plan/plan.ts';
-import { type RunOutcome, runSimulated } from '../../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../../src/harness/workload.ts';
+import { type RunOutcome, runSimulated } from '../../../src/harness/run/one-run.ts';
 import { defaultConfig } from '../../../src/server/core/context/config.ts';
 import { electionBoundMs } from '../../../src/server/core/zab/election/fast-leader-election.ts';
 import type { JournalRecord } from '../../../src/systems/zookeeper/contract/journal/journal.ts';

@@ -7,9 +7,11 @@ import {
   type System,
   type Workload,
 } from '../../../src/harness/index.ts';
-import type { RunOutcome } from '../../../src/harness/runner/one-run.ts';
-import type { AskMode, ClientLibrary, NodeAddress } from '../../../src/harness/system.ts';
-import { LibraryClient } from '../../../src/harness/world/real/library-client.ts';
+import type {
+  AskMode,
+  ClientLibrary,
+  NodeAddress,
+} from '../../../src/harness/interfaces/system.ts';
 import type {
   ClientSpec,
   Injection,
@@ -18,7 +20,9 @@ import type {
   ServerFiles,
   World,
   WorldClient,
-} from '../../../src/harness/world/world.ts';
+} from '../../../src/harness/interfaces/world.ts';
+import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
+import { LibraryClient } from '../../../src/harness/world/real/library-client.ts';
 
 const nodes: readonly NodeAddress[] = [1, 2, 3].map((node) => ({
   node,

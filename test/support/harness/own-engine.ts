@@ -1,8 +1,8 @@
 /** A module as a user of the harness writes it, to run a workload of their own on all cores. */
 
-import type { Evidence } from '../../../src/harness/evidence.ts';
-import { makeEngine } from '../../../src/harness/runner/engine.ts';
-import { serveCalls } from '../../../src/harness/runner/worker-pool.ts';
+import type { Evidence } from '../../../src/harness/interfaces/evidence.ts';
+import { makeEngine } from '../../../src/jobs/engine/engine.ts';
+import { serveCalls } from '../../../src/jobs/engine/worker-pool.ts';
 import { counter } from '../../../workloads/counter/workload.ts';
 
 const endless = (): never => {

@@ -7,7 +7,7 @@ import { messageOf } from '../../../src/base/thrown.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { parsePlan } from '../../../src/harness/store/plan-file.ts';
-import { formatRegression } from '../../../src/pipeline/stored/shrunk.ts';
+import { formatRegression } from '../../../src/main-job/testbeds/regression.ts';
 
 const folder = join(projectRoot, 'test/regressions');
 export const regressionFiles = readdirSync(folder).filter((name) => name.endsWith('.json'));

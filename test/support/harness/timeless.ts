@@ -1,6 +1,6 @@
 /** Results of many runs without what depends on the speed of the machine. */
 
-import type { ManyRuns } from '../../../src/harness/runner/many-runs.ts';
+import type { ManyRuns } from '../../../src/jobs/runs/many-runs.ts';
 
 export function timeless(many: ManyRuns): unknown {
   return JSON.parse(

@@ -9,7 +9,7 @@ import type {
   ServerFiles,
   World,
   WorldClient,
-} from '../../../src/harness/world/world.ts';
+} from '../../../src/harness/interfaces/world.ts';
 
 export const rigCluster = {
   nodes: 3,

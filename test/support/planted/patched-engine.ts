@@ -10,12 +10,12 @@ import { compileFunction, runInNewContext } from 'node:vm';
 import { transform } from 'sucrase';
 import { applyPatches, type SourcePatch } from '../../../src/build/bundle.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
-import type { Engine } from '../../../src/harness/runner/engine.ts';
-import type * as OneRun from '../../../src/harness/runner/one-run.ts';
+import type * as OneRun from '../../../src/harness/run/one-run.ts';
 import type { FailedRun } from '../../../src/harness/shrink/shrink.ts';
-import type { Workload } from '../../../src/harness/workload.ts';
-import { ENGINE } from '../../../src/pipeline/systems/testbed.ts';
+import type { Engine } from '../../../src/jobs/engine/engine.ts';
+import { ENGINE } from '../../../src/main-job/testbeds/built-in.ts';
 
 /** A run takes a second or two. The limit only ends an endless loop, and leaves room for a busy host. */
 const RUN_LIMIT_MS = 120_000;
@@ -88,7 +88,7 @@ export const { workloads } = engineIn(unpatched);
 function engineIn(modules: ReadonlyMap<string, Module>): Engine & typeof OneRun {
   const exportsOf = (file: string): unknown => modules.get(join(projectRoot, file))?.exports;
   const { engine } = exportsOf(ENGINE) as { readonly engine: Engine };
-  return { ...engine, ...(exportsOf('src/harness/runner/one-run.ts') as typeof OneRun) };
+  return { ...engine, ...(exportsOf('src/harness/run/one-run.ts') as typeof OneRun) };
 }
 
 /** The checkers take half of the time of a run. Those of the harness stay, and report a server that crashes. */

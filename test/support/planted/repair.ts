@@ -2,10 +2,10 @@
 import { prngStream } from '../../../src/base/prng.ts';
 import { defaultRequest } from '../../../src/cli/shared/stored/kill-matrix.ts';
 import { generatePlan, type PlanOptions } from '../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { type ShrinkResult, shrinkPlan } from '../../../src/harness/shrink/shrink.ts';
-import type { Workload } from '../../../src/harness/workload.ts';
-import { endlessPlans } from '../../../src/systems/zookeeper/job/default-plans.ts';
+import { endlessPlans } from '../../../src/main-job/list/default-plans.ts';
 import { simulatorWith, workloads } from './patched-engine.ts';
 import { type PlantedBug, presentEnding, type Trial, trialOf } from './planted-bugs.ts';
 

@@ -3,11 +3,11 @@
  * coordinator after it has saved the first results.
  */
 
-import { createCampaign } from '../../../src/harness/campaign/files.ts';
-import { openRedis } from '../../../src/harness/campaign/redis.ts';
-import { assist, conduct } from '../../../src/harness/campaign/simulate.ts';
-import { contextFor } from '../../../src/harness/runner/context.ts';
-import { simulationTestbed } from '../../../src/harness/runner/testbed.ts';
+import { createCampaign } from '../../../src/jobs/campaign/files.ts';
+import { openRedis } from '../../../src/jobs/campaign/redis.ts';
+import { assist, conduct } from '../../../src/jobs/campaign/simulate.ts';
+import { contextFor } from '../../../src/jobs/engine/run-context.ts';
+import { simulationTestbed } from '../../../src/jobs/engine/testbed.ts';
 import { campaignOf, openIn, runsIn } from '../cli/campaign.ts';
 
 const [role, url = '', engineFile = '', store = ''] = process.argv.slice(2);

@@ -5,10 +5,10 @@ import * as checker from '../../../src/entry/checker.ts';
 import * as harness from '../../../src/entry/harness.ts';
 import * as services from '../../../src/entry/services.ts';
 import type { PlanOptions } from '../../../src/harness/generate/generator.ts';
-import type { SimulationRun } from '../../../src/harness/runner/engine.ts';
-import { programEngine } from '../../../src/harness/runner/program-engine.ts';
-import type { Workload } from '../../../src/harness/workload.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
+import type { SimulationRun } from '../../../src/jobs/engine/engine.ts';
+import { programEngine } from '../../../src/jobs/engine/program-engine.ts';
 import { applications, fileOf } from '../harness/zookeeper-applications.ts';
 
 export type Simulator = (seed: string, options?: Partial<PlanOptions>) => Promise<SimulationRun>;

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import { generatePlan, type Plan, runPlan, type Workload } from '../../../src/harness/index.ts';
+import type { World, WorldName } from '../../../src/harness/interfaces/world.ts';
 import type { PlanFault } from '../../../src/harness/plan/plan.ts';
-import type { RunOutcome } from '../../../src/harness/runner/one-run.ts';
+import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import type { RealWorldOptions } from '../../../src/harness/world/real/real-world.ts';
-import type { World, WorldName } from '../../../src/harness/world/world.ts';
 import { decidedResult } from '../harness/decided.ts';
 
 export const settings = { now: () => Date.now(), commit: null };

@@ -11,10 +11,10 @@ import {
 import { Findings } from '../../../src/checker/report.ts';
 import type { ClientEffect, ClientEvent, Host } from '../../../src/client/core/program.ts';
 import { ProgramClient } from '../../../src/harness/define/program-client.ts';
-import type { Evidence } from '../../../src/harness/evidence.ts';
 import type { Service, System, Workload } from '../../../src/harness/index.ts';
+import type { Evidence } from '../../../src/harness/interfaces/evidence.ts';
+import type { NodeAddress } from '../../../src/harness/interfaces/system.ts';
 import type { PlanClient } from '../../../src/harness/plan/plan.ts';
-import type { NodeAddress } from '../../../src/harness/system.ts';
 import { type RegisterConfig, RegisterServer } from './core.ts';
 
 class ConnectionLost extends Error {}

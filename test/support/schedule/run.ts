@@ -1,6 +1,6 @@
 /** A schedule of the model as a plan, and its run on server cores. */
 import { zabSystem } from '../../../spec/models/zab/zab-system.ts';
-import { runSimulated } from '../../../src/harness/runner/one-run.ts';
+import { runSimulated } from '../../../src/harness/run/one-run.ts';
 import { lockstep } from '../../../src/systems/zookeeper/lockstep/workload.ts';
 import { listBehaviours, scenarioOf } from '../../../src/systems/zookeeper/scenarios/behaviours.ts';
 import { planOf } from '../../../src/systems/zookeeper/scenarios/job-scenario.ts';

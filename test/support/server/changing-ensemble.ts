@@ -2,9 +2,9 @@
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
 import type { ConfigChange, Program, ProgramOutcome } from '../../../src/client/core/program.ts';
 import { toText, zk } from '../../../src/client/core/zk.ts';
+import type { Injection, WorldClient } from '../../../src/harness/interfaces/world.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
-import type { Injection, WorldClient } from '../../../src/harness/world/world.ts';
 import type { ServerConfig } from '../../../src/server/core/context/config.ts';
 import { parseProperties } from '../../../src/server/core/context/java-properties.ts';
 import { parseQuorumGroups } from '../../../src/server/core/quorum/quorum-groups.ts';

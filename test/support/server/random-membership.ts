@@ -2,7 +2,7 @@
 import { prngStream } from '../../../src/base/prng.ts';
 import type { ConfigChange, Program } from '../../../src/client/core/program.ts';
 import { zk } from '../../../src/client/core/zk.ts';
-import type { WorldClient } from '../../../src/harness/world/world.ts';
+import type { WorldClient } from '../../../src/harness/interfaces/world.ts';
 import { ChangingEnsemble, lineOf } from './changing-ensemble.ts';
 
 const NODES = 5;

@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { keptModules } from '../../../src/build/modules.ts';
-import { bundleOnce } from '../../../src/harness/runner/bundles.ts';
+import { bundleOnce } from '../../../src/harness/support/bundles.ts';
 
 export async function setup(): Promise<void> {
   // Vitest calls this for each project.

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { runProgram } from '../../../src/cli/program.ts';
-import { HarnessError } from '../../../src/harness/harness-error.ts';
-import { CommandError } from '../../../src/pipeline/errors.ts';
+import { HarnessError } from '../../../src/harness/support/harness-error.ts';
+import { CommandError } from '../../../src/jobs/summary/errors.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-program-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -17,7 +17,7 @@ import {
   type ZkReply,
   type ZkRequest,
 } from '../../../src/client/core/program.ts';
-import type { Service } from '../../../src/harness/world/world.ts';
+import type { Service } from '../../../src/harness/interfaces/world.ts';
 import {
   CreateMode,
   type MultiOperation,

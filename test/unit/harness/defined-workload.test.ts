@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { checkSetFull, checkStats, compose } from '../../../src/checker/index.ts';
 import { defineSystem, defineWorkload, generatePlan, Refused } from '../../../src/harness/index.ts';
-import type { RunOutcome } from '../../../src/harness/runner/one-run.ts';
+import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { MockCluster, mockSystem } from '../../support/harness/mock-cluster.ts';
 
 interface Changes {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Prng } from '../../../src/base/prng.ts';
+import { everyCase, replayCase, sampleCases } from '../../../src/harness/interfaces/search.ts';
 import { chooseFates, everyByte } from '../../../src/harness/search/disk-outcomes.ts';
-import { everyCase, replayCase, sampleCases } from '../../../src/harness/search/search.ts';
 import { Crash, drawFates } from '../../../src/harness/world/disk/crash-model.ts';
 import { SimulatedFile } from '../../../src/harness/world/simulation/simulated-file.ts';
 

@@ -1,6 +1,6 @@
 /** A match is decided by its options and acts alone, however it is watched. */
 import { expect, test } from 'vitest';
-import { messagesUnderWay } from '../../../src/harness/message-trace.ts';
+import { messagesUnderWay } from '../../../src/harness/messages/message-trace.ts';
 import type { Deed } from '../../../src/playground/acts.ts';
 import { Judge } from '../../../src/playground/judge.ts';
 import { Match } from '../../../src/playground/match.ts';

@@ -1,7 +1,7 @@
 /** The table and the page of a comparison. */
 import { expect, test } from 'vitest';
 import type { DiscoveryNumbers } from '../../../src/checker/discovery/measure.ts';
-import type { RunResult } from '../../../src/harness/result.ts';
+import type { RunResult } from '../../../src/harness/interfaces/result.ts';
 import { renderComparison } from '../../../src/report/comparison/page.ts';
 import { type ComparedSystem, comparisonRows } from '../../../src/report/comparison/rows.ts';
 

@@ -2,9 +2,9 @@
 import { prngStream } from '../../../src/base/prng.ts';
 import type { ProtocolActs, ProtocolEvent, RoleName } from '../../../src/base/protocol-event.ts';
 import type { HistoryEntry } from '../../../src/checker/history.ts';
+import type { FaultRecord, RunResult, Verdict } from '../../../src/harness/interfaces/result.ts';
 import { propertyOf } from '../../../src/harness/judge/failure-groups.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
-import type { FaultRecord, RunResult, Verdict } from '../../../src/harness/result.ts';
 import type { PortfolioReportInput, ReportInput, TimedEvent } from '../../../src/report/input.ts';
 
 const MS = 1_000_000;

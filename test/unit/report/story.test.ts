@@ -1,6 +1,6 @@
 /** The sample has a partition from 7.65 s to 12 s, and a kill from 18.06 s to 19.8 s. */
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../../src/harness/result.ts';
+import type { RunResult } from '../../../src/harness/interfaces/result.ts';
 import { buildPayload } from '../../../src/report/build-payload.ts';
 import { sampleRun } from './sample-run.ts';
 

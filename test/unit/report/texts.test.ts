@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatCount } from '../../../src/base/counted.ts';
 import type { CheckResult } from '../../../src/checker/verdict.ts';
-import type { Verdict } from '../../../src/harness/result.ts';
+import type { Verdict } from '../../../src/harness/interfaces/result.ts';
 import { formatDuration, formatShare } from '../../../src/report/format.ts';
 import { renderJunit, renderMarkdown, renderPortfolioMarkdown } from '../../../src/report/index.ts';
 import { renderPortfolioJunit, renderToleranceJunit } from '../../../src/report/junit.ts';

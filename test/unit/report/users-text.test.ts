@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { shortened } from '../../../src/base/plain-text.ts';
 import { RunningWorld } from '../../../src/harness/world/running/running-world.ts';
-import { replayCommands } from '../../../src/pipeline/stored/save-run.ts';
-import { loadRun, reportInput } from '../../../src/pipeline/stored/stored-run.ts';
+import { replayCommands } from '../../../src/jobs/stored/save-run.ts';
+import { loadRun, reportInput } from '../../../src/jobs/stored/stored-run.ts';
 import { writeRunReports } from '../../../src/report/index.ts';
 import { filesIn, scratchFolder, umpire, unpack } from '../../support/cli/releases.ts';
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { prngStream } from '../../../src/base/prng.ts';
 import { toBytes, toText, zk } from '../../../src/client/core/zk.ts';
-import type { PlanOperation } from '../../../src/harness/plan/plan.ts';
 import type {
   OperationContext,
   OperationResult,
   WorkloadParams,
-} from '../../../src/harness/workload.ts';
-import type { Service } from '../../../src/harness/world/world.ts';
+} from '../../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../../src/harness/interfaces/world.ts';
+import type { PlanOperation } from '../../../src/harness/plan/plan.ts';
 import {
   counter,
   discovery,

@@ -5,7 +5,7 @@
 import { LogMessage } from '../../../src/base/log-message.ts';
 import type { Checker } from '../../../src/checker/checker.ts';
 import { Findings } from '../../../src/checker/report.ts';
-import type { Goal } from '../../../src/harness/result.ts';
+import type { Goal } from '../../../src/harness/interfaces/result.ts';
 import type {
   Evidence,
   ServerReport,

@@ -6,25 +6,21 @@
 import { randomBytes } from 'node:crypto';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
-import type { Campaign } from '../../../harness/campaign/campaign.ts';
-import {
-  type CampaignFiles,
-  createCampaign,
-  findCampaign,
-} from '../../../harness/campaign/files.ts';
-import { closeRedis, openRedis } from '../../../harness/campaign/redis.ts';
-import { type CampaignWatcher, conduct } from '../../../harness/campaign/simulate.ts';
 import { nameOfPlan } from '../../../harness/plan/printed-seed.ts';
-import { codeVersion } from '../../../harness/runner/code-version.ts';
-import type { RunContext } from '../../../harness/runner/context.ts';
-import type { PortfolioRun } from '../../../harness/runner/tally.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
-import { withTestbed } from '../../../pipeline/context.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { summarizeJob } from '../../../pipeline/job.ts';
-import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
-import { Triage } from '../../../pipeline/triage.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import type { Campaign } from '../../../jobs/campaign/campaign.ts';
+import { type CampaignFiles, createCampaign, findCampaign } from '../../../jobs/campaign/files.ts';
+import { closeRedis, openRedis } from '../../../jobs/campaign/redis.ts';
+import { type CampaignWatcher, conduct } from '../../../jobs/campaign/simulate.ts';
+import type { RunContext } from '../../../jobs/engine/run-context.ts';
+import { codeVersion } from '../../../jobs/runs/code-version.ts';
+import type { PortfolioRun } from '../../../jobs/runs/tally.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
+import { summarizeJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { Triage } from '../../../jobs/tasks/triage.ts';
 import { parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
 import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';
@@ -36,6 +32,7 @@ import { moduleOf, storedJob } from '../../shared/jobs/stored-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import { commandWithOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 import {
   type CampaignRunOptions,
   type CampaignWork,
@@ -91,8 +88,9 @@ async function coordinate(given: JobOptions, options: QueueOptions, shell: Shell
     say(`  to go on after a stop: ${again}`);
     if (runs === undefined) return await conductWalks(files, batchSize, redis, again, shell);
     const module = moduleOf(stored);
-    const { plans, job, testbed = shell.testbed } = runs;
-    const triage = new Triage(job.argumentsFor, withTestbed(shell, testbed));
+    const { plans, job, testbed } = runs;
+    const context = testbed ? withTestbed(shell, testbed) : await withOwnServers(shell);
+    const triage = new Triage(job.argumentsFor, context);
     const watcher = new LiveProgress(
       triage.context,
       `worker${module === undefined ? '' : ` ${shellWord(shownPath(module))}`}${server}`,
@@ -103,7 +101,7 @@ async function coordinate(given: JobOptions, options: QueueOptions, shell: Shell
       batchSize,
       redis,
       watcher,
-      shell,
+      context,
       triage.context.signal,
     );
     const many = await triage.finish(ended.many);
@@ -141,7 +139,7 @@ async function openCampaign(
   if (options.model !== undefined) walkPlan(options);
   const runs = options.model === undefined ? await campaignRuns(options, shell) : undefined;
   await runs?.check?.();
-  const code = await (runs?.code() ?? codeVersion(shell));
+  const code = await (runs?.code() ?? codeVersion(await withOwnServers(shell)));
   if (found !== undefined) refuseOtherCode(found.campaign, code);
   const campaign = { id, code, commit: shell.commit, startedMs: Date.now(), options };
   return [found ?? createCampaign(shell.out, campaign), runs];

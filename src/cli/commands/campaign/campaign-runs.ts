@@ -1,14 +1,15 @@
 /** What a campaign runs, as its coordinator and its workers read it from the same options. */
+
 import { register } from '../../../../workloads/register/workload.ts';
-import { type CampaignRuns, portfolioRuns } from '../../../harness/campaign/simulate.ts';
-import { codeVersion } from '../../../harness/runner/code-version.ts';
-import { checkFaults } from '../../../harness/runner/plan-run.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
-import { withTestbed } from '../../../pipeline/context.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { codeOf, type summarizeJob } from '../../../pipeline/job.ts';
-import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
-import { patternRuns } from '../../../systems/zookeeper/job/pattern-runs.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { type CampaignRuns, portfolioRuns } from '../../../jobs/campaign/simulate.ts';
+import { checkFaults } from '../../../jobs/plans/plan-run.ts';
+import { codeVersion } from '../../../jobs/runs/code-version.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { codeOf, type summarizeJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { patternRuns } from '../../../main-job/tolerance/pattern-runs.ts';
 import { parseSeed } from '../../shared/arguments.ts';
 import { timingOptions } from '../../shared/fault-timing.ts';
 import { maelstromLine } from '../../shared/jobs/maelstrom-job.ts';
@@ -17,6 +18,7 @@ import { parsePlannedSizes, toleranceArguments } from '../../shared/jobs/toleran
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { commandWithOptions, type RunOptions, runOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 import { walkOptions } from './walk-campaign.ts';
 
 /** With the seed, once it is drawn. */
@@ -93,13 +95,14 @@ export async function campaignRuns(
   };
   const command = campaignCommandLine(options);
   const commands = { command, argumentsFor: toleranceArguments(request, true), again: [command] };
+  const context = await withOwnServers(shell);
   return {
-    ...patternRuns(request, shell),
+    ...patternRuns(request, context),
     job: {
       ...{ name: 'tolerance', world: 'simulation', options, ...commands },
       remarksOn: ({ results }) => conformanceSummary(results),
     },
-    code: () => codeVersion(shell),
+    code: () => codeVersion(context),
   };
 }
 

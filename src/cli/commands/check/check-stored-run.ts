@@ -1,14 +1,15 @@
 /** `umpire check` on the directory of a run. */
 
 import { formatCount } from '../../../base/counted.ts';
-import { checkRun } from '../../../pipeline/check/check-run.ts';
-import { loadRun } from '../../../pipeline/stored/stored-run.ts';
-import { systemOf } from '../../../pipeline/systems/plan-system.ts';
+import { checkRun } from '../../../jobs/check/check-run.ts';
+import { loadRun } from '../../../jobs/stored/stored-run.ts';
+import { systemOf } from '../../../jobs/tasks/plan-system.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';
 import { noteOtherVersion } from '../../shared/stored/other-version.ts';
 import { type ConsentOptions, requireConsent } from '../../shared/stored/plan-consent.ts';
+import { sourceOf } from '../../shared/systems.ts';
 
 export async function checkStoredRun(
   path: string,
@@ -23,8 +24,9 @@ export async function checkStoredRun(
   noteOneOfMany(path, shell);
   await requireConsent(plan, path, 'judge', options, shell);
   // Bugs of the zoo belong to the run; its checkers are the sound ones.
-  const { workload } = await systemOf(plan, path, 'process', shell);
-  const { result, summary } = checkRun(run, workload, budgetMs);
+  const source = await sourceOf(plan);
+  const { workload, context } = await systemOf({ plan, path, source }, 'process', shell);
+  const { result, summary } = checkRun(run, workload, context.testbed.traits, budgetMs);
   const change = result.verdict === earlier.verdict ? 'still' : `${earlier.verdict} →`;
   shell.progress.line(`checked again: ${change} ${result.verdict}`);
   for (const { verdict, checker, looked, items, anomalies } of result.checks) {

@@ -11,9 +11,9 @@ import {
   parseJson,
   parseStored,
   type StoredFormat,
-} from '../../../harness/stored-format.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
+} from '../../../harness/support/stored-format.ts';
+import { EnvironmentError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 
 const EVIDENCE: StoredFormat = { name: 'evidence', version: 1 };
 const FINDINGS: StoredFormat = { name: 'a list of findings', version: 1 };

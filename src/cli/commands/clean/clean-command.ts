@@ -4,8 +4,8 @@ import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { formatCount } from '../../../base/counted.ts';
 import { removeDanglingLatest } from '../../../harness/store/latest-run.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 

@@ -1,14 +1,15 @@
 /** `umpire compare`: its options and its table. */
+
 import { existsSync } from 'node:fs';
 import type { DiscoveryWorkload } from '../../../../workloads/discovery/workload.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
-import { worldOfProcesses } from '../../../harness/runner/other-world.ts';
-import { worldNames } from '../../../harness/runner/testbed.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
-import { type Comparison, type Contestant, compare } from '../../../pipeline/compare.ts';
-import { withTestbed } from '../../../pipeline/context.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { loadSystemFile, testbedOf } from '../../../pipeline/systems/system-file.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
+import { worldOfProcesses } from '../../../jobs/plans/other-world.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { loadSystemFile, testbedOf } from '../../../jobs/test-file/system-file.ts';
+import { type Comparison, type Contestant, compare } from '../../../main-job/compare.ts';
 import {
   type ComparedSystem,
   columnTitle,
@@ -24,6 +25,7 @@ import {
 } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 
 export interface CompareOptions {
   readonly systems?: string;
@@ -43,7 +45,7 @@ const REAL_MS = 30_000;
 
 export async function compareCommand(options: CompareOptions, shell: Shell): Promise<number> {
   const asked = await parseCompareOptions(options, shell);
-  const { systems, summary } = await compare(asked, shell);
+  const { systems, summary } = await compare(asked, await withOwnServers(shell));
   shell.print(`\n${comparisonText(systems)}`);
   return printSummary(shell, summary);
 }
@@ -115,11 +117,12 @@ async function contestantOf(name: string, shell: Shell): Promise<Contestant> {
   if (Object.hasOwn(known, name)) {
     const one: { workload: string; canSimulate: boolean; title?: string } =
       known[name as keyof typeof known];
-    const { workloads } = await shell.testbed.importEngine([]);
+    const context = await withOwnServers(shell);
+    const { workloads } = await context.testbed.importEngine([]);
     const workload = workloads.get(one.workload) as DiscoveryWorkload;
     const stamp = name === 'apache' ? { system: name } : {};
     const { title = workload.registryTitle, canSimulate } = one;
-    return { name, title, workload, context: shell, stamp, canSimulate };
+    return { name, title, workload, context, stamp, canSimulate };
   }
   if (!existsSync(name)) {
     const { message, why = '' } = unknownName(name, '--systems', Object.keys(known));

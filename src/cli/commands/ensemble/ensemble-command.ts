@@ -1,7 +1,7 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { serveControl } from '../../../local/control-server.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -12,11 +12,11 @@ import { everywhere } from '../../../../experiments/experiment.ts';
 import { type EvidenceRequest, gatherEvidence } from '../../../../experiments/gather-evidence.ts';
 import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/claims/index.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import {
   parseDuration,
   parseNames,
@@ -25,6 +25,7 @@ import {
   unknownName,
 } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 import { writeEvidence } from '../claims/claims-files.ts';
 
 export interface EvidenceOptions {
@@ -64,7 +65,7 @@ export async function evidenceCommand(
     budgetMs: budget === undefined ? 0 : parseDuration(budget, '--budget'),
   };
   const written: Recorded[] = [];
-  await gatherEvidence(request, shell, (found) => {
+  await gatherEvidence(request, await withOwnServers(shell), (found) => {
     const recorded = recordOf(found, request, shell.commit);
     if (recorded === undefined) return;
     written.push(recorded);

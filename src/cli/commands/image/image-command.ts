@@ -1,8 +1,9 @@
 /** `umpire image`: the images of the container world, built where they are missing. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import { EnvironmentError } from '../../../pipeline/errors.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { EnvironmentError } from '../../../jobs/summary/errors.ts';
+import { serverStage } from '../../../systems/zookeeper/hosts/image.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export interface ImageCommandOptions {
@@ -21,8 +22,8 @@ export async function imageCommand(options: ImageCommandOptions, shell: Shell): 
       next: `Install or start Docker. See: ${commandLine('doctor')}`,
     });
   }
-  const { prepareImages } = await import('../../../systems/zookeeper/hosts/image.ts');
-  const images = await prepareImages(engine, {
+  const { prepareImages } = await import('../../../harness/world/container/images.ts');
+  const images = await prepareImages(engine, serverStage, {
     ...options,
     say: (text) => shell.progress.line(text),
   });

@@ -12,7 +12,7 @@ import {
   replicasOf,
 } from '../../../harness/world/container/compose/compose-file.ts';
 import { mountOf } from '../../../harness/world/container/compose/host-paths.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 
 type Named = readonly [name: string, service: ComposeService];
 

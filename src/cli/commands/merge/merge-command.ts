@@ -1,6 +1,7 @@
 /** `umpire merge`. */
-import { commonOptions, merge } from '../../../pipeline/merge.ts';
-import { readShards, shardFile } from '../../../pipeline/stored/shard-files.ts';
+
+import { readShards, shardFile } from '../../../jobs/stored/shard-files.ts';
+import { commonOptions, merge } from '../../../jobs/tasks/merge.ts';
 import { moduleOf, storedJob } from '../../shared/jobs/stored-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -1,8 +1,8 @@
 /** `umpire report`. */
 
 import { mergeVerdicts } from '../../../checker/verdict.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { writeAllReports } from '../../../pipeline/stored/stored-reports.ts';
+import { writeAllReports } from '../../../jobs/stored/stored-reports.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export function reportCommand(path: string, shell: Shell): number {

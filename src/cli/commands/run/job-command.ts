@@ -1,28 +1,42 @@
-/** The main job: `umpire run` without options, with `--job`, `--full` or `--from-model`. */
+/** `umpire run` on the servers that Umpire starts. Without options, or with `--job`, `--full` or `--from-model`, that is the main job. */
 
+import type { RunResult } from '../../../harness/interfaces/result.ts';
 import type { JobDetails } from '../../../harness/judge/job-result.ts';
-import type { RunResult } from '../../../harness/result.ts';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
-import { withTestbed } from '../../../pipeline/context.ts';
-import { runMainJob } from '../../../pipeline/main-job.ts';
-import { jobFlagOf, jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
+import { runJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { runMainJob } from '../../../main-job/main-job.ts';
+import { testbed as ownServers } from '../../../main-job/testbeds/built-in.ts';
+import { zookeeper } from '../../../systems/zookeeper/system.ts';
+import { builtInJob } from '../../shared/jobs/built-in-job.ts';
+import { jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import {
   type AskedRun,
   againCommands,
+  jobFlagOf,
+  parseRunOptions,
   type RunFlags,
   type RunOptions,
   runFlags,
 } from '../../shared/run-options.ts';
 import { readVersion, type Shell } from '../../shared/shell.ts';
 
+export async function runOwnServers(options: RunOptions & RunFlags, shell: Shell): Promise<number> {
+  const request = parseRunOptions(options, faultKindsOf(zookeeper));
+  if (request.world === undefined || jobFlagOf(options) !== undefined)
+    return (await runAndPrintJob(options, request, shell)).exitCode;
+  return printSummary(shell, await runJob(builtInJob(options, request), shell));
+}
+
 /** `testbed` may observe the runs. */
 export async function runAndPrintJob(
   options: RunOptions & RunFlags,
   asked: AskedRun,
   shell: Shell,
-  testbed = shell.testbed,
+  testbed = ownServers,
 ): Promise<{ readonly exitCode: number; readonly results: readonly RunResult[] }> {
   const request = jobRequest(options, asked);
   const { world, seed, isFromModel } = request;
@@ -36,7 +50,7 @@ export async function runAndPrintJob(
   const { summary, many, durationMs } = await runMainJob(
     request,
     { again, argumentsFor: mainJobArguments(options) },
-    { ...withTestbed(shell, testbed), testbed },
+    withTestbed(shell, testbed),
   );
   const details = describeJob(many.job, durationMs);
   for (const line of [...conformanceSummary(many.results), ...details]) shell.progress.detail(line);

@@ -1,16 +1,12 @@
 /** Gives `umpire run` and `umpire test` the same options, and chooses the system that they test. */
 import type { Command } from 'commander';
-import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { runJob } from '../../../pipeline/job.ts';
-import { zookeeper } from '../../../systems/zookeeper/system.ts';
-import { builtInJob } from '../../shared/jobs/built-in-job.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { runJob } from '../../../jobs/tasks/job.ts';
 import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
-import { jobFlagOf } from '../../shared/jobs/main-job.ts';
 import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import {
-  parseRunOptions,
+  jobFlagOf,
   type RunFlags,
   type RunOptions,
   runFlags,
@@ -60,12 +56,7 @@ export async function runOrTest(
   if (isBuiltIn) {
     // This refuses the options that need --connect.
     parseRunning(options, true);
-    const request = parseRunOptions(options, faultKindsOf(zookeeper));
-    if (request.world === undefined || namesJob) {
-      const { runAndPrintJob } = await import('./job-command.ts');
-      return (await runAndPrintJob(options, request, shell)).exitCode;
-    }
-    return printSummary(shell, await runJob(builtInJob(options, request), shell));
+    return await (await import('./job-command.ts')).runOwnServers(options, shell);
   }
   if (builtInFlag === undefined)
     return printSummary(shell, await runJob(await testJob(file, options, shell), shell));

@@ -1,13 +1,13 @@
 /** `umpire server salvage`: lets a server with damaged files start again, with the part of its history that is whole. */
 import type { FileOperationId, FileResult } from '../../../base/file.ts';
 import { formatHex } from '../../../base/zxid.ts';
+import { CommandError, UsageError } from '../../../jobs/summary/errors.ts';
 import {
   clientAddressOf,
   findServers,
   type LocalServer,
   pidOf,
 } from '../../../local/local-servers.ts';
-import { CommandError, UsageError } from '../../../pipeline/errors.ts';
 import { salvageDirectory } from '../../../server/core/storage/damaged-directory.ts';
 import { directoriesOf } from '../../../server/core/storage/directory.ts';
 import { DiskError, type Sequence } from '../../../server/core/storage/disk.ts';

@@ -3,7 +3,9 @@ import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundleServer } from '../../../build/bundle.ts';
 import { commandLine, isBuilt, projectRoot } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import {
   clientAddressOf,
   createServers,
@@ -16,8 +18,6 @@ import {
   type UnusableServer,
   usable,
 } from '../../../local/local-servers.ts';
-import { EnvironmentError, UsageError } from '../../../pipeline/errors.ts';
-import { shownPath } from '../../../pipeline/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 

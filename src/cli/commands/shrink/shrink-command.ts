@@ -1,6 +1,6 @@
 /** `umpire shrink`. */
-import { UsageError } from '../../../pipeline/errors.ts';
-import { shrink } from '../../../pipeline/shrink.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shrink } from '../../../jobs/tasks/shrink.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

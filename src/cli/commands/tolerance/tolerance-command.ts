@@ -6,10 +6,10 @@
  */
 
 import { commandLine } from '../../../build/installation.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
-import { runTolerance, runTolerancePlans } from '../../../pipeline/tolerance.ts';
-import { LARGEST_SIZE, type ToleranceRequest } from '../../../systems/zookeeper/job/tolerance.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { LARGEST_SIZE, type ToleranceRequest } from '../../../main-job/tolerance/ensembles.ts';
+import { runTolerance, runTolerancePlans } from '../../../main-job/tolerance/save-tolerance.ts';
 import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';
 import {
   LARGEST_PLANNED,
@@ -18,6 +18,7 @@ import {
 } from '../../shared/jobs/tolerance-options.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 import { toleranceText } from './tolerance-text.ts';
 
 export interface ToleranceOptions {
@@ -46,7 +47,10 @@ export async function toleranceCommand(options: ToleranceOptions, shell: Shell):
     };
     const command = `${commandOf(request)} --plans --share ${share}`;
     const commands = { command, argumentsFor: toleranceArguments(plans, true) };
-    return printSummary(shell, await runTolerancePlans(plans, commands, shell));
+    return printSummary(
+      shell,
+      await runTolerancePlans(plans, commands, await withOwnServers(shell)),
+    );
   }
   const isAll = options.all === true;
   // Undefined: as many sizes as each world can take in some minutes.
@@ -55,7 +59,11 @@ export async function toleranceCommand(options: ToleranceOptions, shell: Shell):
     command: commandOf(request),
     argumentsFor: toleranceArguments(request, false),
   };
-  const { summary, tables } = await runTolerance({ ...request, sizes }, commands, shell);
+  const { summary, tables } = await runTolerance(
+    { ...request, sizes },
+    commands,
+    await withOwnServers(shell),
+  );
   shell.print(toleranceText(tables));
   shell.print(`\n${scopeOf(request, isAll)}`);
   const { zoo } = request;
@@ -84,7 +92,9 @@ async function parseToleranceOptions(options: ToleranceOptions, shell: Shell): P
 
 /** All that this host has. */
 async function possibleWorlds(shell: Shell): Promise<WorldName[]> {
-  const why = await shell.testbed.whyNoContainers((text) => shell.progress.line(text));
+  const why = await (await withOwnServers(shell)).testbed.whyNoContainers((text) =>
+    shell.progress.line(text),
+  );
   if (why === undefined) return [...observedWorlds];
   shell.print(`Not in containers: ${why}`);
   return observedWorlds.filter((world) => world !== 'container');

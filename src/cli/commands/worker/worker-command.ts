@@ -3,15 +3,16 @@
 import { statSync } from 'node:fs';
 import { printable } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
-import type { Campaign } from '../../../harness/campaign/campaign.ts';
-import { closeRedis, openRedis } from '../../../harness/campaign/redis.ts';
-import { assist, openRuns } from '../../../harness/campaign/simulate.ts';
-import type { Runner } from '../../../harness/campaign/worker.ts';
-import { cores } from '../../../harness/runner/context.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
+import type { Campaign } from '../../../jobs/campaign/campaign.ts';
+import { closeRedis, openRedis } from '../../../jobs/campaign/redis.ts';
+import { assist, openRuns } from '../../../jobs/campaign/simulate.ts';
+import type { Runner } from '../../../jobs/campaign/worker.ts';
+import { cores } from '../../../jobs/engine/run-context.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { moduleOf } from '../../shared/jobs/stored-job.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 import { redisUrl } from '../campaign/campaign-command.ts';
 import { campaignRuns } from '../campaign/campaign-runs.ts';
 import { openWalks, walkPlan } from '../campaign/walk-campaign.ts';
@@ -40,9 +41,10 @@ export async function workerCommand(
   const redis = await openRedis(redisUrl(options), say, shell.signal);
   try {
     say(`Worker with ${cores} threads at ${redis.shown}, until Ctrl-C`);
+    const context = await withOwnServers(shell);
     const open = async ({ options: run }: Campaign): Promise<Runner> =>
       run.model === undefined
-        ? openRuns(await campaignRuns(run, shell, file), shell)
+        ? openRuns(await campaignRuns(run, shell, file), context)
         : openWalks(walkPlan(run), shell.signal);
     const codeFor = async ({ options: run }: Campaign): Promise<string | undefined> => {
       const module = moduleOf(run);
@@ -53,7 +55,7 @@ export async function workerCommand(
         `it tests ${printable(module)}. Start the worker with your copy of that file: ${start}`,
       );
     };
-    await assist(redis, { concurrency: cores, leaseMs, open, codeFor }, shell);
+    await assist(redis, { concurrency: cores, leaseMs, open, codeFor }, context);
     return 0;
   } finally {
     closeRedis(redis);

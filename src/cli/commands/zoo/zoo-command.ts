@@ -2,20 +2,21 @@
 
 import { indented } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { type Catch, catchBug } from '../../../harness/runner/known-bug.ts';
-import { Meter } from '../../../harness/runner/meter.ts';
-import { worldNames } from '../../../harness/runner/testbed.ts';
 import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { exitCodeOf } from '../../../pipeline/exit-code.ts';
-import { shownPath } from '../../../pipeline/host.ts';
-import { countsOf, saveFinished } from '../../../pipeline/stored/save-run.ts';
-import type { Summary } from '../../../pipeline/summary.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { Meter } from '../../../jobs/engine/meter.ts';
+import type { Traits } from '../../../jobs/engine/testbed.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
+import { type Catch, catchBug } from '../../../jobs/runs/known-bug.ts';
+import { countsOf, saveFinished } from '../../../jobs/stored/save-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { exitCodeOf } from '../../../jobs/summary/exit-code.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
+import type { Summary } from '../../../jobs/summary/summary.ts';
 import {
   type AimedEntry,
   aimedEntries,
@@ -26,6 +27,7 @@ import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import { FOUND, headingOf, MISSED } from '../../shared/output/summary-text.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 
 export interface ZooOptions {
   readonly world?: string;
@@ -65,7 +67,8 @@ export async function zooCommand(
   if (entries.some(needsRealServers)) requireWorld('process');
   const root = createRunDirectory(shell.options.out, `zoo-${world}`, Date.now());
   const catches: EntryCatch[] = [];
-  const meter = new Meter(shell, entries.length);
+  const context = await withOwnServers(shell);
+  const meter = new Meter(context, entries.length);
   for (const entry of entries) {
     if (shell.signal.aborted) break;
     meter.step();
@@ -81,7 +84,7 @@ export async function zooCommand(
     catches.push({ ...caught, entry });
     if (entries.length > 1) shell.progress.line(catchLine(entry.id, caught));
   }
-  const summary = summarize(root, catches, entries.length);
+  const summary = summarize(root, catches, entries.length, context.testbed.traits);
   const found = entries.length === 1 && catches[0]?.isCaught === true ? catches[0].run : undefined;
   return printSummary(shell, summary, {
     heading: found ? headingOf(found.result) : headingOfSearch(summary),
@@ -100,14 +103,19 @@ function headingOfSearch({ verdict, sentence }: Summary): string[] | undefined {
   return [`${verdict === 'pass' ? FOUND : MISSED}  ${sentence}`];
 }
 
-function summarize(root: RunDirectory, catches: readonly EntryCatch[], wanted: number): Summary {
+function summarize(
+  root: RunDirectory,
+  catches: readonly EntryCatch[],
+  wanted: number,
+  traits: Traits | undefined,
+): Summary {
   const isInterrupted = catches.length < wanted;
   const next: string[] = [];
   const paths: Record<string, string> = { directory: shownPath(root.path) };
   for (const { entry, run } of catches) {
     if (run === undefined) continue;
     const directory = new RunDirectory(root.file(entry.id));
-    const { replay } = saveFinished(directory, run);
+    const { replay } = saveFinished(directory, run, { traits });
     paths.report = shownPath(directory.file('report.html'));
     paths.plan = shownPath(directory.file('plan.json'));
     next.push(...replay.slice(0, 1));

@@ -1,12 +1,12 @@
 /** `umpire zoo shrink`: how small the plans become that find the bugs of the zoo, and how fast. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
 import type { Plan } from '../../../harness/index.ts';
-import { ExitCode } from '../../../harness/result.ts';
-import { searchBug } from '../../../harness/runner/bug-search.ts';
-import { openPool } from '../../../harness/runner/context.ts';
-import { endlessPlans } from '../../../systems/zookeeper/job/default-plans.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { openPool } from '../../../jobs/engine/run-context.ts';
+import { searchBug } from '../../../jobs/runs/bug-search.ts';
+import { endlessPlans } from '../../../main-job/list/default-plans.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
@@ -17,6 +17,7 @@ import {
   matrixFile,
   readStored,
 } from '../../shared/stored/kill-matrix.ts';
+import { withOwnServers } from '../../shared/systems.ts';
 
 export interface ZooShrinkOptions {
   readonly budget: string;
@@ -54,7 +55,8 @@ export async function zooShrinkCommand(
       `Run ${commandLine('zoo')} first, or name bugs.`,
     );
   }
-  const { workloads } = await shell.testbed.importEngine([]);
+  const context = await withOwnServers(shell);
+  const { workloads } = await context.testbed.importEngine([]);
   const rows: Row[] = [];
   for (const [index, id] of chosen.entries()) {
     shell.progress.update(`${index} of ${chosen.length} bugs done · ${id}`, {
@@ -70,7 +72,7 @@ export async function zooShrinkCommand(
       const earlier = row && { ...row, outcome: 'missed' as const, runs: row.runs - 1 };
       const request = { ...defaultRequest(SEED), budgetMs: SEARCH_MS };
       const plans = endlessPlans(defaultRequest(SEED), workloads);
-      const { plan } = await searchBug(id, request, shell, earlier, plans);
+      const { plan } = await searchBug(id, request, context, earlier, plans);
       if (plan === undefined) shell.progress.line(`✕ ${id}: no plan found it`);
       else rows.push(await shrink(id, plan, budgetMs, shell));
     } catch (error) {
@@ -82,7 +84,7 @@ export async function zooShrinkCommand(
 }
 
 async function shrink(id: string, plan: Plan, budgetMs: number, shell: Shell): Promise<Row> {
-  const pool = await openPool(shell, [id], 1);
+  const pool = await openPool(await withOwnServers(shell), [id], 1);
   try {
     const before = process.cpuUsage();
     const shrunk = await pool.call('shrink', { plan, budgetMs, likelihoodMs: 0 });

@@ -1,9 +1,9 @@
 /** The job of `umpire run` with options: ZooKeeper servers that Umpire starts. */
 
 import { readVersion } from '../../../build/installation.ts';
-import { isSingleRun } from '../../../harness/runner/plan-run.ts';
-import type { Job } from '../../../pipeline/job.ts';
-import { testbed } from '../../../pipeline/systems/testbed.ts';
+import { isSingleRun } from '../../../jobs/plans/plan-run.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import { testbed } from '../../../main-job/testbeds/built-in.ts';
 import { conformanceSummary } from '../output/conformance-text.ts';
 import { featuresSummary } from '../output/features-text.ts';
 import { knownBugsSummary } from '../output/known-bugs-text.ts';

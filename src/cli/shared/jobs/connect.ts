@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { hostPort } from '../../../base/host-port.ts';
 import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
 import type { RunningCluster } from '../../../harness/plan/plan.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/running.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/test-prefix.ts';
 
 export const connectOptions = {
   connect: {

@@ -1,10 +1,10 @@
 /** The job of `umpire maelstrom test`. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
-import type { Job } from '../../../pipeline/job.ts';
-import type { JobOptions } from '../../../pipeline/stored/shard-files.ts';
-import { nodeTestbed } from '../../../pipeline/systems/maelstrom-node.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import { nodeTestbed } from '../../../systems/maelstrom/node-testbed.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { parseShard } from '../arguments.ts';
 import { checkShard, optionWords } from '../run-options.ts';

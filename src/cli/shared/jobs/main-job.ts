@@ -1,13 +1,15 @@
 /** The options of the main job: `umpire run` without options, with `--job`, `--full` or `--from-model`. */
+
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount } from '../arguments.ts';
 import {
   type AskedRun,
   flagOf,
+  jobFlagOf,
   onlyRunOptions,
   optionWords,
   type RunFlags,
@@ -28,10 +30,6 @@ const taken: Readonly<Record<keyof RunFlags, readonly OptionName[]>> = {
 };
 /** The behaviours for real servers are drawn before the first run. */
 const ZAB_RUNS_MAX = 500;
-
-/** The flag that decides which job runs. Undefined if none is given. */
-export const jobFlagOf = (options: RunFlags): keyof RunFlags | undefined =>
-  (['fromModel', 'full', 'job'] as const).find((name) => options[name] === true);
 
 export function jobRequest(options: RunOptions & RunFlags, asked: AskedRun): JobRequest {
   const mode = jobFlagOf(options) ?? 'job';

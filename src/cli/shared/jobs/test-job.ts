@@ -1,15 +1,14 @@
 /** The job of `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
 
+import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
-import type { RunRequest } from '../../../harness/runner/plan-run.ts';
-import type { TestFileOptions } from '../../../harness/runner/run-test-file.ts';
-import { shellWord } from '../../../harness/shell-word.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
 import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
-import { requireWorld } from '../../../harness/world/platform.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import type { Job } from '../../../pipeline/job.ts';
-import { runningTestbed } from '../../../pipeline/systems/running-cluster.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import type { RunRequest } from '../../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import type { TestFileOptions } from '../../../jobs/test-file/run-test-file.ts';
 import {
   loadSystemFile,
   neededWorld,
@@ -17,7 +16,7 @@ import {
   type SystemFile,
   systemsOf,
   testbedOf,
-} from '../../../pipeline/systems/system-file.ts';
+} from '../../../jobs/test-file/system-file.ts';
 import { parseNames, parseShard, unknownName } from '../arguments.ts';
 import { DEFAULT_SYSTEM_FILE } from '../defaults.ts';
 import {
@@ -30,6 +29,7 @@ import {
   runOptions,
 } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
+import { systems } from '../systems.ts';
 import { type ConnectOptions, connectOptions, parseRunning } from './connect.ts';
 import { commandsOf, notOfPlans, seedArguments } from './job-commands.ts';
 
@@ -70,7 +70,7 @@ export async function testJob(
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
-  const testbed = file === undefined ? runningTestbed() : testbedOf(file);
+  const testbed = file === undefined ? (await systems.running()).runningTestbed() : testbedOf(file);
   const { workloads } = await testbed.importEngine([]);
   const request = requestOf(file, [...workloads.keys()], options);
   const world =
@@ -107,10 +107,10 @@ function askedWorld(
   file: SystemFile,
   { workloads }: RunRequest,
 ): string | undefined {
-  const systems = systemsOf(file, workloads);
+  const tested = systemsOf(file, workloads);
   const world = worlds.find((name) => name === given);
-  if (world !== undefined) for (const system of systems) requireFit(file.path, system, world);
-  return given ?? neededWorld(systems);
+  if (world !== undefined) for (const system of tested) requireFit(file.path, system, world);
+  return given ?? neededWorld(tested);
 }
 
 /** Without a name it is the best world of processes that this host has. */
@@ -135,9 +135,9 @@ function requestOf(
   options: TestOptions,
 ): RunRequest {
   const { world: _, workload, shard, ...others } = options;
-  const systems = [...(file?.workloads.values() ?? [])].map(({ system }) => system);
+  const tested = [...(file?.workloads.values() ?? [])].map(({ system }) => system);
   const request = {
-    ...parseRunOptions(others, faultKindsOf(...systems), file !== undefined),
+    ...parseRunOptions(others, faultKindsOf(...tested), file !== undefined),
     workloads: workload === undefined ? names : parseNames(workload, '--workload', names),
     areWorkloadsRequired: file !== undefined || workload !== undefined,
     ...(file === undefined ? {} : { file: file.path }),

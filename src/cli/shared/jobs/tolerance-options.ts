@@ -1,7 +1,7 @@
 /** The sizes of ensembles in `tolerance`, `campaign --tolerance` and the seeds of their runs. */
 import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { LARGEST_SIZE } from '../../../systems/zookeeper/job/tolerance.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { LARGEST_SIZE } from '../../../main-job/tolerance/ensembles.ts';
 import { parseCount } from '../arguments.ts';
 import { optionWords, runOptions } from '../run-options.ts';
 import { realWorldOf, seedArguments } from './job-commands.ts';

@@ -4,7 +4,7 @@ import { counted, formatCount } from '../../../base/counted.ts';
 import { indented } from '../../../base/plain-text.ts';
 import { type FailureGroup, faultsOfGroup } from '../../../harness/judge/failure-groups.ts';
 import { namingPlantedBugs, withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
-import { type Summary, verdictWords } from '../../../pipeline/summary.ts';
+import { type Summary, verdictWords } from '../../../jobs/summary/summary.ts';
 
 export const FOUND = '✓ FOUND';
 export const MISSED = '✕ MISSED';

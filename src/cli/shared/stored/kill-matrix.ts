@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { workloads } from '../../../../workloads/index.ts';
 import { usualFaults } from '../../../harness/nemesis/faults.ts';
-import type { BugSearch } from '../../../harness/runner/bug-search.ts';
-import { parseStored, type StoredFormat } from '../../../harness/stored-format.ts';
+import { parseStored, type StoredFormat } from '../../../harness/support/stored-format.ts';
+import type { BugSearch } from '../../../jobs/runs/bug-search.ts';
 import { needsRealServers, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import type { Shell } from '../shell.ts';
 

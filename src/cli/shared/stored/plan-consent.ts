@@ -5,9 +5,9 @@ import { printable } from '../../../base/plain-text.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import { planHash } from '../../../harness/plan/plan-hash.ts';
 import { isOwnPlan } from '../../../harness/store/plan-origin.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import { locateRun } from '../../../pipeline/stored/stored-run.ts';
-import { locateSystemFile } from '../../../pipeline/systems/system-file.ts';
+import { locateRun } from '../../../jobs/stored/stored-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { locateSystemFile } from '../../../jobs/test-file/system-file.ts';
 import type { Shell } from '../shell.ts';
 
 export interface ConsentOptions {

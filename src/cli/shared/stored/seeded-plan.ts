@@ -1,6 +1,8 @@
 /** Draws the plan of a run again, from its seed and the options of the command that drew it. It needs no stored file. */
+
 import { register } from '../../../../workloads/register/workload.ts';
 import { commandLine } from '../../../build/installation.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import type { Plan } from '../../../harness/plan/plan.ts';
 import {
@@ -10,17 +12,16 @@ import {
   type ParsedSeed,
   printedSeed,
 } from '../../../harness/plan/printed-seed.ts';
-import { isSingleRun, planRun } from '../../../harness/runner/plan-run.ts';
-import { portfolioPlanWithId } from '../../../harness/runner/series.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
-import { withTestbed } from '../../../pipeline/context.ts';
-import { UsageError } from '../../../pipeline/errors.ts';
-import type { Job } from '../../../pipeline/job.ts';
-import type { StoredPlan } from '../../../pipeline/replay.ts';
-import { listedPlan } from '../../../systems/zookeeper/job/job-list.ts';
-import { patternPlansOf } from '../../../systems/zookeeper/job/pattern-runs.ts';
-import { ensemblesFor, tolerancePlan } from '../../../systems/zookeeper/job/tolerance.ts';
+import { isSingleRun, planRun } from '../../../jobs/plans/plan-run.ts';
+import { portfolioPlanWithId } from '../../../jobs/plans/series.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
+import { listedPlan } from '../../../main-job/list/job-list.ts';
+import { ensemblesFor, tolerancePlan } from '../../../main-job/tolerance/ensembles.ts';
+import { patternPlansOf } from '../../../main-job/tolerance/pattern-runs.ts';
 import { isListedId } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { tolerancePatterns } from '../../../systems/zookeeper/scenarios/quorum-patterns.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
@@ -37,6 +38,7 @@ import {
 } from '../jobs/tolerance-options.ts';
 import { optionWords, parseRunOptions, runFlags, runOptions } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
+import { sourceOf, withOwnServers } from '../systems.ts';
 import { refuseOthers, type SeedOptions } from './seed-options.ts';
 
 /** The plans that have the seed, each with its world. Without a hash the first one is meant. */
@@ -66,7 +68,8 @@ export async function seededPlan(
       'Check out the commit of that run and give all its options, or replay its stored plan.json.';
   if (mismatch !== undefined) shell.progress.line(mismatch);
   const drawn = { world, argumentsFor, mismatch };
-  return { path: seed.seed, plan, earlier: undefined, otherVersion: undefined, drawn };
+  const source = await sourceOf(plan);
+  return { path: seed.seed, plan, source, earlier: undefined, otherVersion: undefined, drawn };
 }
 
 async function candidatesOf(
@@ -128,12 +131,12 @@ async function builtInRun(
   if (id === undefined) throw unknownSeed(seed, options);
   if (!isListedId(id)) {
     // The random plans of the main job are those of a portfolio.
-    const plan = await portfolioPlanWithId(asked, id, shell);
+    const plan = await portfolioPlanWithId(asked, id, withTestbed(shell, job.testbed));
     const { argumentsFor } = builtInJob(options, { ...asked, world: 'simulation' });
     return { plans: [{ plan, world: 'simulation' }], argumentsFor };
   }
   const request = jobRequest(options, asked);
-  const { workloads } = await shell.testbed.importEngine([]);
+  const { workloads } = await (await withOwnServers(shell)).testbed.importEngine([]);
   // A plan for real servers is the same in all their worlds.
   const worlds =
     job.world === 'simulation'
@@ -154,7 +157,7 @@ async function patternRun(text: string, options: SeedOptions, shell: Shell): Pro
   const { seed, zoo = [], world = 'simulation' } = parseRunOptions(options);
   const arePlans = options.plans === true;
   const sizes = arePlans ? parsePlannedSizes(text) : parseSizes(text);
-  const { workloads } = await shell.testbed.importEngine([]);
+  const { workloads } = await (await withOwnServers(shell)).testbed.importEngine([]);
   const plans = arePlans
     ? patternPlansOf(
         { worlds: [world], sizes, seed, zoo, workload: register, share: Infinity },

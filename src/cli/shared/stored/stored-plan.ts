@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { parsePrintedSeed } from '../../../harness/plan/printed-seed.ts';
 import { readPlanFile } from '../../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../../harness/store/store.ts';
-import type { StoredPlan } from '../../../pipeline/replay.ts';
-import { locateRun } from '../../../pipeline/stored/stored-run.ts';
+import { locateRun } from '../../../jobs/stored/stored-run.ts';
+import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
 import { runOptions } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
+import { sourceOf } from '../systems.ts';
 import { noteOneOfMany, refuseHiddenViolation } from './one-of-many.ts';
 import { noteOtherVersion } from './other-version.ts';
 import { type ConsentOptions, requireConsent } from './plan-consent.ts';
@@ -45,5 +46,5 @@ async function readStoredPlan(
   refuseHiddenViolation(path);
   noteOneOfMany(path, shell);
   await requireConsent(file.plan, path, 'run', options, shell);
-  return { path, plan: file.plan, earlier, otherVersion };
+  return { path, plan: file.plan, source: await sourceOf(file.plan), earlier, otherVersion };
 }

@@ -5,10 +5,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
+import { PcapReader, type Segment } from '../../messages/wire-tap/pcap.ts';
+import { Reassembly } from '../../messages/wire-tap/reassembly.ts';
+import { type DecodeWire, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { steadyWallNs } from '../real/probes.ts';
-import { PcapReader, type Segment } from '../wire-tap/pcap.ts';
-import { Reassembly } from '../wire-tap/reassembly.ts';
-import { type DecodeWire, type WireRecording, WireTap } from '../wire-tap/wire-tap.ts';
 import type { ContainerAgent } from './container-agent.ts';
 import { type ClockComparison, translator, wasSetBack } from './engine-clock.ts';
 

@@ -9,11 +9,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
+import type { WireRecording } from '../../messages/wire-tap/wire-tap.ts';
 import type { ConnectionBreaks } from '../real/bad-links.ts';
 import { DELAY_PROBE_MS, type LinkDefect, LOSS_PROBES } from '../real/bad-links.ts';
 import { filterBreaks } from '../real/filter-breaks.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
-import type { WireRecording } from '../wire-tap/wire-tap.ts';
 import { HEARING_PORT, LINK_SILENCE_MS } from './agent-protocol.ts';
 import type { Capture } from './capture.ts';
 import type { ContainerAgent } from './container-agent.ts';

@@ -6,11 +6,13 @@
  * one bundle with patched clients and workloads.
  */
 
+import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { Support } from '../../interfaces/primitives.ts';
+import { UsedServices } from '../../interfaces/used-services.ts';
+import type { ServerExit } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
+import { allEnded } from '../../support/all-ended.ts';
 import { whyNoMount } from '../fuse/mount.ts';
-import type { NodeAddress } from '../node-address.ts';
-import { requireWorld } from '../platform.ts';
-import type { Support } from '../primitives.ts';
 import { diskSupport } from '../real/real-disks.ts';
 import type { RealServer } from '../real/real-server.ts';
 import {
@@ -20,9 +22,7 @@ import {
   type RealWorldOptions,
 } from '../real/real-world.ts';
 import type { RelayedNetwork } from '../real/relayed-network.ts';
-import { UsedServices } from '../used-services.ts';
-import type { ServerExit } from '../world.ts';
-import { allEnded } from './all-ended.ts';
+import { requireWorld } from '../shared/platform.ts';
 
 export interface LaunchRequest {
   readonly cluster: ClusterSpec;

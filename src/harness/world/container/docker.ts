@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import type { ImageInfo } from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import { whyNotUsable } from '../../../build/optional-packages.ts';
-import { whyNotOnPlatform } from '../platform.ts';
+import { whyNotOnPlatform } from '../shared/platform.ts';
 import { addressOf, type EnginePlace, enginePlaces, hostOf } from './engine-address.ts';
 import { limitRequests } from './engine-timeouts.ts';
 import { IMAGE_LABEL, isOwnerAlive, OWNER_LABEL, RUN_LABEL } from './labels.ts';

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 /** Pulling, importing and building an image may be silent so many times longer than other requests. */

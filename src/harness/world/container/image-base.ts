@@ -23,7 +23,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, delimiter, dirname, join } from 'node:path';
 import type Docker from 'dockerode';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { followProgress } from './engine-timeouts.ts';
 import { IMAGE_LABEL } from './labels.ts';
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
-import { makeTemporaryFolder } from '../temporary-folder.ts';
+import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { MOUNT } from './agent-protocol.ts';
 import { awaitEngine } from './engine-timeouts.ts';
 import { attach, type PodSettings, type Streams, startPod } from './pod.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import type Docker from 'dockerode';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import type { ProcessState } from '../real/real-server.ts';
 
 /** Rejects with a HarnessError if the engine lacks the image. It is never pulled. */

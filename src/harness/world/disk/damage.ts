@@ -1,6 +1,6 @@
 /** Chooses the damage to the files of a stopped node. Each world carries it out on its own disk. */
 import { Prng } from '../../../base/prng.ts';
-import type { DamageKind, DurableFile } from '../world.ts';
+import type { DamageKind, DurableFile } from '../../interfaces/world.ts';
 
 type ReadableFile = Pick<DurableFile, 'sizeBytes' | 'read'>;
 

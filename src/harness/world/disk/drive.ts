@@ -1,6 +1,6 @@
 /** The disk of one node over a whole run: its files, and the copies of them that damage needs and that undo it. */
 import { Prng } from '../../../base/prng.ts';
-import type { DamageKind } from '../world.ts';
+import type { DamageKind } from '../../interfaces/world.ts';
 import { copyInto, type Difference, dataByPath, differences } from './copies.ts';
 import type { CrashRules, LossChances } from './crash-model.ts';
 import { chooseDamage, type Damage, describeDamage } from './damage.ts';

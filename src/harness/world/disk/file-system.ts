@@ -3,7 +3,7 @@
  * inodes, which stay usable without a name, and check permissions themselves. The end of a process changes nothing here.
  */
 import type { Prng } from '../../../base/prng.ts';
-import type { DiskFailure } from '../world.ts';
+import type { DiskFailure } from '../../interfaces/world.ts';
 import { Crash, type CrashRules, drawFates, type LossChances } from './crash-model.ts';
 import { FileData } from './file-data.ts';
 import {

@@ -1,6 +1,7 @@
 /** What the harness and the process of a disk agree on. */
+
+import type { DamageKind, DiskFailure } from '../../interfaces/world.ts';
 import type { Harm } from '../disk/drive.ts';
-import type { DamageKind, DiskFailure } from '../world.ts';
 
 /** A file in the root that no listing shows. Probes write to it through the kernel, as the node would. */
 export const PROBE_NAME = '.umpire-probe';

@@ -1,8 +1,8 @@
 /** Examines a mounted disk from the node's side: by system calls on its data directory. */
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { DiskFailure } from '../../interfaces/world.ts';
 import type { Difference } from '../disk/copies.ts';
-import type { DiskFailure } from '../world.ts';
 import { PROBE_NAME } from './commands.ts';
 import { hostPath } from './host-files.ts';
 

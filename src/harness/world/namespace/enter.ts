@@ -7,11 +7,11 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { exitWith } from '../../../build/early-exit.ts';
-import { HarnessError } from '../../harness-error.ts';
+import type { WorldName } from '../../interfaces/world.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
-import { type Obstacle, requireWorld, whyNotOnPlatform } from '../platform.ts';
-import { SCRATCH } from '../temporary-folder.ts';
-import type { WorldName } from '../world.ts';
+import { HarnessError } from '../../support/harness-error.ts';
+import { SCRATCH } from '../../support/temporary-folder.ts';
+import { type Obstacle, requireWorld, whyNotOnPlatform } from '../shared/platform.ts';
 
 /** Names the network namespace that was made for the harness. */
 const MARK = 'UMPIRE_NAMESPACE';

@@ -1,7 +1,7 @@
 /** The tools that make links between namespaces slow or lossy, and trials of them on this host. */
 
 import { execFile } from 'node:child_process';
-import type { Support } from '../primitives.ts';
+import type { Support } from '../../interfaces/primitives.ts';
 import { BREAK_TRIAL } from '../real/filter-breaks.ts';
 import { netemCommands } from '../real/netem.ts';
 import { tryInNamespaces } from './enter.ts';

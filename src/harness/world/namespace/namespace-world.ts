@@ -3,13 +3,14 @@
  * that runs on Linux can be a node, also one that gossips the addresses of its peers. Clients in the harness's process
  * dial the nodes directly.
  */
-import { HarnessError } from '../../harness-error.ts';
-import type { NodeAddress } from '../../system.ts';
-import { requireWorld } from '../platform.ts';
-import type { Support } from '../primitives.ts';
+
+import type { Support } from '../../interfaces/primitives.ts';
+import type { NodeAddress } from '../../interfaces/system.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
+import { requireWorld } from '../shared/platform.ts';
 import { isInNamespaces } from './enter.ts';
 import { namespaceLinks } from './link-tools.ts';
 import { NamespaceNetwork } from './namespace-network.ts';

@@ -1,10 +1,10 @@
 /** The proxies between nodes: one for each port that a node has for its peers, in each directed link. */
-import type { NodeAddress, System } from '../../system.ts';
+import type { NodeAddress, System } from '../../interfaces/system.ts';
+import type { WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DELAY_PROBE_MS, type LinkDefect } from '../real/bad-links.ts';
 import { LinkProxy } from '../real/link-proxy.ts';
 import { probeLink } from '../real/probes.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
-import type { WireTap } from '../wire-tap/wire-tap.ts';
 
 /** A node by its true address. */
 export type PeerAddress = Omit<NodeAddress, 'dial'>;

@@ -4,12 +4,12 @@
  * server where the wires are tapped. So each node has to take a list of its peers' addresses that is its own.
  */
 
-import type { System } from '../../system.ts';
-import { requireWorld } from '../platform.ts';
-import type { Support } from '../primitives.ts';
+import type { Support } from '../../interfaces/primitives.ts';
+import type { System } from '../../interfaces/system.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';
 import type { ServerProcess } from '../real/server-process.ts';
+import { requireWorld } from '../shared/platform.ts';
 import { findFreePorts } from './free-ports.ts';
 import { type PeerAddress, PeerLinks } from './peer-links.ts';
 

@@ -1,8 +1,8 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
-import { HarnessError } from '../../harness-error.ts';
-import type { NodeProgram } from '../../system.ts';
+import type { NodeProgram } from '../../interfaces/system.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import type { Launch } from './computer.ts';
 
 /** Options of Node that change nothing in a simulation. */

@@ -1,7 +1,7 @@
 /** Points the globals and the shared parts of Node at the running guest. Other code still gets the real ones. */
 
 import process from 'node:process';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { BroadcastChannel } from './broadcast-channel.ts';
 import { randomFraction, webcrypto } from './crypto.ts';
 import { isShared, shareClasses } from './extensions.ts';

@@ -5,7 +5,7 @@ import Module from 'node:module';
 import { dirname } from 'node:path';
 import process from 'node:process';
 import zlib from 'node:zlib';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { binding } from './bindings.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 

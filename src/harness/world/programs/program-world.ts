@@ -2,17 +2,9 @@
 
 import type { RandomStreams } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import { type MessageRecorder, TEST_ENDPOINT } from '../../message-trace.ts';
-import type { Plan } from '../../plan/plan.ts';
-import type { NodeAddress, NodeProgram, System } from '../../system.ts';
-import { lastWordOf } from '../last-words.ts';
-import { ListingWorld } from '../listing-world.ts';
-import { NodeStarts } from '../node-starts.ts';
-import type { Done, Primitives, Steps } from '../primitives.ts';
-import { breakSteps } from '../simulation/break-steps.ts';
-import { SocketTracer } from '../simulation/socket-tracer.ts';
-import { TimedOutput } from '../timed-output.ts';
-import { UsedServices } from '../used-services.ts';
+import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
+import type { NodeAddress, NodeProgram, System } from '../../interfaces/system.ts';
+import { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
   DrivenWorld,
@@ -22,8 +14,16 @@ import type {
   ServerExit,
   ServerFiles,
   WorldClient,
-} from '../world.ts';
-import { CLIENTS } from '../world.ts';
+} from '../../interfaces/world.ts';
+import { CLIENTS } from '../../interfaces/world.ts';
+import { type MessageRecorder, TEST_ENDPOINT } from '../../messages/message-trace.ts';
+import { lastWordOf } from '../../output/last-words.ts';
+import { TimedOutput } from '../../output/timed-output.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { ListingWorld } from '../shared/listing-world.ts';
+import { NodeStarts } from '../shared/node-starts.ts';
+import { breakSteps } from '../simulation/break-steps.ts';
+import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
 import { ProgramServiceSite } from './simulated-service.ts';

@@ -4,7 +4,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
-import { HarnessError } from '../../harness-error.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { resolveRequired } from './internals.ts';
 
 export type Condition = 'import' | 'require';

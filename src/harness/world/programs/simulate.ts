@@ -6,8 +6,12 @@ import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { withoutCommands } from '../../../base/plain-text.ts';
 import { hash32, type Prng } from '../../../base/prng.ts';
+import {
+  type ServiceStarter,
+  type SimulatedService,
+  UsedServices,
+} from '../../interfaces/used-services.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
-import { type ServiceStarter, type SimulatedService, UsedServices } from '../used-services.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';

@@ -4,11 +4,11 @@ import { performance } from 'node:perf_hooks';
 import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
+import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import { EventQueue } from '../simulation/event-queue.ts';
 import { Network, type WatchSegment } from '../simulation/network.ts';
 import { EPOCH_MS, MAX_EVENTS, rangeUs } from '../simulation/simulation-world.ts';
 import { TraceHash } from '../simulation/trace-hash.ts';
-import { endsWithin, STEP_LIMIT_MS } from '../watchdog.ts';
 import type { Audit } from './audit.ts';
 import { patchGlobals } from './globals.ts';
 import {

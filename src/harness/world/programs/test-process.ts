@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { inspect } from 'node:util';
 import { messageOf } from '../../../base/thrown.ts';
-import type { ClientLibrary, NodeAddress, System } from '../../system.ts';
+import type { ClientLibrary, NodeAddress, System } from '../../interfaces/system.ts';
+import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../../interfaces/world.ts';
 import { LibraryClient } from '../real/library-client.ts';
-import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../world.ts';
 import type { Guest } from './guest.ts';
 
 const ROLE_MS = 2000;

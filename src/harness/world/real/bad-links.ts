@@ -1,5 +1,5 @@
 /** The parts of a real network that make its links slow or lossy, or cut clients off. */
-import type { NodeBreaks } from '../breaks.ts';
+import type { NodeBreaks } from '../../interfaces/breaks.ts';
 
 /** A probe that takes longer counts as lost. */
 export const DELAY_PROBE_MS = 3000;

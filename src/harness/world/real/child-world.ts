@@ -1,12 +1,12 @@
 /** What the worlds have in common whose nodes are child processes of the harness. */
 
 import { join } from 'node:path';
-import { HarnessError } from '../../harness-error.ts';
-import type { NodeAddress, System } from '../../system.ts';
+import type { Support } from '../../interfaces/primitives.ts';
+import type { NodeAddress, System } from '../../interfaces/system.ts';
+import { UsedServices } from '../../interfaces/used-services.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { whyNoMount } from '../fuse/mount.ts';
-import { NodeStarts } from '../node-starts.ts';
-import type { Support } from '../primitives.ts';
-import { UsedServices } from '../used-services.ts';
+import { NodeStarts } from '../shared/node-starts.ts';
 import { faketimeLibrary } from './clock-fault.ts';
 import { diskSupport } from './real-disks.ts';
 import { clientSupport, RealWorld, type RealWorldOptions } from './real-world.ts';

@@ -1,6 +1,6 @@
 /** Proxies in front of the nodes, which all clients dial. They cut clients off where the network cannot. */
 
-import type { NodeAddress } from '../node-address.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { ClientLinks } from './bad-links.ts';
 import { LinkProxy } from './link-proxy.ts';
 import { roundTripMs } from './probes.ts';

@@ -1,6 +1,7 @@
 /** Decides from the counters of a node's disk whether the faults of that disk have met the node's program. */
+
+import type { DiskFailure, Injection } from '../../interfaces/world.ts';
 import type { DiskUse } from '../fuse/commands.ts';
-import type { DiskFailure, Injection } from '../world.ts';
 
 const calls: Readonly<Record<DiskFailure, string>> = {
   full: 'create or extend',

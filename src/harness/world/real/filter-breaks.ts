@@ -5,7 +5,7 @@
  * then lacks an acknowledgement and sends its message again. The other end has no such connection any more, and answers with a reset
  * of its own. The probe counts those resets, and not the filter's.
  */
-import { BREAK_EVERY_MS, type NodeBreaks } from '../breaks.ts';
+import { BREAK_EVERY_MS, type NodeBreaks } from '../../interfaces/breaks.ts';
 import type { ConnectionBreaks } from './bad-links.ts';
 
 const TABLE = 'ip umpire_breaks';

@@ -5,8 +5,8 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { ClientCall, Program, ProgramOutcome, SessionView } from '../../../program/program.ts';
-import type { ClientLibrary, ClientSite, NodeAddress, System } from '../../system.ts';
-import type { ClientSpec, WorldClient } from '../world.ts';
+import type { ClientLibrary, ClientSite, NodeAddress, System } from '../../interfaces/system.ts';
+import type { ClientSpec, WorldClient } from '../../interfaces/world.ts';
 
 /**
  * A client whose node refuses connections waits so long before its operation fails. Otherwise the clients of one dead

@@ -11,8 +11,8 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { Breaks } from '../breaks.ts';
-import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
+import type { Breaks } from '../../interfaces/breaks.ts';
+import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
 /** `forward` is from the side that dials to the target. */

@@ -4,11 +4,11 @@
  */
 import type { Prng } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { DiskInjection } from '../../interfaces/primitives.ts';
+import type { DiskEvent, Injection } from '../../interfaces/world.ts';
 import type { Harm } from '../disk/drive.ts';
 import { isVisible } from '../fuse/disk-probes.ts';
 import type { MountedDisk } from '../fuse/mounted-disk.ts';
-import type { DiskInjection } from '../primitives.ts';
-import type { DiskEvent, Injection } from '../world.ts';
 import { DiskContact } from './disk-contact.ts';
 import type { Done } from './real-server.ts';
 

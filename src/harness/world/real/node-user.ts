@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { NodeProgram } from '../../system.ts';
-import { SCRATCH } from '../temporary-folder.ts';
+import type { NodeProgram } from '../../interfaces/system.ts';
+import { SCRATCH } from '../../support/temporary-folder.ts';
 
 interface Ids {
   readonly uid: number;

@@ -4,8 +4,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import type { TextQuestions } from '../../system.ts';
-import type { Mode, ProbeResult } from '../world.ts';
+import type { TextQuestions } from '../../interfaces/system.ts';
+import type { Mode, ProbeResult } from '../../interfaces/world.ts';
 import type { LinkProxy } from './link-proxy.ts';
 
 export const LINK_PROBE_MS = 500;

@@ -12,11 +12,11 @@ import type {
   SessionView,
 } from '../../../program/program.ts';
 import { SocketDriver } from '../../../program/socket-driver.ts';
+import type { ClientCore, System } from '../../interfaces/system.ts';
+import type { ClientSpec } from '../../interfaces/world.ts';
+import type { WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
-import type { ClientCore, System } from '../../system.ts';
-import type { PausableClient } from '../client-faults.ts';
-import type { WireTap } from '../wire-tap/wire-tap.ts';
-import type { ClientSpec } from '../world.ts';
+import type { PausableClient } from '../shared/client-faults.ts';
 import { LinkProxy } from './link-proxy.ts';
 import type { RealServer } from './real-server.ts';
 

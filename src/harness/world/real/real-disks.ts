@@ -1,11 +1,11 @@
 /** The disks of all nodes of a real world. They are mounted only for runs that have faults of disks. */
 import { prngStream } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { Support } from '../../interfaces/primitives.ts';
+import type { DiskEvent, DiskWitness, Injection, ProbeResult } from '../../interfaces/world.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { tryAppend } from '../fuse/disk-probes.ts';
 import { MountedDisk } from '../fuse/mounted-disk.ts';
-import type { Support } from '../primitives.ts';
-import type { DiskEvent, DiskWitness, Injection, ProbeResult } from '../world.ts';
 import { type DiskUser, type MachineInjection, NodeDisk } from './node-disk.ts';
 
 /** The primitives that need a mounted disk. `gap`: why this host cannot mount one. */

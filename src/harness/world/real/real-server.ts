@@ -1,7 +1,7 @@
 /** One node of a real world: a child process or a container. */
 import type { Host } from '../../../program/program.ts';
-import type { Done } from '../primitives.ts';
-import type { Mode, ProbeResult } from '../world.ts';
+import type { Done } from '../../interfaces/primitives.ts';
+import type { Mode, ProbeResult } from '../../interfaces/world.ts';
 import type { ClockSetting } from './clock-fault.ts';
 import type { KernelClocks } from './probes.ts';
 import type { ServerLog } from './server-log.ts';

@@ -20,11 +20,7 @@ import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
-import type { ClusterSpec } from '../../plan/plan.ts';
-import type { ClientSite, NodeAddress, System } from '../../system.ts';
-import { BreaksByNode } from '../breaks.ts';
-import { ClientFaults } from '../client-faults.ts';
-import { ListingWorld, unanswered } from '../listing-world.ts';
+import { BreaksByNode } from '../../interfaces/breaks.ts';
 import {
   gapIn,
   type Primitive,
@@ -32,12 +28,9 @@ import {
   primitiveNames,
   type Steps,
   type Support,
-} from '../primitives.ts';
-import { linksOf } from '../released-world.ts';
-import { makeTemporaryFolder } from '../temporary-folder.ts';
-import { TimedOutput } from '../timed-output.ts';
-import type { UsedServices } from '../used-services.ts';
-import { mergeRecordings, type WireRecording, WireTap } from '../wire-tap/wire-tap.ts';
+} from '../../interfaces/primitives.ts';
+import type { ClientSite, NodeAddress, System } from '../../interfaces/system.ts';
+import type { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
   DiskWitness,
@@ -51,8 +44,15 @@ import type {
   World,
   WorldClient,
   WorldName,
-} from '../world.ts';
-import { CLIENTS } from '../world.ts';
+} from '../../interfaces/world.ts';
+import { CLIENTS } from '../../interfaces/world.ts';
+import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
+import { TimedOutput } from '../../output/timed-output.ts';
+import type { ClusterSpec } from '../../plan/plan.ts';
+import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { ClientFaults } from '../shared/client-faults.ts';
+import { ListingWorld, unanswered } from '../shared/listing-world.ts';
+import { linksOf } from '../shared/released-world.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { EventTail } from './event-tail.ts';

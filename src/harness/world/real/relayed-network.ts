@@ -5,8 +5,8 @@ import {
   type HeldConnection,
   type HeldDial,
   type HeldNetwork,
-} from '../held-network.ts';
-import type { NodeAddress } from '../node-address.ts';
+} from '../../interfaces/held-network.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Relay, RelayOrder, RelayReport } from './socket-relay.ts';
 
 interface Site {

@@ -5,9 +5,9 @@
 import { appendFileSync } from 'node:fs';
 import { shortened, withoutColours } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import { lastWordOf } from '../last-words.ts';
-import { isDiskFull, MAKE_SPACE } from '../temporary-folder.ts';
-import type { ServerExit } from '../world.ts';
+import type { ServerExit } from '../../interfaces/world.ts';
+import { lastWordOf } from '../../output/last-words.ts';
+import { isDiskFull, MAKE_SPACE } from '../../support/temporary-folder.ts';
 
 const KEPT_LINES = 200;
 /** Node.js prints up to ten lines below the message of an uncaught error. */

@@ -5,10 +5,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Mode, ProbeResult } from '../../interfaces/world.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import type { RealServer } from '../real/real-server.ts';
 import { ServerLog } from '../real/server-log.ts';
-import type { Mode, ProbeResult } from '../world.ts';
 
 type Done = (error?: string) => void;
 type ProcessState = Extract<ProbeResult, { probe: 'process' }>['state'];

@@ -3,11 +3,10 @@
  * answers to its clients. Faults are commands of the cluster's owner.
  */
 import { join } from 'node:path';
-import { HarnessError } from '../../harness-error.ts';
+import { primitiveNames, type Support } from '../../interfaces/primitives.ts';
+import type { NodeAddress, System } from '../../interfaces/system.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
-import type { NodeAddress, System } from '../../system.ts';
-import { requireWorld } from '../platform.ts';
-import { primitiveNames, type Support } from '../primitives.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { askText, probeMode } from '../real/probes.ts';
 import {
   ASK_MS,
@@ -16,6 +15,7 @@ import {
   RealWorld,
   type RealWorldOptions,
 } from '../real/real-world.ts';
+import { requireWorld } from '../shared/platform.ts';
 import { RunningNode } from './running-node.ts';
 
 export interface RunningWorldOptions extends RealWorldOptions {

@@ -1,6 +1,6 @@
 /** Breaks the connections of nodes on a simulated network. */
-import { BreaksByNode, type Side } from '../breaks.ts';
-import type { Steps } from '../primitives.ts';
+import { BreaksByNode, type Side } from '../../interfaces/breaks.ts';
+import type { Steps } from '../../interfaces/primitives.ts';
 import type { Stage } from './host.ts';
 import type { Machine } from './network.ts';
 

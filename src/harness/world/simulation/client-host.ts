@@ -10,10 +10,10 @@ import type {
   ProgramOutcome,
   SessionView,
 } from '../../../program/program.ts';
+import type { ClientCore, System } from '../../interfaces/system.ts';
+import type { ClientSpec, Service } from '../../interfaces/world.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
-import type { ClientCore, System } from '../../system.ts';
-import type { PausableClient } from '../client-faults.ts';
-import type { ClientSpec, Service } from '../world.ts';
+import type { PausableClient } from '../shared/client-faults.ts';
 import { CoreHost, type Stage } from './host.ts';
 import type { Machine } from './network.ts';
 

@@ -3,8 +3,8 @@
  * it starts the node on what a loss of power would leave.
  */
 import type { FileRequest } from '../../../base/file.ts';
-import type { CrashPoint } from '../crash-point.ts';
-import type { ServerFiles } from '../world.ts';
+import type { CrashPoint } from '../../interfaces/crash-point.ts';
+import type { ServerFiles } from '../../interfaces/world.ts';
 import type { DiskOptions } from './disk.ts';
 import type { EventQueue } from './event-queue.ts';
 import { type Trial, tryStart } from './trial-start.ts';

@@ -11,14 +11,14 @@
 
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
-import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
 import {
   type DiskFailure,
   type DurableFile,
   type DurableFiles,
   REMOVED_FILES,
   type ServerFiles,
-} from '../world.ts';
+} from '../../interfaces/world.ts';
+import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
 import type { Gate } from './gate.ts';
 import { SimulatedFile } from './simulated-file.ts';

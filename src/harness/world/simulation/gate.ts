@@ -1,5 +1,5 @@
 /** Holds back one item of a node, and the later items that must not overtake it. */
-import type { HeldItem } from '../primitives.ts';
+import type { HeldItem } from '../../interfaces/primitives.ts';
 
 export class Gate {
   #wanted: HeldItem | undefined;

@@ -13,9 +13,9 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
-import type { Breaks } from '../breaks.ts';
-import type { Narration } from '../narrator.ts';
-import type { ConnectionTap } from '../wire-tap/wire-tap.ts';
+import type { Breaks } from '../../interfaces/breaks.ts';
+import type { Narration } from '../../messages/narrator.ts';
+import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { Gate } from './gate.ts';
 

@@ -15,7 +15,7 @@ import type {
   ServerInput,
   TracedEvent,
 } from '../../../base/server-core.ts';
-import type { LogRecord } from '../log-record.ts';
+import type { LogRecord } from '../../output/log-record.ts';
 import type { SimulatedDisk } from './disk.ts';
 import { CoreHost, type Stage, type Waiting } from './host.ts';
 import type { Machine, Socket } from './network.ts';

@@ -1,7 +1,8 @@
 /** Gives the services that a system uses their machines, disks and processes on a simulated network. */
+
+import type { ServiceMachine, ServiceSite } from '../../interfaces/used-services.ts';
+import type { Narration } from '../../messages/narrator.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
-import type { Narration } from '../narrator.ts';
-import type { ServiceMachine, ServiceSite } from '../used-services.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
 import type { Stage } from './host.ts';

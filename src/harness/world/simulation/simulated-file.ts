@@ -10,8 +10,8 @@
  * byte is copied once. Before anything else happens to the file, both get memory of their own.
  */
 import type { Prng } from '../../../base/prng.ts';
+import type { DurableFile } from '../../interfaces/world.ts';
 import type { Crash, DataChange } from '../disk/crash-model.ts';
-import type { DurableFile } from '../world.ts';
 
 interface PendingWrite {
   readonly kind: 'write';

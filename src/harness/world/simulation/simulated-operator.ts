@@ -1,7 +1,7 @@
 /** The operator of a simulated cluster. */
 import type { FileOperationId } from '../../../base/file.ts';
-import type { NodeAddress } from '../node-address.ts';
-import type { Operator } from '../operator.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { Operator } from '../../interfaces/operator.ts';
 import { askWord } from './dialogue.ts';
 import type { SimulatedDisk } from './disk.ts';
 import type { Machine, Network } from './network.ts';

@@ -7,22 +7,10 @@
 import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import { HarnessError } from '../../harness-error.ts';
-import { clientEndpoint, type MessageRecorder } from '../../message-trace.ts';
-import type { Plan } from '../../plan/plan.ts';
-import type { MakeServer, NodeAddress, System, TextQuestions } from '../../system.ts';
-import { ClientFaults } from '../client-faults.ts';
-import type { CrashPoint } from '../crash-point.ts';
-import { ListingWorld } from '../listing-world.ts';
-import type { LogRecord } from '../log-record.ts';
-import type { Operator } from '../operator.ts';
-import type { Done, Primitives, Steps } from '../primitives.ts';
-import {
-  type ConnectionTap,
-  type WireEvent,
-  type WireRecording,
-  WireTap,
-} from '../wire-tap/wire-tap.ts';
+import type { CrashPoint } from '../../interfaces/crash-point.ts';
+import type { Operator } from '../../interfaces/operator.ts';
+import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
+import type { MakeServer, NodeAddress, System, TextQuestions } from '../../interfaces/system.ts';
 import type {
   ClientSpec,
   DrivenWorld,
@@ -33,7 +21,19 @@ import type {
   ServerFiles,
   Service,
   WorldClient,
-} from '../world.ts';
+} from '../../interfaces/world.ts';
+import { clientEndpoint, type MessageRecorder } from '../../messages/message-trace.ts';
+import {
+  type ConnectionTap,
+  type WireEvent,
+  type WireRecording,
+  WireTap,
+} from '../../messages/wire-tap/wire-tap.ts';
+import type { LogRecord } from '../../output/log-record.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { HarnessError } from '../../support/harness-error.ts';
+import { ClientFaults } from '../shared/client-faults.ts';
+import { ListingWorld } from '../shared/listing-world.ts';
 import { breakSteps } from './break-steps.ts';
 import { ClientHost } from './client-host.ts';
 import { CrashPoints } from './crash-points.ts';

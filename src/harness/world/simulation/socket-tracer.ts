@@ -2,6 +2,8 @@
  * Records the messages and the cuts of a simulated TCP network. A message that passes a proxy is one message from end to
  * end, so it is lost if the proxy never passes it on. The traffic inside a service, and that of probes, is left out.
  */
+
+import type { System } from '../../interfaces/system.ts';
 import {
   type Endpoint,
   type Link,
@@ -9,9 +11,13 @@ import {
   type MessageRecorder,
   type MessageText,
   type TracedMessage,
-} from '../../message-trace.ts';
-import type { System } from '../../system.ts';
-import { describeMessage, type Narrator, narrateAny, narrateDecoded } from '../narrator.ts';
+} from '../../messages/message-trace.ts';
+import {
+  describeMessage,
+  type Narrator,
+  narrateAny,
+  narrateDecoded,
+} from '../../messages/narrator.ts';
 import type { Machine, Socket, WatchSegment } from './network.ts';
 
 type Segment = Parameters<WatchSegment>[1];

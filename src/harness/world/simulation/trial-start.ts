@@ -3,8 +3,8 @@ import type { Core } from '../../../base/core.ts';
 import { prngStream } from '../../../base/prng.ts';
 import type { ServerEffect, ServerEvent, ServerInput } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import type { CrashPoint } from '../crash-point.ts';
-import type { ServerFiles } from '../world.ts';
+import type { CrashPoint } from '../../interfaces/crash-point.ts';
+import type { ServerFiles } from '../../interfaces/world.ts';
 import { SimulatedDisk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 

@@ -2,8 +2,8 @@
 
 import type { Checker, CheckResult, Operation } from '../../../checker/index.ts';
 import type { Layer } from '../../../checker/verdict.ts';
-import type { Evidence } from '../../../harness/evidence.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Evidence } from '../../../harness/interfaces/evidence.ts';
 
 /** `check` may return several results; `name` is that of the first. */
 export function judging(

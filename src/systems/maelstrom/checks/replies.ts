@@ -2,8 +2,8 @@
 
 import type { Checker } from '../../../checker/checker.ts';
 import { Findings, formatTime } from '../../../checker/report.ts';
-import type { Evidence } from '../../../harness/evidence.ts';
-import type { Body } from '../../../maelstrom-node/message.ts';
+import type { Evidence } from '../../../harness/interfaces/evidence.ts';
+import type { Body } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
 import { replyProblem, type WorkloadName } from '../protocol/requests.ts';
 import type { JournalEntry } from '../protocol/router.ts';

@@ -5,7 +5,7 @@ import { shortened } from '../../../base/plain-text.ts';
 import { parseExactJson, parseJson } from '../../../checker/history/json.ts';
 import { isTooDeep, MAX_DEPTH } from '../../../checker/history/limits.ts';
 import { isNumber, parseNumber } from '../../../checker/history/numbers.ts';
-import type { Body, Message } from '../../../maelstrom-node/message.ts';
+import type { Body, Message } from '../node/message.ts';
 
 /** The message, or what is wrong with the line. */
 export function parseMessage(

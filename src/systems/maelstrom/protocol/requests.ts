@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { isSameValue } from '../../../checker/history/values.ts';
-import type { Body } from '../../../maelstrom-node/message.ts';
+import type { Body } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 
 export interface RequestKind {

@@ -3,9 +3,13 @@
  * journal of all of them. The simulator and the world of real processes use the same router.
  */
 import type { Prng } from '../../../base/prng.ts';
-import type { Endpoint, MessageRecorder, TracedMessage } from '../../../harness/message-trace.ts';
-import { describeMessage } from '../../../harness/world/narrator.ts';
-import type { Message } from '../../../maelstrom-node/message.ts';
+import type {
+  Endpoint,
+  MessageRecorder,
+  TracedMessage,
+} from '../../../harness/messages/message-trace.ts';
+import { describeMessage } from '../../../harness/messages/narrator.ts';
+import type { Message } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 
 /** The part of a world that the protocol needs. */

@@ -4,7 +4,7 @@
  */
 import type { Prng } from '../../../base/prng.ts';
 import { canonicalText } from '../../../checker/history/values.ts';
-import type { Body } from '../../../maelstrom-node/message.ts';
+import type { Body } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 
 export interface Service {

@@ -1,6 +1,6 @@
 /** The workloads by their names. */
 import type { Plan, System, Workload } from '../../../harness/index.ts';
-import type { NodeDefinition } from '../../../maelstrom-node/node.ts';
+import type { NodeDefinition } from '../node/node.ts';
 import { nodeName, type TestParams } from '../params.ts';
 import type { Latency, MessageWatcher } from '../protocol/router.ts';
 import { maelstrom } from '../system.ts';

@@ -3,7 +3,7 @@
 import { addNumbers, type Exact } from '../../../checker/history/numbers.ts';
 import { checkKafka } from '../../../checker/index.ts';
 import type { Program } from '../../../client/core/program.ts';
-import type { OperationContext } from '../../../harness/workload.ts';
+import type { OperationContext } from '../../../harness/interfaces/workload.ts';
 import { judging } from '../checks/operations.ts';
 import { ask } from '../system.ts';
 import type { Definition } from './definition.ts';

@@ -8,9 +8,9 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import { ProgramClient } from '../../../harness/define/program-client.ts';
-import { clientEndpoint } from '../../../harness/message-trace.ts';
-import type { ClientSpec, WorldClient } from '../../../harness/world/world.ts';
-import type { Body, Message } from '../../../maelstrom-node/message.ts';
+import type { ClientSpec, WorldClient } from '../../../harness/interfaces/world.ts';
+import { clientEndpoint } from '../../../harness/messages/message-trace.ts';
+import type { Body, Message } from '../node/message.ts';
 import type { Router, Timeline } from '../protocol/router.ts';
 
 export interface NodeClientOptions {

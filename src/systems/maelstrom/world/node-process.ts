@@ -5,7 +5,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { exactText } from '../../../base/exact-text.ts';
 import { withoutColours } from '../../../base/plain-text.ts';
-import { lastWordOf } from '../../../harness/world/last-words.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { lastWordOf } from '../../../harness/output/last-words.ts';
 import {
   bringTo,
   processState,
@@ -14,8 +15,7 @@ import {
 } from '../../../harness/world/real/process-state.ts';
 import { ServerLog } from '../../../harness/world/real/server-log.ts';
 import type { Watchdog } from '../../../harness/world/real/watchdog.ts';
-import type { ServerFiles } from '../../../harness/world/world.ts';
-import type { Message } from '../../../maelstrom-node/message.ts';
+import type { Message } from '../node/message.ts';
 import { parseMessage } from '../protocol/parse-message.ts';
 import { LINE_MAX_BYTES, onLines } from './lines.ts';
 import type { NodeHost, NodeReports, ProcessState } from './world.ts';

@@ -3,12 +3,12 @@
 import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
+import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
-import type { DrivenWorld, ServerFiles } from '../../../harness/world/world.ts';
-import type { Message } from '../../../maelstrom-node/message.ts';
-import { Node, type NodeDefinition } from '../../../maelstrom-node/node.ts';
-import { readMessage } from '../../../maelstrom-node/read-message.ts';
+import type { Message } from '../node/message.ts';
+import { Node, type NodeDefinition } from '../node/node.ts';
+import { readMessage } from '../node/read-message.ts';
 import { excerpt, parseMessage } from '../protocol/parse-message.ts';
 import type { Timeline } from '../protocol/router.ts';
 import {

@@ -4,11 +4,7 @@
  */
 import { RandomStreams } from '../../../base/prng.ts';
 import type { Service } from '../../../harness/index.ts';
-import type { MessageRecorder } from '../../../harness/message-trace.ts';
-import { lastWordOf } from '../../../harness/world/last-words.ts';
-import { ListingWorld } from '../../../harness/world/listing-world.ts';
-import type { Done, Primitives, Steps } from '../../../harness/world/primitives.ts';
-import type { WireRecording } from '../../../harness/world/wire-tap/wire-tap.ts';
+import type { Done, Primitives, Steps } from '../../../harness/interfaces/primitives.ts';
 import type {
   ClientSpec,
   Injection,
@@ -18,8 +14,12 @@ import type {
   World,
   WorldClient,
   WorldName,
-} from '../../../harness/world/world.ts';
-import type { Body, Message } from '../../../maelstrom-node/message.ts';
+} from '../../../harness/interfaces/world.ts';
+import type { MessageRecorder } from '../../../harness/messages/message-trace.ts';
+import type { WireRecording } from '../../../harness/messages/wire-tap/wire-tap.ts';
+import { lastWordOf } from '../../../harness/output/last-words.ts';
+import { ListingWorld } from '../../../harness/world/shared/listing-world.ts';
+import type { Body, Message } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
 import { type Latency, type MessageWatcher, Router } from '../protocol/router.ts';
 import { makeServices, serviceNames } from '../protocol/services.ts';

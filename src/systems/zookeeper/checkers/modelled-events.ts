@@ -7,8 +7,8 @@
  */
 import { formatTime } from '../../../checker/report.ts';
 import type { CheckResult } from '../../../checker/verdict.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
 import { voterCount } from '../../../harness/plan/voters.ts';
-import type { RunResult } from '../../../harness/result.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { checkConformance } from './conformance.ts';

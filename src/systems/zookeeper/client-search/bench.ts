@@ -8,7 +8,7 @@ import { formatHex } from '../../../base/zxid.ts';
 import { CancelledError, type Program, ZkError } from '../../../client/core/program.ts';
 import { hasCode } from '../../../client/core/recipes/retry.ts';
 import { zk } from '../../../client/core/zk.ts';
-import { type Choices, demand } from '../../../harness/search/search.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
 import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { Server } from '../../../server/core/server.ts';
 import { HeldCore } from '../lockstep/held-core.ts';

@@ -10,8 +10,8 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import type { SessionObservation } from '../../../client/core/session-observation.ts';
-import { demand } from '../../../harness/search/search.ts';
-import type { HeldConnection } from '../../../harness/world/held-network.ts';
+import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import type { EventQueue, Scheduled } from '../../../harness/world/simulation/event-queue.ts';
 import { Xid } from '../../../wire/client/frames.ts';
 import { FrameReader } from '../../../wire/frame-reader.ts';

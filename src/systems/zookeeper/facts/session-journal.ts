@@ -10,8 +10,8 @@ import type {
   ObservedRequest,
   SessionObservation,
 } from '../../../client/core/session-observation.ts';
-import type { SessionJournal } from '../../../harness/system.ts';
-import type { ClientObserver } from '../../../harness/world/world.ts';
+import type { SessionJournal } from '../../../harness/interfaces/system.ts';
+import type { ClientObserver } from '../../../harness/interfaces/world.ts';
 import {
   type Acl,
   type MultiOperation,

@@ -2,19 +2,20 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { SourcePatch } from '../../../build/bundle.ts';
-import { commandLine } from '../../../build/installation.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
+import { gapIn } from '../../../harness/interfaces/primitives.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
-import { bundleOnce } from '../../../harness/runner/bundles.ts';
-import type { RealWorldName, WorldPlan } from '../../../harness/runner/testbed.ts';
-import { allEnded } from '../../../harness/world/container/all-ended.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
 import type { ContainerHost } from '../../../harness/world/container/container-world.ts';
-import type { Engine as DockerEngine } from '../../../harness/world/container/docker.ts';
-import type { DockerHost } from '../../../harness/world/container/docker-host.ts';
+import {
+  type FirstServers,
+  type OpenEngine,
+  openEngine,
+} from '../../../harness/world/container/open-engine.ts';
 import type { ServerImage } from '../../../harness/world/container/server-container.ts';
 import { diskProgram } from '../../../harness/world/fuse/mounted-disk.ts';
-import { gapIn } from '../../../harness/world/primitives.ts';
-import type { World } from '../../../harness/world/world.ts';
+import type { RealWorldName, WorldPlan } from '../../../jobs/engine/testbed.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import { findApache } from '../nodes/apache.ts';
 import { isProduction } from '../nodes/cluster.ts';
@@ -33,9 +34,7 @@ import {
   zookeeper,
 } from '../system.ts';
 import { patchesOf, zooEntries } from '../zoo.ts';
-import type { Images } from './image.ts';
-
-const WATCHDOG = 'src/harness/world/container/watchdog-main.ts';
+import { serverStage, umpireServer } from './image.ts';
 
 type Say = (text: string) => void;
 
@@ -108,60 +107,20 @@ export async function whyNoContainers(say: Say): Promise<string | undefined> {
   }
 }
 
-interface OpenEngine {
-  readonly engine: DockerEngine;
-  readonly images: Images;
-  /** Runs this project's server without bugs. */
-  readonly host: DockerHost;
-}
+/** This project's server without bugs. */
+export const ownServers: FirstServers<'server'> = {
+  stages: serverStage,
+  of: ({ server }) => ({ system: zookeeper, serverOf: () => umpireServer(server) }),
+};
 
-let opening: Promise<OpenEngine> | undefined;
+let opening: Promise<OpenEngine<'server'>> | undefined;
 /** By the folder of their jars. */
 const apacheImages = new Map<string | undefined, Promise<ServerImage>>();
 
 /** The engine, the images and the possible faults are looked up once for the whole process. */
-export function openEngineOnce(say: Say): Promise<OpenEngine> {
-  opening ??= openEngine(say);
+function openEngineOnce(say: Say): Promise<OpenEngine<'server'>> {
+  opening ??= openEngine(ownServers, say);
   return opening;
-}
-
-/** Loads Docker's packages only when they are needed. */
-async function openEngine(say: Say): Promise<OpenEngine> {
-  const { findEngine } = await import('../../../harness/world/container/docker.ts');
-  const found = await findEngine();
-  const refusal = (code: string, remedy: string, why: string): HarnessError =>
-    new HarnessError(
-      code,
-      'Servers cannot run in containers here.',
-      `${remedy}, or use --world process. See: ${commandLine('doctor')}`,
-      why,
-    );
-  if (typeof found === 'string')
-    throw refusal('no-docker-engine', 'Install or start Docker', found);
-  try {
-    return await openDockerHost(found, say);
-  } catch (error) {
-    if (error instanceof HarnessError) throw error;
-    const why = `the engine at ${found.host} fails: ${messageOf(error).trim()}`;
-    throw refusal('engine-fails', 'Repair the engine', why);
-  }
-}
-
-export async function openDockerHost(engine: DockerEngine, say: Say): Promise<OpenEngine> {
-  const { prepareImages, umpireServer } = await import('./image.ts');
-  const [images, watchdogFile, { DockerHost }] = await allEnded([
-    prepareImages(engine, { say }),
-    programFile('watchdog', WATCHDOG),
-    import('../../../harness/world/container/docker-host.ts'),
-  ]);
-  const host = await DockerHost.open({
-    engine,
-    system: zookeeper,
-    toolsImage: images.tools,
-    serverOf: () => umpireServer(images.server),
-    watchdogFile,
-  });
-  return { engine, images, host };
 }
 
 async function containerHost(
@@ -170,7 +129,6 @@ async function containerHost(
   say: Say,
 ): Promise<ContainerHost> {
   const { engine, images, host } = await openEngineOnce(say);
-  const { umpireServer } = await import('./image.ts');
   // A bug of the zoo has a bundle of its own, which replaces the image's bundle.
   const own = umpireServer(images.server, zoo.length === 0 ? undefined : await serverFile(zoo));
   if (system === 'umpire' && isProduction(cluster)) {

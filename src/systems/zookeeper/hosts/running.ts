@@ -10,19 +10,17 @@ import { messageOf } from '../../../base/thrown.ts';
 import { ClientCore } from '../../../client/core/client-core.ts';
 import { OPEN_ACL, toText, ZkError, ZooKeeper } from '../../../client/index.ts';
 import type { System, Workload } from '../../../harness/index.ts';
-import type { WorldPlan } from '../../../harness/runner/testbed.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
 import { RunningWorld } from '../../../harness/world/running/running-world.ts';
-import type { World } from '../../../harness/world/world.ts';
+import type { WorldPlan } from '../../../jobs/engine/testbed.ts';
 import { contractCheckers } from '../checkers/checkers.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { KEEPER_CREDENTIALS } from '../nodes/test-keeper.ts';
 import { zookeeper } from '../system.ts';
+import { TEST_PREFIX } from './test-prefix.ts';
 
-/** Begins the names of paths that tests choose by themselves. */
-export const TEST_PREFIX = 'umpire-test-';
 const MARK = 'Made by `umpire test --connect`, which removes it.';
 const CHILDREN: readonly string[] = ['data', 'owner'];
-
 const SESSION_MS = 10_000;
 /** The session of a test that crashed ends within its timeout, counted anew if the leader changes. */
 const OWNER_GONE_MS = 30_000;

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { HarnessError } from '../../../harness/harness-error.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
 import { homeOfJava } from '../../../harness/world/container/image-base.ts';
 
 /** Of Debian's package. */

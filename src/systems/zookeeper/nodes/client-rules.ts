@@ -2,8 +2,9 @@
  * Simulated ensembles with users, an audit log and limits for their clients. A plan's `cluster` has the limits under their names
  * in `ServerConfig`, `ThrottlingSettings` and `Thresholds`.
  */
+
+import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
-import type { AnsweringSystem } from '../../../harness/system.ts';
 import type { DigestAlgorithm, ServerConfig } from '../../../server/core/context/config.ts';
 import { Listener } from '../../../server/core/context/seam.ts';
 import { digestId } from '../contract/acl.ts';

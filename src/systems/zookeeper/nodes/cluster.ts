@@ -2,10 +2,10 @@
 
 import type { Prng } from '../../../base/prng.ts';
 import type { QuorumRule } from '../../../base/quorum-rule.ts';
-import { HarnessError } from '../../../harness/harness-error.ts';
+import type { NodeAddress } from '../../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
-import type { NodeAddress } from '../../../harness/system.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { parseQuorumGroups } from '../../../server/core/quorum/quorum-groups.ts';
 import { tunedConfig } from './tuning.ts';

@@ -2,8 +2,9 @@
  * Real servers as an operator runs them: without a trace file, with a directory for logs, a secure port for clients, the admin
  * server and metrics. Servers of an ensemble use TLS and SASL among themselves, so no proxy or wire tap is between them.
  */
+
+import type { MakeNodeProgram, NodeAddress, System } from '../../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
-import type { MakeNodeProgram, NodeAddress, System } from '../../../harness/system.ts';
 import { credentialsOf } from './certificates.ts';
 import { SUPER_DIGEST } from './cluster.ts';
 import { zookeeperNodes } from './nodes.ts';

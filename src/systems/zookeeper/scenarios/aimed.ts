@@ -1,8 +1,8 @@
 /** The scenarios that the main job runs once each. Random plans seldom have both the order of faults and a client in the right place. */
 
-import type { Overrides, ScenarioDraw } from '../../../harness/generate/scenario.ts';
-import type { ScriptStep } from '../../../harness/generate/script.ts';
-import type { FaultKind } from '../../../harness/nemesis/fault-kind.ts';
+import type { FaultKind } from '../../../harness/interfaces/fault-kind.ts';
+import type { Overrides, ScenarioDraw } from '../../../harness/interfaces/scenario.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import type { ClusterSpec, PlanOperation } from '../../../harness/plan/plan.ts';
 import { clientRules } from '../nodes/client-rules.ts';

@@ -10,8 +10,8 @@ import { formatTime, serversOf } from '../../../checker/report.ts';
 import { cutBetween } from '../../../harness/generate/script.ts';
 import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
 import type { ClusterSpec, PlanClient } from '../../../harness/plan/plan.ts';
-import type { FinishedRun } from '../../../harness/runner/context.ts';
 import { sidsOf } from '../../../harness/tolerance/pattern.ts';
+import type { FinishedRun } from '../../../jobs/engine/run-context.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 

@@ -1,13 +1,13 @@
 /** The request for the main job, and the scenarios of its list. */
 
 import { factsOf } from '../../../harness/facts/facts.ts';
-import type { Scenario } from '../../../harness/generate/scenario.ts';
 import { generatePlan, type Plan, type Workload } from '../../../harness/index.ts';
+import type { Scenario } from '../../../harness/interfaces/scenario.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
 import type { ModelRun } from '../../../harness/judge/job-result.ts';
 import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
-import type { FinishedRun } from '../../../harness/runner/context.ts';
-import type { RunRequest } from '../../../harness/runner/plan-run.ts';
-import type { WorldName } from '../../../harness/world/world.ts';
+import type { FinishedRun } from '../../../jobs/engine/run-context.ts';
+import type { RunRequest } from '../../../jobs/plans/plan-run.ts';
 
 export interface JobRequest extends RunRequest {
   /** Only the part of the job that runs in this world. Default: the simulation and real servers. */

@@ -4,7 +4,7 @@
  */
 
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import type { ScriptStep } from '../../../harness/generate/script.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
 import { injects } from '../../../harness/nemesis/faults.ts';
 import type { PlanOperation } from '../../../harness/plan/plan.ts';
 import { whyNoMount } from '../../../harness/world/fuse/mount.ts';

@@ -2,8 +2,8 @@
 import { prngStream } from '../../../base/prng.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { contains } from '../../../harness/facts/spans.ts';
-import { fastDisks, type Scenario } from '../../../harness/generate/scenario.ts';
-import type { ScriptStep } from '../../../harness/generate/script.ts';
+import { fastDisks, type Scenario } from '../../../harness/interfaces/scenario.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type { PairsOf } from '../../../harness/search/branches.ts';
 import type { TimedEvent } from '../facts/evidence.ts';

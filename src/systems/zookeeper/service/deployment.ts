@@ -1,5 +1,5 @@
 /** An ensemble that an application uses, with one link for each of its nodes. Real and simulated ones look the same. */
-import type { RunningService } from '../../../harness/world/used-services.ts';
+import type { RunningService } from '../../../harness/interfaces/used-services.ts';
 import type { Endpoint } from '../../../server/link/link-core.ts';
 import { connectStringOf, type RunningLink } from '../../../server/tools/link.ts';
 
@@ -30,23 +30,6 @@ export function accessThrough(link: RunningLink, servers: readonly Endpoint[]): 
     connectString: connectStringOf(link.addresses),
     directConnectString: connectStringOf(servers),
   };
-}
-
-/** Runs `act` for all items at once, and calls back with the results in their order. */
-export function forAll<Item, Result>(
-  items: readonly Item[],
-  act: (item: Item, done: (result: Result) => void) => void,
-  done: (results: readonly Result[]) => void,
-): void {
-  const results: Result[] = [];
-  let left = items.length;
-  if (left === 0) done(results);
-  for (const [index, item] of items.entries()) {
-    act(item, (result) => {
-      results[index] = result;
-      if (--left === 0) done(results);
-    });
-  }
 }
 
 export const isServing = (status: string | undefined): boolean =>

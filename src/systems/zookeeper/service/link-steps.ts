@@ -1,8 +1,10 @@
 /** The steps of faults of links. A cut and a delay are verified by a question through the link, and an expiry by the servers. */
-import { type FaultSteps, MIN_DELAY_MS } from '../../../harness/nemesis/fault-kind.ts';
-import type { World } from '../../../harness/world/world.ts';
+
+import { forAll } from '../../../base/for-all.ts';
+import { type FaultSteps, MIN_DELAY_MS } from '../../../harness/interfaces/fault-kind.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
 import type { LinkCommand } from '../../../server/link/link-core.ts';
-import { type Deployment, type Done, forAll } from './deployment.ts';
+import type { Deployment, Done } from './deployment.ts';
 
 export interface Scene {
   readonly deployment: Deployment;

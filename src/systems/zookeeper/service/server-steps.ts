@@ -1,12 +1,8 @@
 /** The steps of faults that kill servers of a used ensemble. */
-import type { FaultSteps } from '../../../harness/nemesis/fault-kind.ts';
-import {
-  type DeployedServer,
-  type Deployment,
-  type Done,
-  forAll,
-  isServing,
-} from './deployment.ts';
+
+import { forAll } from '../../../base/for-all.ts';
+import type { FaultSteps } from '../../../harness/interfaces/fault-kind.ts';
+import { type DeployedServer, type Deployment, type Done, isServing } from './deployment.ts';
 
 const ANSWER_MS = 1000;
 const MODES = ['leader', 'follower', 'all'];

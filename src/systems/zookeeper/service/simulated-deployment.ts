@@ -1,5 +1,7 @@
 /** Runs a used ensemble and its links as pure cores in a simulation. Each has a machine of its own. */
-import type { ServiceSite, SimulatedService } from '../../../harness/world/used-services.ts';
+
+import { forAll } from '../../../base/for-all.ts';
+import type { ServiceSite, SimulatedService } from '../../../harness/interfaces/used-services.ts';
 import type { ServerAddress, ServerConfig } from '../../../server/core/context/config.ts';
 import { type Endpoint, LinkCore } from '../../../server/link/link-core.ts';
 import { embeddedConfig } from '../../../server/tools/embedded-server.ts';
@@ -11,7 +13,6 @@ import {
   accessThrough,
   type DeployedServer,
   type Deployment,
-  forAll,
   isServing,
   type ZooKeeperAccess,
 } from './deployment.ts';

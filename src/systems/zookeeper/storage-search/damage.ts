@@ -1,6 +1,8 @@
 /** Damages the files of a searched server, within the limits of "What is not found" in docs/server/damaged-data.md. */
 
 import { bytesOfText } from '../../../base/latin1.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import {
   damageFile,
   FILE_DAMAGES,
@@ -9,8 +11,6 @@ import {
   type Offsets,
   usedBytesOf,
 } from '../../../harness/search/disk-outcomes.ts';
-import { demand } from '../../../harness/search/search.ts';
-import type { ServerFiles } from '../../../harness/world/world.ts';
 import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
 import { crc32 } from '../../../wire/checksum.ts';
 import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';

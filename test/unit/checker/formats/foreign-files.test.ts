@@ -13,7 +13,7 @@ import {
   readHistory,
 } from '../../../../src/checker/index.ts';
 import { checkBankByFirstRead } from '../../../../src/checker/jepsen/bank.ts';
-import { readHistoryFile } from '../../../../src/pipeline/check/history-file.ts';
+import { readHistoryFile } from '../../../../src/jobs/check/history-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));

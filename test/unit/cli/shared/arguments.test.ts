@@ -15,7 +15,7 @@ import {
   resolveNemesis,
 } from '../../../../src/cli/shared/run-options.ts';
 import { usualFaults } from '../../../../src/harness/nemesis/faults.ts';
-import { describeError, UsageError } from '../../../../src/pipeline/errors.ts';
+import { describeError, UsageError } from '../../../../src/jobs/summary/errors.ts';
 
 function codeOf(action: () => unknown): string {
   try {

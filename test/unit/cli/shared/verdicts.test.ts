@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isWorse, mergeVerdicts, verdicts } from '../../../../src/checker/verdict.ts';
-import { exitCodeOf } from '../../../../src/pipeline/exit-code.ts';
+import { exitCodeOf } from '../../../../src/jobs/summary/exit-code.ts';
 
 test('the worse verdict wins, in any order', () => {
   expect(mergeVerdicts([])).toBe('pass');

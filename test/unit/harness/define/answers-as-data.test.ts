@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { registerModel } from '../../../../src/checker/models/register.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
 import { defineWorkload } from '../../../../src/harness/define/define-workload.ts';
+import type { OperationContext } from '../../../../src/harness/interfaces/workload.ts';
 import { mistakesIn } from '../../../../src/harness/judge/workload-mistakes.ts';
 import { formatHistory, parseHistory } from '../../../../src/harness/store/stored-history.ts';
-import type { OperationContext } from '../../../../src/harness/workload.ts';
 
 const system = defineSystem({
   name: 'none',

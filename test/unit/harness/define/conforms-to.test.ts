@@ -7,8 +7,8 @@ import {
   generatePlan,
 } from '../../../../src/harness/index.ts';
 import { type Judgement, judge } from '../../../../src/harness/judge/judge.ts';
-import type { Recording } from '../../../../src/harness/recording.ts';
-import { TimedOutput } from '../../../../src/harness/world/timed-output.ts';
+import { TimedOutput } from '../../../../src/harness/output/timed-output.ts';
+import type { Recording } from '../../../../src/harness/recording/recording.ts';
 import { recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
 type State = { readonly holders: readonly number[] };

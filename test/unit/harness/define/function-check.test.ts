@@ -6,7 +6,7 @@ import * as checker from '../../../../src/entry/checker.ts';
 import { runCheck } from '../../../../src/harness/define/function-check.ts';
 import { defineSystem, defineWorkload, generatePlan } from '../../../../src/harness/index.ts';
 import { mistakesIn } from '../../../../src/harness/judge/workload-mistakes.ts';
-import { fieldsOfLine } from '../../../../src/harness/world/json-line.ts';
+import { fieldsOfLine } from '../../../../src/harness/output/json-line.ts';
 
 const { checkStats, checkUniqueIds, historyOf, operationsIn, registerModel } = checker;
 const twice = operationsIn(

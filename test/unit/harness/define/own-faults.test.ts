@@ -14,10 +14,10 @@ import {
   type Workload,
 } from '../../../../src/harness/index.ts';
 import { faultKindsOf } from '../../../../src/harness/nemesis/faults.ts';
-import type { RunOutcome } from '../../../../src/harness/runner/one-run.ts';
+import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
 import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';
-import { NodeStarts } from '../../../../src/harness/world/node-starts.ts';
+import { NodeStarts } from '../../../../src/harness/world/shared/node-starts.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
 
 interface Case {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { defineSystem, Refused } from '../../../../src/harness/define/define-system.ts';
 import { availability, isAnswered } from '../../../../src/harness/facts/answered.ts';
-import { answerMarks, endingOf } from '../../../../src/harness/outcome.ts';
+import { answerMarks, endingOf } from '../../../../src/harness/history/outcome.ts';
 import { NotConnectedError } from '../../../../src/harness/world/real/library-client.ts';
-import { RpcError } from '../../../../src/maelstrom-node/errors.ts';
+import { RpcError } from '../../../../src/systems/maelstrom/node/errors.ts';
 import { maelstrom } from '../../../../src/systems/maelstrom/system.ts';
 import { zookeeper } from '../../../../src/systems/zookeeper/system.ts';
 

@@ -1,10 +1,10 @@
 /** A fault that waits for a step which only the log of a server shows. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
+import type { World } from '../../../../src/harness/interfaces/world.ts';
 import type { Plan, PlanFault } from '../../../../src/harness/plan/plan.ts';
-import { runSimulated } from '../../../../src/harness/runner/one-run.ts';
-import type { Workload } from '../../../../src/harness/workload.ts';
-import type { World } from '../../../../src/harness/world/world.ts';
+import { runSimulated } from '../../../../src/harness/run/one-run.ts';
 import { workloads } from '../../../../workloads/index.ts';
 
 test('strikes the server whose log shows the step, at that moment', () => {

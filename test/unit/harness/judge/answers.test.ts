@@ -2,11 +2,11 @@
 
 import { describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
+import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import { answersGoal, checkAnswers } from '../../../../src/harness/judge/answers.ts';
 import { goalsOf } from '../../../../src/harness/judge/goals.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
-import type { Recording } from '../../../../src/harness/recording.ts';
-import type { Workload } from '../../../../src/harness/workload.ts';
+import type { Recording } from '../../../../src/harness/recording/recording.ts';
 import type { JournalRecord } from '../../../../src/systems/zookeeper/contract/journal/journal.ts';
 import type { Evidence } from '../../../../src/systems/zookeeper/facts/evidence.ts';
 import { createsWithLostAnswer } from '../../../../src/systems/zookeeper/facts/lost-answers.ts';

@@ -8,8 +8,8 @@ import {
   transactionCheck,
 } from '../../../../src/checker/index.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
+import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
 import { lossHeadline } from '../../../../src/harness/judge/losses.ts';
-import type { FaultRecord } from '../../../../src/harness/result.ts';
 
 type Step = readonly [f: string, value: unknown, answer?: unknown, more?: Partial<HistoryEntry>];
 

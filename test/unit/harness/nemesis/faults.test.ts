@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../../../src/base/prng.ts';
-import type { FaultKind } from '../../../../src/harness/nemesis/fault-kind.ts';
+import type { FaultKind } from '../../../../src/harness/interfaces/fault-kind.ts';
 import {
   faultKinds,
   faultKindsNamed,

@@ -11,8 +11,8 @@ import {
   Refused,
   type Workload,
 } from '../../../../src/harness/index.ts';
-import type { FaultRecord } from '../../../../src/harness/result.ts';
-import type { RunOutcome } from '../../../../src/harness/runner/one-run.ts';
+import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
+import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
 import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { coverageOf } from '../../../../src/harness/judge/coverage.ts';
 import { familyOf, faultKinds, faultKindsNamed } from '../../../../src/harness/nemesis/faults.ts';
 import { judgeNamedFaults, withNamedFaults } from '../../../../src/harness/nemesis/named-faults.ts';
-import { countsOf } from '../../../../src/pipeline/stored/save-run.ts';
+import { countsOf } from '../../../../src/jobs/stored/save-run.ts';
 
 const namesOf = (name: string, kinds = faultKinds) =>
   faultKindsNamed(name, kinds).map((kind) => kind.name);

@@ -1,10 +1,10 @@
 /** What becomes of an operation whose time is over at the very moment at which it could begin. */
 import { describe, expect, test } from 'vitest';
 import type { Program, ProgramOutcome } from '../../../../src/client/core/program.ts';
-import { HistoryRecorder } from '../../../../src/harness/history.ts';
+import { HistoryRecorder } from '../../../../src/harness/history/history.ts';
+import type { OperationResult } from '../../../../src/harness/interfaces/workload.ts';
+import type { World, WorldClient } from '../../../../src/harness/interfaces/world.ts';
 import { ClientRunner, type RunContext } from '../../../../src/harness/run/client-runner.ts';
-import type { OperationResult } from '../../../../src/harness/workload.ts';
-import type { World, WorldClient } from '../../../../src/harness/world/world.ts';
 import { zookeeper } from '../../../../src/systems/zookeeper/system.ts';
 
 /** One client of a world in which everything happens when the test says so. */

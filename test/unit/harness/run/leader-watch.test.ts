@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { HistoryRecorder } from '../../../../src/harness/history.ts';
+import { HistoryRecorder } from '../../../../src/harness/history/history.ts';
+import type { Mode, World } from '../../../../src/harness/interfaces/world.ts';
 import { singleLeader } from '../../../../src/harness/judge/single-leader.ts';
 import { watchLeaders } from '../../../../src/harness/run/leader-watch.ts';
 import { EventQueue } from '../../../../src/harness/world/simulation/event-queue.ts';
-import type { Mode, World } from '../../../../src/harness/world/world.ts';
 import { type GivenFault, recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
 type Leads = (node: number, atMs: number) => boolean;

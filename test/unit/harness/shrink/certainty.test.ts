@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Certainty, RunResult } from '../../../../src/harness/interfaces/result.ts';
 import type { Fork } from '../../../../src/harness/plan/fork.ts';
-import type { Certainty, RunResult } from '../../../../src/harness/result.ts';
 import { certainties, describeCertainty } from '../../../../src/harness/shrink/certainty.ts';
 
 const anomaly = { kind: 'lost', message: 'it is lost', entries: [], time: 9e9 };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
-import type { FaultRecord } from '../../../../src/harness/result.ts';
 import {
   describeLikelihood,
   likelihoods,

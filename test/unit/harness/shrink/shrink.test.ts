@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../../../src/harness/interfaces/result.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
-import type { RunResult } from '../../../../src/harness/result.ts';
 import { type FailedRun, shrinkPlan } from '../../../../src/harness/shrink/shrink.ts';
 
 function planOf(faults: number, clients: number, ops: number): Plan {

@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findCampaign, readRuns } from '../../../../src/harness/campaign/files.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
+import { findCampaign, readRuns } from '../../../../src/jobs/campaign/files.ts';
 import { umpire, unpack } from '../../../support/cli/releases.ts';
 
 function edited(part, file, from, to) {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../../../../src/cli/program.ts';
 import { generatePlan } from '../../../../src/harness/index.ts';
-import { checkRunnable } from '../../../../src/harness/runner/plan-mistakes.ts';
+import { checkRunnable } from '../../../../src/harness/run/plan-mistakes.ts';
 import { readPlan } from '../../../../src/harness/store/plan-file.ts';
 import { isOwnPlan } from '../../../../src/harness/store/plan-origin.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { removeDanglingLatest } from '../../../../src/harness/store/latest-run.ts';
 import { createRunDirectory, RunDirectory } from '../../../../src/harness/store/store.ts';
-import { locateRun } from '../../../../src/pipeline/stored/stored-run.ts';
+import { locateRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { scratchFolder, umpire, unpack } from '../../../support/cli/releases.ts';
 
 /** Links fail as on Windows without the privilege. */

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { MessageTrace } from '../../../../src/harness/message-trace.ts';
+import type { MessageTrace } from '../../../../src/harness/messages/message-trace.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
-import { loadRun, saveRun } from '../../../../src/pipeline/stored/stored-run.ts';
+import { loadRun, saveRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { scratchFolder, setFields, umpire, unpack } from '../../../support/cli/releases.ts';
 
 async function reportedTrace(run: string): Promise<MessageTrace> {

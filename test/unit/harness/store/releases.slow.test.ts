@@ -6,11 +6,11 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { readEvidence, writeEvidence } from '../../../../src/cli/commands/claims/claims-files.ts';
 import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
 import { ZooKeeper } from '../../../../src/client/index.ts';
-import { findCampaign, readRuns } from '../../../../src/harness/campaign/files.ts';
 import type { RunResult } from '../../../../src/harness/index.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
-import { loadRun } from '../../../../src/pipeline/stored/stored-run.ts';
+import { findCampaign, readRuns } from '../../../../src/jobs/campaign/files.ts';
+import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
 import { createServer } from '../../../../src/server/index.ts';
 import {

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { generatePlan, type PlanOptions } from '../../../../src/harness/generate/generator.ts';
-import { HarnessError } from '../../../../src/harness/harness-error.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
 import { followLatest } from '../../../../src/harness/store/latest-run.ts';
 import { parsePlan, readPlan } from '../../../../src/harness/store/plan-file.ts';
 import { createRunDirectory } from '../../../../src/harness/store/store.ts';
+import { HarnessError } from '../../../../src/harness/support/harness-error.ts';
 import { workloads } from '../../../../workloads/index.ts';
 
 const options: PlanOptions = {

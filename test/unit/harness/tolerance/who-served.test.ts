@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { atLeastHalf, faultPatternsWithLeader } from '../../../../spec/models/quorum.ts';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
+import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
 import { planHash } from '../../../../src/harness/plan/plan-hash.ts';
-import type { FaultRecord } from '../../../../src/harness/result.ts';
 import { parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import type { Pattern } from '../../../../src/harness/tolerance/pattern.ts';
 import { checkWhoServed, patternOf } from '../../../../src/harness/tolerance/who-served.ts';

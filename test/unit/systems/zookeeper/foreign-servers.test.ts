@@ -1,7 +1,7 @@
 /** Apache's servers report no events, and may log one refused multi in two forms. */
 import { expect, test } from 'vitest';
 import { type Finding, relationOf } from '../../../../src/checker/findings.ts';
-import { loadRun } from '../../../../src/pipeline/stored/stored-run.ts';
+import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { zookeeperGoals } from '../../../../src/systems/zookeeper/checkers/goals.ts';
 import { readServerDisk } from '../../../../src/systems/zookeeper/facts/disk-evidence.ts';
 import { OpCode } from '../../../../src/wire/client.ts';

@@ -6,9 +6,9 @@ import { transformSync } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { applyPatches } from '../../../../src/build/bundle.ts';
 import { projectRoot } from '../../../../src/build/installation.ts';
-import { HarnessError } from '../../../../src/harness/harness-error.ts';
 import { checkersIn } from '../../../../src/harness/judge/judge.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
+import { HarnessError } from '../../../../src/harness/support/harness-error.ts';
 import { search } from '../../../../src/systems/zookeeper/searches.ts';
 import {
   aimedEntries,

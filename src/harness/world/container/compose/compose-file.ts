@@ -5,7 +5,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { parse, type ScalarTag } from 'yaml';
 import { messageOf } from '../../../../base/thrown.ts';
-import { HarnessError } from '../../../harness-error.ts';
+import { HarnessError } from '../../../support/harness-error.ts';
 
 export interface Mount {
   readonly type: string;

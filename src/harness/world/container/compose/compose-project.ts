@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
-import type { UsedServices } from '../../used-services.ts';
+import type { UsedServices } from '../../../interfaces/used-services.ts';
 import { ContainerAgent } from '../container-agent.ts';
 import type { Adoption } from '../server-container.ts';
 import { buildOrder } from './built-images.ts';

@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import { counted } from '../../../../base/counted.ts';
 import { shortened } from '../../../../base/plain-text.ts';
-import type { RunningService, ServiceEnd } from '../../used-services.ts';
+import type { RunningService, ServiceEnd } from '../../../interfaces/used-services.ts';
 import { awaitEngine } from '../engine-timeouts.ts';
 import { readLines, type Streams } from '../pod.ts';
 

@@ -18,7 +18,7 @@ const zxidFields: ReadonlySet<string> = new Set([
   'pzxid',
 ]);
 
-export class JournalFormatError extends Error {
+export class JournalFormatError extends SyntaxError {
   override readonly name = 'JournalFormatError';
   /** Counted from 1. */
   readonly line: number;

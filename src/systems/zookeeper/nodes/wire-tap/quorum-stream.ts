@@ -13,7 +13,7 @@ import {
   type Parser,
   viewOf,
   type Want,
-} from '../../../../harness/world/wire-tap/stream-parser.ts';
+} from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { opName } from '../../../../wire/client.ts';
 import {
   MAX_PACKET_SIZE_BYTES,

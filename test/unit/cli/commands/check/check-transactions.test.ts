@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { runProgram } from '../../../../../src/cli/program.ts';
-import { UsageError } from '../../../../../src/pipeline/errors.ts';
+import { UsageError } from '../../../../../src/jobs/summary/errors.ts';
 
 const cases = join(import.meta.dirname, '../../../../corpus/cases');
 let printed = '';

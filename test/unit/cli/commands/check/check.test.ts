@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { runProgram } from '../../../../../src/cli/program.ts';
-import { CommandError } from '../../../../../src/pipeline/errors.ts';
+import { CommandError } from '../../../../../src/jobs/summary/errors.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-check-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

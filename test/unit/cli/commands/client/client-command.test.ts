@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { runProgram } from '../../../../../src/cli/program.ts';
-import { CommandError } from '../../../../../src/pipeline/errors.ts';
+import { CommandError } from '../../../../../src/jobs/summary/errors.ts';
 import { createServer, type EmbeddedServer } from '../../../../../src/server/index.ts';
 
 let server: EmbeddedServer;

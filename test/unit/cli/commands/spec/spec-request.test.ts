@@ -3,7 +3,7 @@ import {
   parseSpecRequest,
   type SpecOptions,
 } from '../../../../../src/cli/commands/spec/spec-request.ts';
-import type { CommandError } from '../../../../../src/pipeline/errors.ts';
+import type { CommandError } from '../../../../../src/jobs/summary/errors.ts';
 
 function errorOf(name: string | undefined, options: SpecOptions): CommandError {
   try {

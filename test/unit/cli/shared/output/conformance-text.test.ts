@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { conformanceSummary } from '../../../../../src/cli/shared/output/conformance-text.ts';
 import type { RunResult } from '../../../../../src/harness/index.ts';
-import type { SimulationRun } from '../../../../../src/harness/runner/engine.ts';
-import { portfolioRun } from '../../../../../src/harness/runner/tally.ts';
+import type { SimulationRun } from '../../../../../src/jobs/engine/engine.ts';
+import { portfolioRun } from '../../../../../src/jobs/runs/tally.ts';
 
 const checked = {
   verdict: 'pass',

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { annotationsOf, reportToGitHub } from '../../../../../src/cli/shared/output/github.ts';
-import type { Summary } from '../../../../../src/pipeline/summary.ts';
+import type { Summary } from '../../../../../src/jobs/summary/summary.ts';
 
 const summary: Summary = {
   verdict: 'violation',

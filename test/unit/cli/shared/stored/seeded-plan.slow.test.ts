@@ -13,12 +13,12 @@ import { addSeedOptions } from '../../../../../src/cli/shared/stored/seed-option
 import { planNamed } from '../../../../../src/cli/shared/stored/stored-plan.ts';
 import { planHash } from '../../../../../src/harness/plan/plan-hash.ts';
 import { nameOfPlan, parsePrintedSeed } from '../../../../../src/harness/plan/printed-seed.ts';
-import { seriesOf } from '../../../../../src/harness/runner/series.ts';
-import { withTestbed } from '../../../../../src/pipeline/context.ts';
-import { engine } from '../../../../../src/pipeline/systems/engine.ts';
-import { SimulatedList } from '../../../../../src/systems/zookeeper/job/default-plans.ts';
-import { aimedRuns, jobEnsembles } from '../../../../../src/systems/zookeeper/job/job-list.ts';
-import { tolerancePlan } from '../../../../../src/systems/zookeeper/job/tolerance.ts';
+import { seriesOf } from '../../../../../src/jobs/plans/series.ts';
+import { withTestbed } from '../../../../../src/jobs/tasks/job-context.ts';
+import { SimulatedList } from '../../../../../src/main-job/list/default-plans.ts';
+import { aimedRuns, jobEnsembles } from '../../../../../src/main-job/list/job-list.ts';
+import { engine } from '../../../../../src/main-job/testbeds/engine.ts';
+import { tolerancePlan } from '../../../../../src/main-job/tolerance/ensembles.ts';
 import { scratchFolder } from '../../../../support/cli/releases.ts';
 
 const shell = new Shell({ out: 'store', json: false, quiet: true });

@@ -1,11 +1,11 @@
 /** Captured packets: out of order, sent twice, with a hole, cut short. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { PcapReader, type Segment } from '../../../../../src/harness/messages/wire-tap/pcap.ts';
+import { Reassembly } from '../../../../../src/harness/messages/wire-tap/reassembly.ts';
+import { mergeRecordings } from '../../../../../src/harness/messages/wire-tap/wire-tap.ts';
 import { Capture } from '../../../../../src/harness/world/container/capture.ts';
 import { translator, wasSetBack } from '../../../../../src/harness/world/container/engine-clock.ts';
-import { PcapReader, type Segment } from '../../../../../src/harness/world/wire-tap/pcap.ts';
-import { Reassembly } from '../../../../../src/harness/world/wire-tap/reassembly.ts';
-import { mergeRecordings } from '../../../../../src/harness/world/wire-tap/wire-tap.ts';
 import { decodeZooKeeper } from '../../../../../src/systems/zookeeper/nodes/wire-tap/decode.ts';
 import type {
   TapEvent,

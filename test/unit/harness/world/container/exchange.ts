@@ -1,6 +1,6 @@
 /** One good exchange between a leader and two learners of a new ensemble of three servers, as tap events. */
 import { formatHex, zxidOf } from '../../../../../src/base/zxid.ts';
-import type { Endpoint } from '../../../../../src/harness/world/wire-tap/wire-tap.ts';
+import type { Endpoint } from '../../../../../src/harness/messages/wire-tap/wire-tap.ts';
 import type {
   TapEvent,
   TapLink,

@@ -1,7 +1,7 @@
 /** A pass says which ends of nodes it has excused. */
 import { expect, test } from 'vitest';
 import { checkServersLived } from '../../../../../src/harness/judge/availability.ts';
-import type { Recording } from '../../../../../src/harness/recording.ts';
+import type { Recording } from '../../../../../src/harness/recording/recording.ts';
 import { recordOfFaults } from '../../../../support/harness/recorded-faults.ts';
 
 test('the summary names the stops after damage, and the repair', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../../../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../../../../src/harness/runner/one-run.ts';
+import { runSimulated } from '../../../../../src/harness/run/one-run.ts';
 import { durability } from '../../../../../src/systems/zookeeper/checkers/durability.ts';
 import { acknowledgedWrites } from '../../../../../src/systems/zookeeper/facts/acknowledged.ts';
 import { workloads } from '../../../../../workloads/index.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../../../../src/harness/generate/generator.ts';
 import { judge } from '../../../../../src/harness/judge/judge.ts';
-import { runSimulated } from '../../../../../src/harness/runner/one-run.ts';
+import { runSimulated } from '../../../../../src/harness/run/one-run.ts';
 import {
   causeOf,
   causeOfDisconnection,

@@ -1,0 +1,150 @@
+/** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
+import type { Prng } from '../../base/prng.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
+import type { Expectation, HeldInjection } from './primitives.ts';
+import type { Injection, World } from './world.ts';
+
+export type { Expectation, HeldInjection };
+
+export type FaultParams = PlanFault['params'];
+
+/** Links and disks without a fault are faster than any delay that a fault causes. */
+export const MIN_DELAY_MS = 80;
+
+/** The facts that are known when a fault is drawn for a plan. */
+export interface DrawContext {
+  readonly nodes: number;
+  readonly sessionTimeoutMs: number;
+}
+
+export interface FaultContext {
+  /** Ids of clients for the faults of clients, else sids. */
+  readonly victims: readonly number[];
+  /** All sids, ascending. */
+  readonly nodes: readonly number[];
+  /** The nodes that take faults. Default: all. */
+  readonly exposed?: readonly number[];
+  readonly params: FaultParams;
+  /** The stream `fault/<id>`. */
+  readonly prng: Prng;
+}
+
+type Done = (error?: string) => void;
+
+/** What the steps of a fault can act on. */
+export interface FaultSite {
+  readonly world: World;
+  readonly cluster: ClusterSpec;
+  /** Records in the history that the system has answered a step wrongly. Its checkers judge that. */
+  complain(text: string): void;
+  /** Kills a node. If it is still down after the fault's heal, the nemesis starts it. */
+  stopNode(node: number, done: Done): void;
+  /** Starts a node that this fault has stopped. `variant`: see `NodeStart`. */
+  startNode(node: number, variant: string | undefined, done: Done): void;
+}
+
+/** A fault as functions, for effects that no primitive of a world has. They call back, so a simulation can run them. */
+export interface FaultSteps {
+  start(done: Done): void;
+  /** Absent if there is nothing to undo. Also called after a start that failed. */
+  heal?(done: Done): void;
+  /** Is the fault in effect? A text says why that is unknown. Asked until true after `start`, and until false after `heal`. */
+  verify(done: (answer: boolean | string) => void): void;
+  /** For the report: the fact that `verify` has shown. */
+  readonly evidence: string;
+  /** True if there was nothing to strike, as `evidence` explains. The fault then does not count. */
+  readonly isMissed?: boolean;
+  /** The steps assume victims that serve, and may not change anything. So the nemesis looks at both before `start`. */
+  readonly needsPreparation?: true;
+  /** For each step; default: 30,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface FaultEffect {
+  /** Started after the injections, and healed before they are undone. */
+  readonly steps?: (site: FaultSite) => FaultSteps;
+  /** The servers that the report names: the victims, unless the kind chooses others. Empty for faults of clients. */
+  readonly nodes: readonly number[];
+  readonly injections: readonly HeldInjection[];
+  readonly expectations: readonly Expectation[];
+  /** Asked repeatedly after the verification. The fault counts as held, and can be healed, only when it returns true. */
+  isDecided?(history: readonly HistoryEntry[], verifiedNs: number, nowNs: number): boolean;
+  /**
+   * Replaces the injections periodically. `turn` returns those of the given period; period 0 has
+   * `injections`.
+   */
+  readonly strobe?: {
+    readonly everyMs: number;
+    readonly turn: (turn: number) => readonly HeldInjection[];
+  };
+}
+
+export interface FaultKind {
+  readonly name: string;
+  /** `--nemesis` selects all kinds of a family by this name. */
+  readonly family:
+    | 'none'
+    | 'partition'
+    | 'latency'
+    | 'process'
+    | 'clock'
+    | 'disk'
+    | 'client'
+    | 'own'
+    | 'links'
+    | 'connection'
+    | 'members';
+  /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
+  readonly subfamily?: 'crash' | 'pause' | 'damage';
+  /** One sentence for `list`. */
+  readonly title: string;
+  /** The actions that it injects. A world has to list their primitives. */
+  readonly needs: readonly Injection['action'][];
+  /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
+  readonly uses?: 'addresses' | 'operator';
+  /** The parameters that the cluster needs for it. */
+  readonly settings?: Readonly<Record<string, number>>;
+  readonly minNodes: number;
+  readonly needsOddNodes?: true;
+  /** It has no side that is left whole, so it cuts only links between nodes that take faults. */
+  readonly splitsAll?: true;
+  /** It chooses its victims itself, so a script cannot give it a target. */
+  readonly hasOwnTarget?: true;
+  /** It cuts all links between its nodes and the others, both ways. */
+  readonly isTwoSided?: true;
+  /** It can take one chosen node away from the others, and leave them connected. It gets these `params` for that. */
+  readonly isolates?: { readonly needsOddNodes?: true; readonly params?: FaultParams };
+  /** The ensemble in which the fault does most, if not three servers. */
+  readonly bestNodes?: number;
+  /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
+  readonly isSpecial?: true;
+  /** Two drawn faults of one lane never overlap. Default: by the family, for `own` that of processes. */
+  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
+  /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
+  readonly isAlone?: boolean;
+  /** See `PlanFault`. */
+  readonly stopsClock?: true;
+  /** Its author has aimed it at a leader or a follower. */
+  readonly needsRoles?: true;
+  /** @deprecated Use `uses`. */
+  readonly isRealOnly?: true;
+  /** Parameters that are never drawn and that a script may give, with their defaults. */
+  readonly optional?: FaultParams;
+  /** The values that a script may give to parameters. */
+  readonly allowed?: Readonly<
+    Record<string, { readonly least: number; readonly most: number } | readonly string[]>
+  >;
+  /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
+  readonly deposes?: true;
+  /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
+  whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
+  /** Longest useful duration, in milliseconds. */
+  readonly maxHoldMs: number;
+  /** Draws the parameters that a plan stores. */
+  draw(
+    prng: Prng,
+    context: DrawContext,
+  ): { readonly target: FaultTarget; readonly params: FaultParams };
+  effect(context: FaultContext): FaultEffect;
+}

@@ -1,0 +1,24 @@
+/** What storing, replay and `check` ask a system about its runs. A plain system needs none of it. */
+import type { Plan } from '../plan/plan.ts';
+import type { SessionRecord } from './evidence.ts';
+import type { Claim, RunResult } from './result.ts';
+
+export interface SessionFormat {
+  /** Returns one line. */
+  format(record: SessionRecord): string;
+  /** Throws a SyntaxError that names the line. */
+  parse(lines: readonly string[]): Iterable<SessionRecord>;
+}
+
+export interface SystemTraits {
+  /** The lines of `sessions.ndjson`. Default: JSON. */
+  readonly sessions?: SessionFormat;
+  /** Says how far a pass of many runs reaches. It does not change their verdict. */
+  claims?(results: readonly RunResult[]): readonly Claim[];
+  /** True if the servers of the run are part of Umpire, so that the output need not name their version. */
+  isOwnServer?(result: RunResult): boolean;
+  /** Puts the system's own names of the nodes into the texts of a result. */
+  withNames?(result: RunResult, plan: Plan): RunResult;
+  /** Says what a simulation of this plan does not test. */
+  simulationMisses?(plan: Plan): string | undefined;
+}

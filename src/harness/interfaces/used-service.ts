@@ -1,0 +1,14 @@
+/** A service that the nodes of a system depend on, such as a coordinator. A world starts it before the nodes. */
+
+import type { FaultKind } from './fault-kind.ts';
+import type { ServiceStarter } from './used-services.ts';
+import type { WorldName } from './world.ts';
+
+/** A value of `uses` in `defineSystem`. `Access` is what a node needs to reach it, and `Controls` what a script gets. */
+export interface UsedService<Access = unknown, Controls = unknown>
+  extends ServiceStarter<Access, Controls> {
+  /** Its faults, whose names begin with its name in `uses`. Their steps get the running service from `World.used`. */
+  faults(name: string): readonly FaultKind[];
+  /** Why it cannot run in this world, or undefined if it can. */
+  whyNotIn?(world: WorldName): string | undefined;
+}

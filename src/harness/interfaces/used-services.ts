@@ -1,0 +1,205 @@
+/** The services of one run that its nodes depend on, and how a world starts them. */
+
+import type { Core } from '../../base/core.ts';
+import type { CommandAnswer, ServerEffect, ServerEvent } from '../../base/server-core.ts';
+import { messageOf } from '../../base/thrown.ts';
+import { MessageRecorder } from '../messages/message-trace.ts';
+import type { Narration } from '../messages/narrator.ts';
+import type { ClusterSpec } from '../plan/plan.ts';
+import { allEnded } from '../support/all-ended.ts';
+import type { NodeAddress } from './node-address.ts';
+import type { NodeProgram } from './node-program.ts';
+import type { ServiceProgram } from './service-program.ts';
+
+/** A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. */
+export interface ServiceEnd {
+  readonly state: 'failed' | 'restarting' | 'restarted';
+  readonly text: string;
+}
+
+export interface RunningService<Access = unknown> {
+  /** Plain data for the program of one node. */
+  accessOf(node: number): Access;
+  /** Why the service has failed by itself. The run then proves nothing. */
+  failure(): string | undefined;
+  restarts?(): ServiceEnd | undefined;
+  /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
+  leave?(): Promise<void>;
+  stop?(): Promise<void>;
+}
+
+/** A simulated machine with a disk, which runs one core at a time. */
+export interface ServiceMachine {
+  readonly host: string;
+  /** Does nothing while a core runs. */
+  start(core: Core<ServerEvent, ServerEffect>): void;
+  kill(): void;
+  ask(command: string, argument: string, done: (answer: CommandAnswer) => void): void;
+}
+
+/** The part of a simulation in which services run. */
+export interface ServiceSite {
+  /** `onExit` is called if a core ends by itself. */
+  addMachine(name: string, onExit: (reason: string) => void, narration?: Narration): ServiceMachine;
+  /** Present where the nodes are Node programs. */
+  addProgram?(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram;
+  schedule(delayMs: number, action: () => void): void;
+  /** The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
+  askText(
+    at: { readonly host: string; readonly port: number },
+    text: string,
+    timeoutMs: number,
+    done: (answer: string | undefined) => void,
+  ): void;
+}
+
+/** Runs a callback in the event loop of a simulated script, where its promises go on. */
+export type Resume = (callback: () => void) => void;
+
+export interface SimulatedService<Access = unknown, Controls = unknown>
+  extends RunningService<Access> {
+  isServing(done: (isServing: boolean) => void): void;
+  /** Its functions for a script of `simulate`. */
+  controls(resume: Resume): Controls;
+}
+
+/** The run for which a real service starts. */
+export interface ServiceRun {
+  /** Its key in `uses`. */
+  readonly name: string;
+  readonly seed: string;
+  readonly cluster: ClusterSpec;
+  /** The report shows these messages, and the printed lines. */
+  readonly recorder: MessageRecorder;
+  print(line: string): void;
+  nowUs(): number;
+  isOver(): boolean;
+}
+
+export interface ServiceStarter<Access = unknown, Controls = unknown> {
+  /** Resolves when the service serves. `host`: an address of the harness that all nodes reach. */
+  start(host: string, nodes: number, run?: ServiceRun): Promise<RunningService<Access>>;
+  /** Starts it as pure cores. `name` is for its machines. */
+  simulate(site: ServiceSite, name: string): SimulatedService<Access, Controls>;
+}
+
+type Starters = Readonly<Record<string, ServiceStarter>> | undefined;
+
+const POLL_MS = 100;
+const MAX_POLLS = 600;
+/** Of a longer log, the older half is dropped. */
+const LOG_CHARACTERS = 16_000_000;
+
+export class UsedServices {
+  readonly #running = new Map<string, RunningService>();
+
+  /** The messages between real nodes and their services. */
+  readonly recorder = new MessageRecorder();
+  /** The output of each real service. */
+  readonly logs = new Map<string, string>();
+  #print: ServiceRun['print'] | undefined;
+  #lastEnds: readonly ServiceEnd[] | undefined;
+
+  async start(
+    uses: Starters,
+    host: string,
+    nodes: number,
+    run?: Omit<ServiceRun, 'name' | 'recorder'>,
+  ): Promise<void> {
+    const { recorder } = this;
+    this.#print = run?.print;
+    for (let node = 1; node <= nodes; node++) recorder.nodeNames.push(`node ${node}`);
+    for (const [name, service] of Object.entries(uses ?? {})) {
+      try {
+        const print = this.#printerOf(name);
+        this.#running.set(
+          name,
+          await service.start(host, nodes, run && { ...run, name, recorder, print }),
+        );
+      } catch (cause) {
+        throw new Error(`the service ${name} did not start: ${messageOf(cause)}`, { cause });
+      }
+    }
+  }
+
+  /** Adds a service that something else has started. */
+  adopt<Service extends RunningService>(
+    name: string,
+    make: (print: ServiceRun['print']) => Service,
+  ): Service {
+    const service = make(this.#printerOf(name));
+    this.#running.set(name, service);
+    return service;
+  }
+
+  #printerOf(name: string): ServiceRun['print'] {
+    return (line) => {
+      this.#print?.(`${name}: ${line}`);
+      const log = `${this.logs.get(name) ?? ''}${line}\n`;
+      this.logs.set(name, log.length > LOG_CHARACTERS ? `…${log.slice(-LOG_CHARACTERS / 2)}` : log);
+    };
+  }
+
+  /** Starts all services at once, and calls back when they serve. Without services it calls back before it returns. */
+  simulate(uses: Starters, site: ServiceSite, done: (error?: string) => void): void {
+    const waiting: (readonly [string, SimulatedService])[] = [];
+    for (const [name, service] of Object.entries(uses ?? {})) {
+      try {
+        const running = service.simulate(site, name);
+        this.#running.set(name, running);
+        waiting.push([name, running]);
+      } catch (error) {
+        site.schedule(0, () => done(`the service ${name} did not start: ${messageOf(error)}`));
+        return;
+      }
+    }
+    const look = (index: number, polls: number): void => {
+      const [name, service] = waiting[index] ?? [];
+      if (service === undefined) done();
+      else if (polls > MAX_POLLS) done(this.failure() ?? `the service ${name} does not serve`);
+      else {
+        service.isServing((isServing) =>
+          site.schedule(POLL_MS, () => look(isServing ? index + 1 : index, polls + 1)),
+        );
+      }
+    };
+    look(0, 0);
+  }
+
+  get(name: string): RunningService | undefined {
+    return this.#running.get(name);
+  }
+
+  /** Adds the node's access to each service. */
+  addTo(address: NodeAddress): NodeAddress {
+    if (this.#running.size === 0) return address;
+    const entries = [...this.#running].map(([name, one]) => [name, one.accessOf(address.node)]);
+    return { ...address, uses: Object.fromEntries(entries) };
+  }
+
+  /** The services that have ended by themselves. */
+  ends(): readonly ServiceEnd[] {
+    if (this.#lastEnds !== undefined) return this.#lastEnds;
+    return [...this.#running].flatMap(([name, service]): ServiceEnd[] => {
+      const failure = service.failure();
+      if (failure !== undefined)
+        return [{ state: 'failed', text: `the service ${name} failed: ${failure}` }];
+      const end = service.restarts?.();
+      return end === undefined ? [] : [{ ...end, text: `the service ${name} ${end.text}` }];
+    });
+  }
+
+  failure(): string | undefined {
+    return this.ends().find(({ state }) => state === 'failed')?.text;
+  }
+
+  /** Call it before the nodes are killed at the end of the run, because a service may end with them. */
+  async leave(): Promise<void> {
+    await allEnded(Array.from(this.#running.values(), async (service) => await service.leave?.()));
+    this.#lastEnds = this.ends();
+  }
+
+  async stop(): Promise<void> {
+    await allEnded(Array.from(this.#running.values(), async (service) => await service.stop?.()));
+  }
+}

@@ -1,0 +1,76 @@
+/** Everything that a run observed. Running produces a recording, and judging reads nothing else. */
+import type { Property } from '../../base/properties.ts';
+import type { CrashPoint } from '../interfaces/crash-point.ts';
+import type { Evidence, SessionRecord, TimedEvent } from '../interfaces/evidence.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
+import type { ServiceEnd } from '../interfaces/used-services.ts';
+import type { Mode, ServerExit, ServerFiles } from '../interfaces/world.ts';
+import type { MessageTrace } from '../messages/message-trace.ts';
+import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
+import type { LogRecord } from '../output/log-record.ts';
+import type { OutputLine, WholeOutput } from '../output/timed-output.ts';
+import type { Film, ProgramFilm } from './film-formats.ts';
+
+/** A required reaction of the ensemble that did not come. */
+export interface Unavailability {
+  readonly phase: 'start' | 'setup' | 'final';
+  readonly message: string;
+  readonly time: number;
+  /** Present if something else than availability is broken. */
+  readonly property?: Property;
+}
+
+export interface Recording {
+  /** Absent in runs of earlier releases. */
+  readonly isSimulated?: boolean;
+  readonly history: Evidence['history'];
+  readonly sessions?: readonly SessionRecord[];
+  readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
+  readonly files: ReadonlyMap<number, ServerFiles>;
+  /** The messages on the wires, if the world taps them. */
+  readonly wires?: WireRecording;
+  /** The messages up to a violation, if the run was simulated or had real services. */
+  readonly messageTrace?: MessageTrace | undefined;
+  /** @deprecated Use `messageTrace`. */
+  readonly film?: Film;
+  /** @deprecated Use `messageTrace`. */
+  readonly programFilm?: ProgramFilm | undefined;
+  readonly faults: readonly FaultRecord[];
+  readonly unavailable: readonly Unavailability[];
+  readonly exits: readonly ServerExit[];
+  /** The services beside the nodes that ended by themselves. */
+  readonly serviceEnds?: readonly ServiceEnd[];
+  /** The output of each real service. It is stored as `services/NAME.log`, and not read back. */
+  readonly serviceLogs?: ReadonlyMap<string, string>;
+  /** All that the nodes logged, in simulation. */
+  readonly logRecords?: readonly LogRecord[] | undefined;
+  /** How simulated nodes would have started after a loss of power between two changes of their files. */
+  readonly crashPoints?: readonly CrashPoint[] | undefined;
+  readonly logs: ReadonlyMap<number, readonly string[]>;
+  /** The lines that the nodes printed, with their times; bounded. */
+  readonly output?: readonly OutputLine[];
+  /** All that the nodes printed, if the workload reads it. */
+  readonly wholeOutput?: WholeOutput | undefined;
+  /** Faults of the harness, the workload or the host: the run proves nothing. */
+  readonly problems: readonly string[];
+  /** The run was stopped from outside before its end. */
+  readonly isInterrupted?: true;
+  readonly maxLagMs: number;
+  /** Nanoseconds at which the workload phase began and ended. */
+  readonly workloadNs: readonly [number, number];
+  readonly durationNs: number;
+}
+
+/** The value of a history entry `role`: a node had this role from `sinceNs` until its next such entry. */
+export interface RoleSeen {
+  readonly node: number;
+  readonly role: Exclude<Mode, 'unreachable'>;
+  readonly sinceNs: number;
+}
+
+/** The value of a history entry `leaders`: these nodes gave only the answer "leader" from `sinceNs` until the entry. */
+export interface LeadersSeen {
+  readonly nodes: readonly number[];
+  readonly sinceNs: number;
+  readonly answers: number;
+}

@@ -1,0 +1,88 @@
+/** Finds mistakes in an edited plan before any server starts. */
+import { nearest } from '../../base/nearest.ts';
+import { prngStream } from '../../base/prng.ts';
+import { messageOf } from '../../base/thrown.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import { faultKindsOf } from '../nemesis/faults.ts';
+import type { Plan, PlanOperation } from '../plan/plan.ts';
+import { HarnessError } from '../support/harness-error.ts';
+
+export function planMistake(place: string, why: string, near?: string): HarnessError {
+  const advice = near === undefined ? 'Correct the plan.' : `Did you mean ${near}?`;
+  return new HarnessError('plan-invalid', `The plan has a mistake in ${place}.`, advice, why);
+}
+
+/** Throws HarnessError for a step or an operation that cannot begin, an unknown fault, or a node that does not exist. */
+export function checkRunnable(plan: Plan, workload: Workload): void {
+  const mistake =
+    workload.lockstep === undefined
+      ? plan.behaviour && `No model drives the workload ${workload.name}.`
+      : workload.lockstep.mistakeIn(plan);
+  if (mistake !== undefined) throw planMistake('its behaviour', mistake);
+  checkSearch(plan, workload);
+  const checkNode = (place: string, node: number | undefined): void => {
+    const { nodes } = plan.cluster;
+    if (node === undefined || (node >= 1 && node <= nodes)) return;
+    throw planMistake(place, `There is no node ${node}: the nodes are 1 to ${nodes}.`);
+  };
+  for (const { id, node, ops } of plan.clients) {
+    checkNode(`client ${id}`, node);
+    for (const operation of ops) checkOperation(operation, id, plan, workload);
+  }
+  const faultKinds = faultKindsOf(workload.system);
+  for (const { id, kind, target, when } of plan.faults) {
+    if (!faultKinds.has(kind))
+      throw planMistake(
+        `fault ${id}`,
+        `There is no fault ${JSON.stringify(kind)}.`,
+        nearest(kind, [...faultKinds.keys()]),
+      );
+    checkNode(`fault ${id}`, when?.node);
+    // The targets of a client's fault are clients.
+    if (!('nodes' in target) || faultKinds.get(kind)?.family === 'client') continue;
+    for (const node of target.nodes) checkNode(`fault ${id}`, node);
+  }
+}
+
+function checkSearch({ search, clients, faults }: Plan, { name, searches }: Workload): void {
+  if ((search ?? searches) === undefined) return;
+  const mistake = (why: string, near?: string): HarnessError =>
+    planMistake('its search', why, near);
+  if (search === undefined) throw mistake(`The workload ${name} needs the member \`search\`.`);
+  if (searches?.has(search.name) !== true) {
+    const near = nearest(search.name, [...(searches?.keys() ?? [])]);
+    throw mistake(`The workload ${name} has no search ${JSON.stringify(search.name)}.`, near);
+  }
+  if (search.cases !== undefined && search.path !== undefined)
+    throw mistake('It has both `cases` and `path`.');
+  if (clients.length + faults.length > 0)
+    throw mistake('A search cannot run beside clients or faults.');
+}
+
+/** Runs the program of the operation up to its first request, which is not sent. */
+function checkOperation(
+  operation: PlanOperation,
+  client: number,
+  plan: Plan,
+  workload: Workload,
+): void {
+  const { id, f } = operation;
+  const isKnown = workload.owedKinds.includes(f);
+  // The program of a user may change state of its own before its first request.
+  if (isKnown && plan.file !== undefined) return;
+  try {
+    workload
+      .operation(operation, { client, prng: prngStream(plan.seed, id), memory: new Map() })
+      .next();
+  } catch (error) {
+    const isMistake =
+      error instanceof HarnessError ||
+      (plan.file === undefined && workload.system.errorOf(error) === undefined);
+    if (isMistake)
+      throw planMistake(
+        `operation ${id} of client ${client}`,
+        messageOf(error),
+        isKnown ? undefined : nearest(f, workload.owedKinds),
+      );
+  }
+}

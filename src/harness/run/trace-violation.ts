@@ -1,0 +1,80 @@
+/**
+ * Records the messages of a simulated violation. The plan runs a second time, so that runs without a violation cost nothing.
+ * The trace hash shows that it was the same run.
+ */
+import { violationsIn } from '../../checker/findings.ts';
+import type { RunResult } from '../interfaces/result.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import {
+  MessageRecorder,
+  type MessageTrace,
+  type TracedMessage,
+} from '../messages/message-trace.ts';
+import { asFilm, asProgramFilm } from '../recording/film-formats.ts';
+import type { Recording } from '../recording/recording.ts';
+import { type RunOutcome, type SimulatedSettings, traceHashOf } from './one-run.ts';
+
+/** The trace begins with the run, because a mistake may show long after its cause. It ends so long after the violation. */
+const AFTER_US = 5_000_000;
+/** The messages of so long before the end of a run may still be under way, and would look lost. */
+const UNDER_WAY_US = 200_000;
+const MESSAGES_MAX = 6000;
+/** The messages of this time around the violation come first, and may exceed `MESSAGES_MAX`. */
+const CLOSE = { beforeUs: 2_500_000, afterUs: 500_000, max: 20_000 };
+
+/** Returns the recording as it is if the run has no violation or no messages, or if the second run was another one. */
+export function withMessageTrace(
+  { plan, result, recording }: RunOutcome,
+  workload: Workload,
+  settings: SimulatedSettings,
+): Recording {
+  if (result.verdict !== 'violation') return recording;
+  const recorder = new MessageRecorder();
+  const isSameRun = traceHashOf(plan, workload, { ...settings, recorder }) === result.traceHash;
+  if (!isSameRun || recorder.messages.length === 0) return recording;
+  const messageTrace = selectMessages(recorder, result, recording);
+  return workload.system.simulation === undefined
+    ? { ...recording, messageTrace, film: asFilm(messageTrace) }
+    : { ...recording, messageTrace, programFilm: asProgramFilm(messageTrace) };
+}
+
+/** Of too many messages it keeps those nearest to the violation and the faults. */
+export function selectMessages(
+  { messages: recorded, cuts, nodeNames }: MessageRecorder,
+  result: Pick<RunResult, 'checks' | 'faults'>,
+  { history, durationNs }: Pick<Recording, 'history' | 'durationNs'>,
+): MessageTrace {
+  const violationUs = (timeOfViolation(result.checks, history) ?? durationNs) / 1000;
+  const endUs = Math.max(violationUs, durationNs / 1000 - UNDER_WAY_US);
+  const toUs = Math.min(endUs, violationUs + AFTER_US);
+  const faultsUs = result.faults
+    .flatMap(({ applied, verified }) => [applied, verified])
+    .flatMap((ns) => (ns === undefined ? [] : [ns / 1000]));
+  const isClose = ({ sentUs, arrivedUs }: TracedMessage): boolean =>
+    sentUs <= violationUs + CLOSE.afterUs && (arrivedUs ?? sentUs) >= violationUs - CLOSE.beforeUs;
+  const nearest = (messages: TracedMessage[], momentsUs: number[], max: number): TracedMessage[] =>
+    messages
+      .map((one) => ({ one, gapUs: Math.min(...momentsUs.map((us) => Math.abs(us - one.sentUs))) }))
+      .sort((a, b) => a.gapUs - b.gapUs)
+      .slice(0, Math.max(0, max))
+      .map(({ one }) => one);
+  const all = recorded.filter(({ sentUs, text }) => sentUs <= toUs && text !== '');
+  const close = nearest(all.filter(isClose), [violationUs], CLOSE.max);
+  const far = all.filter((message) => !isClose(message));
+  const kept = new Set([
+    ...close,
+    ...nearest(far, [violationUs, ...faultsUs], MESSAGES_MAX - close.length),
+  ]);
+  const messages = all.filter((message) => kept.has(message));
+  return { fromUs: 0, toUs, nodeNames, messages, cuts, omitted: all.length - messages.length };
+}
+
+function timeOfViolation(
+  checks: RunResult['checks'],
+  history: Recording['history'],
+): number | undefined {
+  const anomaly = violationsIn(checks)[0]?.anomaly;
+  const shown = new Set(anomaly?.entries);
+  const times = history.filter(({ index }) => shown.has(index)).map(({ time }) => time);
+  return anomaly?.time ?? (times.length === 0 ? undefined : Math.max(...times));
+}

@@ -1,0 +1,50 @@
+/** Judges a stored run again, with the checkers as they are now. */
+
+import { realpathSync } from 'node:fs';
+import { umpireVersion } from '../../build/umpire-version.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
+import { createDatedDirectory } from '../../harness/store/store.ts';
+import { writeRunReports } from '../../report/index.ts';
+import type { Traits } from '../engine/testbed.ts';
+import { countsOf, replayCommands } from '../stored/save-run.ts';
+import { reportInput, type StoredRun, withSessions } from '../stored/stored-run.ts';
+import { exitCodeOf } from '../summary/exit-code.ts';
+import { shownPath } from '../summary/host.ts';
+import type { Summary } from '../summary/summary.ts';
+import { limitsOf } from '../summary/unjudged.ts';
+import { judgeAgain } from './judge-again.ts';
+
+/** The new result and its report go to `checks/<time>` in the directory of the run. */
+export function checkRun(
+  run: StoredRun,
+  workload: Workload,
+  traits: Traits | undefined,
+  budgetMs: number,
+): { readonly result: RunResult; readonly summary: Summary } {
+  const { directory, plan, recording } = run;
+  const { evidence: _, ...judged } = judgeAgain(withSessions(run, traits), workload, budgetMs);
+  const { notJudged: __, ...stored } = run.result;
+  const sentence = namingPlantedBugs(judged, plan.zoo);
+  const marked = judged.reasons.map((reason) => (reason === judged.sentence ? sentence : reason));
+  const renewed = { ...stored, ...judged, sentence, reasons: marked, checkedBy: umpireVersion() };
+  const result = traits?.withNames?.(renewed, plan) ?? renewed;
+  const checked = createDatedDirectory(realpathSync(directory.path), 'checks', Date.now());
+  const { verdict, reasons, seed, planHash, traceHash } = result;
+  const resultFile = checked.writeResult(result);
+  const report = writeRunReports(checked.path, reportInput(plan, result, recording));
+  const summary: Summary = {
+    ...{ verdict, sentence: result.sentence, reasons, seed, planHash, traceHash },
+    counts: countsOf([result]),
+    ...limitsOf([result]),
+    exitCode: exitCodeOf(verdict),
+    paths: {
+      directory: shownPath(directory.path),
+      report: shownPath(report),
+      result: shownPath(resultFile),
+    },
+    next: replayCommands(directory.path, plan, result, traits),
+  };
+  return { result, summary };
+}

@@ -1,0 +1,132 @@
+/**
+ * Everything that takes part in a run, as one object. Workers run it, and with known bugs in its sources it is
+ * imported from a bundle, so that one run uses one copy of every class.
+ */
+
+import { generatePlan } from '../../harness/generate/generator.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
+import {
+  runPlan,
+  runSimulated,
+  type SimulatedSettings,
+  traceHashOf,
+} from '../../harness/run/one-run.ts';
+import { withMessageTrace } from '../../harness/run/trace-violation.ts';
+import {
+  type ShrinkProgress,
+  type ShrinkTask,
+  type ShrunkPlan,
+  shrinkAndExplain,
+} from '../../harness/shrink/explain.ts';
+import { type SerializedRecording, serializeRecording } from './lazy-recording.ts';
+
+export interface SimulationTask {
+  readonly plan: Plan;
+  /** Of the sources, for the result. */
+  readonly commit?: string | null;
+  /** Run the plan a second time, for its trace hash. */
+  readonly isTwice?: boolean;
+  /** Acknowledge faults without injecting them. */
+  readonly isInert?: boolean;
+  /** Return the recording as `serialized`. */
+  readonly isLazy?: boolean;
+  /** When to return the recording too. */
+  readonly keep: 'never' | 'unless-pass' | 'always';
+}
+
+export interface SimulationRun {
+  readonly result: RunResult;
+  readonly operations: number;
+  readonly simulatedMs: number;
+  readonly secondTraceHash?: string | null;
+  readonly recording?: Recording;
+  readonly serialized?: SerializedRecording;
+}
+
+export interface Engine {
+  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly generatePlan: typeof generatePlan;
+  readonly runPlan: typeof runPlan;
+  readonly simulate: (task: SimulationTask) => SimulationRun;
+  readonly shrink: (task: ShrinkTask, report?: ShrinkProgress) => ShrunkPlan;
+}
+
+/**
+ * A module that exports the result as `engine` and passes it to `serveCalls` can be run by workers:
+ *
+ *   export const engine = makeEngine(workloads);
+ *   serveCalls(engine);
+ */
+export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
+  const settings = { now: () => Date.now(), commit: null };
+  const workloadOf = ({ workload }: Plan): Workload => {
+    const found = workloads.get(workload);
+    if (found === undefined) throw new Error(`no workload is called ${workload}`);
+    return found;
+  };
+  return {
+    workloads,
+    generatePlan,
+    runPlan,
+    simulate: (task) => simulate(task, workloadOf(task.plan), settings),
+    shrink: (task, report) =>
+      shrinkAndExplain(
+        task,
+        (plan, more) => runSimulated(plan, workloadOf(plan), { ...settings, ...more }),
+        report,
+        workloadOf(task.plan).lockstep,
+      ),
+  };
+}
+
+function simulate(
+  { plan, commit = null, isTwice = false, isInert = false, isLazy = false, keep }: SimulationTask,
+  workload: Workload,
+  shared: SimulatedSettings,
+): SimulationRun {
+  const settings = { ...shared, commit, ...(isInert ? { wrap: withoutInjection } : {}) };
+  const outcome = runSimulated(plan, workload, settings);
+  const { result } = outcome;
+  // A run that broke off has no whole trace to compare.
+  const isRepeated = isTwice && result.verdict !== 'harness-error';
+  const secondTraceHash = isRepeated ? traceHashOf(plan, workload, settings) : undefined;
+  const recording =
+    keep === 'never' ? outcome.recording : withMessageTrace(outcome, workload, settings);
+  const { recording: kept, ...run } = toSimulationRun({ result, recording }, keep);
+  return {
+    ...run,
+    ...(kept && (isLazy ? { serialized: serializeRecording(kept) } : { recording: kept })),
+    ...(secondTraceHash === undefined ? {} : { secondTraceHash }),
+  };
+}
+
+/** Counts what a run did, and drops its recording unless `keep` asks for it. */
+export function toSimulationRun(
+  { result, recording }: { readonly result: RunResult; readonly recording: Recording },
+  keep: SimulationTask['keep'],
+): SimulationRun {
+  const isKept = keep === 'always' || (keep === 'unless-pass' && result.verdict !== 'pass');
+  return {
+    result,
+    operations: recording.history.filter((entry) => entry.type === 'invoke').length,
+    simulatedMs: Math.round(recording.durationNs / 1e6),
+    ...(isKept ? { recording } : {}),
+  };
+}
+
+/** Acknowledges every fault and does nothing: the harness must notice. */
+function withoutInjection(world: World): World {
+  return new Proxy(world, {
+    get(target, property) {
+      if (property === 'inject') {
+        return (_: unknown, done: (error?: string) => void) => target.schedule(0, () => done());
+      }
+      const value: unknown = Reflect.get(target, property, target);
+      return typeof value === 'function' ? value.bind(target) : value;
+    },
+  });
+}

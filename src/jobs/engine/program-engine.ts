@@ -1,0 +1,73 @@
+/** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
+import { dirname } from 'node:path';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { traceHashOf } from '../../harness/run/one-run.ts';
+import { Audit } from '../../harness/world/programs/audit.ts';
+import type { Aliases } from '../../harness/world/programs/guest.ts';
+import { importModule } from '../../harness/world/programs/loader.ts';
+import { ProgramWorld } from '../../harness/world/programs/program-world.ts';
+import { replacements } from '../../harness/world/programs/resolve.ts';
+import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
+
+/** `file` is the absolute path of the module that exports `described`. The engine must not be called in a promise reaction. */
+export function programEngine(
+  file: string,
+  described: Iterable<Workload>,
+  aliases: Aliases,
+): Engine {
+  const audited = new Set<string>();
+  let audit: Audit | undefined;
+
+  function simulated(outer: Workload): Workload {
+    // Each run evaluates the file anew. Operations and checkers may share its variables, so both come from that instance.
+    let own = outer;
+    const loadSystem = async (): Promise<System> => {
+      const { workload, workloads = [workload] } = await importModule(file);
+      own = Object.values(workloads as object).findLast(({ name }) => name === outer.name);
+      return own.system;
+    };
+    const { system } = outer;
+    // The audit compares two runs, so the run that records the messages is not a part of it.
+    const simulation = (plan: Plan, recorder?: MessageRecorder): ProgramWorld =>
+      new ProgramWorld({
+        plan,
+        system,
+        loadSystem,
+        aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
+        ...(recorder === undefined ? { audit } : { recorder }),
+      });
+    return {
+      ...outer,
+      system: { ...system, simulation, errorOf: (error) => own.system.errorOf(error) },
+      setup: (params) => own.setup(params),
+      operation: (operation, context) => own.operation(operation, context),
+      goals: (evidence) => own.goals?.(evidence) ?? [],
+      checkers: outer.checkers.map((checker, index) => ({
+        ...checker,
+        check: (evidence) => (own.checkers[index] ?? checker).check(evidence),
+      })),
+    };
+  }
+
+  const engine = makeEngine(new Map(Array.from(described, (one) => [one.name, simulated(one)])));
+
+  function simulate(task: SimulationTask): SimulationRun {
+    const workload = engine.workloads.get(task.plan.workload);
+    if (workload === undefined || audited.has(workload.name)) return engine.simulate(task);
+    audit = new Audit();
+    try {
+      const secondTraceHash = traceHashOf(task.plan, workload, { now: Date.now, commit: null });
+      audit.rewind();
+      const run = engine.simulate({ ...task, isTwice: false });
+      return task.isTwice === true && secondTraceHash !== null ? { ...run, secondTraceHash } : run;
+    } finally {
+      if (audit.failure === undefined) audited.add(workload.name);
+      audit = undefined;
+    }
+  }
+
+  return { ...engine, simulate };
+}

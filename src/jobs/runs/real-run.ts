@@ -1,0 +1,62 @@
+/** Runs one plan on real servers, and shows how far it is. An interrupt ends the run early. */
+
+import { counted } from '../../base/counted.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { RunStatus } from '../../harness/run/interpreter.ts';
+import { selectMessages } from '../../harness/run/trace-violation.ts';
+import { discardNodeFiles, holdNodeFiles } from '../../harness/store/node-files.ts';
+import {
+  describeNodes,
+  describeWorld,
+  type FinishedRun,
+  type RunContext,
+} from '../engine/run-context.ts';
+import type { RealWorldName } from '../engine/testbed.ts';
+
+export async function runForReal(
+  plan: Plan,
+  name: RealWorldName,
+  context: RunContext,
+): Promise<FinishedRun> {
+  const { testbed, signal, progress, commit } = context;
+  const title = `${plan.workload}, ${describeNodes(plan.cluster)} in ${describeWorld(name)}`;
+  progress.update(`starting ${title}`, { share: 0 });
+  const startedMs = performance.now();
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    const engine = await testbed.importEngine(plan.zoo ?? []);
+    const workload = engine.workloads.get(plan.workload) as Workload;
+    const world = await testbed.makeWorld(name, plan, (line) => progress.line(line));
+    const nodeFiles = plan.file === undefined ? undefined : holdNodeFiles();
+    if (nodeFiles !== undefined) world.leaveFilesIn?.(nodeFiles);
+    let run = await new Promise<FinishedRun>((resolve) => {
+      const settings = { now: () => Date.now(), commit, signal };
+      const status = engine.runPlan(plan, world, workload, settings, resolve);
+      timer = setInterval(() => {
+        const now = status();
+        const spentMs = performance.now() - startedMs;
+        const share = spentMs / (spentMs + now.leftMs);
+        progress.update(`${describeStatus(now)} · ${title}`, { share });
+      }, 1_000);
+    });
+    const recorder = world.used?.recorder;
+    if (run.result.verdict === 'violation' && recorder?.messages[0] !== undefined) {
+      const messageTrace = selectMessages(recorder, run.result, run.recording);
+      run = { ...run, recording: { ...run.recording, messageTrace } };
+    }
+    if (nodeFiles === undefined) return run;
+    if (run.result.verdict !== 'pass') return { ...run, nodeFiles };
+    discardNodeFiles(nodeFiles);
+    return run;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+function describeStatus({ waitingFor, operations, faults }: RunStatus): string {
+  const waiting = waitingFor === undefined ? [] : [`waiting for ${waitingFor}`];
+  if (waitingFor !== undefined && operations === 0) return waiting.join('');
+  const fault = [...new Set(faults)].join(', ') || 'no fault now';
+  return [...waiting, counted(operations, 'operation'), fault].join(' · ');
+}

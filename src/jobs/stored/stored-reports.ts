@@ -1,0 +1,79 @@
+/** Writes reports from stored files alone. The first reports of a job are written in this way too, so `report` gives the same ones. */
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { commandLine } from '../../build/installation.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import {
+  REPORT_FILES,
+  writeComparisonReports,
+  writePortfolioReports,
+  writeRunReports,
+  writeToleranceReports,
+} from '../../report/index.ts';
+import { withPresentPaths } from './save-run.ts';
+import { readComparison, readJob, readTolerance } from './stored-jobs.ts';
+import { readReportInput } from './stored-run.ts';
+
+export interface WrittenReport {
+  /** The path of the HTML file. */
+  readonly report: string;
+  readonly verdict: Verdict;
+  /** What the report lacks. */
+  readonly gap?: string | undefined;
+}
+
+/** Writes the reports of the `result.json` in this directory, whichever command has stored it. */
+export function writeStoredReports(directory: RunDirectory): WrittenReport {
+  const { path } = directory;
+  const result = directory.readResult();
+  const { verdict } = result;
+  if ('systems' in result)
+    return { verdict, report: writeComparisonReports(path, readComparison(directory, result)) };
+  if ('tables' in result)
+    return { verdict, report: writeToleranceReports(path, readTolerance(directory, result)) };
+  if ('runs' in result || 'selfCheck' in result) {
+    const { input, gap } = readJob(directory, result);
+    // The first reports of such a job show more than these can.
+    if (gap !== undefined) for (const name of REPORT_FILES) keepEarlier(directory.file(name));
+    return { verdict, gap, report: writePortfolioReports(path, input) };
+  }
+  // `check` stores its result in `RUN/checks/TIME`.
+  const run = 'checkedBy' in result ? new RunDirectory(join(path, '../..')) : directory;
+  const input = withPresentPaths(run, readReportInput(run, directory));
+  return { verdict, report: writeRunReports(path, input) };
+}
+
+/** These folders of a run hold files of its nodes, whatever their names are. */
+const ofNodes = new Set(['events', 'servers', 'nodes']);
+
+/**
+ * Writes the reports of all results in and below a directory. Returns those that are not part of another one: one for a run or
+ * a job, and several for `zoo run` or a whole store.
+ */
+export function writeAllReports(given: string): WrittenReport[] {
+  const path = followLatest(given);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  const isOfRun = ['plan.json', 'result.json', ...REPORT_FILES].includes(basename(path));
+  const folder = stats?.isFile() === true && isOfRun ? dirname(path) : path;
+  const written = stats?.isDirectory() || folder !== path ? writeBelow(realpathSync(folder)) : [];
+  if (written.length > 0) return written;
+  throw new HarnessError(
+    'run-missing',
+    `${path} ${stats === undefined ? 'does not exist' : 'holds no result.json'}`,
+    `name the directory of a finished run or job; ${commandLine('run')} makes a first run`,
+  );
+}
+
+/** Links are not followed, so that `latest` does not count twice. */
+function writeBelow(path: string): WrittenReport[] {
+  const hasResult = existsSync(join(path, 'result.json'));
+  const own = hasResult ? writeStoredReports(new RunDirectory(path)) : undefined;
+  const isRun = existsSync(join(path, 'plan.json'));
+  const inner = readdirSync(path, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !(isRun && ofNodes.has(entry.name)))
+    .flatMap(({ name }) => writeBelow(join(path, name)));
+  return own === undefined ? inner : [own];
+}

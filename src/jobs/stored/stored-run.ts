@@ -1,0 +1,272 @@
+/** Writes everything that a run recorded to its directory, and reads it back. */
+
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatCount } from '../../base/counted.ts';
+import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
+import { commandLine } from '../../build/installation.ts';
+import type { Plan, RunResult } from '../../harness/index.ts';
+import type { TimedEvent } from '../../harness/interfaces/evidence.ts';
+import { RESULT_FORMAT } from '../../harness/interfaces/result.ts';
+import type { SessionFormat, SystemTraits } from '../../harness/interfaces/traits.ts';
+import type { WireRecording } from '../../harness/messages/wire-tap/wire-tap.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
+import {
+  ARCHIVE,
+  archiveHash,
+  checkArchive,
+  filesBelow,
+  type RunFiles,
+} from '../../harness/store/evidence-archive.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { readMessageTrace, saveMessageTrace } from '../../harness/store/message-trace-file.ts';
+import { readPlan, readShownPlan } from '../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import type { StoredFormat } from '../../harness/support/stored-format.ts';
+import { damaged, parseStored, parseStoredLines } from '../../harness/support/stored-format.ts';
+import { type ReportInput, writeRunReports } from '../../report/index.ts';
+
+/** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
+const RECORDING: StoredFormat = { name: 'a recording', version: 3 };
+/** Version 3 differs only by its archive. A run without one is stored as version 2, which earlier releases open. */
+const PLAIN_VERSION = 2;
+const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
+
+const AS_JSON: SessionFormat = {
+  format: (record) => JSON.stringify(record),
+  parse: (lines) => lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line)),
+};
+
+/** The rest of a recording, besides history, events and the servers' files. */
+type RecordingMetadata = Omit<
+  Recording,
+  'history' | 'sessions' | 'events' | 'files' | 'logs' | 'wires'
+> & {
+  readonly logs: readonly (readonly [number, readonly string[]])[];
+  readonly wires?: Omit<WireRecording, 'events'>;
+};
+
+/** Reports do not show the rest, which takes longest to read. */
+type ShownRecording = Omit<Recording, 'sessions' | 'files' | 'wires'>;
+
+export interface StoredRun {
+  readonly directory: RunDirectory;
+  readonly plan: Plan;
+  readonly result: RunResult;
+  readonly recording: Recording;
+}
+
+export function reportInput(plan: Plan, result: RunResult, recording: ShownRecording): ReportInput {
+  const { history, events, messageTrace, output, logRecords } = recording;
+  return { plan, result, history, events, messageTrace, output, logRecords };
+}
+
+/** Collects files in memory. */
+class Unwritten extends RunDirectory {
+  readonly files = new Map<string, Uint8Array>();
+
+  override write(name: string, content: string | Uint8Array): string {
+    this.files.set(name, typeof content === 'string' ? Buffer.from(content) : content);
+    return name;
+  }
+}
+
+/** The large files of a recording: its history, events, sessions and tap, and the files of the servers. */
+export function evidenceOf(
+  recording: Recording,
+  { sessions = AS_JSON }: SystemTraits = {},
+): RunFiles {
+  const run = new Unwritten('.');
+  run.writeEvidence(recording);
+  run.writeSessions((recording.sessions ?? []).map((one) => sessions.format(one)));
+  if (recording.wires !== undefined) run.writeTap(recording.wires.events);
+  for (const [sid, files] of recording.files) {
+    for (const [name, bytes] of files) run.write(`servers/${sid}/${name}`, bytes);
+  }
+  for (const [name, log] of recording.serviceLogs ?? []) run.write(`services/${name}.log`, log);
+  return run.files;
+}
+
+/** Returns the path of the report, which shows the run as it was stored. `evidence` may be packed. */
+export function saveRun(
+  directory: RunDirectory,
+  plan: Plan,
+  result: RunResult,
+  recording: Recording,
+  evidence: RunFiles,
+): string {
+  directory.writePlan(plan, result.umpireVersion);
+  for (const [name, bytes] of evidence) directory.write(name, bytes);
+  const {
+    history: _,
+    sessions: __,
+    events: ___,
+    files: ____,
+    serviceLogs: _____,
+    logs,
+    wires,
+    ...rest
+  } = saveMessageTrace(directory, recording);
+  const archive = evidence.get(ARCHIVE);
+  const stored = {
+    ...(archive ? { v: RECORDING.version, archive: archiveHash(archive) } : { v: PLAIN_VERSION }),
+    ...rest,
+    logs: [...logs],
+    wires: wires && { ...wires, events: undefined },
+  };
+  directory.write('recording.json', `${toJson(stored, 1)}\n`);
+  directory.writeResult(result);
+  return writeRunReports(directory.path, readReportInput(directory));
+}
+
+/**
+ * `given`: a run directory, the directory of many runs (the only or the most important one is used), or a plan file.
+ * Throws HarnessError with what is missing.
+ */
+export function locateRun(given: string): {
+  readonly directory?: string;
+  readonly plan: string;
+  /** The result of all runs together, if the run was chosen from many. */
+  readonly job?: Pick<RunResult, 'verdict' | 'sentence' | 'replay'>;
+} {
+  const path = followLatest(given);
+  if (!existsSync(path)) {
+    throw new HarnessError(
+      'run-missing',
+      `${path} does not exist`,
+      `name a run directory or a plan.json; ${commandLine('run')} makes a first run`,
+    );
+  }
+  if (statSync(path).isFile()) {
+    const parent = join(path, '..');
+    const isInRun = existsSync(join(parent, 'result.json')) && path.endsWith('plan.json');
+    return isInRun ? { directory: parent, plan: path } : { plan: path };
+  }
+  if (existsSync(join(path, 'plan.json'))) {
+    return { directory: path, plan: join(path, 'plan.json') };
+  }
+  const focus = portfolioFocus(path);
+  if (focus !== undefined) {
+    return { ...locateRun(join(path, focus)), job: new RunDirectory(path).readResult() };
+  }
+  const runs = readdirSync(path).filter((name) => existsSync(join(path, name, 'plan.json')));
+  const [first] = runs.sort();
+  if (first === undefined) {
+    throw new HarnessError(
+      'run-missing',
+      `${path} holds no run that can be repeated`,
+      `name the directory of a run, or a plan.json; ${commandLine('serve')} shows all runs`,
+    );
+  }
+  if (runs.length === 1) return locateRun(join(path, first));
+  throw new HarnessError(
+    'run-missing',
+    `${path} holds ${formatCount(runs.length)} runs`,
+    `name one of them, such as ${join(path, first)}`,
+  );
+}
+
+function portfolioFocus(path: string): string | undefined {
+  const file = join(path, 'result.json');
+  if (!existsSync(file)) return undefined;
+  const { focus } = parseStored<{ readonly focus?: unknown }>(
+    readFileSync(file, 'utf8'),
+    file,
+    RESULT_FORMAT,
+  );
+  return typeof focus === 'string' && existsSync(join(path, focus)) ? focus : undefined;
+}
+
+/** Reads all but the sessions, which only the run's system can read: see `withSessions`. */
+export function loadRun(path: string): StoredRun {
+  const located = locateRun(path);
+  if (located.directory === undefined) {
+    throw new HarnessError(
+      'run-missing',
+      `${path} is a plan, not a run`,
+      'name the directory of a run; replay runs a plan',
+    );
+  }
+  const directory = new RunDirectory(located.directory);
+  const result = directory.readResult();
+  const plan = readPlan(located.plan);
+  const { wires, ...metadata } = readMetadata(directory);
+  const recording: Recording = {
+    ...readShown(directory, plan, result, metadata),
+    ...(wires === undefined ? {} : { wires: { ...wires, events: directory.readTap() } }),
+    files: bySid(filesBelow(directory.path, 'servers')),
+  };
+  return { directory, plan, result, recording };
+}
+
+/** `judged` has the result. It is another directory if the run was checked again. */
+export function readReportInput(run: RunDirectory, judged: RunDirectory = run): ReportInput {
+  const [result, plan] = [judged.readResult(), readShownPlan(run.file('plan.json'))];
+  return reportInput(plan, result, readShown(run, plan, result, readMetadata(run)));
+}
+
+function readShown(
+  directory: RunDirectory,
+  plan: Plan,
+  { nodes }: RunResult,
+  metadata: Omit<RecordingMetadata, 'wires'>,
+): ShownRecording {
+  // The system of a user numbers the versions of its events itself.
+  const format = plan.file === undefined ? EVENTS : undefined;
+  const events = [...filesBelow(directory.path, 'events')]
+    .filter(([name]) => /^\d+\.ndjson$/.test(name))
+    .map(([name, bytes]): [number, TimedEvent[]] => [
+      Number.parseInt(name, 10),
+      parseStoredLines(new TextDecoder().decode(bytes), directory.file(`events/${name}`), format),
+    ]);
+  return {
+    ...metadata,
+    logs: new Map(metadata.logs),
+    messageTrace: readMessageTrace(directory, metadata, nodes),
+    history: directory.readHistory(),
+    events: new Map(events.sort(([one], [other]) => one - other)),
+  };
+}
+
+export function withSessions(run: StoredRun, { sessions = AS_JSON }: SystemTraits = {}): StoredRun {
+  const { directory, recording } = run;
+  const lines = directory.readSessions();
+  if (lines === undefined) return run;
+  const file = directory.file('sessions.ndjson');
+  // A run without sessions has no such file. The checkers would skip an empty one in silence.
+  if (lines.every((line) => line.trim() === '')) throw damaged(file, 'it is empty');
+  try {
+    return { ...run, recording: { ...recording, sessions: [...sessions.parse(lines)] } };
+  } catch (error) {
+    throw error instanceof SyntaxError ? damaged(file, error.message) : error;
+  }
+}
+
+export function readMetadata(directory: RunDirectory): RecordingMetadata {
+  const file = directory.file('recording.json');
+  if (!existsSync(file)) {
+    throw new HarnessError(
+      'run-incomplete',
+      `${file} is missing: the run was stopped before its end`,
+      'replay its plan.json instead',
+    );
+  }
+  const text = readFileSync(file, 'utf8');
+  type Stored = RecordingMetadata & { readonly v?: number; readonly archive?: string };
+  const { v, archive = '', ...metadata } = parseStored<Stored>(text, file, RECORDING);
+  if (v === RECORDING.version) checkArchive(directory.path, archive);
+  return metadata;
+}
+
+/** Splits paths such as `2/version-2/log.1` at their first folder. */
+function bySid(files: RunFiles): Map<number, Map<string, Uint8Array>> {
+  const servers = new Map<number, Map<string, Uint8Array>>();
+  for (const [path, bytes] of files) {
+    const [, sid, name] = /^(\d+)\/(.+)$/s.exec(path) ?? [];
+    if (name === undefined) continue;
+    servers.set(Number(sid), (servers.get(Number(sid)) ?? new Map()).set(name, bytes));
+  }
+  return new Map([...servers].sort(([one], [other]) => one - other));
+}

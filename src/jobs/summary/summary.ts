@@ -1,0 +1,47 @@
+/** The outcome of a command, as the terminal, `--json` and GitHub show it. */
+
+import type { Verdict } from '../../checker/verdict.ts';
+import type { Claim } from '../../harness/interfaces/result.ts';
+import type { FailureGroup } from '../../harness/judge/failure-groups.ts';
+
+export interface Summary {
+  readonly verdict: Verdict;
+  readonly sentence: string;
+  readonly reasons: readonly string[];
+  /** The failed runs of a job, grouped by property. */
+  readonly failures?: readonly FailureGroup[];
+  /** With `failures`: those of `reasons` that belong to no single run. */
+  readonly remarks?: readonly string[];
+  /** The bugs of the zoo that were put into the sources. */
+  readonly plantedBugs?: readonly string[];
+  /** The version that real servers reported, if they are not only Umpire's. */
+  readonly serverVersion?: string;
+  readonly seed: string;
+  readonly planHash: string | null;
+  readonly traceHash: string | null;
+  readonly counts: Readonly<Record<string, number>>;
+  /** How many cases the checkers excused, by `checker: reason`. */
+  readonly excused?: Readonly<Record<string, number>>;
+  /** The checkers that lacked their evidence, each with the reason. */
+  readonly notJudged?: Readonly<Record<string, string>>;
+  /** Rare events that the run contained, and how often. */
+  readonly reached?: Readonly<Record<string, number>>;
+  /** Which faults a violation needs, if this was measured. */
+  readonly needs?: readonly string[];
+  readonly claims?: readonly Claim[];
+  /** How far the servers followed the models. */
+  readonly lockstep?: Claim;
+  readonly searches?: Claim;
+  readonly exitCode: number;
+  readonly paths: Readonly<Record<string, string>>;
+  /** Suggested next commands, one per line. */
+  readonly next: readonly string[];
+}
+
+export const verdictWords: Readonly<Record<Verdict, string>> = {
+  pass: '✓ PASS',
+  violation: '✕ VIOLATION',
+  unknown: '? UNKNOWN',
+  'not-exercised': '○ NOT EXERCISED',
+  'harness-error': '! HARNESS ERROR',
+};

@@ -1,0 +1,59 @@
+/** The one way from a stored plan to its system. */
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { checkRunnable } from '../../harness/run/plan-mistakes.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { enterWorld } from '../../harness/world/namespace/enter.ts';
+import type { PlanSource, Testbed } from '../engine/testbed.ts';
+import { requireInjectable } from '../plans/plan-run.ts';
+import { type JobContext, type JobHost, withTestbed } from './job-context.ts';
+
+export interface FoundPlan {
+  /** The plan's file, the directory of its run, or the seed that gave it. */
+  readonly path: string;
+  readonly plan: Plan;
+  readonly source: PlanSource;
+}
+
+export interface PlanSystem {
+  /** With the testbed of the plan's system. */
+  readonly context: JobContext;
+  readonly workload: Workload;
+  readonly world: WorldName;
+}
+
+/** Without `asked`, the world is one that fits the plan. This may load the user's code, so the caller has to get consent first. */
+export async function systemOf(
+  { plan, path, source }: FoundPlan,
+  asked: WorldName | undefined,
+  host: JobHost,
+): Promise<PlanSystem> {
+  const chosen = asked ?? (plan.running === undefined ? undefined : 'running');
+  const say = (line: string): void => host.progress.line(line);
+  const { testbed, world } = await source.open(plan, chosen, { path, say });
+  return { context: withTestbed(host, testbed), workload: await workloadOf(plan, testbed), world };
+}
+
+/** As `systemOf`, for a plan that will run. Rejects before any node starts if the plan has a mistake, or cannot run there. */
+export async function prepareToRun(...args: Parameters<typeof systemOf>): Promise<PlanSystem> {
+  const [{ plan }] = args;
+  const found = await systemOf(...args);
+  const { context, workload, world } = found;
+  await enterWorld(world, plan.running);
+  checkRunnable(plan, workload);
+  await requireInjectable(plan, world, context);
+  return found;
+}
+
+/** Throws HarnessError if this version does not have the workload of a stored plan. */
+async function workloadOf(plan: Plan, testbed: Testbed): Promise<Workload> {
+  const { workloads } = await testbed.importEngine([]);
+  const workload = workloads.get(plan.workload);
+  if (workload !== undefined) return workload;
+  throw new HarnessError(
+    'unknown-workload',
+    `The plan needs the workload ${plan.workload}, which this version does not have.`,
+    'Use the version that wrote the plan.',
+  );
+}

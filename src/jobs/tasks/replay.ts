@@ -1,0 +1,158 @@
+/**
+ * Runs a stored plan again. A simulation gives the same trace, bit by bit, or says that it did not. Real servers get the same
+ * operations and faults, and the summary says how often the verdict came back.
+ */
+
+import { basename, resolve } from 'node:path';
+import { mergeVerdicts } from '../../checker/verdict.ts';
+import type { RunResult } from '../../harness/index.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
+import { changedVersions } from '../../harness/world/programs/versions.ts';
+import { Meter } from '../engine/meter.ts';
+import { describeWorld, type FinishedRun } from '../engine/run-context.ts';
+import type { RealWorldName } from '../engine/testbed.ts';
+import { carryOut } from '../runs/carry-out.ts';
+import { runAll } from '../runs/run-all.ts';
+import { summarizeRun } from '../stored/save-run.ts';
+import { exitCodeOf } from '../summary/exit-code.ts';
+import type { Summary } from '../summary/summary.ts';
+import { unjudgedFinding } from '../summary/unjudged.ts';
+import type { JobContext, JobHost } from './job-context.ts';
+import { type FoundPlan, prepareToRun } from './plan-system.ts';
+
+/** Real servers repeat a violation in some runs only. */
+const TIMES_AFTER_VIOLATION = 10;
+
+export interface StoredPlan extends FoundPlan {
+  /** The result of its first run, if it is known. */
+  readonly earlier: RunResult | undefined;
+  /** Says that other code stored the plan. Undefined if this code did. */
+  readonly otherVersion: string | undefined;
+  /** Present if the plan was drawn again from its seed. */
+  readonly drawn?: {
+    readonly world: WorldName;
+    readonly argumentsFor: ArgumentsFor;
+    /** Says that the plan does not have the hash that was given with the seed. */
+    readonly mismatch: string | undefined;
+  };
+}
+
+export interface ReplayRequest {
+  /** Default: where the plan ran, or a world that fits it. */
+  readonly world: WorldName | undefined;
+  /** The number of runs on real servers. */
+  readonly times: number | undefined;
+}
+
+export async function replay(
+  stored: StoredPlan,
+  request: ReplayRequest,
+  given: JobHost,
+): Promise<Summary> {
+  const { path, plan, earlier, drawn } = stored;
+  const asked = request.world ?? ((drawn ?? earlier)?.world as WorldName | undefined);
+  stored.source.requireReplay?.(plan, asked);
+  const { context, world } = await prepareToRun(stored, asked, given);
+  const directory = createRunDirectory(
+    context.out,
+    `replay-${basename(resolve(path))}`,
+    Date.now(),
+  );
+  directory.writePlan(plan);
+  const summary =
+    world === 'simulation'
+      ? await replayInSimulation(stored, directory, context)
+      : await replayOnRealServers(stored, world, request.times, directory, context);
+  if (drawn?.mismatch === undefined) return summary;
+  if (summary.exitCode !== ExitCode.pass)
+    return { ...summary, reasons: [...summary.reasons, drawn.mismatch] };
+  const verdict = 'not-exercised';
+  const sentence = `The run was not repeated, and another plan passed. ${drawn.mismatch}`;
+  return { ...summary, verdict, sentence, exitCode: ExitCode[verdict] };
+}
+
+async function replayInSimulation(
+  { plan, earlier, otherVersion, drawn }: StoredPlan,
+  directory: RunDirectory,
+  context: JobContext,
+): Promise<Summary> {
+  const { progress, signal } = context;
+  const missed = context.testbed.traits?.simulationMisses?.(plan);
+  if (missed !== undefined) progress.line(missed);
+  const run = await carryOut(plan, 'simulation', context);
+  const saved = summarizeRun(directory, run, context, drawn?.argumentsFor);
+  const summary = { ...saved, reasons: saved.reasons.concat(otherVersion ?? []) };
+  const { traceHash } = run.result;
+  if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
+    return summary;
+  const versions = changedVersions(earlier.environment, run.result.environment);
+  for (const version of versions) progress.line(`not as in the stored run: ${version}`);
+  if (traceHash === earlier.traceHash) {
+    progress.line(`REPLAYED bit by bit, trace ${traceHash}`);
+    return summary;
+  }
+  // Other sources or an edited plan may give another trace. The same plan with the same sources must not.
+  const changes = [
+    ...versions,
+    ...(otherVersion === undefined ? [] : ['the sources']),
+    ...(earlier.planHash === run.result.planHash ? [] : ['the plan']),
+  ];
+  const isNondeterministic = changes.length === 0;
+  const reason = isNondeterministic
+    ? 'one plan gave two traces with the same sources'
+    : `${changes.join(' and ')} changed`;
+  progress.line(`NOT the same trace: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
+  const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);
+  return { ...summary, exitCode, reasons: [...summary.reasons, reason] };
+}
+
+async function replayOnRealServers(
+  { plan, earlier, drawn }: StoredPlan,
+  world: RealWorldName,
+  askedTimes: number | undefined,
+  directory: RunDirectory,
+  context: JobContext,
+): Promise<Summary> {
+  const { progress, signal } = context;
+  const runs: FinishedRun[] = [];
+  // A seed does not say how its run ended, so its plan runs until it fails.
+  const stopsAtFailure = drawn !== undefined && askedTimes === undefined;
+  const times =
+    askedTimes ?? (stopsAtFailure || earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1);
+  const tasks = Array.from({ length: times }, () => ({ plan }));
+  const meter = new Meter(context, times);
+  meter.step();
+  for await (const run of runAll(tasks, { world }, meter.context)) {
+    meter.step();
+    runs.push(run);
+    progress.line(`run ${runs.length} of ${times}: ${run.result.verdict}. ${run.result.sentence}`);
+    if (stopsAtFailure && isFailure(run.result)) break;
+  }
+  if (runs.length === 0) signal.throwIfAborted();
+  const results = runs.map(({ result }) => result);
+  const worst = mergeVerdicts(results.map((result) => result.verdict));
+  const violations = results.filter((result) => result.verdict === 'violation').length;
+  // A run that passed has no finding that could come back.
+  const wanted = earlier?.verdict === 'violation' ? signatureOf(earlier) : undefined;
+  const repeated = results.filter((result) => signatureOf(result) === wanted).length;
+  const words =
+    `RE-RUN in ${describeWorld(world)} (not the same interleaving): ${violations} of ${runs.length} ` +
+    `violated${wanted === undefined ? '' : `, ${repeated} with the same finding`}.`;
+  progress.line(words);
+  const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
+  const summary = summarizeRun(directory, shown, context, drawn?.argumentsFor);
+  const isGreen = summary.exitCode === ExitCode.pass;
+  const sentence = isGreen && earlier !== undefined ? unjudgedFinding(earlier, results) : undefined;
+  const verdict = 'not-exercised';
+  return {
+    ...summary,
+    ...(sentence === undefined ? {} : { verdict, sentence, exitCode: ExitCode[verdict] }),
+    reasons: [words, ...summary.reasons],
+    counts: { ...summary.counts, replays: runs.length, violations },
+  };
+}

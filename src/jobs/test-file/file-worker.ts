@@ -1,0 +1,26 @@
+/** The worker thread that simulates a test file. */
+import { fileURLToPath } from 'node:url';
+import { exportedModules } from '../../build/modules.ts';
+import type { Engine } from '../engine/engine.ts';
+import { programEngine } from '../engine/program-engine.ts';
+import { serveCalls } from '../engine/worker-pool.ts';
+import { loadSystemFile } from './system-file.ts';
+import { typeScriptHooks } from './user-modules.ts';
+
+/** They describe the test, and the harness must recognize their classes. The other entry points run as simulated code. */
+const SHARED = /\/(harness|checker|services)$/;
+
+export async function serve({ file }: { readonly file: string }): Promise<void> {
+  serveCalls(await fileEngine(file));
+}
+
+async function fileEngine(file: string): Promise<Engine> {
+  const { workloads } = await loadSystemFile(file);
+  const aliases = new Map<string, string | object>();
+  const { exports } = typeScriptHooks().data;
+  for (const { specifier } of exportedModules()) {
+    const url = exports[specifier] as string;
+    aliases.set(specifier, SHARED.test(specifier) ? await import(url) : fileURLToPath(url));
+  }
+  return programEngine(file, workloads.values(), aliases);
+}

@@ -1,0 +1,97 @@
+/** The container world for a system that comes as a Docker image or as a Compose file. */
+
+import { resolve } from 'node:path';
+import { plainLines } from '../../base/plain-text.ts';
+import { commandLine } from '../../build/installation.ts';
+import { whyNotUsable } from '../../build/optional-packages.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import type { ComposeSystem } from '../../harness/world/container/compose/compose-system.ts';
+import { ContainerWorld } from '../../harness/world/container/container-world.ts';
+import { type Engine, findEngine } from '../../harness/world/container/docker.ts';
+import { type OpenEngine, openEngine } from '../../harness/world/container/open-engine.ts';
+import { requireImage } from '../../harness/world/container/user-image.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import { worldOfProcesses } from '../plans/other-world.ts';
+
+/** The engine and the possible faults are looked up once for the whole process. */
+let opening: Promise<OpenEngine<never>> | undefined;
+
+/** `mayBeForwarded`: clients may dial published ports where the host has no route to the containers. */
+export async function makeImageWorld(
+  options: RealWorldOptions,
+  say: (text: string) => void,
+  mayBeForwarded = false,
+): Promise<ContainerWorld> {
+  const { system } = options;
+  const { name, compose } = system;
+  // Compose has the images and the commands of its nodes.
+  const { image, program } = compose ? { image: '', program: () => ({ command: [] }) } : system;
+  if (image === undefined || program === undefined) {
+    throw new HarnessError(
+      'no-such-world',
+      `The system ${name} cannot run in the world container, because it has no \`image\`.`,
+      `Add one, or use --world ${worldOfProcesses()}.`,
+    );
+  }
+  const refusal = (code: string, remedy: string, why: string | undefined): HarnessError =>
+    new HarnessError(
+      code,
+      `${compose ? compose.file : `The image ${image}`} cannot run here.`,
+      `${remedy}. See: ${commandLine('doctor')}`,
+      why,
+    );
+  const engine = await findEngine();
+  const unusable = whyNotUsable(['dockerode', 'testcontainers']);
+  if (unusable !== undefined)
+    throw refusal('no-docker-engine', `Run ${unusable.remedy}`, unusable.why);
+  if (typeof engine === 'string')
+    throw refusal('no-docker-engine', 'Install or start Docker', engine);
+  const project = await readProject(options, engine);
+  if (project === undefined) await requireImage(engine.docker, image);
+  const serverOf = () => ({ image, program, mounts: new Map(), isTraced: false, isOfUser: true });
+  opening ??= openEngine({ stages: {}, of: () => ({ system, serverOf }) }, say);
+  const opened = await opening.catch((error: unknown) => {
+    // Its advice names a world without images.
+    const isOfEngine = error instanceof HarnessError && error.code === 'engine-fails';
+    throw isOfEngine ? refusal(error.code, 'Repair the engine', error.why) : error;
+  });
+  const host = opened.host.withServers({
+    system,
+    compose: project,
+    ...(mayBeForwarded && { morePorts: system.ports }),
+    serverOf,
+    clockMissing: 'the harness cannot move the clock of a program in an image',
+  });
+  return new ContainerWorld({ ...options, host });
+}
+
+/** A job of many runs prints each warning once. */
+const warned = new Set<string>();
+
+async function readProject(
+  { system: { compose, ports }, cluster, folder = '.' }: RealWorldOptions,
+  { docker }: Engine,
+): Promise<ComposeSystem | undefined> {
+  if (compose === undefined) return undefined;
+  if (cluster.nodes !== compose.nodes.length) {
+    throw new HarnessError(
+      'compose-unfit',
+      `The run has ${cluster.nodes} nodes, but \`nodes\` of the system names ${compose.nodes.length}.`,
+      'Leave --nodes out. If the workloads differ in their nodes, choose one with --workload.',
+    );
+  }
+  // These load Docker's packages, which are known to be installed by now.
+  const { readComposeFile } = await import('../../harness/world/container/compose/compose-file.ts');
+  const { composeSystem } = await import('../../harness/world/container/compose/compose-system.ts');
+  const path = resolve(folder, compose.file);
+  const file = await readComposeFile(path, compose.nodes);
+  const taken = (await docker.listNetworks())
+    .flatMap(({ IPAM }) => IPAM?.Config ?? [])
+    .flatMap(({ Subnet }) => Subnet ?? []);
+  const system = composeSystem(path, file, compose.nodes, ports, taken);
+  for (const warning of system.warnings) {
+    if (!warned.has(warning)) process.stderr.write(`Warning: Compose: ${plainLines(warning)}\n`);
+    warned.add(warning);
+  }
+  return system;
+}

@@ -1,0 +1,203 @@
+/** Loads a file that describes a system and its workloads, and tests it with them. */
+
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { commandLine } from '../../build/installation.ts';
+import { NamespaceWorld, ProcessWorld, type Workload } from '../../harness/index.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { faultKinds } from '../../harness/nemesis/faults.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { RunningWorld } from '../../harness/world/running/running-world.ts';
+import { type Engine, makeEngine } from '../engine/engine.ts';
+import type { PlanSource, Testbed } from '../engine/testbed.ts';
+import { worldOfProcesses } from '../plans/other-world.ts';
+import { UsageError } from '../summary/errors.ts';
+import { importUserFile, workerModule } from './user-modules.ts';
+
+export interface SystemFile {
+  /** Relative to the working directory, with `/`, as plans name it. */
+  readonly path: string;
+  readonly workloads: ReadonlyMap<string, Workload>;
+  /** Options of `umpire test` that the file itself gives. */
+  readonly options: Readonly<Record<string, unknown>>;
+}
+
+export async function loadSystemFile(path: string): Promise<SystemFile> {
+  const absolute = resolve(path);
+  if (!existsSync(absolute) || !statSync(absolute).isFile()) {
+    throw new UsageError({
+      code: 'no-system-file',
+      what: `${path} is not a file.`,
+      next: `Write one to start from: ${commandLine('init', shellWord(path))}`,
+    });
+  }
+  if (/\.ya?ml$/.test(path)) {
+    throw new UsageError({
+      code: 'no-system-file',
+      what: `${path} is not a test file.`,
+      next: `Write one for a Compose file: ${commandLine('init', shellWord(path))}`,
+    });
+  }
+  const module = await importUserFile(path, 'system-file-broken');
+  const { workload, workloads = workload === undefined ? [] : [workload], options = {} } = module;
+  const found = Object.values(workloads as object);
+  if (found.length === 0 || !found.every(isWorkload)) {
+    const names = Object.keys(module).join(', ') || 'nothing';
+    throw new UsageError({
+      code: 'no-workload',
+      what: `${path} exports no workload.`,
+      why: `It exports ${names}.`,
+      next: 'Write `export const workload = defineWorkload(system, { … })`, or `workloads = [ … ]`.',
+    });
+  }
+  const scripted = found.find(({ script }) => script !== undefined);
+  if (scripted !== undefined && Object.hasOwn(options as object, 'nemesis')) {
+    throw new UsageError({
+      code: 'bad-options',
+      what: `The workload ${scripted.name} has a script, but \`nemesis\` in the options of ${path} would replace it.`,
+      next: 'Remove one of them. To draw faults for one run, use --nemesis.',
+    });
+  }
+  return {
+    path: relative(process.cwd(), absolute).split(sep).join('/'),
+    workloads: new Map(found.map((one) => [one.name, one] as const)),
+    options: options as SystemFile['options'],
+  };
+}
+
+function isWorkload(value: unknown): value is Workload {
+  const { plan, system, name } = (value ?? {}) as Partial<Workload>;
+  return typeof plan === 'function' && typeof name === 'string' && system !== undefined;
+}
+
+export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
+  const engine: Engine = makeEngine(workloads);
+  return {
+    traits: {
+      ...[...workloads.values()].find(({ system }) => system.traits)?.system.traits,
+      isOfUser: true,
+      // As processes, the nodes may lack any other fault, such as partitions.
+      mayRunAsProcesses: ({ faults }) =>
+        faults.every(({ kind }) => faultKinds.get(kind)?.family === 'process'),
+    },
+    async engineFile() {
+      // Simulated programs run in UTC, and a worker cannot change its time zone.
+      Object.assign(process.env, { TZ: 'UTC' });
+      return workerModule({ file: resolve(path) });
+    },
+    async programWorld(plan) {
+      const { system } = workloads.get(plan.workload) as Workload;
+      requireFit(path, system, 'simulation');
+      if (system.library === undefined) {
+        throw new HarnessError(
+          'not-simulated',
+          `The system in ${path} cannot be simulated.`,
+          `Describe it with defineSystem, or use --world ${worldOfProcesses()}.`,
+        );
+      }
+      const { ProgramWorld } = await import('../../harness/world/programs/program-world.ts');
+      (await import('../../harness/world/programs/resolve.ts')).replacements(
+        system.simulatedModules,
+        dirname(path),
+      );
+      const world = new ProgramWorld({ plan, system, loadSystem: async () => system });
+      world.checkCommands();
+      return world;
+    },
+    importEngine: async () => engine,
+    async makeWorld(name, { cluster, seed, workload, running }, say) {
+      const found = workloads.get(workload);
+      if (found === undefined) {
+        throw new HarnessError(
+          'plan-foreign',
+          `the plan is for the workload ${workload}, which ${path} does not export`,
+          `it exports ${[...workloads.keys()].join(', ')}`,
+        );
+      }
+      const options = { cluster, seed, system: found.system, folder: dirname(resolve(path)) };
+      if (name === 'container')
+        return await (await import('./image-world.ts')).makeImageWorld(options, say);
+      if (name !== 'running') requireFit(path, found.system, name);
+      if (name === 'process') return new ProcessWorld(options);
+      if (name === 'namespace') return new NamespaceWorld(options);
+      if (running !== undefined) {
+        if (found.needsNewCluster !== true) return new RunningWorld({ ...options, running });
+        throw new HarnessError(
+          'no-setup',
+          `The workload ${workload} in ${path} has no setup.`,
+          'Write `setup(client)`: it has to remove the data that the workload uses.',
+          'In a running cluster, data of an earlier test would look like a violation.',
+        );
+      }
+      throw new HarnessError(
+        'no-such-world',
+        `The system in ${path} cannot run in the world ${name}.`,
+        `Use --world ${worldOfProcesses()}.`,
+      );
+    },
+    whyNoContainers: async () => 'the system does not come as an image',
+  };
+}
+
+export const fileSource: PlanSource = {
+  async open({ file = '', workload }, asked, { path }) {
+    const loaded = await loadSystemFile(locateSystemFile(file, path));
+    const world = asked ?? neededWorld(systemsOf(loaded, [workload])) ?? worldOfProcesses();
+    return { testbed: testbedOf(loaded), world };
+  },
+};
+
+const isInContainers = ({ image, compose }: System): boolean => (image ?? compose) !== undefined;
+
+function whyNotIn({ uses = {}, library }: System, world: WorldName): string | undefined {
+  if (world === 'simulation' && library?.isCommand === true)
+    return 'Its clients are programs of their own.';
+  for (const [name, service] of Object.entries(uses)) {
+    const why = service.whyNotIn?.(world);
+    if (why !== undefined) return `It uses the service ${name}: ${why}.`;
+  }
+  return undefined;
+}
+
+/** The world that these systems need, unless any world of processes suits them. */
+export function neededWorld(systems: readonly System[]): WorldName | undefined {
+  if (systems.some(isInContainers)) return 'container';
+  return systems.some((system) => whyNotIn(system, 'namespace')) ? 'process' : undefined;
+}
+
+/** Throws if the system cannot run in that world, and names one in which it can. */
+export function requireFit(path: string, system: System, world: WorldName): void {
+  // The command of an image is not meant for this host.
+  if (isInContainers(system) && world !== 'container') {
+    throw new UsageError({
+      code: 'only-in-containers',
+      what: `The system in ${path} has ${system.compose ? 'a Compose file' : 'an `image`'}, so it runs only in containers.`,
+      next: 'Use --world container.',
+    });
+  }
+  const why = whyNotIn(system, world);
+  if (why === undefined) return;
+  const next = `Use --world ${neededWorld([system]) ?? worldOfProcesses()}.`;
+  throw new HarnessError(
+    'no-such-world',
+    `The system in ${path} cannot run in the world ${world}.`,
+    next,
+    why,
+  );
+}
+
+export const systemsOf = (
+  { workloads }: Pick<SystemFile, 'workloads'>,
+  names: readonly string[],
+): System[] => names.flatMap((name) => workloads.get(name)?.system ?? []);
+
+/** Plans name the file from where the run was started: here, or in a folder above the run. */
+export function locateSystemFile(file: string, run: string): string {
+  if (existsSync(file)) return file;
+  for (let folder = resolve(run); ; folder = dirname(folder)) {
+    if (existsSync(join(folder, file))) return join(folder, file);
+    if (folder === dirname(folder)) return file;
+  }
+}

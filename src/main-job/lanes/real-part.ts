@@ -1,0 +1,223 @@
+/** The part of the main job that runs on real servers: in containers where an engine works, else as processes. */
+
+import { setTimeout } from 'node:timers/promises';
+import { messageOf } from '../../base/thrown.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ModelRun } from '../../harness/judge/job-result.ts';
+import { allEnded } from '../../harness/support/all-ended.ts';
+import { judgeTolerance } from '../../harness/tolerance/judge-tolerance.ts';
+import type { Observation } from '../../harness/tolerance/observation.ts';
+import { Meter } from '../../jobs/engine/meter.ts';
+import { describeWorld, type FinishedRun } from '../../jobs/engine/run-context.ts';
+import type { RealWorldName } from '../../jobs/engine/testbed.ts';
+import { carryOut } from '../../jobs/runs/carry-out.ts';
+import {
+  compareWithModel,
+  type JobRequest,
+  type ScenarioPlan,
+} from '../../systems/zookeeper/scenarios/job-scenario.ts';
+import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
+import { jobEnsembles } from '../list/job-list.ts';
+import { type Ensemble, observe } from '../tolerance/ensembles.ts';
+import type { Lane } from './lane.ts';
+
+export interface RealPart {
+  readonly world: RealWorldName;
+  readonly runs: FinishedRun[];
+  /** Runs that give no evidence: those of containers that failed, and undecided ones that were repeated. */
+  readonly setAside: FinishedRun[];
+  readonly modelRuns: ModelRun[];
+  readonly observations: Observation[];
+  /** The reasons why patterns were not observed. */
+  readonly errors: string[];
+  readonly notes: string[];
+  whyNoContainers?: string;
+}
+
+export interface RealWork {
+  readonly request: JobRequest;
+  readonly listed: readonly ScenarioPlan[];
+  /** The runs in lockstep. */
+  readonly driven: readonly ScenarioPlan[];
+  readonly lane: Lane;
+  /** The times of work that runs beside other work of the lane are listed under this name. */
+  readonly track?: string;
+  /** Pauses the simulation while `act` runs. */
+  alone<T>(act: () => Promise<T>): Promise<T>;
+}
+
+/** A world that the user names is used, or the job fails. */
+export async function runRealPart(work: RealWork, asked?: RealWorldName): Promise<RealPart> {
+  if (asked !== undefined) return await runIn(emptyPart(asked), work);
+  const { lane } = work;
+  const { testbed, progress, signal } = lane.context;
+  progress.update('looking for a Docker engine');
+  const say = (text: string): void => {
+    progress.update(text);
+    progress.detail?.(text);
+  };
+  const why = await lane.timed('Docker engine', () => testbed.whyNoContainers(say));
+  const fallback = emptyPart('process');
+  if (why === undefined) {
+    progress.line('Real servers run in containers.');
+    const part = emptyPart('container');
+    await runIn(part, work).catch((error) => part.errors.push(messageOf(error)));
+    const failure = worldFailure(part);
+    if (failure === undefined || signal.aborted) return part;
+    note(fallback, lane, `Real servers run as processes, because containers failed: ${failure}`);
+    lane.leftOut.length = 0;
+    fallback.setAside.push(...part.setAside, ...part.runs);
+  } else {
+    note(fallback, lane, 'Real servers run as processes, because Docker cannot be used here.');
+    fallback.whyNoContainers = why;
+    progress.detail?.(`  ${why}`);
+  }
+  return await runIn(fallback, work);
+}
+
+function emptyPart(world: RealWorldName): RealPart {
+  return { world, runs: [], setAside: [], modelRuns: [], observations: [], errors: [], notes: [] };
+}
+
+function note(part: RealPart, lane: Lane, text: string): void {
+  part.notes.push(text);
+  lane.context.progress.line(text);
+}
+
+/**
+ * Returns why the world itself may have failed. A server that cannot start because of a bug fails in the next world too.
+ * Any other violation is never put down to the world.
+ */
+function worldFailure(part: RealPart): string | undefined {
+  const hasBegun = ({ recording }: FinishedRun): boolean => recording.workloadNs[1] > 0;
+  const tolerance = judgeTolerance([part], wordOf(), part.errors, false);
+  const verdicts = [tolerance, ...part.runs.filter(hasBegun).map(({ result }) => result)];
+  if (verdicts.some(({ verdict }) => verdict === 'violation')) return undefined;
+  const failed =
+    part.runs.find((run) => !hasBegun(run))?.result ??
+    verdicts.find(({ verdict }) => verdict === 'harness-error');
+  return failed?.sentence;
+}
+
+function hasEngineFailed(part: RealPart): boolean {
+  return part.world === 'container' && worldFailure(part) !== undefined;
+}
+
+/** The start, the end and the judging of a run take about this long. */
+const RUN_MS = 15_000;
+/** The ensembles of the patterns have usually started after this time. */
+const START_MS = 10_000;
+/** One pattern takes about this long. */
+const PATTERN_MS = 10_000;
+
+async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
+  const { lane, listed, driven, request } = work;
+  const ensembles = jobEnsembles(request, part.world);
+  const lastMs = RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0);
+  const expectedMs = ({ plan }: ScenarioPlan): number => RUN_MS + plan.knobs.timeLimitMs;
+  const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs);
+  const meter = new Meter(lane.context, totalMs);
+  // Runs follow each other, because judging one holds up the thread that drives the clients of all.
+  for (const run of listed) {
+    await runOne(run, part, work, meter.timedStep(expectedMs(run)));
+    if (hasEngineFailed(part)) return part;
+  }
+  // These runs have almost no checkers, so they can share the thread.
+  const context = meter.timedStep(lastMs);
+  const observing = runPatterns(ensembles, part, work, context);
+  const runDriven = async (): Promise<void> => {
+    // A refusal has to last twice as long as the start of its ensemble, so no other servers start at that time.
+    await Promise.race([observing, setTimeout(START_MS, undefined, { ref: false })]);
+    for (const run of driven)
+      if (!hasEngineFailed(part))
+        await runOne(run, part, { ...work, track: 'beside tolerance' }, context);
+  };
+  await allEnded([observing, runDriven()]);
+  return part;
+}
+
+async function runOne(
+  { scenario, plan }: ScenarioPlan,
+  part: RealPart,
+  work: RealWork,
+  context: Lane['context'],
+): Promise<void> {
+  if (scenario.note !== undefined) note(part, work.lane, scenario.note);
+  const attempts: FinishedRun[] = [];
+  const run = await attempt(scenario.name, part, work, async () => {
+    const finished = await carryOut(plan, part.world, context);
+    attempts.push(finished);
+    return [finished, finished.result];
+  });
+  if (run === undefined) return;
+  part.runs.push(run);
+  part.setAside.push(...attempts.slice(0, -1));
+  part.modelRuns.push(...compareWithModel(scenario, run));
+  if (!hasEngineFailed(part)) context.onResult?.(run.result);
+}
+
+async function runPatterns(
+  ensembles: readonly Ensemble[],
+  part: RealPart,
+  work: RealWork,
+  context: Lane['context'],
+): Promise<void> {
+  const [{ request }, { world }] = [work, part];
+  if (ensembles.length === 0) return;
+  const attempts: FinishedRun[][] = [];
+  const seen = await attempt('tolerance', part, work, async () => {
+    const errors: string[] = [];
+    const failed: FinishedRun[] = [];
+    attempts.push(failed);
+    const options = { world, workers: ensembles.length };
+    const observations = await observe(ensembles, request, options, context, (run) =>
+      failed.push(run),
+    ).catch((error) => {
+      errors.push(messageOf(error));
+      return [];
+    });
+    const judged = judgeTolerance(
+      [{ world, observations }],
+      wordOf(),
+      errors,
+      context.signal.aborted,
+    );
+    return [{ observations, errors, failed }, judged];
+  });
+  part.observations.push(...(seen?.observations ?? []));
+  part.errors.push(...(seen?.errors ?? []));
+  part.runs.push(...(seen?.failed ?? []));
+  part.setAside.push(...attempts.slice(0, -1).flat());
+  if (hasEngineFailed(part)) return;
+  for (const { result } of seen?.failed ?? []) context.onResult?.(result);
+}
+
+type Judged<T> = readonly [T, Pick<FinishedRun['result'], 'verdict' | 'sentence'>];
+
+/**
+ * Returns undefined if the budget has ended. Work whose verdict is unknown, as on a machine that stood still, is done once
+ * more, while the simulation pauses. No other verdict is ever tried again.
+ */
+async function attempt<T>(
+  name: string,
+  part: RealPart,
+  { lane, alone, track }: RealWork,
+  act: () => Promise<Judged<T>>,
+): Promise<T | undefined> {
+  if (lane.isOver) {
+    lane.leftOut.push(name);
+    return undefined;
+  }
+  const { progress } = lane.context;
+  const title = `${name} in ${describeWorld(part.world)}`;
+  let [value, judged] = await lane.timed(name, act, track);
+  if (judged.verdict === 'unknown' && !lane.isOver) {
+    part.notes.push(`Repeated ${title}. The first verdict was unknown. ${judged.sentence}`);
+    progress.line(`A real run was undecided, and is repeated: ${name}. ${judged.sentence}`);
+    [value, judged] = await alone(() => lane.timed(name, act, track));
+  }
+  // The triage prints a failure, with its command.
+  if (!isFailure(judged))
+    progress.detail?.(`${judged.verdict === 'pass' ? '✓' : '○'} ${title}: ${judged.sentence}`);
+  return value;
+}

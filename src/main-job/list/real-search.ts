@@ -1,0 +1,31 @@
+/** Looks for a bug of the runtime with the main job's plans for real servers. No simulated run executes the runtime. */
+import type { Plan } from '../../harness/index.ts';
+import type { RunContext } from '../../jobs/engine/run-context.ts';
+import { type BugSearch, searchPlans } from '../../jobs/runs/bug-search.ts';
+import type { JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
+import { aimedRuns } from './job-list.ts';
+
+/**
+ * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The shortest plan
+ * comes first.
+ */
+export async function realPlans(request: JobRequest, context: RunContext): Promise<Plan[]> {
+  const { workloads } = await context.testbed.importEngine([]);
+  const listed = aimedRuns(request, { seed: request.seed, workloads, world: 'process' });
+  for (const { scenario } of listed) if (scenario.note) context.progress.line(scenario.note);
+  return listed
+    .filter(({ scenario }) => scenario.model === undefined)
+    .map(({ plan }) => plan)
+    .sort((a, b) => a.cluster.nodes - b.cluster.nodes || a.knobs.timeLimitMs - b.knobs.timeLimitMs);
+}
+
+/** Runs the plans on processes with these bugs, until one notices them. */
+export async function searchForReal(
+  zoo: readonly string[],
+  plans: readonly Plan[],
+  context: RunContext,
+): Promise<BugSearch> {
+  const planted = plans.map((plan) => ({ ...plan, zoo }));
+  const { plan: _, ...search } = await searchPlans(planted, { world: 'process' }, context);
+  return search;
+}

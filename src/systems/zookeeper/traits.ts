@@ -1,0 +1,20 @@
+/** What is special about storing and replaying ZooKeeper's runs. */
+import type { SystemTraits } from '../../harness/interfaces/traits.ts';
+import { judgeClaims } from './claims.ts';
+import type { JournalRecord } from './contract/journal/journal.ts';
+import { formatRecord, parseJournal } from './contract/journal/journal-format.ts';
+import { isProduction } from './nodes/cluster.ts';
+import { zookeeperNodes } from './nodes/nodes.ts';
+
+export const traits: SystemTraits = {
+  sessions: { format: (record) => formatRecord(record as JournalRecord), parse: parseJournal },
+  claims(results) {
+    if (results.every(({ measures }) => measures === undefined)) return [];
+    return judgeClaims({ results, worlds: [...new Set(results.map(({ world }) => world))] });
+  },
+  isOwnServer: ({ system }) => system === zookeeperNodes.name,
+  simulationMisses: ({ cluster }) =>
+    isProduction(cluster)
+      ? 'This plan is for real files, sockets, TLS and HTTP. A simulation tests only the core.'
+      : undefined,
+};

@@ -1,0 +1,126 @@
+/** The choice between containers and processes, with a testbed whose runs end as each test says. */
+
+import { expect, test } from 'vitest';
+import { contextFor } from '../../../../src/jobs/engine/run-context.ts';
+import { Lane } from '../../../../src/main-job/lanes/lane.ts';
+import { runRealPart } from '../../../../src/main-job/lanes/real-part.ts';
+import { tolerance } from '../../../../workloads/tolerance/workload.ts';
+import { observed, request } from './sample-job.ts';
+
+function observedRun(plan, isFailed) {
+  const details = plan.faults.map(({ params }) => observed(JSON.parse(params.pattern)));
+  const result = isFailed
+    ? { verdict: 'harness-error', sentence: 'the engine is gone', checks: [] }
+    : { verdict: 'pass', checks: [{ checker: 'observed-groups', details }] };
+  return { plan, result, recording: { history: [], workloadNs: [0, 1] } };
+}
+
+async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn } = {}) {
+  const worlds = [];
+  const engine = {
+    workloads: new Map([[tolerance.name, tolerance]]),
+    runPlan(plan, world, _workload, _settings, done) {
+      if (plan.workload === tolerance.name)
+        return done(observedRun(plan, world === toleranceFailsIn));
+      worlds.push(world);
+      const ending = endings.shift() ?? 'pass';
+      if (ending === 'throws') throw new Error(ending);
+      const [verdict, endNs] = ending === 'no start' ? ['violation', 0] : [ending, 1];
+      done({
+        plan,
+        result: { verdict, sentence: ending },
+        recording: { workloadNs: [0, endNs], history: [] },
+      });
+    },
+  };
+  const testbed = {
+    importEngine: async () => engine,
+    makeWorld: async (name) => name,
+    whyNoContainers: async () => why,
+  };
+  const lines = [];
+  const progress = { update() {}, line: (text) => lines.push(text) };
+  const lane = new Lane('real servers', contextFor(testbed, { progress }), deadlineMs);
+  const listed = [
+    {
+      scenario: { name: 'locks, counters, registration' },
+      plan: {
+        cluster: { nodes: 3 },
+        knobs: { timeLimitMs: 1 },
+        faults: [],
+        final: { timeoutMs: 1 },
+      },
+    },
+  ];
+  const alone = (act) => {
+    worlds.push('alone');
+    return act();
+  };
+  const part = await runRealPart({ request, listed, driven: [], lane, alone }, asked);
+  const verdicts = part.runs.map(({ result }) => result.verdict);
+  return {
+    worlds,
+    verdicts,
+    setAside: part.setAside.length,
+    notes: part.notes.join(' '),
+    leftOut: lane.leftOut,
+    lines,
+    whyNoContainers: part.whyNoContainers,
+  };
+}
+
+test('uses containers if they work, and processes with the reason if there are none', async () => {
+  expect(await run([])).toMatchObject({ worlds: ['container'], notes: '' });
+  const notes = 'Real servers run as processes, because Docker cannot be used here.';
+  expect(await run([], { why: 'no engine' })).toMatchObject({
+    worlds: ['process'],
+    notes,
+    lines: [notes],
+    whyNoContainers: 'no engine',
+  });
+});
+
+test.each(['throws', 'no start', 'harness-error'])(
+  'goes on with processes after: %s',
+  async (ending) => {
+    const notes = expect.stringContaining(`containers failed: ${ending}`);
+    expect(await run([ending])).toMatchObject({
+      worlds: ['container', 'process'],
+      verdicts: ['pass'],
+      notes,
+    });
+  },
+);
+
+test('an engine that fails late leads to processes, unless a violation was found', async () => {
+  const late = { toleranceFailsIn: 'container' };
+  expect(await run([], late)).toMatchObject({ worlds: ['container', 'process'], setAside: 3 });
+  expect(await run(['violation'], late)).toMatchObject({
+    worlds: ['container'],
+    verdicts: ['violation', 'harness-error', 'harness-error'],
+  });
+});
+
+test('a server that starts nowhere is a violation, and a named world has no fallback', async () => {
+  expect((await run(['no start', 'no start'])).verdicts).toEqual(['violation']);
+  expect((await run(['harness-error'], { asked: 'container' })).verdicts).toEqual([
+    'harness-error',
+  ]);
+});
+
+test('repeats only an unknown run, once and without the simulation, and says why', async () => {
+  expect(await run(['unknown'])).toMatchObject({
+    worlds: ['container', 'alone', 'container'],
+    verdicts: ['pass'],
+    setAside: 1,
+    notes: expect.stringMatching(/^Repeated .*\. unknown$/),
+    lines: expect.arrayContaining([expect.stringMatching(/is repeated: .*\. unknown$/)]),
+  });
+  expect((await run(['unknown', 'unknown'])).verdicts).toEqual(['unknown']);
+  expect((await run(['not-exercised'])).verdicts).toEqual(['not-exercised']);
+});
+
+test('names the work that the budget leaves out', async () => {
+  const leftOut = ['locks, counters, registration', 'tolerance'];
+  expect(await run([], { deadlineMs: 0 })).toMatchObject({ worlds: [], leftOut });
+});
