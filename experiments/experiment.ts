@@ -6,7 +6,7 @@
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
 import { generatePlan, type Plan } from '../src/harness/index.ts';
-import type { MakeServer } from '../src/harness/interfaces/system.ts';
+import type { MakeServer } from '../src/harness/interfaces/system-capabilities.ts';
 import type { World } from '../src/harness/interfaces/world.ts';
 import { SimulationWorld } from '../src/harness/world/simulation/simulation-world.ts';
 import { registry } from '../src/systems/registry/system.ts';

@@ -20,7 +20,7 @@ const PREFIX = /^.*\.|^strong-(session-)?/;
 
 /** The property that a check tests, or that one of its anomalies breaks. A declared property comes before those of the table. */
 export function propertyOfCheck(
-  check: Pick<CheckResult, 'checker' | 'property' | 'loss'>,
+  check: Pick<CheckResult, 'checker' | 'property' | 'loss' | 'tests'>,
   anomaly?: Anomaly,
 ): string {
   return (
@@ -28,7 +28,19 @@ export function propertyOfCheck(
     check.property ??
     (check.loss === undefined ? undefined : property('Acknowledged write lost')) ??
     byKind.get(anomaly?.kind ?? '') ??
+    check.tests ??
     byChecker.get(String(check.checker).replace(PREFIX, '')) ??
     `Checker ${check.checker}`
   );
+}
+
+/** Notes in each check what it tests. `table` has that by the name of the checker. */
+export function withProperties<Check extends Pick<CheckResult, 'checker'>>(
+  checks: readonly Check[],
+  table: ReadonlyMap<string, string> | undefined,
+): Check[] {
+  return checks.map((check) => {
+    const tests = table?.get(String(check.checker).replace(PREFIX, ''));
+    return tests === undefined ? check : { ...check, tests };
+  });
 }

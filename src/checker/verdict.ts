@@ -82,6 +82,8 @@ export interface CheckResult {
   readonly promise?: string;
   /** The broken property in a few words, such as `Split brain`. A violation's sentence begins with it, and failures are grouped by it. */
   readonly property?: string;
+  /** The property that its system gives the checker. `property` and the kind of an anomaly come before it. */
+  readonly tests?: string;
   /** Default: `application`. */
   readonly layer?: Layer;
   readonly verdict: CheckVerdict;

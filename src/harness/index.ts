@@ -17,7 +17,8 @@ export { callLibrary, defineWorkload, type WorkloadDefinition } from './define/d
 export { generatePlan, type PlanOptions } from './generate/generator.ts';
 export type { RunResult } from './interfaces/result.ts';
 export type { ScriptStep } from './interfaces/script-step.ts';
-export type { NodeStart, System } from './interfaces/system.ts';
+export type { System } from './interfaces/system.ts';
+export type { NodeStart } from './interfaces/system-capabilities.ts';
 export type { UsedService } from './interfaces/used-service.ts';
 export type { Workload } from './interfaces/workload.ts';
 export type { Service } from './interfaces/world.ts';

@@ -11,6 +11,14 @@ import { runLanes } from './lanes/run-lanes.ts';
 import { selfCheckRuns } from './testbeds/built-in.ts';
 import { saveObservations } from './tolerance/save-tolerance.ts';
 
+/** With it, the full job takes the path that the tests of users take. It is below the project's root. */
+export const TEST_FILE = 'examples/ensemble/umpire.ts';
+
+interface MainJobParts extends Pick<Job, 'again' | 'argumentsFor'> {
+  /** The job of `umpire test` for `TEST_FILE`. */
+  readonly testFile: Job | undefined;
+}
+
 interface FinishedJob {
   readonly summary: Summary;
   readonly many: JudgedJob;
@@ -19,7 +27,7 @@ interface FinishedJob {
 
 export async function runMainJob(
   request: JobRequest,
-  { again, argumentsFor }: Pick<Job, 'again' | 'argumentsFor'>,
+  { again, testFile, ...own }: MainJobParts,
   context: JobContext<ZooKeeperEngine>,
 ): Promise<FinishedJob> {
   const { seed, isFromModel, world = 'simulation' } = request;
@@ -32,7 +40,7 @@ export async function runMainJob(
     folder,
     async run(triaged) {
       const startedMs = Date.now();
-      ran.many = await runLanes(request, selfCheckRuns(), { ...triaged, testbed });
+      ran.many = await runLanes(request, selfCheckRuns(), { ...triaged, testbed }, testFile);
       ran.durationMs = Date.now() - startedMs;
       return ran.many;
     },
@@ -42,6 +50,8 @@ export async function runMainJob(
       return summary;
     },
   };
+  const argumentsFor: Job['argumentsFor'] = (run) =>
+    (testFile?.request.workloads.includes(run.workload) ? testFile : own).argumentsFor(run);
   const commands = { command: again[0] ?? '', again, argumentsFor, options: { seed } };
   const summary = await runJob({ name, request, world, testbed, work, ...commands }, context);
   return { summary, ...ran };

@@ -7,5 +7,6 @@ export { checkZooKeeper, judgeZooKeeper } from './zookeeper/contract/contract.ts
 export { parseJournal } from './zookeeper/contract/journal/journal-format.ts';
 export { SessionCollector } from './zookeeper/contract/journal/sessions.ts';
 export type { Evidence as ZooKeeperEvidence } from './zookeeper/facts/evidence.ts';
+export { serverCommand } from './zookeeper/hosts/server-command.ts';
 export { makeUmpireServer } from './zookeeper/nodes/umpire.ts';
 export { umpireProcesses, zookeeper } from './zookeeper/system.ts';

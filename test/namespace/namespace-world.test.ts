@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { NamespaceWorld, type System } from '../../src/harness/index.ts';
-import type { NodeProgram } from '../../src/harness/interfaces/system.ts';
+import type { NodeProgram } from '../../src/harness/interfaces/node-program.ts';
 import { NamespaceNetwork } from '../../src/harness/world/namespace/namespace-network.ts';
 import { processState } from '../../src/harness/world/real/process-state.ts';
 import { umpireProcesses, zookeeper } from '../../src/systems/zookeeper/system.ts';

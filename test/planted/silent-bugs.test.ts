@@ -1,14 +1,12 @@
 /** Planted bugs that no client notices in a short run. */
 
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { trunkScenarios } from '../../src/systems/zookeeper/scenarios/trunks.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const plan = planOf(trunkScenarios('1')[0], { seed: '1', workloads, world: 'simulation' });
-const workload = workloads.get(plan.workload);
 
 test.each([
   [[], []],
@@ -18,12 +16,4 @@ test.each([
   const named = (isChosen) => checks.filter(isChosen).map(({ checker }) => checker);
   expect(named(({ verdict }) => verdict !== 'pass')).toEqual(expected);
   expect(named(({ looked }) => looked > 0)).toContain('idle-servers');
-});
-
-test('a system with hasTrialStarts gets its crash points', () => {
-  const system = { ...workload.system, hasTrialStarts: true };
-  const { evidence } = runSimulated(plan, { ...workload, system }, { now: Date.now, commit: null });
-  expect(evidence.crashPoints).toContainEqual(
-    expect.objectContaining({ state: expect.anything() }),
-  );
 });

@@ -13,7 +13,7 @@ import {
   runPlan,
   type System,
 } from '../../src/harness/index.ts';
-import type { MakeNodeProgram } from '../../src/harness/interfaces/system.ts';
+import type { MakeNodeProgram } from '../../src/harness/interfaces/system-capabilities.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';

@@ -16,7 +16,7 @@ import { prngStream } from '../../src/base/prng.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
 import type { CheckResult } from '../../src/checker/verdict.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import type { MakeServer } from '../../src/harness/interfaces/system.ts';
+import type { MakeServer } from '../../src/harness/interfaces/system-capabilities.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';

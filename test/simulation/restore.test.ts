@@ -4,7 +4,7 @@ import type { CommandAnswer } from '../../src/base/server-core.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/index.ts';
-import type { Drill } from '../../src/harness/interfaces/system.ts';
+import type { Drill } from '../../src/harness/interfaces/system-capabilities.ts';
 import type { Injection, World } from '../../src/harness/interfaces/world.ts';
 import type { Program } from '../../src/program/program.ts';
 import {

@@ -21,6 +21,12 @@ export type {
   /** @deprecated Not in the documented API. */ FaultEffect,
   /** @deprecated Not in the documented API. */ FaultKind,
 } from '../../harness/interfaces/fault-kind.ts';
+export type {
+  /** @deprecated Not in the documented API. */ NodeAddress,
+} from '../../harness/interfaces/node-address.ts';
+export type {
+  /** @deprecated Not in the documented API. */ NodeProgram,
+} from '../../harness/interfaces/node-program.ts';
 export {
   /** @deprecated Not in the documented API. */ ExitCode,
   /** @deprecated Not in the documented API. */ type FaultRecord,
@@ -30,13 +36,13 @@ export {
 } from '../../harness/interfaces/result.ts';
 export type {
   /** @deprecated Not in the documented API. */ ClientCore,
-  /** @deprecated Not in the documented API. */ MakeNodeProgram,
-  /** @deprecated Not in the documented API. */ MakeServer,
-  /** @deprecated Not in the documented API. */ NodeAddress,
-  /** @deprecated Not in the documented API. */ NodeProgram,
-  /** @deprecated Not in the documented API. */ SessionJournal,
   /** @deprecated Not in the documented API. */ SystemGoal,
 } from '../../harness/interfaces/system.ts';
+export type {
+  /** @deprecated Not in the documented API. */ MakeNodeProgram,
+  /** @deprecated Not in the documented API. */ MakeServer,
+  /** @deprecated Not in the documented API. */ SessionJournal,
+} from '../../harness/interfaces/system-capabilities.ts';
 export type {
   /** @deprecated Not in the documented API. */ OperationContext,
   /** @deprecated Not in the documented API. */ OperationResult,

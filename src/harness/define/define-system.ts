@@ -6,16 +6,15 @@
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
+import type { NodeAddress } from '../interfaces/node-address.ts';
+import type { NodeProgram } from '../interfaces/node-program.ts';
+import type { KnownError, System } from '../interfaces/system.ts';
 import type {
   ClientLibrary,
   ClientSite,
-  KnownError,
-  NodeAddress,
   NodeKind,
-  NodeProgram,
   NodeStart,
-  System,
-} from '../interfaces/system.ts';
+} from '../interfaces/system-capabilities.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';

@@ -1,6 +1,8 @@
 /** Checks the members of a system's definition that give its nodes a kind, an image, a Compose file or a client program. */
 import { messageOf } from '../../base/thrown.ts';
-import type { NodeKind, NodeProgram, System } from '../interfaces/system.ts';
+import type { NodeProgram } from '../interfaces/node-program.ts';
+import type { System } from '../interfaces/system.ts';
+import type { NodeKind } from '../interfaces/system-capabilities.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
 interface Definition {

@@ -1,7 +1,8 @@
 /** Checks `uses` of a system's definition, and passes the services' addresses on to its functions. */
 
 import type { FaultKind } from '../interfaces/fault-kind.ts';
-import type { NodeAddress, NodeStart } from '../interfaces/system.ts';
+import type { NodeAddress } from '../interfaces/node-address.ts';
+import type { NodeStart } from '../interfaces/system-capabilities.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { HarnessError } from '../support/harness-error.ts';

@@ -3,7 +3,7 @@
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
 import type { Searched } from '../interfaces/search.ts';
-import type { DiskEvent } from '../interfaces/world.ts';
+import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';

@@ -5,7 +5,6 @@ import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
 import type { LogRecord } from '../output/log-record.ts';
 import type { WholeOutput } from '../output/timed-output.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { CrashPoint } from './crash-point.ts';
 import type { FaultRecord } from './result.ts';
 
 /**
@@ -40,7 +39,16 @@ export interface Evidence {
   readonly logRecords?: readonly LogRecord[] | undefined;
   /** All that the nodes printed, if the workload reads it. */
   readonly wholeOutput?: WholeOutput | undefined;
-  /** How simulated nodes would have started after a loss of power between two changes of their files. */
+  /** @deprecated It is never set. */
   readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly faults?: readonly FaultRecord[];
+}
+
+interface CrashPoint {
+  readonly node: number;
+  readonly time: number;
+  readonly change: string;
+  readonly exit?: string;
+  readonly warnings: readonly string[];
+  readonly state?: TracedEvent['post'];
 }

@@ -7,6 +7,96 @@ import type { Injection, World } from './world.ts';
 
 export type { Expectation, HeldInjection };
 
+/** A kind of fault. The nemesis injects its effect, verifies it, and heals it. All that it inherits is optional. */
+export interface FaultKind extends FaultNeeds, FaultDrawing, FaultReach, FaultScripting {
+  /** `--nemesis` and scripts choose it by this name. */
+  readonly name: string;
+  /** `--nemesis` selects all kinds of a family by this name. */
+  readonly family:
+    | 'none'
+    | 'partition'
+    | 'latency'
+    | 'process'
+    | 'clock'
+    | 'disk'
+    | 'client'
+    | 'own'
+    | 'links'
+    | 'connection'
+    | 'members';
+  /** One sentence for `list`. */
+  readonly title: string;
+  /** The primitives that it injects. It is refused in a world that lacks one. */
+  readonly needs: readonly Injection['action'][];
+  /** It is left out in smaller clusters. */
+  readonly minNodes: number;
+  /** Longest useful duration, in milliseconds. */
+  readonly maxHoldMs: number;
+  /** Draws the parameters that a plan stores. */
+  draw(
+    prng: Prng,
+    context: DrawContext,
+  ): { readonly target: FaultTarget; readonly params: FaultParams };
+  /** Returns the injections, and what probes must see while they hold. */
+  effect(context: FaultContext): FaultEffect;
+}
+
+/** What the fault needs from the world and the cluster, beside its primitives. */
+export interface FaultNeeds {
+  /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
+  readonly uses?: 'addresses' | 'operator';
+  /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
+  whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
+  /** The parameters that the cluster needs for it. */
+  readonly settings?: Readonly<Record<string, number>>;
+  /** It is left out in clusters of an even size. */
+  readonly needsOddNodes?: true;
+  /** Its author has aimed it at a leader or a follower. */
+  readonly needsRoles?: true;
+  /** @deprecated Use `uses`. */
+  readonly isRealOnly?: true;
+}
+
+/** How the fault is drawn into plans. */
+export interface FaultDrawing {
+  /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
+  readonly subfamily?: 'crash' | 'pause' | 'damage';
+  /** Two drawn faults of one lane never overlap. Default: by the family, for `own` that of processes. */
+  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
+  /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
+  readonly isAlone?: boolean;
+  /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
+  readonly isSpecial?: true;
+  /** The ensemble in which the fault does most, if not three servers. */
+  readonly bestNodes?: number;
+  /** The plan's time stands still while it is injected, and while it is healed. */
+  readonly stopsClock?: true;
+}
+
+/** Whom the fault strikes. Plans and checkers ask this, and not its name. */
+export interface FaultReach {
+  /** It chooses its victims itself, so a script cannot give it a target. */
+  readonly hasOwnTarget?: true;
+  /** It leaves no group of nodes whole. So it cuts only links between nodes that take faults. */
+  readonly splitsAll?: true;
+  /** It cuts all links between its nodes and the others, both ways. */
+  readonly isTwoSided?: true;
+  /** It can take one chosen node away from the others, and leave them connected. It gets these `params` for that. */
+  readonly isolates?: { readonly needsOddNodes?: true; readonly params?: FaultParams };
+  /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
+  readonly deposes?: true;
+}
+
+/** The parameters that a script may give. */
+export interface FaultScripting {
+  /** Parameters that are never drawn and that a script may give, with their defaults. */
+  readonly optional?: FaultParams;
+  /** The values that a script may give to parameters. */
+  readonly allowed?: Readonly<
+    Record<string, { readonly least: number; readonly most: number } | readonly string[]>
+  >;
+}
+
 export type FaultParams = PlanFault['params'];
 
 /** Links and disks without a fault are faster than any delay that a fault causes. */
@@ -78,73 +168,4 @@ export interface FaultEffect {
     readonly everyMs: number;
     readonly turn: (turn: number) => readonly HeldInjection[];
   };
-}
-
-export interface FaultKind {
-  readonly name: string;
-  /** `--nemesis` selects all kinds of a family by this name. */
-  readonly family:
-    | 'none'
-    | 'partition'
-    | 'latency'
-    | 'process'
-    | 'clock'
-    | 'disk'
-    | 'client'
-    | 'own'
-    | 'links'
-    | 'connection'
-    | 'members';
-  /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
-  readonly subfamily?: 'crash' | 'pause' | 'damage';
-  /** One sentence for `list`. */
-  readonly title: string;
-  /** The actions that it injects. A world has to list their primitives. */
-  readonly needs: readonly Injection['action'][];
-  /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
-  readonly uses?: 'addresses' | 'operator';
-  /** The parameters that the cluster needs for it. */
-  readonly settings?: Readonly<Record<string, number>>;
-  readonly minNodes: number;
-  readonly needsOddNodes?: true;
-  /** It has no side that is left whole, so it cuts only links between nodes that take faults. */
-  readonly splitsAll?: true;
-  /** It chooses its victims itself, so a script cannot give it a target. */
-  readonly hasOwnTarget?: true;
-  /** It cuts all links between its nodes and the others, both ways. */
-  readonly isTwoSided?: true;
-  /** It can take one chosen node away from the others, and leave them connected. It gets these `params` for that. */
-  readonly isolates?: { readonly needsOddNodes?: true; readonly params?: FaultParams };
-  /** The ensemble in which the fault does most, if not three servers. */
-  readonly bestNodes?: number;
-  /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
-  readonly isSpecial?: true;
-  /** Two drawn faults of one lane never overlap. Default: by the family, for `own` that of processes. */
-  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
-  /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
-  readonly isAlone?: boolean;
-  /** See `PlanFault`. */
-  readonly stopsClock?: true;
-  /** Its author has aimed it at a leader or a follower. */
-  readonly needsRoles?: true;
-  /** @deprecated Use `uses`. */
-  readonly isRealOnly?: true;
-  /** Parameters that are never drawn and that a script may give, with their defaults. */
-  readonly optional?: FaultParams;
-  /** The values that a script may give to parameters. */
-  readonly allowed?: Readonly<
-    Record<string, { readonly least: number; readonly most: number } | readonly string[]>
-  >;
-  /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
-  readonly deposes?: true;
-  /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
-  whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
-  /** Longest useful duration, in milliseconds. */
-  readonly maxHoldMs: number;
-  /** Draws the parameters that a plan stores. */
-  draw(
-    prng: Prng,
-    context: DrawContext,
-  ): { readonly target: FaultTarget; readonly params: FaultParams };
-  effect(context: FaultContext): FaultEffect;
 }

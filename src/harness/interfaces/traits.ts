@@ -1,4 +1,4 @@
-/** What storing, replay and `check` ask a system about its runs. A plain system needs none of it. */
+/** What judging, storing, replay and `check` ask a system about its runs. A plain system needs none of it. */
 import type { Plan } from '../plan/plan.ts';
 import type { SessionRecord } from './evidence.ts';
 import type { Claim, RunResult } from './result.ts';
@@ -11,6 +11,8 @@ export interface SessionFormat {
 }
 
 export interface SystemTraits {
+  /** By the name of a checker of the system or of its workloads: the property that it tests. */
+  readonly properties?: ReadonlyMap<string, string>;
   /** The lines of `sessions.ndjson`. Default: JSON. */
   readonly sessions?: SessionFormat;
   /** Says how far a pass of many runs reaches. It does not change their verdict. */

@@ -1,6 +1,6 @@
 /** What a verdict has to say about disk faults beside its findings: excused ends, and the harness's help. */
 import { factsOf } from '../facts/facts.ts';
-import type { DiskEvent } from '../interfaces/world.ts';
+import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { Recording } from '../recording/recording.ts';
 
 type Run = Pick<Recording, 'history' | 'faults'>;

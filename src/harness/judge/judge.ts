@@ -6,6 +6,7 @@ import type { Checker } from '../../checker/checker.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
+import { withProperties } from '../../checker/properties.ts';
 import { sentenceCase } from '../../checker/report.ts';
 import { type CheckResult, verdicts } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -126,7 +127,6 @@ export function judge(
     faults,
     logRecords: recording.logRecords,
     wholeOutput: recording.wholeOutput,
-    crashPoints: recording.crashPoints,
     ...(sessions === undefined ? {} : { sessions }),
     ...(wires === undefined ? {} : { wires }),
   };
@@ -147,7 +147,7 @@ export function judge(
       const declared = property === undefined ? {} : { property };
       const results = checkSafely(name, (known) => checker.check(known), about);
       checks.push(
-        ...results.map((result) => ({
+        ...withProperties(results, system.traits?.properties).map((result) => ({
           ...declared,
           ...withShortTexts(result),
           promise,

@@ -4,7 +4,7 @@
  */
 
 import type { Prng } from '../../base/prng.ts';
-import type { Failover } from '../interfaces/system.ts';
+import type { Failover } from '../interfaces/system-capabilities.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
 import { STEP_TIMEOUT_MS } from './own-steps.ts';

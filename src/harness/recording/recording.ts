@@ -1,6 +1,5 @@
 /** Everything that a run observed. Running produces a recording, and judging reads nothing else. */
 import type { Property } from '../../base/properties.ts';
-import type { CrashPoint } from '../interfaces/crash-point.ts';
 import type { Evidence, SessionRecord, TimedEvent } from '../interfaces/evidence.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { ServiceEnd } from '../interfaces/used-services.ts';
@@ -44,8 +43,6 @@ export interface Recording {
   readonly serviceLogs?: ReadonlyMap<string, string>;
   /** All that the nodes logged, in simulation. */
   readonly logRecords?: readonly LogRecord[] | undefined;
-  /** How simulated nodes would have started after a loss of power between two changes of their files. */
-  readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly logs: ReadonlyMap<number, readonly string[]>;
   /** The lines that the nodes printed, with their times; bounded. */
   readonly output?: readonly OutputLine[];

@@ -8,7 +8,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
-import type { SessionJournal } from '../interfaces/system.ts';
+import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 import type { World, WorldClient } from '../interfaces/world.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';

@@ -14,10 +14,11 @@ import { HistoryRecorder } from '../history/history.ts';
 import { isRefusal } from '../history/outcome.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
 import { nodesTaking, sparedNodes } from '../interfaces/node-kinds.ts';
-import type { SessionJournal } from '../interfaces/system.ts';
+import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
-import type { DiskEvent, ServerExit, World } from '../interfaces/world.ts';
+import type { ServerExit, World } from '../interfaces/world.ts';
+import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
@@ -716,7 +717,6 @@ class Interpreter {
         ...(serviceEnds.length > 0 && { serviceEnds }),
         ...(serviceLogs?.size ? { serviceLogs } : {}),
         logRecords: world.logRecords,
-        crashPoints: world.crashPoints,
         logs: new Map(this.#nodes.map((sid) => [sid, world.logs(sid)] as const)),
         ...(world.output === undefined ? {} : { output: world.output.lines() }),
         ...(this.#wholeOutput === undefined ? {} : { wholeOutput: this.#wholeOutput }),

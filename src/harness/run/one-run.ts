@@ -7,7 +7,7 @@ import { commandLine } from '../../build/installation.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
-import type { MakeServer } from '../interfaces/system.ts';
+import type { MakeServer } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { World, WorldName } from '../interfaces/world.ts';
 import { type Judgement, judge } from '../judge/judge.ts';
@@ -96,9 +96,7 @@ export function runSimulated(
   settings: SimulatedSettings,
 ): RunOutcome {
   const startedMs = settings.now();
-  // A caller that makes the servers may count or watch them, so it gets only those of the run.
-  const hasTrialStarts = workload.system.hasTrialStarts && settings.makeServer === undefined;
-  const { world, end } = simulate(plan, workload, settings, hasTrialStarts);
+  const { world, end } = simulate(plan, workload, settings);
   if (typeof end === 'string') return brokenRun(plan, world, end, settings, startedMs);
   const outcome = outcomeOf(plan, world, workload, end.recording, settings, startedMs);
   return { ...outcome, result: { ...outcome.result, traceHash: end.traceHash } };
@@ -139,14 +137,13 @@ function simulate(
     wrap,
     signal,
   }: SimulatedSettings,
-  hasTrialStarts = false,
 ): Simulated {
   if (plan.search !== undefined) return search(new SearchRun(plan, workload), stepLimitMs);
   const { system } = workload;
   const limit = maxEvents === undefined ? {} : { maxEvents };
   const simulation =
     system.simulation?.(plan, recorder) ??
-    new SimulationWorld({ plan, system, makeServer, watch, recorder, hasTrialStarts, ...limit });
+    new SimulationWorld({ plan, system, makeServer, watch, recorder, ...limit });
   const world: World = wrap?.(simulation) ?? simulation;
   let end: Simulated['end'] | undefined;
   const finish = (recording: Recording): void => {

@@ -1,8 +1,11 @@
 /** Writes reports from stored files alone. The first reports of a job are written in this way too, so `report` gives the same ones. */
+
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
+import { withProperties } from '../../checker/properties.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
@@ -25,25 +28,37 @@ export interface WrittenReport {
   readonly gap?: string | undefined;
 }
 
+/** By the name of a checker: what it tests. Results of earlier releases do not say that themselves. */
+type Properties = ReadonlyMap<string, string>;
+
 /** Writes the reports of the `result.json` in this directory, whichever command has stored it. */
-export function writeStoredReports(directory: RunDirectory): WrittenReport {
+export function writeStoredReports(directory: RunDirectory, known?: Properties): WrittenReport {
   const { path } = directory;
   const result = directory.readResult();
   const { verdict } = result;
-  if ('systems' in result)
-    return { verdict, report: writeComparisonReports(path, readComparison(directory, result)) };
+  const completed = <Part extends { readonly result: RunResult }>(part: Part): Part => ({
+    ...part,
+    result: { ...part.result, checks: withProperties(part.result.checks, known) },
+  });
+  if ('systems' in result) {
+    const input = readComparison(directory, result);
+    const systems = input.systems.map(completed);
+    return { verdict, report: writeComparisonReports(path, { ...input, systems }) };
+  }
   if ('tables' in result)
     return { verdict, report: writeToleranceReports(path, readTolerance(directory, result)) };
   if ('runs' in result || 'selfCheck' in result) {
     const { input, gap } = readJob(directory, result);
     // The first reports of such a job show more than these can.
     if (gap !== undefined) for (const name of REPORT_FILES) keepEarlier(directory.file(name));
-    return { verdict, gap, report: writePortfolioReports(path, input) };
+    const [rows, focus] = [input.rows.map(completed), input.focus && completed(input.focus)];
+    const report = writePortfolioReports(path, { ...input, rows, ...(focus && { focus }) });
+    return { verdict, gap, report };
   }
   // `check` stores its result in `RUN/checks/TIME`.
   const run = 'checkedBy' in result ? new RunDirectory(join(path, '../..')) : directory;
   const input = withPresentPaths(run, readReportInput(run, directory));
-  return { verdict, report: writeRunReports(path, input) };
+  return { verdict, report: writeRunReports(path, completed(input)) };
 }
 
 /** These folders of a run hold files of its nodes, whatever their names are. */
@@ -53,12 +68,13 @@ const ofNodes = new Set(['events', 'servers', 'nodes']);
  * Writes the reports of all results in and below a directory. Returns those that are not part of another one: one for a run or
  * a job, and several for `zoo run` or a whole store.
  */
-export function writeAllReports(given: string): WrittenReport[] {
+export function writeAllReports(given: string, known?: Properties): WrittenReport[] {
   const path = followLatest(given);
   const stats = statSync(path, { throwIfNoEntry: false });
   const isOfRun = ['plan.json', 'result.json', ...REPORT_FILES].includes(basename(path));
   const folder = stats?.isFile() === true && isOfRun ? dirname(path) : path;
-  const written = stats?.isDirectory() || folder !== path ? writeBelow(realpathSync(folder)) : [];
+  const written =
+    stats?.isDirectory() || folder !== path ? writeBelow(realpathSync(folder), known) : [];
   if (written.length > 0) return written;
   throw new HarnessError(
     'run-missing',
@@ -68,12 +84,12 @@ export function writeAllReports(given: string): WrittenReport[] {
 }
 
 /** Links are not followed, so that `latest` does not count twice. */
-function writeBelow(path: string): WrittenReport[] {
+function writeBelow(path: string, known: Properties | undefined): WrittenReport[] {
   const hasResult = existsSync(join(path, 'result.json'));
-  const own = hasResult ? writeStoredReports(new RunDirectory(path)) : undefined;
+  const own = hasResult ? writeStoredReports(new RunDirectory(path), known) : undefined;
   const isRun = existsSync(join(path, 'plan.json'));
   const inner = readdirSync(path, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !(isRun && ofNodes.has(entry.name)))
-    .flatMap(({ name }) => writeBelow(join(path, name)));
+    .flatMap(({ name }) => writeBelow(join(path, name), known));
   return own === undefined ? inner : [own];
 }

@@ -4,6 +4,7 @@
  */
 
 import { basename, resolve } from 'node:path';
+import { withProperties } from '../../checker/properties.ts';
 import { mergeVerdicts } from '../../checker/verdict.ts';
 import type { RunResult } from '../../harness/index.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
@@ -64,10 +65,13 @@ export async function replay(
     Date.now(),
   );
   directory.writePlan(plan);
+  // The results of earlier releases do not say what their checks test.
+  const checks = withProperties(earlier?.checks ?? [], context.testbed.traits?.properties);
+  const known = { ...stored, earlier: earlier && { ...earlier, checks } };
   const summary =
     world === 'simulation'
-      ? await replayInSimulation(stored, directory, context)
-      : await replayOnRealServers(stored, world, request.times, directory, context);
+      ? await replayInSimulation(known, directory, context)
+      : await replayOnRealServers(known, world, request.times, directory, context);
   if (drawn?.mismatch === undefined) return summary;
   if (summary.exitCode !== ExitCode.pass)
     return { ...summary, reasons: [...summary.reasons, drawn.mismatch] };

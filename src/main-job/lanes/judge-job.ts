@@ -51,7 +51,7 @@ const FULL_ADDS =
 export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const { simulated, real, models, isInterrupted, leftOut } = parts;
   const { tally, checked = [] } = simulated ?? {};
-  const realRuns = real?.runs ?? [];
+  const realRuns = [...(real?.runs ?? []), ...(real?.fileRuns ?? [])];
   const results = [...(tally?.results ?? []), ...realRuns.map(({ result }) => result)];
   const seen: WorldObservations[] = [
     ...(simulated === undefined ? [] : [{ ...simulated, world: 'simulation' as const }]),

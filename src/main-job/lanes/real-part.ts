@@ -10,11 +10,15 @@ import type { Observation } from '../../harness/tolerance/observation.ts';
 import { Meter } from '../../jobs/engine/meter.ts';
 import { describeWorld, type FinishedRun } from '../../jobs/engine/run-context.ts';
 import type { RealWorldName } from '../../jobs/engine/testbed.ts';
+import { planRun } from '../../jobs/plans/plan-run.ts';
 import { carryOut } from '../../jobs/runs/carry-out.ts';
+import type { Job } from '../../jobs/tasks/job.ts';
 import {
   compareWithModel,
+  idOf,
   type JobRequest,
   type ScenarioPlan,
+  seedOf,
 } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 import { jobEnsembles } from '../list/job-list.ts';
@@ -24,6 +28,7 @@ import type { Lane } from './lane.ts';
 export interface RealPart {
   readonly world: RealWorldName;
   readonly runs: FinishedRun[];
+  readonly fileRuns: FinishedRun[];
   /** Runs that give no evidence: those of containers that failed, and undecided ones that were repeated. */
   readonly setAside: FinishedRun[];
   readonly modelRuns: ModelRun[];
@@ -39,6 +44,8 @@ export interface RealWork {
   readonly listed: readonly ScenarioPlan[];
   /** The runs in lockstep. */
   readonly driven: readonly ScenarioPlan[];
+  /** The job of a test file. Each of its workloads runs once. */
+  readonly testFile?: Job | undefined;
   readonly lane: Lane;
   /** The times of work that runs beside other work of the lane are listed under this name. */
   readonly track?: string;
@@ -76,7 +83,16 @@ export async function runRealPart(work: RealWork, asked?: RealWorldName): Promis
 }
 
 function emptyPart(world: RealWorldName): RealPart {
-  return { world, runs: [], setAside: [], modelRuns: [], observations: [], errors: [], notes: [] };
+  return {
+    world,
+    runs: [],
+    fileRuns: [],
+    setAside: [],
+    modelRuns: [],
+    observations: [],
+    errors: [],
+    notes: [],
+  };
 }
 
 function note(part: RealPart, lane: Lane, text: string): void {
@@ -105,6 +121,8 @@ function hasEngineFailed(part: RealPart): boolean {
 
 /** The start, the end and the judging of a run take about this long. */
 const RUN_MS = 15_000;
+/** A whole run of the test file takes about this long. */
+const FILE_RUN_MS = 25_000;
 /** The ensembles of the patterns have usually started after this time. */
 const START_MS = 10_000;
 /** One pattern takes about this long. */
@@ -115,7 +133,8 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const ensembles = jobEnsembles(request, part.world);
   const lastMs = RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0);
   const expectedMs = ({ plan }: ScenarioPlan): number => RUN_MS + plan.knobs.timeLimitMs;
-  const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs);
+  const fileMs = FILE_RUN_MS * (work.testFile?.request.workloads.length ?? 0);
+  const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs + fileMs);
   const meter = new Meter(lane.context, totalMs);
   // Runs follow each other, because judging one holds up the thread that drives the clients of all.
   for (const run of listed) {
@@ -133,7 +152,34 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
         await runOne(run, part, { ...work, track: 'beside tolerance' }, context);
   };
   await allEnded([observing, runDriven()]);
+  if (work.testFile !== undefined && !hasEngineFailed(part))
+    await runTestFile(work.testFile, part, work, meter.timedStep(fileMs));
   return part;
+}
+
+/** These runs have the world of their own job, so they say nothing about that of the part. */
+async function runTestFile(
+  { request, world, testbed }: Job,
+  part: RealPart,
+  work: RealWork,
+  given: Lane['context'],
+): Promise<void> {
+  const context = { ...given, testbed };
+  const own = { ...part, world: world as RealWorldName };
+  for (const [index, workload] of request.workloads.entries()) {
+    const seed = seedOf(request, idOf('file', index));
+    const attempts: FinishedRun[] = [];
+    const run = await attempt(`test file, ${workload}`, own, work, async () => {
+      const plan = await planRun({ ...request, seed, maxRuns: 1 }, workload, world, context);
+      const finished = await carryOut(plan, world, context);
+      attempts.push(finished);
+      return [finished, finished.result];
+    });
+    if (run === undefined) continue;
+    part.fileRuns.push(run);
+    part.setAside.push(...attempts.slice(0, -1));
+    context.onResult?.(run.result);
+  }
 }
 
 async function runOne(

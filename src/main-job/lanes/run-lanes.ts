@@ -4,6 +4,7 @@ import { prngStream } from '../../base/prng.ts';
 import { withUpdate } from '../../jobs/engine/meter.ts';
 import { cores, openPool, type RunContext } from '../../jobs/engine/run-context.ts';
 import type { SelfCheckRuns } from '../../jobs/runs/self-check.ts';
+import type { Job } from '../../jobs/tasks/job.ts';
 import type { ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import type { Draw, JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { SimulatedList } from '../list/default-plans.ts';
@@ -21,6 +22,7 @@ export async function runLanes(
   request: JobRequest,
   checks: SelfCheckRuns,
   context: RunContext<ZooKeeperEngine>,
+  testFile?: Job,
 ): Promise<JudgedJob> {
   const { world, zoo = [], budgetMs = Number.POSITIVE_INFINITY } = request;
   const startedMs = performance.now();
@@ -42,7 +44,9 @@ export async function runLanes(
       forSimulation && lanes.run('simulation', (lane) => runSimulatedPart(forSimulation, lane)),
       forReal &&
         lanes.run('real servers', (lane) =>
-          sparing(REAL_CORES, () => runRealPart({ request, ...forReal, lane, alone }, realWorld)),
+          sparing(REAL_CORES, () =>
+            runRealPart({ request, ...forReal, testFile, lane, alone }, realWorld),
+          ),
         ),
     ]);
     lanes.throwIfFailed();

@@ -1,6 +1,7 @@
 /** The AP service registry as a system under test. */
 
-import type { AnsweringSystem, NodeAddress, System } from '../../harness/interfaces/system.ts';
+import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
 import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import {
   type RegistryConfig,

@@ -1,7 +1,7 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
+import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { HostAndPort } from '../../harness/interfaces/service-program.ts';
-import type { NodeProgram } from '../../harness/interfaces/system.ts';
 import type { Parser } from '../../harness/messages/wire-tap/stream-parser.ts';
 
 /** Receives what the parsers of one connection read. */

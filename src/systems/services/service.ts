@@ -1,7 +1,7 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
+import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
 import type { ServiceProgram } from '../../harness/interfaces/service-program.ts';
-import type { NodeProgram } from '../../harness/interfaces/system.ts';
 import type { UsedService } from '../../harness/interfaces/used-service.ts';
 import {
   checkArgument,

@@ -2,12 +2,9 @@
 
 import type { Checker } from '../../checker/checker.ts';
 import type { Evidence as AnyEvidence } from '../../harness/interfaces/evidence.ts';
-import type {
-  AnsweringSystem,
-  MakeNodeProgram,
-  NodeAddress,
-  System,
-} from '../../harness/interfaces/system.ts';
+import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
+import type { MakeNodeProgram } from '../../harness/interfaces/system-capabilities.ts';
 import { holdBack } from '../../harness/nemesis/hold-back.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';

@@ -1,4 +1,5 @@
 /** What is special about storing and replaying ZooKeeper's runs. */
+
 import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import { judgeClaims } from './claims.ts';
 import type { JournalRecord } from './contract/journal/journal.ts';
@@ -7,6 +8,7 @@ import { isProduction } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
 
 export const traits: SystemTraits = {
+  ...zookeeperNodes.traits,
   sessions: { format: (record) => formatRecord(record as JournalRecord), parse: parseJournal },
   claims(results) {
     if (results.every(({ measures }) => measures === undefined)) return [];

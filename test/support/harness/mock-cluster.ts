@@ -7,11 +7,9 @@ import {
   type System,
   type Workload,
 } from '../../../src/harness/index.ts';
-import type {
-  AskMode,
-  ClientLibrary,
-  NodeAddress,
-} from '../../../src/harness/interfaces/system.ts';
+import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
+import type { AskMode } from '../../../src/harness/interfaces/system.ts';
+import type { ClientLibrary } from '../../../src/harness/interfaces/system-capabilities.ts';
 import type {
   ClientSpec,
   Injection,

@@ -13,7 +13,7 @@ import type { ClientEffect, ClientEvent, Host } from '../../../src/client/core/p
 import { ProgramClient } from '../../../src/harness/define/program-client.ts';
 import type { Service, System, Workload } from '../../../src/harness/index.ts';
 import type { Evidence } from '../../../src/harness/interfaces/evidence.ts';
-import type { NodeAddress } from '../../../src/harness/interfaces/system.ts';
+import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
 import type { PlanClient } from '../../../src/harness/plan/plan.ts';
 import { type RegisterConfig, RegisterServer } from './core.ts';
 

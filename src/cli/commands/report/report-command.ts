@@ -3,10 +3,11 @@
 import { mergeVerdicts } from '../../../checker/verdict.ts';
 import { writeAllReports } from '../../../jobs/stored/stored-reports.ts';
 import { shownPath } from '../../../jobs/summary/host.ts';
+import { checkerProperties } from '../../../systems/zookeeper/properties.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export function reportCommand(path: string, shell: Shell): number {
-  const written = writeAllReports(path);
+  const written = writeAllReports(path, checkerProperties);
   for (const { report, gap } of written) {
     if (gap !== undefined) shell.progress.line(gap);
     shell.print(`report  ${shownPath(report)}`);

@@ -1,16 +1,19 @@
 /** `umpire run` on the servers that Umpire starts. Without options, or with `--job`, `--full` or `--from-model`, that is the main job. */
 
+import { join } from 'node:path';
+import { projectRoot } from '../../../build/installation.ts';
 import type { RunResult } from '../../../harness/interfaces/result.ts';
 import type { JobDetails } from '../../../harness/judge/job-result.ts';
 import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
 import { enterWorld } from '../../../harness/world/namespace/enter.ts';
 import { runJob } from '../../../jobs/tasks/job.ts';
 import { withTestbed } from '../../../jobs/tasks/job-context.ts';
-import { runMainJob } from '../../../main-job/main-job.ts';
+import { runMainJob, TEST_FILE } from '../../../main-job/main-job.ts';
 import { testbed as ownServers } from '../../../main-job/testbeds/built-in.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { builtInJob } from '../../shared/jobs/built-in-job.ts';
 import { jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
+import { testJob } from '../../shared/jobs/test-job.ts';
 import { conformanceSummary } from '../../shared/output/conformance-text.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import {
@@ -47,9 +50,18 @@ export async function runAndPrintJob(
   const command = flag === undefined ? 'run' : `run ${runFlags[flag].flags}`;
   // A larger budget adds no plans from models.
   const again = againCommands(options, seed, command).slice(0, isFromModel ? 1 : undefined);
+  const isWhole = flag === 'full' && options.nemesis === undefined && options.zoo === undefined;
+  const testFile =
+    isWhole && (world ?? 'process') === 'process'
+      ? await testJob(
+          join(projectRoot, TEST_FILE),
+          { seed, world: 'process', timeLimit: '10s' },
+          shell,
+        )
+      : undefined;
   const { summary, many, durationMs } = await runMainJob(
     request,
-    { again, argumentsFor: mainJobArguments(options) },
+    { again, testFile, argumentsFor: mainJobArguments(options) },
     withTestbed(shell, testbed),
   );
   const details = describeJob(many.job, durationMs);

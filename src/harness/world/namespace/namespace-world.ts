@@ -4,8 +4,8 @@
  * dial the nodes directly.
  */
 
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
-import type { NodeAddress } from '../../interfaces/system.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { ChildWorld, childSupport } from '../real/child-world.ts';
 import type { RealWorldOptions } from '../real/real-world.ts';

@@ -1,5 +1,7 @@
 /** The proxies between nodes: one for each port that a node has for its peers, in each directed link. */
-import type { NodeAddress, System } from '../../interfaces/system.ts';
+
+import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { System } from '../../interfaces/system.ts';
 import type { WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DELAY_PROBE_MS, type LinkDefect } from '../real/bad-links.ts';
 import { LinkProxy } from '../real/link-proxy.ts';

@@ -1,7 +1,7 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
-import type { NodeProgram } from '../../interfaces/system.ts';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import type { Launch } from './computer.ts';
 

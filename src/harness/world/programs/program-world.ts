@@ -2,8 +2,10 @@
 
 import type { RandomStreams } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
-import type { NodeAddress, NodeProgram, System } from '../../interfaces/system.ts';
+import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,

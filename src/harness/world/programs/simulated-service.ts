@@ -1,7 +1,7 @@
 /** Runs the Node program of a service on a simulated machine. The network itself has the faults of its links. */
 
+import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { ServiceLink, ServiceProgram } from '../../interfaces/service-program.ts';
-import type { NodeProgram } from '../../interfaces/system.ts';
 import type { Machine } from '../simulation/network.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { launchOf } from './command.ts';

@@ -1,8 +1,9 @@
 /** What the worlds have in common whose nodes are child processes of the harness. */
 
 import { join } from 'node:path';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
-import type { NodeAddress, System } from '../../interfaces/system.ts';
+import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { whyNoMount } from '../fuse/mount.ts';

@@ -5,7 +5,9 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { ClientCall, Program, ProgramOutcome, SessionView } from '../../../program/program.ts';
-import type { ClientLibrary, ClientSite, NodeAddress, System } from '../../interfaces/system.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
+import type { System } from '../../interfaces/system.ts';
+import type { ClientLibrary, ClientSite } from '../../interfaces/system-capabilities.ts';
 import type { ClientSpec, WorldClient } from '../../interfaces/world.ts';
 
 /**

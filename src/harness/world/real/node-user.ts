@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, lchownSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { NodeProgram } from '../../interfaces/system.ts';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { SCRATCH } from '../../support/temporary-folder.ts';
 
 interface Ids {

@@ -2,7 +2,8 @@
 import { prngStream } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Support } from '../../interfaces/primitives.ts';
-import type { DiskEvent, DiskWitness, Injection, ProbeResult } from '../../interfaces/world.ts';
+import type { Injection, ProbeResult } from '../../interfaces/world.ts';
+import type { DiskEvent, DiskWitness } from '../../interfaces/world-capabilities.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import { tryAppend } from '../fuse/disk-probes.ts';
 import { MountedDisk } from '../fuse/mounted-disk.ts';

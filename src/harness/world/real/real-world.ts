@@ -21,6 +21,7 @@ import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Host } from '../../../program/program.ts';
 import { BreaksByNode } from '../../interfaces/breaks.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import {
   gapIn,
   type Primitive,
@@ -29,15 +30,14 @@ import {
   type Steps,
   type Support,
 } from '../../interfaces/primitives.ts';
-import type { ClientSite, NodeAddress, System } from '../../interfaces/system.ts';
+import type { System } from '../../interfaces/system.ts';
+import type { ClientSite } from '../../interfaces/system-capabilities.ts';
 import type { UsedServices } from '../../interfaces/used-services.ts';
 import type {
   ClientSpec,
-  DiskWitness,
   Injection,
   Probe,
   ProbeResult,
-  RealLinks,
   ServerExit,
   ServerFiles,
   Service,
@@ -46,6 +46,7 @@ import type {
   WorldName,
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
+import type { DiskWitness, RealLinks } from '../../interfaces/world-capabilities.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { TimedOutput } from '../../output/timed-output.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';

@@ -3,8 +3,9 @@
  * answers to its clients. Faults are commands of the cluster's owner.
  */
 import { join } from 'node:path';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import { primitiveNames, type Support } from '../../interfaces/primitives.ts';
-import type { NodeAddress, System } from '../../interfaces/system.ts';
+import type { System } from '../../interfaces/system.ts';
 import type { RunningCluster } from '../../plan/plan.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { askText, probeMode } from '../real/probes.ts';

@@ -1,5 +1,6 @@
 /** Counts the starts of one node, and gives each its program. */
-import type { NodeProgram, NodeStart } from '../../interfaces/system.ts';
+import type { NodeProgram } from '../../interfaces/node-program.ts';
+import type { NodeStart } from '../../interfaces/system-capabilities.ts';
 
 export class NodeStarts {
   readonly first: NodeProgram;

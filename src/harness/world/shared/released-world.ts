@@ -3,7 +3,8 @@
  * has to read them.
  */
 import { type Done, gapIn, type Primitive, type Support } from '../../interfaces/primitives.ts';
-import type { Injection, Probe, ProbeResult, RealLinks, World } from '../../interfaces/world.ts';
+import type { Injection, Probe, ProbeResult, World } from '../../interfaces/world.ts';
+import type { RealLinks } from '../../interfaces/world-capabilities.ts';
 
 /** The members of a world that say which faults it can inject. */
 export type Abilities = Pick<World, 'name' | 'primitives' | 'addresses' | 'operator'> &

@@ -11,13 +11,8 @@
 
 import type { FileError, FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import type { Prng } from '../../../base/prng.ts';
-import {
-  type DiskFailure,
-  type DurableFile,
-  type DurableFiles,
-  REMOVED_FILES,
-  type ServerFiles,
-} from '../../interfaces/world.ts';
+import { type DiskFailure, REMOVED_FILES } from '../../interfaces/world.ts';
+import type { DurableFile, DurableFiles } from '../../interfaces/world-capabilities.ts';
 import { Crash, drawFates, type Fates, type LossChances } from '../disk/crash-model.ts';
 import type { EventQueue, Scheduled } from './event-queue.ts';
 import type { Gate } from './gate.ts';
@@ -42,13 +37,6 @@ export interface DiskOptions {
   readonly flushLatencyUs: readonly [number, number];
   readonly chances: LossChances;
   readonly gate?: Gate;
-  /**
-   * Called when a file was created, renamed, removed or shortened. During the call, `filesBelow` returns what a loss of power
-   * leaves if this change alone survives of all that was not flushed.
-   */
-  readonly onChange?:
-    | ((request: FileRequest, filesBelow: (root: string) => ServerFiles) => void)
-    | undefined;
 }
 
 /** Range in microseconds of what only touches the page cache. */
@@ -263,15 +251,15 @@ export class SimulatedDisk {
         file.flush();
         return done;
       case 'truncate':
-        return this.#truncate(request, file, request.sizeBytes);
+        return this.#truncate(file, request.sizeBytes);
       case 'rename':
         if (!this.#directories.has(directoryOf(request.to))) {
           return failure('not-found', request.to);
         }
-        return this.#change(request, { kind: 'rename', path: request.path, to: request.to, file });
+        return this.#change({ kind: 'rename', path: request.path, to: request.to, file });
       case 'unlink':
         this.#removed.set(request.path, file);
-        return this.#change(request, { kind: 'unlink', path: request.path });
+        return this.#change({ kind: 'unlink', path: request.path });
     }
   }
 
@@ -298,29 +286,19 @@ export class SimulatedDisk {
     if (!this.#directories.has(directoryOf(path))) return failure('not-found', path);
     const existing = this.#names.get(path);
     if (existing === undefined) {
-      return this.#change(request, { kind: 'link', path, file: new SimulatedFile() });
+      return this.#change({ kind: 'link', path, file: new SimulatedFile() });
     }
-    return this.#truncate(request, existing, 0);
+    return this.#truncate(existing, 0);
   }
 
-  #truncate(request: FileRequest, file: SimulatedFile, sizeBytes: number): FileResult {
+  #truncate(file: SimulatedFile, sizeBytes: number): FileResult {
     file.truncate(sizeBytes);
-    if (sizeBytes < file.durable.sizeBytes) {
-      this.#options.onChange?.(request, (root) =>
-        flushedBelow(root, this.#durableNames, (one) => (one === file ? sizeBytes : Infinity)),
-      );
-    }
     return done;
   }
 
-  #change(request: FileRequest, change: NameChange): FileResult {
+  #change(change: NameChange): FileResult {
     applyChange(this.#names, change);
     this.#changes.push(change);
-    this.#options.onChange?.(request, (root) => {
-      const names = new Map(this.#durableNames);
-      applyChange(names, change);
-      return flushedBelow(root, names, () => Infinity);
-    });
     return done;
   }
 
@@ -353,21 +331,6 @@ function directoryOf(path: string): string {
 
 function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/** The flushed bytes of the files below `root`, by relative name. */
-function flushedBelow(
-  root: string,
-  names: ReadonlyMap<string, SimulatedFile>,
-  maxBytesOf: (file: SimulatedFile) => number,
-): ServerFiles {
-  const below = [...names].filter(([path]) => path.startsWith(`${root}/`));
-  return new Map(
-    below.map(([path, file]) => [
-      path.slice(root.length + 1),
-      file.durable.read(0, maxBytesOf(file)),
-    ]),
-  );
 }
 
 /** The changes in a directory, and the earlier ones of the same names. Otherwise a later flush could bring an old name back. */

@@ -7,14 +7,14 @@
 import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import type { CrashPoint } from '../../interfaces/crash-point.ts';
+import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Operator } from '../../interfaces/operator.ts';
 import type { Done, Primitives, Steps } from '../../interfaces/primitives.ts';
-import type { MakeServer, NodeAddress, System, TextQuestions } from '../../interfaces/system.ts';
+import type { System, TextQuestions } from '../../interfaces/system.ts';
+import type { MakeServer } from '../../interfaces/system-capabilities.ts';
 import type {
   ClientSpec,
   DrivenWorld,
-  DurableFiles,
   Injection,
   ProbeResult,
   ServerExit,
@@ -22,6 +22,7 @@ import type {
   Service,
   WorldClient,
 } from '../../interfaces/world.ts';
+import type { DurableFiles } from '../../interfaces/world-capabilities.ts';
 import { clientEndpoint, type MessageRecorder } from '../../messages/message-trace.ts';
 import {
   type ConnectionTap,
@@ -36,7 +37,6 @@ import { ClientFaults } from '../shared/client-faults.ts';
 import { ListingWorld } from '../shared/listing-world.ts';
 import { breakSteps } from './break-steps.ts';
 import { ClientHost } from './client-host.ts';
-import { CrashPoints } from './crash-points.ts';
 import { askWord } from './dialogue.ts';
 import { SimulatedDisk } from './disk.ts';
 import { DiskTrouble } from './disk-trouble.ts';
@@ -48,7 +48,6 @@ import { type ServerClock, ServerHost } from './server-host.ts';
 import { simulatedOperator } from './simulated-operator.ts';
 import { SocketTracer } from './socket-tracer.ts';
 import { TraceHash } from './trace-hash.ts';
-import type { Trial } from './trial-start.ts';
 
 export interface SimulationOptions {
   readonly plan: Plan;
@@ -57,8 +56,6 @@ export interface SimulationOptions {
   readonly makeServer?: MakeServer | undefined;
   /** A run that takes more queue entries than this is a runaway. */
   readonly maxEvents?: number;
-  /** Fills `crashPoints`; costs time, and changes nothing. */
-  readonly hasTrialStarts?: boolean;
   /** Decodes what passes on the simulated wires; costs time, and changes nothing. */
   readonly isTapped?: boolean;
   /** Follows what passes on the simulated wires as it happens. Changes nothing either. */
@@ -126,7 +123,6 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
   readonly #makeServer: MakeServer;
   readonly #questions: TextQuestions;
   readonly logRecords: LogRecord[] = [];
-  readonly #crashPoints: CrashPoints | undefined;
   readonly #addresses: readonly NodeAddress[];
   readonly #clientPort: number;
   readonly #maxEvents: number;
@@ -176,7 +172,6 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     const streams = new RandomStreams(plan.trunkSeed ?? plan.seed);
     this.streams = streams;
     const queue = new EventQueue();
-    if (options.hasTrialStarts === true) this.#crashPoints = new CrashPoints(queue, DATA_DIR);
     const { networkLatencyMs, splitPerMille, windowBytes } = plan.knobs.simulation;
     const { isTapped = false, watch } = options;
     if ((isTapped || watch !== undefined) && system.decodeWire !== undefined) {
@@ -216,7 +211,6 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       prng: this.streams.stream(`disk/${sid}`),
       flushLatencyUs: rangeUs(knobs.simulation.diskLatencyMs),
       chances: knobs.simulation,
-      onChange: this.#crashPoints?.watch(sid, () => this.#trialOf(sid)),
     });
     this.#nodes.set(sid, {
       sid,
@@ -234,17 +228,6 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
       firstEvent: undefined,
       lastEvent: undefined,
     });
-  }
-
-  /** A node need not start from files that a fault has damaged. */
-  #trialOf(sid: number): Omit<Trial, 'root' | 'files'> | undefined {
-    if (this.#node(sid).trouble.wasDamaged) return undefined;
-    const wallMs = EPOCH_MS + Math.floor(this.#stage.queue.nowUs / 1000);
-    return { core: this.#makeServer(this.#configure(sid)), seed: this.#plan.seed, wallMs };
-  }
-
-  get crashPoints(): readonly CrashPoint[] | undefined {
-    return this.#crashPoints?.tried;
   }
 
   get operator(): Operator {

@@ -2,7 +2,7 @@
 
 import type { Prng } from '../../../base/prng.ts';
 import type { QuorumRule } from '../../../base/quorum-rule.ts';
-import type { NodeAddress } from '../../../harness/interfaces/system.ts';
+import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
 import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import { HarnessError } from '../../../harness/support/harness-error.ts';

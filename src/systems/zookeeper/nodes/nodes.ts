@@ -9,6 +9,7 @@ import { zk } from '../../../client/core/zk.ts';
 import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
 import type { Mode } from '../../../harness/interfaces/world.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
+import { checkerProperties } from '../properties.ts';
 import {
   CHROOT,
   drawEnsemble,
@@ -86,4 +87,5 @@ export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goal
     error instanceof ZkError ? { code: error.code, isDefinite: error.definite } : undefined,
   unansweredErrors: ['ConnectionLoss', 'SessionExpired'],
   decodeWire: decodeZooKeeper,
+  traits: { properties: checkerProperties },
 };

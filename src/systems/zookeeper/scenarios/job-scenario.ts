@@ -45,6 +45,7 @@ export interface ScenarioPlan {
 }
 
 const groups = {
+  file: '000',
   trunk: '001',
   branch: '002',
   search: '003',
