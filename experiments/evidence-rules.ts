@@ -6,7 +6,7 @@
  */
 
 import type { RecordedVerdict } from '../spec/claims/index.ts';
-import type { RunResult } from '../src/harness/index.ts';
+import type { RunResult } from '../src/harness/doors/basics.ts';
 
 export interface EvidenceRule {
   readonly claim: string;

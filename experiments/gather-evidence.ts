@@ -4,13 +4,8 @@
  */
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
-import type { RunResult } from '../src/harness/index.ts';
-import type { WorldName } from '../src/harness/interfaces/world.ts';
-import { faultKinds } from '../src/harness/nemesis/faults.ts';
-import { toJson } from '../src/harness/plan/plan-hash.ts';
-import type { RunContext } from '../src/jobs/engine/run-context.ts';
-import { catchBug } from '../src/jobs/runs/known-bug.ts';
-import { runMany } from '../src/jobs/runs/run-series.ts';
+import { faultKinds, type RunResult, toJson, type WorldName } from '../src/harness/doors/basics.ts';
+import { catchBug, type RunContext, runMany } from '../src/jobs/doors/runs.ts';
 import { observeTolerance } from '../src/main-job/tolerance/ensembles.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';

@@ -2,7 +2,7 @@
 
 import { formatHex } from '../src/base/zxid.ts';
 import { zk } from '../src/client/index.ts';
-import { gapOf } from '../src/harness/world/shared/released-world.ts';
+import { gapOf } from '../src/harness/doors/simulation.ts';
 import type { Actor, Ensemble, Script } from './ensemble.ts';
 import { type Experiment, everywhere } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,5 +1,5 @@
 /** The workloads by name. */
-import type { Workload } from '../src/harness/index.ts';
+import type { Workload } from '../src/harness/doors/basics.ts';
 import { configuration } from './configuration/workload.ts';
 import { coordination } from './coordination/workload.ts';
 import { counter } from './counter/workload.ts';

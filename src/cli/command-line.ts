@@ -2,9 +2,8 @@
 
 import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
-import { ExitCode } from '../harness/interfaces/result.ts';
-import { HarnessError } from '../harness/support/harness-error.ts';
-import { CommandError, describeError, EnvironmentError } from '../jobs/summary/errors.ts';
+import { ExitCode, HarnessError } from '../harness/doors/basics.ts';
+import { CommandError, describeError, EnvironmentError } from '../jobs/doors/summary.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 

@@ -1,7 +1,6 @@
 /** Carries out one behaviour on a new instance of the system, simulated or real. */
 import { messageOf } from '../base/thrown.ts';
-import type { Audit } from '../harness/world/programs/audit.ts';
-import { type Simulation, tryScript } from '../harness/world/programs/simulate.ts';
+import { type Audit, type Simulation, tryScript } from '../harness/doors/programs.ts';
 import { differences, plainData } from './plain-data.ts';
 import type { Behaviour, DriveError, Driver, RealRun } from './types.ts';
 

@@ -1,12 +1,9 @@
 /** Run → columns for the page's script. */
 
 import { printable } from '../base/plain-text.ts';
-import type { HistoryEntry } from '../checker/history.ts';
-import { propertyOfCheck } from '../checker/properties.ts';
-import { isAnswered } from '../harness/facts/answered.ts';
-import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
-import type { MessageTrace } from '../harness/messages/message-trace.ts';
-import { needOf } from '../harness/shrink/likelihood.ts';
+import { type HistoryEntry, propertyOfCheck } from '../checker/doors/results.ts';
+import type { FaultRecord, MessageTrace, RunResult } from '../harness/doors/basics.ts';
+import { isAnswered, needOf } from '../harness/doors/judging.ts';
 import { askedRoles } from './asked-roles.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';

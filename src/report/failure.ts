@@ -1,16 +1,19 @@
 /** The violation that the headline of a run names: when it showed, the faults of that time, and sentences about it. */
 
-import { violationsIn } from '../checker/findings.ts';
-import { sentenceCase } from '../checker/report.ts';
-import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import {
+  type Anomaly,
+  type CheckResult,
+  sentenceCase,
+  violationsIn,
+} from '../checker/doors/results.ts';
+import { faultKinds } from '../harness/doors/basics.ts';
 import {
   circumstancesOf,
+  describeLikelihood,
   headlineOf,
   type Scene,
   sceneOf,
-} from '../harness/judge/violation-text.ts';
-import { faultKinds } from '../harness/nemesis/faults.ts';
-import { describeLikelihood } from '../harness/shrink/likelihood.ts';
+} from '../harness/doors/judging.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadCut } from './payload.ts';
 import { anomalyTimes } from './times.ts';

@@ -4,8 +4,7 @@
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
 
-import type { Certainty } from '../harness/interfaces/result.ts';
-import type { MessageTrace } from '../harness/messages/message-trace.ts';
+import type { Certainty, MessageTrace } from '../harness/doors/basics.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;

@@ -1,11 +1,9 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
 
 import { counted, formatCount } from '../base/counted.ts';
-import { verdicts } from '../checker/verdict.ts';
-import { hasCounted } from '../harness/interfaces/result.ts';
-import type { FailureGroup } from '../harness/judge/failure-groups.ts';
-import type { JobDetails } from '../harness/judge/job-result.ts';
-import { printedSeed } from '../harness/plan/printed-seed.ts';
+import { verdicts } from '../checker/doors/results.ts';
+import { hasCounted, printedSeed } from '../harness/doors/basics.ts';
+import type { FailureGroup, JobDetails } from '../harness/doors/judging.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatDuration } from './format.ts';

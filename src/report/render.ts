@@ -5,11 +5,8 @@
 
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
-import { factsOf } from '../harness/facts/facts.ts';
-import type { RunResult } from '../harness/interfaces/result.ts';
-import { hasCounted } from '../harness/interfaces/result.ts';
-import { propertyOf } from '../harness/judge/failure-groups.ts';
-import { isTimed } from '../harness/plan/plan.ts';
+import { hasCounted, isTimed, type RunResult } from '../harness/doors/basics.ts';
+import { factsOf, propertyOf } from '../harness/doors/judging.ts';
 import { buildPayload } from './build-payload.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';

@@ -1,8 +1,6 @@
 /** The first window of a failure's timeline: from the faults that led to it, to its symptom. */
-import { faultsIn } from '../harness/facts/faults.ts';
-import type { FaultRecord } from '../harness/interfaces/result.ts';
-import { timesOfLoss } from '../harness/judge/losses.ts';
-import { neededFaults } from '../harness/shrink/likelihood.ts';
+import type { FaultRecord } from '../harness/doors/basics.ts';
+import { faultsIn, neededFaults, timesOfLoss } from '../harness/doors/judging.ts';
 import type { Failure } from './failure.ts';
 import type { ReportInput } from './input.ts';
 import type { Payload } from './payload.ts';

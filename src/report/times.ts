@@ -1,6 +1,5 @@
 /** Positions on a report's time axis, in nanoseconds since the run began. */
-import { textField } from '../checker/report.ts';
-import type { Anomaly } from '../checker/verdict.ts';
+import { type Anomaly, textField } from '../checker/doors/results.ts';
 import type { ReportInput } from './input.ts';
 import { timeReader } from './server-spans.ts';
 

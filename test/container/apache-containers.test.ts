@@ -1,5 +1,5 @@
 /** Apache's servers in containers, alone and beside ours. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { type Plan, runSimulated } from '../../src/harness/index.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { DockerHost } from '../../src/harness/world/container/docker-host.ts';
@@ -26,7 +26,6 @@ describe.skipIf(missing !== undefined)(`Apache in containers${title}`, () => {
   beforeAll(async () => {
     sandbox = await openSandbox();
   });
-  afterAll(() => sandbox?.remove());
 
   test.each(['apache', 'mixed'] as const)(
     'the same plan gives the same results with a system that is %s',

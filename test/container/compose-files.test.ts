@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import { example, newFolder, runStack } from '../support/stacks/run.ts';
@@ -21,7 +21,6 @@ beforeEach(async ({ skip }) => {
   sandbox ??= await openSandbox();
   image = sandbox.images.base;
 });
-afterAll(() => sandbox?.remove());
 
 const contentOf = (folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })

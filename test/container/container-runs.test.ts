@@ -32,7 +32,6 @@ describe.skipIf(engineMissing !== undefined)(`runs in containers${title}`, () =>
     bundle = await openServerBundle();
   });
   afterAll(() => {
-    sandbox?.remove();
     bundle?.remove();
   });
 

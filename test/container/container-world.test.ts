@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { zk } from '../../src/client/core/zk.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { sweep } from '../../src/harness/world/container/docker.ts';
@@ -22,7 +22,6 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
   beforeAll(async () => {
     sandbox = await openSandbox();
   });
-  afterAll(() => sandbox?.remove());
 
   test('what this host cannot inject has been tried out', () => {
     expect(sandbox.host.support['power-loss']).toEqual({ gap: whyNoMount() });

@@ -1,7 +1,7 @@
 /** Services from an image that is made of this host's programs. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { packHostBase } from '../../src/harness/world/container/image-base.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
 import { LISTS, runStack } from '../support/stacks/run.ts';
@@ -13,7 +13,6 @@ beforeEach(async ({ skip }) => {
   skip(engineMissing !== undefined, engineMissing);
   sandbox ??= await openSandbox();
 });
-afterAll(() => sandbox?.remove());
 
 test('PostgreSQL and Redis run from an image, and come back after their faults', async () => {
   const image = await packHostBase(sandbox.engine.docker, {

@@ -40,8 +40,7 @@ test.skipIf(engineMissing !== undefined)(`an engine behind a context${title}`, a
   try {
     const engine = await findEngine();
     expect(engine).toMatchObject({ host: `unix://${socket}` });
-    const sandbox = await openSandbox(engine);
-    sandbox.remove();
+    await openSandbox(engine);
     expect(asked).toContain('User-Agent: tc-node');
     expect(asked).toMatch(/POST \/[^ ]*containers\/create/);
     // What a `docker` command started from here would ask.

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { exactText } from '../../src/base/exact-text.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
-import { loadRun, saveRun } from '../../src/jobs/stored/stored-run.ts';
+import { evidenceOf, loadRun, saveRun } from '../../src/jobs/stored/stored-run.ts';
 import { simulateNode } from '../../src/systems/index.ts';
 import { RpcError } from '../../src/systems/maelstrom/node/index.ts';
 import { parseMessage } from '../../src/systems/maelstrom/protocol/parse-message.ts';
@@ -21,7 +21,13 @@ test('large ids differ, also in the stored run', async () => {
   );
   expect(result.verdict).toBe('pass');
   const folder = scratchFolder();
-  saveRun(new RunDirectory(folder), { ...plan, system: 'maelstrom' }, result, recording);
+  saveRun(
+    new RunDirectory(folder),
+    { ...plan, system: 'maelstrom' },
+    result,
+    recording,
+    evidenceOf(recording),
+  );
   const { history, wires } = loadRun(folder).recording;
   expect(history).toEqual(recording.history);
   expect(wires).toEqual(recording.wires);

@@ -1,10 +1,8 @@
 /** Draws mutants of the cores and the runtime by seed, and measures which of them the main job's plans find. */
 import { prngStream } from '../../src/base/prng.ts';
 import { readSources } from '../../src/build/mutation.ts';
-import { HarnessError } from '../../src/harness/support/harness-error.ts';
-import { inOrder } from '../../src/jobs/engine/in-order.ts';
-import { cores, type RunContext } from '../../src/jobs/engine/run-context.ts';
-import { findingOf } from '../../src/jobs/runs/bug-search.ts';
+import { HarnessError } from '../../src/harness/doors/basics.ts';
+import { cores, findingOf, inOrder, type RunContext } from '../../src/jobs/doors/runs.ts';
 import { defaultPlans } from '../../src/main-job/list/default-plans.ts';
 import { realPlans, searchForReal } from '../../src/main-job/list/real-search.ts';
 import { mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';

@@ -9,9 +9,7 @@
 
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { OperationResult, PlanOperation, Workload } from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, keyOf, numberParam, operationsOf, planClients } from '../shared/operations.ts';
 

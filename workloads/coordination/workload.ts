@@ -31,9 +31,12 @@ import { register, withdrawOwn } from '../../src/client/core/recipes/registratio
 import { hasCode, retried, toTheEnd } from '../../src/client/core/recipes/retry.ts';
 import { acquireLease } from '../../src/client/core/recipes/semaphore.ts';
 import { type Program, toText, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureSyncNodes,

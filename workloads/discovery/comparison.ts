@@ -7,17 +7,17 @@
  */
 
 import { prngStream } from '../../src/base/prng.ts';
-import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/discovery/measure.ts';
-import type { HistoryEntry } from '../../src/checker/history.ts';
-import { factsOf } from '../../src/harness/facts/facts.ts';
+import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/doors/checks.ts';
+import type { HistoryEntry } from '../../src/checker/doors/results.ts';
 import {
-  generatePlan,
+  faultKinds,
   type Plan,
   type RunResult,
   type ScriptStep,
-} from '../../src/harness/index.ts';
-import type { WorldName } from '../../src/harness/interfaces/world.ts';
-import { faultKinds } from '../../src/harness/nemesis/faults.ts';
+  type WorldName,
+} from '../../src/harness/doors/basics.ts';
+import { factsOf } from '../../src/harness/doors/judging.ts';
+import { generatePlan } from '../../src/harness/doors/simulation.ts';
 import { type DiscoveryWorkload, discoveryClients, type Life, type Schedule } from './workload.ts';
 
 export interface ComparisonRequest {

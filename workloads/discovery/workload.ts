@@ -4,16 +4,19 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { NOT_REGISTERED, REGISTERED } from '../../src/checker/discovery/read.ts';
+import { NOT_REGISTERED, REGISTERED } from '../../src/checker/doors/checks.ts';
 import { register, withdraw } from '../../src/client/core/recipes/registration.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Plan, System, Workload } from '../../src/harness/index.ts';
 import type {
   OperationContext,
   OperationResult,
+  Plan,
+  PlanClient,
+  PlanOperation,
+  System,
+  Workload,
   WorkloadParams,
-} from '../../src/harness/interfaces/workload.ts';
-import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { discoveryCheckers, type RegistryPromises } from './checks.ts';

@@ -27,9 +27,12 @@ import {
 } from '../../src/client/core/recipes/election.ts';
 import { part } from '../../src/client/core/zk.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {

@@ -4,7 +4,7 @@
  * recovers the newest segment: all journals must agree on its end.
  */
 import { type Program, zk } from '../../src/client/index.ts';
-import type { Service } from '../../src/harness/index.ts';
+import type { Service } from '../../src/harness/doors/basics.ts';
 import type { Draft } from '../shared/operations.ts';
 import {
   Journal,

@@ -44,9 +44,13 @@ import {
   writeActiveNodeInfo,
   zk,
 } from '../../src/client/index.ts';
-import type { Service, Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Service,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { type Draft, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { hotStandbyCheckers, hotStandbyGoals } from './checks.ts';

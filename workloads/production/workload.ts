@@ -13,11 +13,15 @@ import type { Prng } from '../../src/base/prng.ts';
 import { messageOf } from '../../src/base/thrown.ts';
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { Service } from '../../src/harness/interfaces/world.ts';
-import type { ClusterSpec, PlanOperation } from '../../src/harness/plan/plan.ts';
-import type { RealHost } from '../../src/harness/world/real/real-server.ts';
+import type {
+  ClusterSpec,
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Service,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
+import type { RealHost } from '../../src/harness/doors/running.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import {

@@ -4,7 +4,7 @@ import { textOfBytes } from '../../src/base/latin1.ts';
 import type { Prng } from '../../src/base/prng.ts';
 import { StacklessError } from '../../src/base/stackless-error.ts';
 import { type Program, zk } from '../../src/client/index.ts';
-import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
+import type { ClusterSpec } from '../../src/harness/doors/basics.ts';
 import type { Host } from '../../src/program/program.ts';
 import { exchange, type Surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 

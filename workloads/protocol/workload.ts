@@ -5,9 +5,12 @@
  */
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeperWithRules } from '../../src/systems/zookeeper/nodes/client-rules.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import { MalformedError } from '../../src/wire/jute.ts';

@@ -14,9 +14,7 @@
 import { formatHex } from '../../src/base/zxid.ts';
 import { put, type QueueItem, take } from '../../src/client/core/recipes/queue.ts';
 import { type Program, toText, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { OperationResult, PlanOperation, Workload } from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { queueCheckers } from './checks.ts';

@@ -1,11 +1,12 @@
 /** Registers: linearizable over writes and quorum reads. ZooKeeper's contract covers the plain reads. */
 
-import { checkersOf } from '../../src/checker/checker.ts';
-import type { Operation } from '../../src/checker/history.ts';
-import { casRegisterModel } from '../../src/checker/linearizability/models.ts';
-import { type Call, callOf } from '../../src/checker/models/model.ts';
-import { field } from '../../src/checker/report.ts';
-import type { CheckResult } from '../../src/checker/verdict.ts';
+import { type Call, callOf, casRegisterModel } from '../../src/checker/doors/checks.ts';
+import {
+  type CheckResult,
+  checkersOf,
+  field,
+  type Operation,
+} from '../../src/checker/doors/results.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import { checkReturnedReads } from '../../src/systems/zookeeper/contract/rules/returned-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

@@ -19,8 +19,7 @@
 
 import { formatHex } from '../../src/base/zxid.ts';
 import { type Program, toText, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { OperationResult, Workload } from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   type Draft,

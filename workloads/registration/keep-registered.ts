@@ -6,7 +6,7 @@
 
 import { keepRegistered } from '../../src/client/core/recipes/registration.ts';
 import { type Program, type WatchFired, zk } from '../../src/client/index.ts';
-import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { OperationResult } from '../../src/harness/doors/basics.ts';
 import type { ClientCall } from '../../src/program/program.ts';
 
 const LOOK_EVERY_MS = 150;

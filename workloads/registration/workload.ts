@@ -23,9 +23,12 @@ import {
   withdraw,
 } from '../../src/client/core/recipes/registration.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

@@ -15,9 +15,13 @@ import {
   type Watched,
   zk,
 } from '../../src/client/core/zk.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationResult, WorkloadParams } from '../../src/harness/interfaces/workload.ts';
-import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationResult,
+  PlanClient,
+  PlanOperation,
+  Workload,
+  WorkloadParams,
+} from '../../src/harness/doors/basics.ts';
 
 export type Params = Readonly<Record<string, number | string>>;
 type Prng = ReturnType<WorkloadParams['prng']>;

@@ -16,9 +16,12 @@ import { formatHex } from '../../src/base/zxid.ts';
 import { takeSegment } from '../../src/client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../src/client/core/recipes/snowflake.ts';
 import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+  Workload,
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
 import { snowflakeCheckers } from './checks.ts';

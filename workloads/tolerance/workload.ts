@@ -4,8 +4,8 @@
  */
 
 import { toText, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
-import { observingChecker, patternFault } from '../../src/harness/tolerance/pattern-fault.ts';
+import type { Workload } from '../../src/harness/doors/basics.ts';
+import { observingChecker, patternFault } from '../../src/harness/doors/judging.ts';
 import { paxos } from '../../src/systems/zookeeper/checkers/paxos.ts';
 import { zookeeperNodes } from '../../src/systems/zookeeper/nodes/nodes.ts';
 import { ensureNode, keyOf, numberParam, operationsOf } from '../shared/operations.ts';

@@ -15,8 +15,11 @@ import {
   ZkError,
   zk,
 } from '../../src/client/index.ts';
-import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
-import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  PlanOperation,
+} from '../../src/harness/doors/basics.ts';
 import { digestId } from '../../src/systems/zookeeper/contract/acl.ts';
 import {
   PlainTree,

@@ -18,13 +18,14 @@
 import { formatHex } from '../../src/base/zxid.ts';
 import { part } from '../../src/client/core/zk.ts';
 import { Permission, type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/index.ts';
 import type {
   OperationContext,
   OperationResult,
+  PlanClient,
+  PlanOperation,
+  Workload,
   WorkloadParams,
-} from '../../src/harness/interfaces/workload.ts';
-import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+} from '../../src/harness/doors/basics.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, operationsOf } from '../shared/operations.ts';
 import { APART, alone, aloneWithQuota, hasQuotas } from './alone.ts';

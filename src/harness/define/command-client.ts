@@ -2,7 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { shortened } from '../../base/plain-text.ts';
-import { jsonText } from '../../checker/history/values.ts';
+import { jsonText } from '../../checker/doors/results.ts';
 import type { ClientSite } from '../interfaces/system-capabilities.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';

@@ -5,13 +5,14 @@
 
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
-import type { Checker } from '../../checker/checker.ts';
-import type { Composed } from '../../checker/compose.ts';
-import { plainValue } from '../../checker/history/plain-value.ts';
-import type { Operation } from '../../checker/history.ts';
-import { checkModel } from '../../checker/linearizability/check-model.ts';
-import type { Model } from '../../checker/models/model.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import { checkModel, type Model } from '../../checker/doors/checks.ts';
+import {
+  type Checker,
+  type CheckResult,
+  type Composed,
+  type Operation,
+  plainValue,
+} from '../../checker/doors/results.ts';
 import type { ClientCall, Program } from '../../program/program.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';

@@ -1,10 +1,13 @@
 /** Runs a function of `check`. It either returns the results of checkers, or asserts and returns nothing. */
 import { AssertionError } from '../../base/assert.ts';
 import { withoutColours } from '../../base/plain-text.ts';
-import type { Composed } from '../../checker/compose.ts';
-import type { Operation } from '../../checker/history.ts';
-import { type Produced, within } from '../../checker/produced.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import {
+  type CheckResult,
+  type Composed,
+  type Operation,
+  type Produced,
+  within,
+} from '../../checker/doors/results.ts';
 
 /** Node's `assert`, Chai and vitest throw the first kind, and Jest's `expect` the second. Our own assertions are about Umpire. */
 const isFailedAssertion = (error: unknown): error is Error =>

@@ -1,7 +1,6 @@
 /** The faults of a run, each with its effects and with the times in which it had them. */
 
-import type { HistoryEntry } from '../../checker/history.ts';
-import { field, textField } from '../../checker/report.ts';
+import { field, type HistoryEntry, textField } from '../../checker/doors/results.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { type Effect, type HeldInjection, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';

@@ -1,6 +1,6 @@
 /** The evidence that the checkers of a run may use, for every system. A system may add fields to it. */
 import type { TracedEvent } from '../../base/server-core.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
+import type { HistoryEntry } from '../../checker/doors/results.ts';
 import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
 import type { LogRecord } from '../output/log-record.ts';
 import type { WholeOutput } from '../output/timed-output.ts';

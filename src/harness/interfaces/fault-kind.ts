@@ -1,6 +1,6 @@
 /** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
 import type { Prng } from '../../base/prng.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
+import type { HistoryEntry } from '../../checker/doors/results.ts';
 import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
 import type { Expectation, HeldInjection } from './primitives.ts';
 import type { Injection, World } from './world.ts';

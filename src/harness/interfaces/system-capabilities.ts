@@ -4,7 +4,7 @@ import type { Core } from '../../base/core.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Property } from '../../base/properties.ts';
 import type { ServerEffect, ServerEvent, TracedEvent } from '../../base/server-core.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import type { CheckResult } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
 import type { MessageRecorder } from '../messages/message-trace.ts';
 import type { DecodeWire } from '../messages/wire-tap/wire-tap.ts';

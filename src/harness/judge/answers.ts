@@ -1,8 +1,11 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
-import type { Operation } from '../../checker/history.ts';
-import { Findings, formatTime } from '../../checker/report.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import {
+  type CheckResult,
+  Findings,
+  formatTime,
+  type Operation,
+} from '../../checker/doors/results.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';

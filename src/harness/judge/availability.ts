@@ -3,7 +3,7 @@
  * healed must serve again within its bound.
  */
 
-import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
+import type { Anomaly, CheckResult } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import type { Recording } from '../recording/recording.ts';

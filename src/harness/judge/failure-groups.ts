@@ -1,7 +1,6 @@
 /** Groups the failed runs of a job by the property that they broke. One bug mostly breaks few properties, in many runs. */
 import type { Property } from '../../base/properties.ts';
-import { violationsIn } from '../../checker/findings.ts';
-import { type Verdict, verdicts } from '../../checker/verdict.ts';
+import { type Verdict, verdicts, violationsIn } from '../../checker/doors/results.ts';
 import type { RunResult } from '../interfaces/result.ts';
 
 /** The failed runs of one property, as the terminal, the report and `result.json` show them. */

@@ -2,13 +2,16 @@
 
 import { counted, formatCount } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
-import type { Checker } from '../../checker/checker.ts';
-import { checkSafely } from '../../checker/compose.ts';
-import { violationsIn } from '../../checker/findings.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
-import { withProperties } from '../../checker/properties.ts';
-import { sentenceCase } from '../../checker/report.ts';
-import { type CheckResult, verdicts } from '../../checker/verdict.ts';
+import {
+  type Checker,
+  type CheckResult,
+  checkSafely,
+  type HistoryEntry,
+  sentenceCase,
+  verdicts,
+  violationsIn,
+  withProperties,
+} from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';

@@ -4,9 +4,12 @@
  */
 
 import { counted, formatCount } from '../../base/counted.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
-import { formatTime, serversOf } from '../../checker/report.ts';
-import type { Loss } from '../../checker/verdict.ts';
+import {
+  formatTime,
+  type HistoryEntry,
+  type Loss,
+  serversOf,
+} from '../../checker/doors/results.ts';
 import { type Fault, faultsIn } from '../facts/faults.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 

@@ -3,9 +3,16 @@
  * findings. The result of a run and its report use the same sentences.
  */
 import { counted } from '../../base/counted.ts';
-import { type Finding, isAboutWrite, relationOf } from '../../checker/findings.ts';
-import type { HistoryEntry, Operation } from '../../checker/history.ts';
-import { clientOf, formatTime, sentenceCase } from '../../checker/report.ts';
+import {
+  clientOf,
+  type Finding,
+  formatTime,
+  type HistoryEntry,
+  isAboutWrite,
+  type Operation,
+  relationOf,
+  sentenceCase,
+} from '../../checker/doors/results.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';

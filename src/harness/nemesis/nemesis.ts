@@ -9,7 +9,7 @@
 
 import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { field } from '../../checker/report.ts';
+import { field } from '../../checker/doors/results.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type {
   FaultEffect,

@@ -1,7 +1,6 @@
 /** Lines of logs that are JSON objects. */
 import { shortened } from '../../base/plain-text.ts';
-import { parseJson } from '../../checker/history/json.ts';
-import { jsonText } from '../../checker/history/values.ts';
+import { jsonText, parseJson } from '../../checker/doors/results.ts';
 
 const FIELD_LENGTH = 300;
 const LINE_LENGTH = 2000;

@@ -4,7 +4,7 @@
  * process with a new session continues. The same happens if the session was lost.
  */
 import { prngStream } from '../../base/prng.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
+import type { HistoryEntry } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';

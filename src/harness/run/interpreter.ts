@@ -8,7 +8,7 @@
  */
 
 import type { TracedEvent } from '../../base/server-core.ts';
-import { FINAL_CLIENT_ID } from '../../checker/report.ts';
+import { FINAL_CLIENT_ID } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { isRefusal } from '../history/outcome.ts';

@@ -4,7 +4,7 @@
  */
 
 import { commandLine } from '../../build/installation.ts';
-import type { CheckResult } from '../../checker/verdict.ts';
+import type { CheckResult } from '../../checker/doors/results.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
 import type { MakeServer } from '../interfaces/system-capabilities.ts';

@@ -2,7 +2,7 @@
  * Records the messages of a simulated violation. The plan runs a second time, so that runs without a violation cost nothing.
  * The trace hash shows that it was the same run.
  */
-import { violationsIn } from '../../checker/findings.ts';
+import { violationsIn } from '../../checker/doors/results.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import {

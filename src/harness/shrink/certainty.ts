@@ -2,8 +2,7 @@
  * Finds when a violation became certain, by bisecting the time of a fork. A fork begins no new fault, because a shrunk plan with
  * all its faults often fails from the start.
  */
-import { violationsIn } from '../../checker/findings.ts';
-import { formatTime } from '../../checker/report.ts';
+import { formatTime, violationsIn } from '../../checker/doors/results.ts';
 import type { Certainty, RunResult, Share } from '../interfaces/result.ts';
 import type { Fork } from '../plan/fork.ts';
 

@@ -1,6 +1,5 @@
 /** How likely a plan fails, and how likely without each of its faults. This shows which faults a violation needs. */
-import { violationsIn } from '../../checker/findings.ts';
-import { formatTime, serversOf } from '../../checker/report.ts';
+import { formatTime, serversOf, violationsIn } from '../../checker/doors/results.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../interfaces/result.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeCertainty } from './certainty.ts';

@@ -4,8 +4,7 @@
  */
 
 import { deltaDebug } from '../../base/delta-debug.ts';
-import { violationsIn } from '../../checker/findings.ts';
-import type { HistoryEntry } from '../../checker/history.ts';
+import { type HistoryEntry, violationsIn } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/workload.ts';

@@ -1,10 +1,10 @@
 /** The table of all checkers that can judge the file of a history. */
 import { ownMember } from '../../base/own-member.ts';
 import { commandLine } from '../../build/installation.ts';
-import { isNumber } from '../../checker/history/numbers.ts';
 import {
   type CheckOptions,
-  type CheckResult,
+  check,
+  checkBankByFirstRead,
   checkCausalReverse,
   checkCounterAdds,
   checkGCounter,
@@ -16,23 +16,29 @@ import {
   checkSetFull,
   checkTotalQueue,
   checkUniqueIds,
+  describeTransactions,
   describeVerdict,
-  type History,
-  jsonText,
+  isModelName,
+  isolationLevels,
   type Model,
+  ModelOptionError,
   modelByName,
+  modelNames,
+  transactionOrders,
+  undecided,
+  unseenUpdates,
+  verdictJson,
+} from '../../checker/doors/checks.ts';
+import {
+  type CheckResult,
+  type CheckVerdict,
+  describeResult,
+  type History,
+  isNumber,
+  jsonText,
   type Operation,
   operationsIn,
-  verdictJson,
-} from '../../checker/index.ts';
-import { unseenUpdates } from '../../checker/input/unseen-updates.ts';
-import { checkBankByFirstRead } from '../../checker/jepsen/bank.ts';
-import { check, undecided } from '../../checker/linearizability/check-history.ts';
-import { isModelName, ModelOptionError, modelNames } from '../../checker/models/registry.ts';
-import { describeResult } from '../../checker/report.ts';
-import { describeTransactions } from '../../checker/transactions/describe-verdict.ts';
-import { isolationLevels, transactionOrders } from '../../checker/transactions/levels.ts';
-import type { CheckVerdict } from '../../checker/verdict.ts';
+} from '../../checker/doors/results.ts';
 import type { CheckPageParts } from '../../report/check/from-verdict.ts';
 import { UsageError } from '../summary/errors.ts';
 import type { TimeBudget } from './time-budget.ts';

@@ -2,9 +2,7 @@
  * The input that the functions of this folder get from their caller: the testbed, and where to report progress.
  */
 import { availableParallelism } from 'node:os';
-import type { RunResult } from '../../harness/interfaces/result.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
-import type { Recording } from '../../harness/recording/recording.ts';
+import type { Plan, Recording, RunResult } from '../../harness/doors/basics.ts';
 import type { Engine } from './engine.ts';
 import type { RealWorldName, Testbed } from './testbed.ts';
 import { WorkerPool } from './worker-pool.ts';

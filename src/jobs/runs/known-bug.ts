@@ -1,8 +1,7 @@
 /** Known bugs of the system under test: a harness that does not find them proves nothing. */
-import { propertyOfCheck } from '../../checker/properties.ts';
-import type { WorldName } from '../../harness/interfaces/world.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
-import { parsePlan } from '../../harness/store/plan-file.ts';
+import { propertyOfCheck } from '../../checker/doors/results.ts';
+import type { Plan, WorldName } from '../../harness/doors/basics.ts';
+import { parsePlan } from '../../harness/doors/store.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import { planRun } from '../plans/plan-run.ts';
 import { runAll } from './run-all.ts';

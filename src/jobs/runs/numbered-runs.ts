@@ -1,5 +1,5 @@
 /** Does runs by their numbers, one at a time. Workers of a campaign use this, and so does its coordinator for its report. */
-import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { RunResult } from '../../harness/doors/basics.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type FinishedRun, openPool, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';

@@ -1,11 +1,10 @@
 /** Runs one plan on real servers, and shows how far it is. An interrupt ends the run early. */
 
 import { counted } from '../../base/counted.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
-import type { RunStatus } from '../../harness/run/interpreter.ts';
-import { selectMessages } from '../../harness/run/trace-violation.ts';
-import { discardNodeFiles, holdNodeFiles } from '../../harness/store/node-files.ts';
+import type { Plan, Workload } from '../../harness/doors/basics.ts';
+import { selectMessages } from '../../harness/doors/running.ts';
+import type { RunStatus } from '../../harness/doors/simulation.ts';
+import { discardNodeFiles, holdNodeFiles } from '../../harness/doors/store.ts';
 import {
   describeNodes,
   describeWorld,

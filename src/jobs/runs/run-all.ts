@@ -1,10 +1,8 @@
 /** The one loop over runs: plans go in, and finished runs come out in the same order. Every run has a time limit. */
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
-import type { WorldName } from '../../harness/interfaces/world.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
-import { lostRun } from '../../harness/run/one-run.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
+import { HarnessError, type Plan, type WorldName } from '../../harness/doors/basics.ts';
+import { lostRun } from '../../harness/doors/running.ts';
 import {
   type Engine,
   type SimulationRun,

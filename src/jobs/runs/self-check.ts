@@ -3,8 +3,7 @@
  * end as harness-error, and one seed must give one trace.
  */
 
-import type { RunResult } from '../../harness/interfaces/result.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
+import type { Plan, RunResult } from '../../harness/doors/basics.ts';
 import type { Engine } from '../engine/engine.ts';
 import { inOrder } from '../engine/in-order.ts';
 import { cores, type FinishedRun, type RunContext } from '../engine/run-context.ts';

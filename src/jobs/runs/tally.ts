@@ -3,8 +3,8 @@
  * the same runs give the same tally.
  */
 
-import type { Goal, RunResult, Verdict } from '../../harness/interfaces/result.ts';
-import { groupByProperty, isFailure } from '../../harness/judge/failure-groups.ts';
+import type { Goal, RunResult, Verdict } from '../../harness/doors/basics.ts';
+import { groupByProperty, isFailure } from '../../harness/doors/judging.ts';
 import type { SimulationRun } from '../engine/engine.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 

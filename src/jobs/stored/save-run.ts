@@ -4,16 +4,23 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
-import type { Plan, RunResult } from '../../harness/index.ts';
-import { ExitCode, hasCounted } from '../../harness/interfaces/result.ts';
-import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
-import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
-import type { RunFiles } from '../../harness/store/evidence-archive.ts';
-import { storeNodeFiles } from '../../harness/store/node-files.ts';
-import type { RunDirectory } from '../../harness/store/store.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
-import { shellWord } from '../../harness/support/shell-word.ts';
-import { isDiskFull } from '../../harness/support/temporary-folder.ts';
+import {
+  type ArgumentsFor,
+  ExitCode,
+  HarnessError,
+  hasCounted,
+  type Plan,
+  parsePrintedSeed,
+  type RunResult,
+} from '../../harness/doors/basics.ts';
+import { describeLikelihood } from '../../harness/doors/judging.ts';
+import {
+  isDiskFull,
+  type RunDirectory,
+  type RunFiles,
+  shellWord,
+  storeNodeFiles,
+} from '../../harness/doors/store.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { exitCodeOf } from '../summary/exit-code.ts';

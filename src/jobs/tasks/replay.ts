@@ -4,16 +4,19 @@
  */
 
 import { basename, resolve } from 'node:path';
-import { withProperties } from '../../checker/properties.ts';
-import { mergeVerdicts } from '../../checker/verdict.ts';
-import type { RunResult } from '../../harness/index.ts';
-import { ExitCode } from '../../harness/interfaces/result.ts';
-import type { WorldName } from '../../harness/interfaces/world.ts';
-import { isFailure } from '../../harness/judge/failure-groups.ts';
-import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
-import { signatureOf } from '../../harness/shrink/shrink.ts';
-import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
-import { changedVersions } from '../../harness/world/programs/versions.ts';
+import { mergeVerdicts, withProperties } from '../../checker/doors/results.ts';
+import {
+  type ArgumentsFor,
+  ExitCode,
+  type RunResult,
+  type WorldName,
+} from '../../harness/doors/basics.ts';
+import { isFailure, signatureOf } from '../../harness/doors/judging.ts';
+import {
+  changedVersions,
+  createRunDirectory,
+  type RunDirectory,
+} from '../../harness/doors/store.ts';
 import { Meter } from '../engine/meter.ts';
 import { describeWorld, type FinishedRun } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';

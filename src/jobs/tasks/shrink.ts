@@ -3,10 +3,9 @@
 import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { isBuilt } from '../../build/installation.ts';
-import type { Plan } from '../../harness/index.ts';
-import type { WorldName } from '../../harness/interfaces/world.ts';
-import { type FailedRun, shrinkSlowly, signatureOf } from '../../harness/shrink/shrink.ts';
-import { createRunDirectory } from '../../harness/store/store.ts';
+import type { Plan, WorldName } from '../../harness/doors/basics.ts';
+import { type FailedRun, shrinkSlowly, signatureOf } from '../../harness/doors/judging.ts';
+import { createRunDirectory } from '../../harness/doors/store.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import { runAll } from '../runs/run-all.ts';

@@ -4,13 +4,18 @@ import { resolve } from 'node:path';
 import { plainLines } from '../../base/plain-text.ts';
 import { commandLine } from '../../build/installation.ts';
 import { whyNotUsable } from '../../build/optional-packages.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
-import type { ComposeSystem } from '../../harness/world/container/compose/compose-system.ts';
-import { ContainerWorld } from '../../harness/world/container/container-world.ts';
-import { type Engine, findEngine } from '../../harness/world/container/docker.ts';
-import { type OpenEngine, openEngine } from '../../harness/world/container/open-engine.ts';
-import { requireImage } from '../../harness/world/container/user-image.ts';
-import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import { HarnessError } from '../../harness/doors/basics.ts';
+import {
+  type ComposeSystem,
+  composeSystem,
+  type Engine,
+  findEngine,
+  type OpenEngine,
+  openEngine,
+  readComposeFile,
+  requireImage,
+} from '../../harness/doors/containers.ts';
+import { ContainerWorld, type RealWorldOptions } from '../../harness/doors/running.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 
 /** The engine and the possible faults are looked up once for the whole process. */
@@ -80,9 +85,6 @@ async function readProject(
       'Leave --nodes out. If the workloads differ in their nodes, choose one with --workload.',
     );
   }
-  // These load Docker's packages, which are known to be installed by now.
-  const { readComposeFile } = await import('../../harness/world/container/compose/compose-file.ts');
-  const { composeSystem } = await import('../../harness/world/container/compose/compose-system.ts');
   const path = resolve(folder, compose.file);
   const file = await readComposeFile(path, compose.nodes);
   const taken = (await docker.listNetworks())

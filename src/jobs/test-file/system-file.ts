@@ -3,13 +3,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
-import { NamespaceWorld, ProcessWorld, type Workload } from '../../harness/index.ts';
-import type { System } from '../../harness/interfaces/system.ts';
-import type { WorldName } from '../../harness/interfaces/world.ts';
-import { faultKinds } from '../../harness/nemesis/faults.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
-import { shellWord } from '../../harness/support/shell-word.ts';
-import { RunningWorld } from '../../harness/world/running/running-world.ts';
+import {
+  faultKinds,
+  HarnessError,
+  type System,
+  type Workload,
+  type WorldName,
+} from '../../harness/doors/basics.ts';
+import { ProgramWorld, replacements } from '../../harness/doors/programs.ts';
+import { NamespaceWorld, ProcessWorld, RunningWorld } from '../../harness/doors/running.ts';
+import { shellWord } from '../../harness/doors/store.ts';
 import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
@@ -97,11 +100,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `Describe it with defineSystem, or use --world ${worldOfProcesses()}.`,
         );
       }
-      const { ProgramWorld } = await import('../../harness/world/programs/program-world.ts');
-      (await import('../../harness/world/programs/resolve.ts')).replacements(
-        system.simulatedModules,
-        dirname(path),
-      );
+      replacements(system.simulatedModules, dirname(path));
       const world = new ProgramWorld({ plan, system, loadSystem: async () => system });
       world.checkCommands();
       return world;

@@ -6,7 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
-import { temporaryFolder } from '../../harness/support/bundles.ts';
+import { temporaryFolder } from '../../harness/doors/store.ts';
 import { UsageError } from '../summary/errors.ts';
 import type { HookData } from './typescript-hooks.ts';
 

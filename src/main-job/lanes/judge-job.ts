@@ -1,15 +1,19 @@
 /** Puts the parts of the main job together, and finds what the job owed and did not do. */
 
-import type { RunResult } from '../../harness/index.ts';
-import type { Claim } from '../../harness/interfaces/result.ts';
-import { coverageOf } from '../../harness/judge/coverage.ts';
-import type { JobDetails, PartTime } from '../../harness/judge/job-result.ts';
-import { usualFaults } from '../../harness/nemesis/faults.ts';
-import { judgeNamedFaults } from '../../harness/nemesis/named-faults.ts';
-import type { WorldObservations } from '../../harness/tolerance/compare.ts';
-import { judgeTolerance } from '../../harness/tolerance/judge-tolerance.ts';
-import type { FinishedRun } from '../../jobs/engine/run-context.ts';
-import type { ManyRuns } from '../../jobs/runs/many-runs.ts';
+import {
+  type Claim,
+  judgeNamedFaults,
+  type RunResult,
+  usualFaults,
+} from '../../harness/doors/basics.ts';
+import {
+  coverageOf,
+  type JobDetails,
+  judgeTolerance,
+  type PartTime,
+  type WorldObservations,
+} from '../../harness/doors/judging.ts';
+import type { FinishedRun, ManyRuns } from '../../jobs/doors/runs.ts';
 import { judgeClaims, placeOf } from '../../systems/zookeeper/claims.ts';
 import {
   compareWithModel,
@@ -46,7 +50,7 @@ const REAL_FAMILIES = ['partition', 'crash', 'clock'];
 const GAPS_NAMED_MAX = 6;
 const FULL_ADDS =
   'This was the short job. --full adds more random plans, all searches, scenarios and behaviours, quorum patterns of 5 and 6 ' +
-  'servers, each workload under each family of faults, branches, and real servers as in production. It requires every goal.';
+  'servers, each workload under each family of faults, branches, a test file, and real servers as in production. It requires every goal.';
 
 export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const { simulated, real, models, isInterrupted, leftOut } = parts;

@@ -4,9 +4,9 @@
  */
 
 import { prngStream } from '../../base/prng.ts';
-import type { Plan, Workload } from '../../harness/index.ts';
-import type { Pattern } from '../../harness/tolerance/pattern.ts';
-import { portfolioPlans } from '../../jobs/plans/portfolio.ts';
+import type { Plan, Workload } from '../../harness/doors/basics.ts';
+import type { Pattern } from '../../harness/doors/judging.ts';
+import { portfolioPlans } from '../../jobs/doors/runs.ts';
 import { REAL_SIZES } from '../../systems/zookeeper/claims.ts';
 import { mixedScenario } from '../../systems/zookeeper/scenarios/aimed.ts';
 import type {

@@ -1,7 +1,6 @@
 /** Looks for a bug of the runtime with the main job's plans for real servers. No simulated run executes the runtime. */
-import type { Plan } from '../../harness/index.ts';
-import type { RunContext } from '../../jobs/engine/run-context.ts';
-import { type BugSearch, searchPlans } from '../../jobs/runs/bug-search.ts';
+import type { Plan } from '../../harness/doors/basics.ts';
+import { type BugSearch, type RunContext, searchPlans } from '../../jobs/doors/runs.ts';
 import type { JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { aimedRuns } from './job-list.ts';
 

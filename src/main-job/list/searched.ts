@@ -1,15 +1,16 @@
 /** The job's plans of searches and branches, and what they reached. */
 import { counted } from '../../base/counted.ts';
 import { prngStream } from '../../base/prng.ts';
-import { mergeVerdicts } from '../../checker/verdict.ts';
-import type { RunResult } from '../../harness/interfaces/result.ts';
-import type { Workload } from '../../harness/interfaces/workload.ts';
-import { isFailure } from '../../harness/judge/failure-groups.ts';
-import type { JobDetails } from '../../harness/judge/job-result.ts';
-import { usualFaults } from '../../harness/nemesis/faults.ts';
-import type { Plan } from '../../harness/plan/plan.ts';
-import { recordingOf } from '../../harness/run/one-run.ts';
-import { branchRounds, pointsOf } from '../../harness/search/branches.ts';
+import { mergeVerdicts } from '../../checker/doors/results.ts';
+import {
+  type Plan,
+  type RunResult,
+  usualFaults,
+  type Workload,
+} from '../../harness/doors/basics.ts';
+import { isFailure, type JobDetails } from '../../harness/doors/judging.ts';
+import { recordingOf } from '../../harness/doors/running.ts';
+import { branchRounds, pointsOf } from '../../harness/doors/simulation.ts';
 import {
   type Draw,
   idOf,

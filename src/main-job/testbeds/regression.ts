@@ -1,6 +1,5 @@
 /** Writes a shrunk plan as a regression test. */
-import type { Plan, RunResult } from '../../harness/index.ts';
-import { toJson } from '../../harness/plan/plan-hash.ts';
+import { type Plan, type RunResult, toJson } from '../../harness/doors/basics.ts';
 import { zooEntries } from '../../systems/zookeeper/zoo.ts';
 
 /**

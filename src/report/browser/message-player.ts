@@ -5,7 +5,7 @@ import {
   type MessageTrace,
   TEST_ENDPOINT,
   type TracedMessage,
-} from '../../harness/messages/message-trace.ts';
+} from '../../harness/doors/basics.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { lineElements, logBox, make, scrollToMarks } from './logs.ts';

@@ -8,7 +8,7 @@ import {
   linkKey,
   type MessageTrace,
   type TracedMessage,
-} from '../../harness/messages/message-trace.ts';
+} from '../../harness/doors/basics.ts';
 import { roleAt } from './boxes.ts';
 import { emptyStrip, type Pen } from './canvas.ts';
 import { operationText } from './columns.ts';

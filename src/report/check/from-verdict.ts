@@ -1,10 +1,13 @@
 /** Converts a verdict on a history into the data of its page. */
 
-import { NEVER } from '../../checker/history/columns.ts';
-import { type History, type HistoryVerdict, jsonText, type Model } from '../../checker/index.ts';
-import type { PartVerdict } from '../../checker/linearizability/decide.ts';
-import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
-import { describeOp } from '../../checker/models/model.ts';
+import {
+  asWitnessed,
+  describeOp,
+  type HistoryVerdict,
+  type Model,
+  type PartVerdict,
+} from '../../checker/doors/checks.ts';
+import { type History, jsonText, NEVER } from '../../checker/doors/results.ts';
 import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
 /** Operations of a witness that are drawn at most. */

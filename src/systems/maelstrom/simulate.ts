@@ -1,8 +1,8 @@
 /** Runs a node of `umpire/node` in simulation: the whole cluster, its network and its clients in one function call. */
 
-import { generatePlan, runSimulated, type Workload } from '../../harness/index.ts';
-import type { RunOutcome } from '../../harness/run/one-run.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
+import { HarnessError, type Workload } from '../../harness/doors/basics.ts';
+import { type RunOutcome, runSimulated } from '../../harness/doors/running.ts';
+import { generatePlan } from '../../harness/doors/simulation.ts';
 import { withNodeNames } from './names.ts';
 import type { NodeDefinition } from './node/node.ts';
 import { defaultParams, type TestParams } from './params.ts';

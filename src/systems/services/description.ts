@@ -1,8 +1,6 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
-import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
-import type { HostAndPort } from '../../harness/interfaces/service-program.ts';
-import type { Parser } from '../../harness/messages/wire-tap/stream-parser.ts';
+import type { HostAndPort, NodeProgram, Parser } from '../../harness/doors/basics.ts';
 
 /** Receives what the parsers of one connection read. */
 export interface Listener {

@@ -2,18 +2,21 @@
 
 import { forAll } from '../../base/for-all.ts';
 import type { Prng } from '../../base/prng.ts';
-import { type BreakOrder, Breaks } from '../../harness/interfaces/breaks.ts';
 import {
+  type BreakOrder,
+  Breaks,
+  drawPercent,
   type FaultContext,
   type FaultKind,
   type FaultSteps,
+  type FaultTarget,
   MIN_DELAY_MS,
-} from '../../harness/interfaces/fault-kind.ts';
-import type { ServiceLink, ServiceProgram } from '../../harness/interfaces/service-program.ts';
-import type { World } from '../../harness/interfaces/world.ts';
-import { drawPercent, PERCENT } from '../../harness/nemesis/connection-faults.ts';
-import type { FaultTarget } from '../../harness/plan/plan.ts';
-import { gapOf } from '../../harness/world/shared/released-world.ts';
+  PERCENT,
+  type ServiceLink,
+  type ServiceProgram,
+  type World,
+} from '../../harness/doors/basics.ts';
+import { gapOf } from '../../harness/doors/simulation.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;

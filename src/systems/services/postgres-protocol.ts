@@ -1,5 +1,5 @@
 /** As much of PostgreSQL's protocol (version 3) as is needed to name statements and to recognize a commit. */
-import { type Parser, viewOf, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
+import { type Parser, viewOf, type Want } from '../../harness/doors/basics.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer message is skipped. */

@@ -1,8 +1,7 @@
 /** Runs a script on a new PostgreSQL server, such as a dump of `pg_dump`. */
 import { connect, type Socket } from 'node:net';
 import { shortened } from '../../base/plain-text.ts';
-import type { HostAndPort } from '../../harness/interfaces/service-program.ts';
-import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
+import { type HostAndPort, type Parser, StreamParser } from '../../harness/doors/basics.ts';
 import { errorField, readBody } from './postgres-protocol.ts';
 import { linesIn, type SqlStatement, splitSql } from './sql-statements.ts';
 

@@ -1,7 +1,7 @@
 /** PostgreSQL as a service that an application under test uses. */
-import type { UsedService } from '../../harness/interfaces/used-service.ts';
-import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import type { UsedService } from '../../harness/doors/basics.ts';
+import { checkOptionsBy } from '../../harness/doors/programs.ts';
+import { MOUNT } from '../../harness/doors/running.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { runScript } from './postgres-script.ts';
 import {

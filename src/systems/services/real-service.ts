@@ -1,20 +1,26 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
-import { defineSystem } from '../../harness/define/define-system.ts';
-import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
-import type {
-  HostAndPort,
-  ServiceLink,
-  ServiceProgram,
-} from '../../harness/interfaces/service-program.ts';
-import type { ServiceRun } from '../../harness/interfaces/used-services.ts';
-import type { MessageText } from '../../harness/messages/message-trace.ts';
-import { describeMessage, narrateAny } from '../../harness/messages/narrator.ts';
-import { StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
-import { ProcessWorld } from '../../harness/world/process/process-world.ts';
-import { type Follower, LinkProxy, type Passage } from '../../harness/world/real/link-proxy.ts';
-import { roundTripMs } from '../../harness/world/real/probes.ts';
-import type { RealWorld } from '../../harness/world/real/real-world.ts';
-import { awaitServing } from '../../harness/world/shared/ensemble.ts';
+import {
+  describeMessage,
+  type HostAndPort,
+  type MessageText,
+  type NodeAddress,
+  narrateAny,
+  type ServiceLink,
+  type ServiceProgram,
+  type ServiceRun,
+  StreamParser,
+} from '../../harness/doors/basics.ts';
+import {
+  defineSystem,
+  type Follower,
+  LinkProxy,
+  type Passage,
+  ProcessWorld,
+  type RealWorld,
+  roundTripMs,
+} from '../../harness/doors/running.ts';
+import { awaitServing } from '../../harness/doors/simulation.ts';
+import { makeImageWorld } from '../../jobs/doors/tasks.ts';
 import type { Protocol, ServiceDescription } from './description.ts';
 import { diskSetting } from './faults.ts';
 
@@ -44,11 +50,7 @@ async function worldOf(
   });
   const options = { system, cluster: system.cluster(1), seed: `${run.seed}-${run.name}` };
   if (image === undefined) return new ProcessWorld(options);
-  return await (await import('../../jobs/test-file/image-world.ts')).makeImageWorld(
-    options,
-    run.print,
-    true,
-  );
+  return await makeImageWorld(options, run.print, true);
 }
 
 /** `host`: the address at which the nodes reach their proxies. */

@@ -1,5 +1,5 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
-import type { Parser, Want } from '../../harness/messages/wire-tap/stream-parser.ts';
+import type { Parser, Want } from '../../harness/doors/basics.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer value is skipped. */

@@ -1,8 +1,7 @@
 /** Redis as a service that an application under test uses. */
-import type { UsedService } from '../../harness/interfaces/used-service.ts';
-import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
-import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
-import { askText } from '../../harness/world/real/probes.ts';
+import type { UsedService } from '../../harness/doors/basics.ts';
+import { checkOptionsBy } from '../../harness/doors/programs.ts';
+import { askText, MOUNT } from '../../harness/doors/running.ts';
 import { redisProtocol } from './redis-protocol.ts';
 import {
   COMMON_RULES,

@@ -1,15 +1,13 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
-import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
-import type { ServiceProgram } from '../../harness/interfaces/service-program.ts';
-import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import type { NodeProgram, ServiceProgram, UsedService } from '../../harness/doors/basics.ts';
 import {
   checkArgument,
   checkOptionsBy,
   RULES,
   type Rule,
   whole,
-} from '../../harness/world/programs/script-arguments.ts';
+} from '../../harness/doors/programs.ts';
 import type { ServiceDescription } from './description.ts';
 import { SERVICE_FAULTS, type ServiceFault, serviceFault } from './faults.ts';
 import { startService } from './real-service.ts';

@@ -16,7 +16,7 @@ import {
   patchOf,
   readSources,
 } from '../../build/mutation.ts';
-import { HarnessError } from '../../harness/support/harness-error.ts';
+import { HarnessError } from '../../harness/doors/basics.ts';
 import { CORES, RUNTIME } from './source-folders.ts';
 
 /** A long text is an array of lines. */

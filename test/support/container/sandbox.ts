@@ -1,20 +1,14 @@
 /** The container world as its tests want it: engine, images and host, made once for a file. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type Engine, findEngine } from '../../../src/harness/world/container/docker.ts';
 import {
   DockerHost,
   type DockerHostOptions,
 } from '../../../src/harness/world/container/docker-host.ts';
-import {
-  bundleWatchdog,
-  type Images,
-  prepareImages,
-} from '../../../src/harness/world/container/images.ts';
+import { type Images, prepareImages } from '../../../src/harness/world/container/images.ts';
 import { RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
-import { umpireServer } from '../../../src/systems/zookeeper/hosts/image.ts';
+import { bundleWatchdog } from '../../../src/harness/world/container/open-engine.ts';
+import { serverStage, umpireServer } from '../../../src/systems/zookeeper/hosts/image.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 
 const found = await findEngine();
@@ -24,29 +18,26 @@ export const engineMissing = typeof found === 'string' ? found : undefined;
 
 export interface Sandbox {
   readonly engine: Engine;
-  readonly images: Images;
+  readonly images: Images<'server'>;
   readonly host: DockerHost;
   readonly options: DockerHostOptions;
-  remove(): void;
 }
 
 export async function openSandbox(engine: Engine | string = found): Promise<Sandbox> {
   if (typeof engine === 'string') throw new Error(engine);
-  const images = await prepareImages(engine, {});
-  const folder = mkdtempSync(join(tmpdir(), 'umpire-lab-'));
+  const images = await prepareImages(engine, serverStage, {});
   const options: DockerHostOptions = {
     engine,
     toolsImage: images.tools,
     system: zookeeper,
     serverOf: () => umpireServer(images.server),
-    watchdogFile: await bundleWatchdog(join(folder, 'watchdog.mjs')),
+    watchdogFile: await bundleWatchdog(),
   };
   return {
     engine,
     images,
     options,
     host: await DockerHost.open(options),
-    remove: () => rmSync(folder, { recursive: true, force: true }),
   };
 }
 

@@ -15,7 +15,7 @@ export interface ServerContext {
 export async function makeServerContext(folder: string): Promise<ServerContext> {
   const engine = await findEngine();
   if (typeof engine === 'string') throw new Error(engine);
-  const { base } = await prepareImages(engine, {});
+  const { base } = await prepareImages(engine, {}, {});
   const context = join(folder, 'dist');
   for (const name of ['main', 'container/main']) {
     const outputFile = join(context, `${name}.js`);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { violationsIn } from '../../../src/checker/findings.ts';
 import type { Anomaly, CheckResult, Layer } from '../../../src/checker/verdict.ts';
+import { checkerProperties } from '../../../src/systems/zookeeper/properties.ts';
 
 function violated(checker: string, layer: Layer, ...times: (number | undefined)[]): CheckResult {
   const anomalies = times.map((time): Anomaly => {
@@ -9,6 +10,7 @@ function violated(checker: string, layer: Layer, ...times: (number | undefined)[
   });
   return {
     checker,
+    tests: checkerProperties.get(checker),
     layer,
     verdict: 'violation',
     looked: 1,

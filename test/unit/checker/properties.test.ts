@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
 import { properties } from '../../../src/base/properties.ts';
-import { propertyOfCheck } from '../../../src/checker/properties.ts';
+import { propertyOfCheck, withProperties } from '../../../src/checker/properties.ts';
 import { checkersIn } from '../../../src/harness/judge/judge.ts';
-import { workloads } from '../../../workloads/index.ts';
+import { engine } from '../../../src/main-job/testbeds/engine.ts';
+import { checkerProperties } from '../../../src/systems/zookeeper/properties.ts';
 
 test('every checker of the built-in workloads has a property of the table', () => {
-  const names = checkersIn(workloads.values()).map(({ name }) => name);
-  expect(names.length).toBeGreaterThan(60);
-  expect(names.filter((checker) => !(propertyOfCheck({ checker }) in properties))).toEqual([]);
+  const checks = [...engine.workloads.values()].flatMap((workload) =>
+    withProperties(
+      checkersIn([workload]).map(({ name }) => ({ checker: name })),
+      workload.system.traits?.properties,
+    ),
+  );
+  expect(new Set(checks.map(({ checker }) => checker)).size).toBeGreaterThan(60);
+  expect(checks.filter((check) => !(propertyOfCheck(check) in properties))).toEqual([]);
 });
 
 test('no name stands in two rows', () => {
@@ -17,13 +23,17 @@ test('no name stands in two rows', () => {
   }
 });
 
+const own = (checker) => withProperties([{ checker }], checkerProperties)[0];
+
 test.each([
-  [{ checker: 'lock.lock-grants' }, 'any', 'Mutual exclusion broken'],
+  [own('lock.lock-grants'), 'any', 'Mutual exclusion broken'],
+  [own('lock.lock-grants'), 'element-twice', 'Duplicate'],
+  [{ checker: 'lock-grants' }, 'any', 'Checker lock-grants'],
   [{ checker: 'strong-session-serializable' }, 'G2', 'Isolation broken'],
   [{ checker: 'orders' }, 'element-twice', 'Duplicate'],
   [{ checker: 'orders' }, 'any', 'Checker orders'],
   [{ checker: 'orders', property: 'Charged twice' }, 'element-twice', 'Charged twice'],
-  [{ checker: 'one-transaction-per-zxid' }, 'zxid-acknowledged-twice', 'Acknowledged write lost'],
+  [own('one-transaction-per-zxid'), 'zxid-acknowledged-twice', 'Acknowledged write lost'],
 ])('%j with an anomaly %s breaks %s', (check, kind, expected) => {
   expect(propertyOfCheck(check, { kind, message: '', entries: [] })).toBe(expected);
 });

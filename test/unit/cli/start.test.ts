@@ -31,7 +31,9 @@ test('the command line loads few modules before it knows the command', async () 
       },
     ],
   });
-  const modules = Object.keys(metafile.inputs).filter((path) => !path.endsWith('/declare.ts'));
+  // A door leads to many files, but the bundle has only those that are used.
+  const [{ inputs }] = Object.values(metafile.outputs);
+  const modules = Object.keys(inputs).filter((path) => !path.endsWith('/declare.ts'));
   expect(modules.length, modules.join('\n')).toBeLessThan(20);
 });
 

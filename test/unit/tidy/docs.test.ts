@@ -94,6 +94,12 @@ test('the index links every page, and the API reference as one', () => {
   expect(pages.filter((page) => page.startsWith('docs/') && !linked.has(pageOf(page)))).toEqual([]);
 });
 
+test('the guide shows the whole test file of the full job, which fits on a page', () => {
+  const file = read('examples/ensemble/umpire.ts');
+  expect(read('docs/guides/test-a-replicated-system.md')).toContain(file);
+  expect(file.trimEnd().split('\n').length).toBeLessThanOrEqual(60);
+});
+
 test('a wrong link, anchor or path is noticed', () => {
   const links = '[a](gone.md) [b](#gone) [c](#umpire) `[d](code)` [e](https://example.org)';
   expect(brokenLinks('README.md', links)).toEqual(['gone.md', 'README.md#gone']);

@@ -27,12 +27,14 @@ const systemParts = [
   'src/checker/',
   'src/harness/world/simulation/',
   'src/harness/',
+  'src/jobs/',
   'spec/conform/',
 ] as const;
 const systems = [
   'src/systems/zookeeper/',
   'src/systems/maelstrom/',
   'src/systems/registry/',
+  'src/systems/services/',
   'src/systems/',
 ] as const;
 
@@ -57,7 +59,8 @@ const allowed = {
     'src/harness/world/simulation/',
   ],
   'src/systems/zookeeper/': [...systemParts, 'spec/'],
-  'src/systems/maelstrom/': [...systemParts, 'src/maelstrom-node/'],
+  'src/systems/maelstrom/': [...systemParts, 'src/systems/maelstrom/node/'],
+  'src/systems/services/': systemParts,
   'src/systems/registry/': [...systemParts, 'src/registry/'],
   'src/registry/': [
     'src/server/core/',
@@ -65,21 +68,22 @@ const allowed = {
     'src/server/runtime/',
     'src/client/core/',
     'src/client/',
-    'src/discovery/',
+    'src/client/discovery/',
   ],
   'src/systems/': [...systemParts, ...systems],
-  'src/maelstrom-node/': ['src/base/', 'src/checker/'],
-  'src/discovery/': ['src/base/', 'src/wire/', 'src/client/core/', 'src/client/'],
+  'src/systems/maelstrom/node/': ['src/base/', 'src/checker/'],
+  'src/client/discovery/': ['src/base/', 'src/wire/', 'src/client/core/', 'src/client/'],
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/drive/': ['src/base/', 'src/checker/', 'src/harness/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
-  'src/pipeline/': [...systemParts, ...systems, 'src/maelstrom-node/', 'src/report/', 'workloads/'],
-  'src/local/': [...systemParts, 'src/systems/zookeeper/', 'src/pipeline/', 'src/report/'],
-  'tools/': [...systemParts, ...systems, 'src/pipeline/', 'src/cli/', 'workloads/'],
+  'src/jobs/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/', 'src/report/'],
+  'src/main-job/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
+  'src/local/': [...systemParts, 'src/systems/zookeeper/', 'src/report/'],
+  'tools/': [...systemParts, ...systems, 'src/main-job/', 'src/cli/', 'workloads/'],
   'src/cli/': [
     'tools/',
     'src/local/',
-    'src/pipeline/',
+    'src/main-job/',
     ...systemParts,
     ...systems,
     'src/report/',
@@ -90,6 +94,7 @@ const allowed = {
   ],
   'workloads/': ['src/registry/', ...systemParts, ...systems],
   'experiments/': [
+    'src/main-job/',
     'src/registry/',
     ...systemParts,
     ...systems,
@@ -162,6 +167,32 @@ function layerBreaches(files: readonly SourceFile[]): string[] {
   });
 }
 
+const withDoors = ['src/harness/', 'src/jobs/', 'src/checker/'];
+
+/** Imports from outside that do not go through a file of `doors`. Entry points and deprecated forms need no door. */
+function doorBreaches(files: readonly SourceFile[]): string[] {
+  return files.flatMap(({ path, imports }) => {
+    if (/^src\/(entry|deprecated)\//.test(path)) return [];
+    return imports
+      .map((specifier) => resolveImport(path, specifier))
+      .filter((target) =>
+        withDoors.some(
+          (part) =>
+            target.startsWith(part) &&
+            !path.startsWith(part) &&
+            !target.startsWith(`${part}doors/`),
+        ),
+      )
+      .map((target) => `${path} → ${target}`);
+  });
+}
+
+/** The members that an interface declares itself. */
+function membersOf(code: string, name: string): string[] {
+  const body = new RegExp(`^export interface ${name}\\b[^{]*\\{$(.*?)^\\}`, 'ms').exec(code)?.[1];
+  return Array.from((body ?? '').matchAll(/^ {2}(?:readonly )?(\w+\??)[:(]/gm), ([, one]) => one);
+}
+
 function purityBreaches(files: readonly SourceFile[]): string[] {
   return files.flatMap((file) => {
     const isPure =
@@ -229,13 +260,30 @@ describe('the house is tidy', () => {
     expect(layerBreaches(sources)).toEqual([]);
   });
 
-  test('the harness and the checkers know no system', () => {
+  test('the harness, the jobs and the checkers know no system', () => {
     const problems = sources.flatMap(({ path, text }) => {
-      if (!/^src\/(harness|checker)\//.test(path)) return [];
+      if (!/^src\/(harness|jobs|checker)\//.test(path)) return [];
       const word = /zookeeper|znode|zxid/i.exec(text)?.[0];
       return word === undefined ? [] : [`${path}: ${word}`];
     });
     expect(problems).toEqual([]);
+  });
+
+  test('other code enters the harness, the jobs and the checkers by their doors', () => {
+    expect(doorBreaches(sources)).toEqual([]);
+  });
+
+  // A new member belongs to an optional capability, unless every system needs it.
+  test.each([
+    ['System', 'system', 10],
+    ['World', 'world', 14],
+    ['Workload', 'workload', 9],
+    ['FaultKind', 'fault-kind', 8],
+  ])('the core of %s keeps its size', (name, file, size) => {
+    const { code } = sources.find(({ path }) => path === `src/harness/interfaces/${file}.ts`);
+    const members = membersOf(code, name);
+    expect(members).toHaveLength(size);
+    expect(members.filter((member) => member.endsWith('?'))).toEqual([]);
   });
 
   test('the pure zone reads no clock, no randomness, no world', () => {
@@ -300,6 +348,20 @@ describe('the tidy test can fail', () => {
     text,
     code: stripText(text),
     imports: importsOf(text),
+  });
+
+  test('on a system that imports another, and on jobs that import a system', () => {
+    const text = "import { a } from '../../systems/zookeeper/system.ts';\n";
+    const files = ['src/systems/services/x.ts', 'src/jobs/stored/x.ts'].map((one) =>
+      file(one, text),
+    );
+    expect(layerBreaches(files)).toHaveLength(2);
+  });
+
+  test('on an import past the doors', () => {
+    const importing = (target: string) => [file('src/cli/x.ts', `await import('../${target}');\n`)];
+    expect(doorBreaches(importing('harness/plan/plan.ts'))).toHaveLength(1);
+    expect(doorBreaches(importing('harness/doors/basics.ts'))).toEqual([]);
   });
 
   test('on a breach of the table, impurity and a cycle', () => {

@@ -1,6 +1,5 @@
 /** The states that watchers held. Each was read at one zxid and perhaps confirmed at a later one. */
-import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
-import { field } from '../../../src/checker/report.ts';
+import { field, type HistoryEntry, type Operation } from '../../../src/checker/doors/results.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 
 export interface View {

@@ -1,9 +1,8 @@
 /** `umpire check` on the directory of a run. */
 
 import { formatCount } from '../../../base/counted.ts';
-import { checkRun } from '../../../jobs/check/check-run.ts';
-import { loadRun } from '../../../jobs/stored/stored-run.ts';
-import { systemOf } from '../../../jobs/tasks/plan-system.ts';
+import { checkRun, loadRun } from '../../../jobs/doors/stored.ts';
+import { systemOf } from '../../../jobs/doors/tasks.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';

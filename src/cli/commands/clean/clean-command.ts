@@ -3,9 +3,9 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { formatCount } from '../../../base/counted.ts';
-import { removeDanglingLatest } from '../../../harness/store/latest-run.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
-import { shownPath } from '../../../jobs/summary/host.ts';
+import { findEngine, removeImages, sweep } from '../../../harness/doors/containers.ts';
+import { removeDanglingLatest } from '../../../harness/doors/store.ts';
+import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 
@@ -40,9 +40,6 @@ export async function cleanCommand(options: CleanOptions, shell: Shell): Promise
 }
 
 async function cleanEngine(isDry: boolean): Promise<string[]> {
-  const { findEngine, removeImages, sweep } = await import(
-    '../../../harness/world/container/docker.ts'
-  );
   const engine = await findEngine();
   if (typeof engine === 'string') return [];
   const { containers, networks } = await sweep(engine.docker, { isDry });

@@ -6,7 +6,7 @@ import { nearest } from '../../../base/nearest.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { CreateModeName } from '../../../client/core/program.ts';
 import { toText, ZkError, zk } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { permissionText } from '../../../wire/client.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Flags, Operation, OperationContext, Output } from './client-operation.ts';

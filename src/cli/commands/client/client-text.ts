@@ -1,7 +1,7 @@
 /** The texts of `umpire client`: its command lines, and output as zkCli prints it. */
 import { formatHex } from '../../../base/zxid.ts';
 import type { Acl, Stat, WatchFired, ZkError } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { permissionLetters, permissionText } from '../../../wire/client.ts';
 
 /** Cuts a line into words. A word with spaces stands in single or double quotes. */

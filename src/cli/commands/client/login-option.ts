@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { messageOf } from '../../../base/thrown.ts';
 import type { ConnectOptions } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { readLoginSection } from '../../../server/runtime/config/jaas.ts';
 
 export const loginOption = [

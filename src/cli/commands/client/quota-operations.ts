@@ -3,7 +3,7 @@
  * the client writes (`wire/quota.ts`).
  */
 import { ZkError, type ZooKeeper } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { formatQuota, limitsPath, parseQuota, type Quota, statsPath } from '../../../wire/quota.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Flags, Operation, OperationContext } from './client-operation.ts';

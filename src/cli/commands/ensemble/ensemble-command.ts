@@ -1,6 +1,6 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { serveControl } from '../../../local/control-server.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import { parseCount } from '../../shared/arguments.ts';

@@ -12,11 +12,10 @@ import { everywhere } from '../../../../experiments/experiment.ts';
 import { type EvidenceRequest, gatherEvidence } from '../../../../experiments/gather-evidence.ts';
 import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/claims/index.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
-import { ExitCode } from '../../../harness/interfaces/result.ts';
-import { shellWord } from '../../../harness/support/shell-word.ts';
-import { requireWorld } from '../../../harness/world/shared/platform.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
-import { shownPath } from '../../../jobs/summary/host.ts';
+import { ExitCode } from '../../../harness/doors/basics.ts';
+import { requireWorld } from '../../../harness/doors/simulation.ts';
+import { shellWord } from '../../../harness/doors/store.ts';
+import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
 import {
   parseDuration,
   parseNames,

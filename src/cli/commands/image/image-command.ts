@@ -1,8 +1,9 @@
 /** `umpire image`: the images of the container world, built where they are missing. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { requireWorld } from '../../../harness/world/shared/platform.ts';
-import { EnvironmentError } from '../../../jobs/summary/errors.ts';
+import { findEngine, prepareImages } from '../../../harness/doors/containers.ts';
+import { requireWorld } from '../../../harness/doors/simulation.ts';
+import { EnvironmentError } from '../../../jobs/doors/summary.ts';
 import { serverStage } from '../../../systems/zookeeper/hosts/image.ts';
 import type { Shell } from '../../shared/shell.ts';
 
@@ -12,7 +13,6 @@ export interface ImageCommandOptions {
 
 export async function imageCommand(options: ImageCommandOptions, shell: Shell): Promise<number> {
   requireWorld('container');
-  const { findEngine } = await import('../../../harness/world/container/docker.ts');
   const engine = await findEngine();
   if (typeof engine === 'string') {
     throw new EnvironmentError({
@@ -22,7 +22,6 @@ export async function imageCommand(options: ImageCommandOptions, shell: Shell): 
       next: `Install or start Docker. See: ${commandLine('doctor')}`,
     });
   }
-  const { prepareImages } = await import('../../../harness/world/container/images.ts');
   const images = await prepareImages(engine, serverStage, {
     ...options,
     say: (text) => shell.progress.line(text),

@@ -1,7 +1,7 @@
 /** Gives `umpire run` and `umpire test` the same options, and chooses the system that they test. */
 import type { Command } from 'commander';
-import { UsageError } from '../../../jobs/summary/errors.ts';
-import { runJob } from '../../../jobs/tasks/job.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
+import { runJob } from '../../../jobs/doors/tasks.ts';
 import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
 import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';

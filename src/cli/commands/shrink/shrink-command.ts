@@ -1,6 +1,6 @@
 /** `umpire shrink`. */
-import { UsageError } from '../../../jobs/summary/errors.ts';
-import { shrink } from '../../../jobs/tasks/shrink.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
+import { shrink } from '../../../jobs/doors/tasks.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

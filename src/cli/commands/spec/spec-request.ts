@@ -6,8 +6,8 @@ import { findAsymmetry } from '../../../../spec/kernel/symmetry.ts';
 import { nearest } from '../../../base/nearest.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { commandLine } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/support/shell-word.ts';
-import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shellWord } from '../../../harness/doors/store.ts';
+import { UsageError } from '../../../jobs/doors/summary.ts';
 import { parseCount, parseSeed, randomSeed, unknownName } from '../../shared/arguments.ts';
 
 export interface SpecOptions {

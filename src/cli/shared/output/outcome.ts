@@ -1,5 +1,5 @@
 /** Prints the verdict of a command and its JSON line. */
-import type { Summary } from '../../../jobs/summary/summary.ts';
+import type { Summary } from '../../../jobs/doors/summary.ts';
 import type { Shell } from '../shell.ts';
 import { reportToGitHub } from './github.ts';
 import { type SummaryStyle, summaryText } from './summary-text.ts';

@@ -2,9 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { workloads } from '../../../../workloads/index.ts';
-import { usualFaults } from '../../../harness/nemesis/faults.ts';
-import { parseStored, type StoredFormat } from '../../../harness/support/stored-format.ts';
-import type { BugSearch } from '../../../jobs/runs/bug-search.ts';
+import { parseStored, type StoredFormat, usualFaults } from '../../../harness/doors/basics.ts';
+import type { BugSearch } from '../../../jobs/doors/runs.ts';
 import { needsRealServers, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import type { Shell } from '../shell.ts';
 

@@ -1,9 +1,8 @@
 /** Checks a run by its operations: each workload brings its own judgement. */
 
-import type { Checker, CheckResult, Operation } from '../../../checker/index.ts';
-import type { Layer } from '../../../checker/verdict.ts';
-import { factsOf } from '../../../harness/facts/facts.ts';
-import type { Evidence } from '../../../harness/interfaces/evidence.ts';
+import type { Checker, CheckResult, Layer, Operation } from '../../../checker/doors/results.ts';
+import type { Evidence } from '../../../harness/doors/basics.ts';
+import { factsOf } from '../../../harness/doors/judging.ts';
 
 /** `check` may return several results; `name` is that of the first. */
 export function judging(

@@ -1,5 +1,5 @@
 /** The workloads by their names. */
-import type { Plan, System, Workload } from '../../../harness/index.ts';
+import type { Plan, System, Workload } from '../../../harness/doors/basics.ts';
 import type { NodeDefinition } from '../node/node.ts';
 import { nodeName, type TestParams } from '../params.ts';
 import type { Latency, MessageWatcher } from '../protocol/router.ts';

@@ -1,6 +1,5 @@
 /** `lin-kv`: a linearizable key-value store. */
-import { casRegisterModel } from '../../../checker/index.ts';
-import { checkModel } from '../../../checker/linearizability/check-model.ts';
+import { casRegisterModel, checkModel } from '../../../checker/doors/checks.ts';
 import { judging } from '../checks/operations.ts';
 import type { Definition } from './definition.ts';
 

@@ -3,9 +3,8 @@
 import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
-import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
-import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
+import type { DrivenWorld, ServerFiles } from '../../../harness/doors/basics.ts';
+import { EventQueue, TraceHash } from '../../../harness/doors/simulation.ts';
 import type { Message } from '../node/message.ts';
 import { Node, type NodeDefinition } from '../node/node.ts';
 import { readMessage } from '../node/read-message.ts';

@@ -5,8 +5,7 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { Findings } from '../../../checker/report.ts';
-import type { CheckResult } from '../../../checker/verdict.ts';
+import { type CheckResult, Findings } from '../../../checker/doors/results.ts';
 import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import type { DiskNode, LoggedTxn } from '../facts/server-disk.ts';

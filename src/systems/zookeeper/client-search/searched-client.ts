@@ -10,9 +10,8 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import type { SessionObservation } from '../../../client/core/session-observation.ts';
-import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
-import { demand } from '../../../harness/interfaces/search.ts';
-import type { EventQueue, Scheduled } from '../../../harness/world/simulation/event-queue.ts';
+import { demand, type HeldConnection } from '../../../harness/doors/basics.ts';
+import type { EventQueue, Scheduled } from '../../../harness/doors/simulation.ts';
 import { Xid } from '../../../wire/client/frames.ts';
 import { FrameReader } from '../../../wire/frame-reader.ts';
 import { intAt } from '../../../wire/jute.ts';

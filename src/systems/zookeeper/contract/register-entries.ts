@@ -1,6 +1,5 @@
 /** Reads and writes of registers in a history. */
-import type { HistoryEntry, Operation } from '../../../checker/history.ts';
-import { field } from '../../../checker/report.ts';
+import { field, type HistoryEntry, type Operation } from '../../../checker/doors/results.ts';
 import { hexOf, pathOfKey } from './hex.ts';
 
 export interface ReadEntry {

@@ -7,7 +7,7 @@
 import { bytesOfText } from '../../../base/latin1.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatHex, parseHex } from '../../../base/zxid.ts';
-import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import type { ServerFiles } from '../../../harness/doors/basics.ts';
 import { adler32, crc32 } from '../../../wire/checksum.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import type { NodeEntry } from '../../../wire/snapshot.ts';

@@ -1,5 +1,5 @@
 /** The logs and audit files of real servers, which are all that servers without a trace file report. */
-import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import type { ServerFiles } from '../../../harness/doors/basics.ts';
 import type { ServerReport } from './evidence.ts';
 
 const AUDIT_LINE = /^\S+ \S+ (?:INFO|ERROR) audit\.Slf4jAuditLogger: (.*)$/;

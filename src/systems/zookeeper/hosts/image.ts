@@ -1,6 +1,5 @@
 /** The image of this project's server. */
-import type { StageProgram } from '../../../harness/world/container/images.ts';
-import type { ServerImage } from '../../../harness/world/container/server-container.ts';
+import type { ServerImage, StageProgram } from '../../../harness/doors/containers.ts';
 import { inContainer } from '../system.ts';
 
 export const serverStage: Readonly<Record<'server', StageProgram>> = {

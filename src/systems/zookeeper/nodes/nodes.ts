@@ -6,8 +6,7 @@
 import { ClientCore } from '../../../client/core/client-core.ts';
 import { ZkError } from '../../../client/core/program.ts';
 import { zk } from '../../../client/core/zk.ts';
-import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
-import type { Mode } from '../../../harness/interfaces/world.ts';
+import type { AnsweringSystem, Mode } from '../../../harness/doors/basics.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
 import { checkerProperties } from '../properties.ts';
 import {

@@ -4,8 +4,12 @@
  * `ServerConfig`, `Thresholds` or `ClientOptions`.
  */
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import { injects } from '../../../harness/nemesis/faults.ts';
-import type { ClusterSpec, Plan, PlanFault } from '../../../harness/plan/plan.ts';
+import {
+  type ClusterSpec,
+  injects,
+  type Plan,
+  type PlanFault,
+} from '../../../harness/doors/basics.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { defaultThresholds, type Thresholds } from '../../../server/core/context/thresholds.ts';
 

@@ -1,10 +1,13 @@
 /** The scenarios that take turns in the random plans: features that few ensembles use, and situations that drawn faults seldom reach. */
 
 import type { Prng } from '../../../base/prng.ts';
-import type { FaultKind } from '../../../harness/interfaces/fault-kind.ts';
-import { fastDisks, type Scenario } from '../../../harness/interfaces/scenario.ts';
-import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
-import type { ClusterSpec } from '../../../harness/plan/plan.ts';
+import {
+  type ClusterSpec,
+  type FaultKind,
+  fastDisks,
+  type Scenario,
+  type ScriptStep,
+} from '../../../harness/doors/basics.ts';
 import { OBSERVER_MASTER_PORT } from '../nodes/cluster.ts';
 import { drawWeights } from '../nodes/weights.ts';
 

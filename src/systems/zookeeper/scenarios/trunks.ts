@@ -1,11 +1,13 @@
 /** The short runs from which the main job branches. Together they take each step of the protocol, in each role. */
 import { prngStream } from '../../../base/prng.ts';
-import { factsOf } from '../../../harness/facts/facts.ts';
-import { contains } from '../../../harness/facts/spans.ts';
-import { fastDisks, type Scenario } from '../../../harness/interfaces/scenario.ts';
-import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
-import type { ClusterSpec } from '../../../harness/plan/plan.ts';
-import type { PairsOf } from '../../../harness/search/branches.ts';
+import {
+  type ClusterSpec,
+  fastDisks,
+  type Scenario,
+  type ScriptStep,
+} from '../../../harness/doors/basics.ts';
+import { contains, factsOf } from '../../../harness/doors/judging.ts';
+import type { PairsOf } from '../../../harness/doors/simulation.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { OBSERVER_MASTER_PORT } from '../nodes/cluster.ts';
 import { drawChange } from '../nodes/operator/reconfig.ts';

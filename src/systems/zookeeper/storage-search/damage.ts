@@ -1,8 +1,7 @@
 /** Damages the files of a searched server, within the limits of "What is not found" in docs/server/damaged-data.md. */
 
 import { bytesOfText } from '../../../base/latin1.ts';
-import { demand } from '../../../harness/interfaces/search.ts';
-import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { demand, type ServerFiles } from '../../../harness/doors/basics.ts';
 import {
   damageFile,
   FILE_DAMAGES,
@@ -10,7 +9,7 @@ import {
   middle,
   type Offsets,
   usedBytesOf,
-} from '../../../harness/search/disk-outcomes.ts';
+} from '../../../harness/doors/simulation.ts';
 import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
 import { crc32 } from '../../../wire/checksum.ts';
 import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';

@@ -9,6 +9,7 @@ import {
 } from '../../../../src/checker/index.ts';
 import { checkServersLived } from '../../../../src/harness/judge/availability.ts';
 import { violationReasons } from '../../../../src/harness/judge/violation-text.ts';
+import { checkerProperties } from '../../../../src/systems/zookeeper/properties.ts';
 
 const S = 1e9;
 
@@ -19,6 +20,7 @@ const fault = (kind, node, from, until) => ({
 
 const violated = (checker, layer, anomaly) => ({
   ...{ checker, layer, verdict: 'violation', looked: 1, items: 'things', summary: '' },
+  tests: checkerProperties.get(checker),
   anomalies: [{ kind: 'any', entries: [], ...anomaly }],
 });
 

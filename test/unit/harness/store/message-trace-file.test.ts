@@ -1,11 +1,12 @@
 /** A stored run shows its messages in `umpire report`, in whichever format it has them. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { MessageTrace } from '../../../../src/harness/messages/message-trace.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
-import { loadRun, saveRun } from '../../../../src/jobs/stored/stored-run.ts';
+import { evidenceOf, loadRun, saveRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { scratchFolder, setFields, umpire, unpack } from '../../../support/cli/releases.ts';
 
 async function reportedTrace(run: string): Promise<MessageTrace> {
@@ -53,7 +54,7 @@ test('the film of programs, in the format of d06119f5', async () => {
 test('a new run has its messages only in messages.json, and a newer version is refused', async () => {
   const { plan, result, recording } = loadRun(unpack('ca8249e8', 'runs/planted'));
   const run = scratchFolder();
-  saveRun(new RunDirectory(run), plan, result, recording);
+  saveRun(new RunDirectory(run), plan, result, recording, evidenceOf(recording));
   expect(readFileSync(join(run, 'recording.json'), 'utf8')).not.toContain('sentUs');
   expect(await reportedTrace(run)).toEqual(recording.messageTrace);
   setFields(join(run, 'messages.json'), { v: 99 });

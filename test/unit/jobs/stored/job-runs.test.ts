@@ -1,4 +1,5 @@
 /** A job packs its runs or leaves them out, and each run that it stores opens whole. */
+
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zipSync } from 'fflate';
@@ -6,16 +7,18 @@ import { expect, test } from 'vitest';
 import { filesBelow } from '../../../../src/harness/store/evidence-archive.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { JobRuns } from '../../../../src/jobs/stored/job-runs.ts';
-import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
+import { loadRun, withSessions } from '../../../../src/jobs/stored/stored-run.ts';
+import { traits } from '../../../../src/systems/zookeeper/traits.ts';
 import { filesIn, scratchFolder, umpire, unpack } from '../../../support/cli/releases.ts';
 
-const released = (name: string) => loadRun(unpack('ca8249e8', `runs/${name}`));
+const released = (name: string) =>
+  withSessions(loadRun(unpack('ca8249e8', `runs/${name}`)), traits);
 const versionOf = (run: string) => JSON.parse(readFileSync(join(run, 'recording.json'), 'utf8')).v;
 
 function stored(name: string, limits?) {
   const job = scratchFolder();
   const run = released(name);
-  new JobRuns(new RunDirectory(job), limits).save('one', run);
+  new JobRuns(new RunDirectory(job), traits, limits).save('one', run);
   return { path: join(job, 'one'), run };
 }
 
@@ -27,7 +30,7 @@ test.each(['lock', 'process', 'maelstrom'])(
     expect(names).toEqual(expect.arrayContaining(['evidence.zip', 'history.ndjson', 'plan.json']));
     expect(names.filter((one) => /^(events|sessions|tap)|version-2/.test(one))).toEqual([]);
     expect(versionOf(path)).toBe(3);
-    const { files, ...rest } = loadRun(path).recording;
+    const { files, ...rest } = withSessions(loadRun(path), traits).recording;
     const hex = (servers) =>
       [...servers].map(([sid, own]) => [
         sid,
@@ -55,7 +58,7 @@ test('a failed run is plain and has the version of earlier releases, unless it i
 
 test('runs are left out when the job is full, and failed runs have more room', () => {
   const job = scratchFolder();
-  const store = new JobRuns(new RunDirectory(job), { plain: 0, failed: 1e8, others: 1e6 });
+  const store = new JobRuns(new RunDirectory(job), traits, { plain: 0, failed: 1e8, others: 1e6 });
   const run = released('lock');
   const fits = Array.from({ length: 8 }, (_, index) => store.offer(`${index}`, run, false));
   expect(fits[0]?.path).toBe('0');
@@ -84,7 +87,7 @@ test('a run has a report even if replay refuses its plan', () => {
   const job = new RunDirectory(scratchFolder());
   const run = released('lock');
   const clients = [{ id: 0, ops: [{ id: 'a', f: 'read', key: 7 }] }];
-  new JobRuns(job).save('one', { ...run, plan: { ...run.plan, clients } });
+  new JobRuns(job, traits).save('one', { ...run, plan: { ...run.plan, clients } });
   expect(() => loadRun(job.file('one'))).toThrow('is not a plan');
   expect(existsSync(job.file('one/report.html'))).toBe(true);
 });

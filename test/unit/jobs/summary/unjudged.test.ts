@@ -26,14 +26,18 @@ test.each(['idle-servers', 'timely-service', 'durable-reports', 'lonely-leaders'
     expect(unjudgedFinding(earlier, [later])).toBe(
       `The violation was not tested again. It was found by ${name}, and that needs a simulation.`,
     );
-    expect(replayCommands('run', { faults: [] }, earlier).join()).not.toContain('--world');
+    expect(
+      replayCommands('run', { faults: [] }, earlier, { mayRunAsProcesses: () => true }).join(),
+    ).not.toContain('--world');
   },
 );
 
 test('one checker that also judges real servers is enough', () => {
   const earlier = resultOf('violation', 'timely-service', 'durability');
   expect(unjudgedFinding(earlier, [resultOf('pass'), real])).toBeUndefined();
-  expect(replayCommands('run', { faults: [] }, earlier).join()).toContain('--world process');
+  expect(
+    replayCommands('run', { faults: [] }, earlier, { mayRunAsProcesses: () => true }).join(),
+  ).toContain('--world process');
 });
 
 test('a run that passed has no finding to repeat', () => {

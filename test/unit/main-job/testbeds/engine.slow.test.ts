@@ -5,8 +5,15 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Plan, Workload } from '../../../../src/harness/index.ts';
 import { checkersIn, judge } from '../../../../src/harness/judge/judge.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
-import { loadRun, locateRun, saveRun } from '../../../../src/jobs/stored/stored-run.ts';
+import {
+  evidenceOf,
+  loadRun,
+  locateRun,
+  saveRun,
+  withSessions,
+} from '../../../../src/jobs/stored/stored-run.ts';
 import { engine } from '../../../../src/main-job/testbeds/engine.ts';
+import { traits } from '../../../../src/systems/zookeeper/traits.ts';
 import { oneCommit } from '../../../support/schedule/run.ts';
 
 const { generatePlan, simulate, workloads } = engine;
@@ -77,8 +84,8 @@ describe('stored run', () => {
     const { result, recording } = simulate({ plan, keep: 'always' });
     if (recording === undefined) throw new Error('the recording is missing');
     const directory = new RunDirectory(join(folder, 'run'));
-    saveRun(directory, plan, result, recording);
-    const loaded = loadRun(directory.path);
+    saveRun(directory, plan, result, recording, evidenceOf(recording, traits));
+    const loaded = withSessions(loadRun(directory.path), traits);
     expect(loaded.plan).toEqual(plan);
     expect(loaded.recording.history).toHaveLength(recording.history.length);
     expect([...loaded.recording.files.keys()]).toEqual([1, 2, 3]);

@@ -1,0 +1,60 @@
+/** Facts about a recorded run, its verdict, and shrinking. It also runs in a browser. */
+
+export { combineWorkloads, plainName } from '../define/combine-workloads.ts';
+export { availability, isAnswered } from '../facts/answered.ts';
+export { factsOf } from '../facts/facts.ts';
+export { effectOf, type FactSource, faultsIn } from '../facts/faults.ts';
+export { OWN_CLUSTER, SIMULATION } from '../facts/needs.ts';
+export { contains, overlaps, type Span } from '../facts/spans.ts';
+export type { Partition, Timeline } from '../facts/timeline.ts';
+export { type Coverage, coverageOf } from '../judge/coverage.ts';
+export {
+  type FailureGroup,
+  faultsOfGroup,
+  groupByProperty,
+  isFailure,
+  propertyOf,
+  type ShrunkFailure,
+} from '../judge/failure-groups.ts';
+export { BOUND_FAULTS_GOAL, FAULT_GOAL, goalNames, operationGoal } from '../judge/goals.ts';
+export type { JobDetails, ModelContribution, ModelRun, PartTime } from '../judge/job-result.ts';
+export { checkersIn, INTERRUPTED, type Judgement, judge, operationsText } from '../judge/judge.ts';
+export { lockstepChecker, sumDriven } from '../judge/lockstep.ts';
+export { amountOfLoss, timesOfLoss } from '../judge/losses.ts';
+export { conform, type NodeStep } from '../judge/model-conformance.ts';
+export { namingPlantedBugs, withoutPlantedBugs } from '../judge/planted-bugs.ts';
+export { type RecoveryPhase, recoveryPhase } from '../judge/recovery-phase.ts';
+export { searchChecker } from '../judge/search.ts';
+export { TEXT_LENGTH_MAX, valueWords } from '../judge/value-words.ts';
+export { circumstancesOf, headlineOf, type Scene, sceneOf } from '../judge/violation-text.ts';
+export {
+  type ShrinkProgress,
+  type ShrinkTask,
+  type ShrunkPlan,
+  shrinkAndExplain,
+} from '../shrink/explain.ts';
+export { describeLikelihood, neededFaults, needOf } from '../shrink/likelihood.ts';
+export { type FailedRun, type ShrinkResult, shrinkSlowly, signatureOf } from '../shrink/shrink.ts';
+export type { Word, WorldObservations } from '../tolerance/compare.ts';
+export {
+  judgeTolerance,
+  type TableCell,
+  type ToleranceJudgement,
+  type ToleranceTable,
+} from '../tolerance/judge-tolerance.ts';
+export type { Observation, Outcome } from '../tolerance/observation.ts';
+export {
+  assignParts,
+  crashPatterns,
+  describePattern,
+  type Pattern,
+  sidsOf,
+} from '../tolerance/pattern.ts';
+export {
+  comparingChecker,
+  observationsOf,
+  observingChecker,
+  patternFault,
+  patternStep,
+} from '../tolerance/pattern-fault.ts';
+export { whoServed } from '../tolerance/who-served.ts';

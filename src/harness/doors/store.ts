@@ -1,0 +1,27 @@
+/** The files of a stored run, temporary ones, and their paths in commands. */
+
+export {
+  ARCHIVE,
+  archiveHash,
+  bytesOf,
+  checkArchive,
+  filesBelow,
+  packed,
+  type RunFiles,
+} from '../store/evidence-archive.ts';
+export { followLatest, removeDanglingLatest } from '../store/latest-run.ts';
+export { readMessageTrace, saveMessageTrace } from '../store/message-trace-file.ts';
+export { discardNodeFiles, holdNodeFiles, storeNodeFiles } from '../store/node-files.ts';
+export { parsePlan, readPlan, readPlanFile, readShownPlan } from '../store/plan-file.ts';
+export { identityOf, isOwnPlan, ORIGIN_FILE, outsideOf } from '../store/plan-origin.ts';
+export { JOB_SHAPE, RUN_LINE, RUN_RESULT } from '../store/run-lines.ts';
+export {
+  createDatedDirectory,
+  createRunDirectory,
+  keepEarlier,
+  RunDirectory,
+} from '../store/store.ts';
+export { bundleOnce, temporaryFolder } from '../support/bundles.ts';
+export { shellWord } from '../support/shell-word.ts';
+export { isDiskFull } from '../support/temporary-folder.ts';
+export { changedVersions, versionsOf } from '../world/programs/versions.ts';
