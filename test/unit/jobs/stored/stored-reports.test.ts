@@ -23,6 +23,12 @@ test('the job of a release says what it lacks, and keeps its first report', asyn
   expect(earlier.map((name) => files[name])).toEqual(['the first']);
 });
 
+test("the checks of a release get the properties of ZooKeeper's checkers", async () => {
+  const job = unpack('ca8249e8', 'shard');
+  await umpire('report', job);
+  expect(filesIn(job)['junit.xml']).toContain('ZAB protocol broken');
+});
+
 test('the commands of a moved run name its present place', async () => {
   const run = unpack('ca8249e8', 'runs/planted');
   await umpire('report', join(run, 'plan.json'));

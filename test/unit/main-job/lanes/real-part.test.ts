@@ -1,9 +1,11 @@
 /** The choice between containers and processes, with a testbed whose runs end as each test says. */
 
 import { expect, test } from 'vitest';
+import { makeEngine } from '../../../../src/jobs/engine/engine.ts';
 import { contextFor } from '../../../../src/jobs/engine/run-context.ts';
 import { Lane } from '../../../../src/main-job/lanes/lane.ts';
 import { runRealPart } from '../../../../src/main-job/lanes/real-part.ts';
+import { register } from '../../../../workloads/register/workload.ts';
 import { tolerance } from '../../../../workloads/tolerance/workload.ts';
 import { observed, request } from './sample-job.ts';
 
@@ -15,7 +17,17 @@ function observedRun(plan, isFailed) {
   return { plan, result, recording: { history: [], workloadNs: [0, 1] } };
 }
 
-async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn } = {}) {
+function fileJob({ runPlan }) {
+  const engine = { ...makeEngine(new Map([[register.name, register]])), runPlan };
+  const makeWorld = async (name) => ({ name, primitives: {}, stop: (done) => done() });
+  return {
+    request: { ...request, seed: '7', workloads: [register.name], nemesis: [] },
+    world: 'process',
+    testbed: { importEngine: async () => engine, makeWorld },
+  };
+}
+
+async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsIn, hasFile } = {}) {
   const worlds = [];
   const engine = {
     workloads: new Map([[tolerance.name, tolerance]]),
@@ -56,11 +68,13 @@ async function run(endings, { why, asked, deadlineMs = Infinity, toleranceFailsI
     worlds.push('alone');
     return act();
   };
-  const part = await runRealPart({ request, listed, driven: [], lane, alone }, asked);
+  const testFile = hasFile && fileJob(engine);
+  const part = await runRealPart({ request, listed, driven: [], testFile, lane, alone }, asked);
   const verdicts = part.runs.map(({ result }) => result.verdict);
   return {
     worlds,
     verdicts,
+    ofFile: part.fileRuns.map(({ plan, result }) => `${plan.seed} ${result.verdict}`),
     setAside: part.setAside.length,
     notes: part.notes.join(' '),
     leftOut: lane.leftOut,
@@ -78,6 +92,12 @@ test('uses containers if they work, and processes with the reason if there are n
     lines: [notes],
     whyNoContainers: 'no engine',
   });
+});
+
+test('a test file runs in its own world, and its failure is not put down to the containers', async () => {
+  const { worlds, verdicts, ofFile } = await run(['pass', 'harness-error'], { hasFile: true });
+  expect(worlds).toMatchObject(['container', { name: 'process' }]);
+  expect({ verdicts, ofFile }).toEqual({ verdicts: ['pass'], ofFile: ['7-0000 harness-error'] });
 });
 
 test.each(['throws', 'no start', 'harness-error'])(
