@@ -1,4 +1,4 @@
-/** The simulation of unchanged Node.js programs. */
+/** The simulation of unchanged Node.js programs, and the checks of users' options that it shares with services. */
 
 export { Audit } from '../world/programs/audit.ts';
 export type { Aliases } from '../world/programs/guest.ts';

@@ -65,7 +65,7 @@ export interface FaultDrawing {
   readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
   /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
   readonly isAlone?: boolean;
-  /** Drawn only if it is asked for by name: the cluster is configured in another way for it. */
+  /** It is drawn only if it is asked for. Without this mark it is one of the default faults. */
   readonly isSpecial?: true;
   /** The ensemble in which the fault does most, if not three servers. */
   readonly bestNodes?: number;

@@ -29,7 +29,7 @@ export interface WorldFaults {
 }
 
 /** What only worlds with real nodes or async clients have. */
-export interface RealHost {
+export interface WithRealNodes {
   /** The nodes as client libraries dial them, once they are started. Absent where async functions cannot run. */
   addresses?(): readonly NodeAddress[];
   /** Calls `System.bootstrap` in a world that has started the nodes. A text is its error. */
@@ -44,7 +44,7 @@ export interface RealHost {
 }
 
 /** What only a simulation has. */
-export interface SimulatedHost {
+export interface WithSimulation {
   /** The source of all that the world draws. A simulation needs it for forks. */
   readonly streams?: RandomStreams;
   /** Lets a model decide when each message arrives. Present if the cluster has `holdsMessages`. */

@@ -7,7 +7,12 @@
 import type { TracedEvent } from '../../base/server-core.ts';
 import type { Host, Program, ProgramOutcome, SessionView } from '../../program/program.ts';
 import type { Injection, Probe, ProbeResult } from './primitives.ts';
-import type { RealHost, SimulatedHost, WorldFaults, WorldReports } from './world-capabilities.ts';
+import type {
+  WithRealNodes,
+  WithSimulation,
+  WorldFaults,
+  WorldReports,
+} from './world-capabilities.ts';
 
 export type WorldName = 'simulation' | 'process' | 'namespace' | 'container' | 'running';
 
@@ -21,7 +26,7 @@ export type {
 } from './primitives.ts';
 
 /** The place where the nodes and the clients of one run live. All that it inherits is optional, apart from `missing`. */
-export interface World extends WorldFaults, RealHost, SimulatedHost, WorldReports {
+export interface World extends WorldFaults, WithRealNodes, WithSimulation, WorldReports {
   readonly name: WorldName;
   /** Nanoseconds since the world began, monotonic, a safe integer. */
   nowNs(): number;
@@ -100,7 +105,7 @@ export const REMOVED_FILES = '.removed/';
 export interface DrivenWorld extends World {
   /** Lets time pass until `isDone`. Returns undefined when it is; otherwise why time cannot go on. */
   drive(isDone: () => boolean): string | undefined;
-  /** `drive` may be called again after it has returned. The runner then ends a step that does not return. */
+  /** `drive` may be called again after it has returned. The harness then ends a step that does not return. */
   readonly isResumable?: true;
 }
 

@@ -1,6 +1,4 @@
-/**
- * The input that the functions of this folder get from their caller: the testbed, and where to report progress.
- */
+/** The input that every run gets from its caller: the testbed, and where to report progress. */
 import { availableParallelism } from 'node:os';
 import type { Plan, Recording, RunResult } from '../../harness/doors/basics.ts';
 import type { Engine } from './engine.ts';

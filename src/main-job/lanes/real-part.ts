@@ -158,12 +158,12 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   };
   await allEnded([observing, runDriven()]);
   if (work.testFile !== undefined && !hasEngineFailed(part))
-    await runTestFile(work.testFile, part, work, meter.timedStep(fileMs));
+    await runFileJob(work.testFile, part, work, meter.timedStep(fileMs));
   return part;
 }
 
 /** These runs have the world of their own job, so they say nothing about that of the part. */
-async function runTestFile(
+async function runFileJob(
   { request, world, testbed }: Job,
   part: RealPart,
   work: RealWork,
