@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 
 /** The compiler writes the imports of inferred types with double quotes. */
-const IMPORT = /\b(?:from\s+|import\s*\(?\s*)['"]([^'"]+)['"]/g;
+const IMPORT = /(?<!['"])\b(?:from\s+|import\s*\(?\s*)['"]([^'"]+)['"]/g;
 
 /**
  * Removes the files of `folder` that `entries` do not import, directly or through others. Throws if a file that
