@@ -2,6 +2,7 @@
 
 // The programs of a workload may make ZooKeeper's calls, which this module adds to their type.
 export type {} from '../client/core/program.ts';
+export type {} from '../deprecated/harness/crash-points.ts';
 export { runDefaultJob } from '../deprecated/harness/default-job.ts';
 export { faultKinds } from '../deprecated/harness/faults.ts';
 export * from '../deprecated/harness/internals.ts';
