@@ -46,7 +46,7 @@ const powerLoss = {
   needsNamespaces: true,
   needsFuse: true,
 } as const;
-const givesTwice = { verdict: 'violation', says: /\d+ was given to .+ and to / } as const;
+const givesTwice = { verdict: 'violation', says: /the id \d+ was returned twice: / } as const;
 const passes = { verdict: 'pass', says: /^\d+ checks, 0 violations/ } as const;
 const loses = { verdict: 'violation', says: /\blost\b/ } as const;
 const isolated = { seed: '1', needsNamespaces: true } as const;

@@ -149,7 +149,7 @@ export const pairs: readonly Pair[] = [
     workload: 'unique-ids',
     right: generating(true),
     wrong: generating(false),
-    sentence: /^Duplicate: \d+ was given to generate by client \d of n\d at/,
+    sentence: /^Duplicate: the id \d+ was returned twice: generate by client \d of n\d at/,
   },
   {
     workload: 'g-set',

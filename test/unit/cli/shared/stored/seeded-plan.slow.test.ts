@@ -76,7 +76,11 @@ test.each([
 ])('the runs of %j', async (given) => {
   const options = { seed: '5eed', ...given };
   const job = builtInJob(options, parseRunOptions(options));
-  const { planAt, coverage } = await seriesOf(job.request, job.world, shell);
+  const { planAt, coverage } = await seriesOf(
+    job.request,
+    job.world,
+    withTestbed(shell, job.testbed),
+  );
   for (const index of new Set([1, Math.max(0, coverage - 1), coverage + 4]))
     await expectRepeated(job.argumentsFor, await planAt(index), job.world);
 });
