@@ -204,11 +204,13 @@ describe.skipIf(missing !== undefined)('raw replies', () => {
       expect([...own.keys()].slice(0, 2)).toEqual([...theirs.keys()].slice(0, 2));
       const sameWork = [
         ...['znode_count', 'ephemerals_count', 'watch_count', 'global_sessions'],
-        ...['cnt_updatelatency', 'cnt_readlatency', 'connection_request_count', 'cnt_dbinittime'],
+        ...['cnt_updatelatency', 'connection_request_count', 'cnt_dbinittime'],
       ];
       for (const name of sameWork.map((one) => `zk_${one}`)) {
         expect([name, own.get(name)]).toEqual([name, theirs.get(name)]);
       }
+      // Pings count as reads, and on a slow host the two clients send different numbers of them.
+      expect(Number(own.get('zk_cnt_readlatency'))).toBeGreaterThan(0);
       own.delete('zk_version');
       for (const [name, value] of own) {
         expect([name, kindOf(value)]).toEqual([name, kindOf(theirs.get(name))]);
