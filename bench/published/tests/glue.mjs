@@ -1,0 +1,43 @@
+/** The tests' half of the glue: nodes that run a file of `programs`, and operations that call its functions over HTTP. */
+import { fileURLToPath } from 'node:url';
+import { defineSystem, Refused } from 'umpire/harness';
+
+const { PUBLISHED_LIBRARY } = process.env;
+if (!PUBLISHED_LIBRARY) {
+  throw new Error('Set PUBLISHED_LIBRARY to an alias of bench/published/package.json.');
+}
+
+/** The command that runs a file of `programs`. */
+export const commandOf = (name) => [
+  process.execPath,
+  fileURLToPath(new URL(`../programs/${name}.mjs`, import.meta.url)),
+];
+
+/** Nodes that run the program `name`, beside the service `db` if there is one. */
+export const systemOf = (name, db) =>
+  defineSystem({
+    name,
+    ports: { http: 7000 },
+    uses: db ? { db } : {},
+    program: ({ id, host, ports }, _all, used) => ({
+      command: commandOf(name),
+      environment: {
+        PUBLISHED_LIBRARY,
+        SERVICE_URL: db ? used.db.url : '',
+        NODE_ID: `${id}`,
+        NODE_HOST: host,
+        NODE_PORT: `${ports.http}`,
+      },
+    }),
+    open: (node) => node,
+  });
+
+async function call({ host, ports }, { f, value = null }) {
+  const path = `${f}/${encodeURIComponent(JSON.stringify(value))}`;
+  const response = await fetch(`http://${host}:${ports.http}/${path}`, { method: 'POST' });
+  const text = await response.text();
+  if (!response.ok) throw response.status === 409 ? new Refused(text) : new Error(text);
+  return text === '' ? undefined : JSON.parse(text);
+}
+
+export const remote = (...names) => Object.fromEntries(names.map((name) => [name, call]));
