@@ -1,8 +1,20 @@
-/** Moves money between accounts in PostgreSQL, in transactions of the library's pool. */
-import { alias, load, serve, sleep, url } from './serve.mjs';
+/** Moves money between accounts in a database, in transactions of the library's pool. */
+import { isLibrary, loadDefault, serve, sleep, url } from './serve.mjs';
 
-const sql = load(alias)(url);
-const transaction = (body) => sql.begin((tx) => body((text) => tx.unsafe(text)));
+function withPostgres() {
+  const sql = loadDefault()(url);
+  return (body) => sql.begin((tx) => body((text) => tx.unsafe(text)));
+}
+
+function withKnex() {
+  const { hostname: host, port } = new URL(url);
+  const connection = { host, port: Number(port), user: 'root', database: 'app' };
+  const knex = loadDefault()({ client: 'mysql2', connection });
+  return (body) => knex.transaction((tx) => body(async (text) => (await tx.raw(text))[0]));
+}
+
+/** Runs a body in a transaction. The body gets a function from SQL to rows. */
+const transaction = isLibrary('knex') ? withKnex() : withPostgres();
 
 serve({
   transfer: ([low, high, amount]) =>

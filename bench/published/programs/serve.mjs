@@ -7,10 +7,16 @@ export { setTimeout as sleep } from 'node:timers/promises';
 /** `alias` is the name of the version under test in package.json, and `url` leads to the service. */
 export const { PUBLISHED_LIBRARY: alias, SERVICE_URL: url, NODE_ID: nodeId } = process.env;
 
+/** Whether the version under test belongs to this package. */
+export const isLibrary = (name) => alias.startsWith(`${name}-`);
+
 /** Loads a package from the place where main.ts installs them. */
 export const load = createRequire(
   new URL('../../../node_modules/.cache/published/', import.meta.url),
 );
+
+/** The default export of the version under test, whether it is CommonJS or an ES module. */
+export const loadDefault = () => load(alias).default ?? load(alias);
 
 export const log = (error) => console.log(`error: ${error?.message}`);
 

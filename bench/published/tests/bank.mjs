@@ -2,12 +2,17 @@
 import { checkBank } from 'umpire/checker';
 import { defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
-import { remote, systemOf } from './glue.mjs';
+import { isLibrary, remote, systemOf } from './glue.mjs';
+import { mariadb } from './services.mjs';
 
-const schema = 'CREATE TABLE accounts AS SELECT id, 100 AS balance FROM generate_series(0, 19) id';
 const accounts = Array.from({ length: 20 }, (_, id) => `${id}`);
+const table = 'CREATE TABLE IF NOT EXISTS accounts (id INT PRIMARY KEY, balance INT)';
+const rows = `INTO accounts VALUES ${accounts.map((id) => `(${id}, 100)`).join(', ')}`;
+const db = isLibrary('knex')
+  ? mariadb(`${table};\nINSERT IGNORE ${rows};`)
+  : postgres({ schema: `${table};\nINSERT ${rows};` });
 
-export const workload = defineWorkload(systemOf('bank', postgres({ schema })), {
+export const workload = defineWorkload(systemOf('bank', db), {
   name: 'bank',
   // A transfer locks the lower account first, so that no two of them deadlock.
   draw: (random) =>

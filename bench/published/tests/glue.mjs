@@ -7,14 +7,17 @@ if (!PUBLISHED_LIBRARY) {
   throw new Error('Set PUBLISHED_LIBRARY to an alias of bench/published/package.json.');
 }
 
+/** Whether the version under test belongs to this package. */
+export const isLibrary = (name) => PUBLISHED_LIBRARY.startsWith(`${name}-`);
+
 /** The command that runs a file of `programs`. */
 export const commandOf = (name) => [
   process.execPath,
   fileURLToPath(new URL(`../programs/${name}.mjs`, import.meta.url)),
 ];
 
-/** Nodes that run the program `name`, beside the service `db` if there is one. */
-export const systemOf = (name, db) =>
+/** Nodes that run the program `name`, beside the service `db` if there is one. `more` adds members to the system. */
+export const systemOf = (name, db, more) =>
   defineSystem({
     name,
     ports: { http: 7000 },
@@ -30,9 +33,10 @@ export const systemOf = (name, db) =>
       },
     }),
     open: (node) => node,
+    ...more,
   });
 
-async function call({ host, ports }, { f, value = null }) {
+export async function call({ host, ports }, { f, value = null }) {
   const path = `${f}/${encodeURIComponent(JSON.stringify(value))}`;
   const response = await fetch(`http://${host}:${ports.http}/${path}`, { method: 'POST' });
   const text = await response.text();

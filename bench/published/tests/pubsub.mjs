@@ -1,9 +1,12 @@
 /** The guarantee: messages may be lost during a fault, but afterwards a subscriber hears its channel again. */
 import { defineWorkload } from 'umpire/harness';
 import { redis } from 'umpire/services';
-import { remote, systemOf } from './glue.mjs';
+import { isLibrary, remote, systemOf } from './glue.mjs';
+import { server } from './services.mjs';
 
-export const workload = defineWorkload(systemOf('pubsub', redis()), {
+const db = isLibrary('mqtt') ? server('mqtt') : redis();
+
+export const workload = defineWorkload(systemOf('pubsub', db), {
   name: 'pubsub',
   draw: (_random, id) => ({ f: 'hear', value: id }),
   final: [{ f: 'hear', value: -1 }],

@@ -1,0 +1,23 @@
+/** The guarantee: every request ends, with an error or with its own reply. */
+import assert from 'node:assert';
+import { defineWorkload } from 'umpire/harness';
+import { redis } from 'umpire/services';
+import { isLibrary, remote, systemOf } from './glue.mjs';
+import { server } from './services.mjs';
+
+const db = isLibrary('node-fetch') ? server('http') : redis();
+
+export const workload = defineWorkload(systemOf('replies', db), {
+  name: 'replies',
+  draw: (random, id) => ({
+    f: 'echo',
+    value: Array.from({ length: random.int(1, 4) }, (_, part) => `part ${part} of request ${id}`),
+  }),
+  final: [{ f: 'echo', value: ['the last request'] }],
+  operations: remote('echo'),
+  check(operations) {
+    for (const { invoke, completion } of operations) {
+      if (completion?.type === 'ok') assert.deepStrictEqual(completion.value, invoke.value);
+    }
+  },
+});
