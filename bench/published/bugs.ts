@@ -4,7 +4,7 @@
 export const sets = ['development', 'held-out'] as const;
 
 /** A package of npm with an exact version. */
-export type Release = `${string}@${number}.${number}.${number}`;
+export type Release = `${string}@${string}`;
 
 export interface Bug {
   readonly id: string;

@@ -6,11 +6,9 @@ import { isLibrary, remote, systemOf } from './glue.mjs';
 import { mariadb } from './services.mjs';
 
 const accounts = Array.from({ length: 20 }, (_, id) => `${id}`);
-const table = 'CREATE TABLE IF NOT EXISTS accounts (id INT PRIMARY KEY, balance INT)';
-const rows = `INTO accounts VALUES ${accounts.map((id) => `(${id}, 100)`).join(', ')}`;
-const db = isLibrary('knex')
-  ? mariadb(`${table};\nINSERT IGNORE ${rows};`)
-  : postgres({ schema: `${table};\nINSERT ${rows};` });
+const schema = `CREATE TABLE accounts (id INT PRIMARY KEY, balance INT);
+INSERT INTO accounts VALUES ${accounts.map((id) => `(${id}, 100)`).join(', ')};`;
+const db = isLibrary('knex') ? mariadb(schema) : postgres({ schema });
 
 export const workload = defineWorkload(systemOf('bank', db), {
   name: 'bank',

@@ -21,17 +21,21 @@ export const etcd = () =>
     }),
   });
 
-/** MariaDB without accounts, with the database `app`. Every start runs `schema`, which has one statement on each line. */
+// A new MariaDB survives a kill only after one orderly shutdown, so `--bootstrap` runs first.
+const startMariadb = `
+  PATH="$PATH:/usr/sbin"
+  set -- mariadbd --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket= \
+    --skip-grant-tables --innodb-log-file-size=8M --innodb-use-native-aio=0 "$@"
+  if [ ! -d data/app ]; then
+    mkdir data/app && "$@" --bootstrap <schema.sql && sync data data/* data/app/* || exit
+  fi
+  exec "$@"`;
+
+/** MariaDB without accounts. Its database `app` begins with `schema`, which has one statement on each line. */
 export const mariadb = (schema) =>
   service({
     program: ({ host, port }) => ({
-      command: [
-        'sh',
-        '-c',
-        `mkdir -p data/app && sync data && PATH="$PATH:/usr/sbin" exec mariadbd --no-defaults \
-          --user="$(id -un)" --datadir="$PWD/data" --init-file="$PWD/schema.sql" --socket= \
-          --bind-address=${host} --port=${port} --skip-grant-tables --innodb-log-file-size=8M`,
-      ],
+      command: ['sh', '-c', startMariadb, 'sh', `--bind-address=${host}`, `--port=${port}`],
       files: { 'schema.sql': `USE app;\n${schema}\n` },
     }),
   });
