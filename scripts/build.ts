@@ -46,6 +46,7 @@ const programs = [
   'src/harness/world/container/agent.ts',
   'src/harness/world/container/watchdog-main.ts',
   'src/harness/world/fuse/disk-main.ts',
+  'src/harness/world/namespace/interceptor-main.ts',
 ];
 
 const modules = moduleSources();

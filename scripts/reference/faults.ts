@@ -41,7 +41,7 @@ export function faultsPage(): string {
     familyOf(kind.name),
     kind.title +
       (kind.isSpecial
-        ? ` (${kind.family === 'connection' ? 'without a test file ' : ''}only on request)`
+        ? ` (${kind.isOfTestFiles ? 'without a test file ' : ''}only on request)`
         : ''),
     `${kind.minNodes}${kind.needsOddNodes ? ', odd' : ''}`,
     ...Object.values(worlds).map((support) =>

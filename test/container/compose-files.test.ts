@@ -1,12 +1,14 @@
 /** Users' Compose files, with both generations of Compose where the host has them. Each test leaves the user's data as it is. */
+
 import { execFileSync } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { SERVICE_FAULTS } from '../../src/harness/nemesis/service-faults.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
-import { example, newFolder, runStack } from '../support/stacks/run.ts';
+import { ECHOES, example, newFolder, runStack } from '../support/stacks/run.ts';
 
 const { PATH, UMPIRE_TEST_COMPOSE } = process.env;
 const FIRST = { DOCKER_BUILDKIT: '0' };
@@ -52,6 +54,8 @@ const TEST_FILE = `import { checkStats } from 'umpire/checker';
     name: 'pages', pauseMs: 100, draw: () => ({ f: 'read' }), operations: { read }, check: checkStats,
   });`;
 const QUIET = '--nemesis none --concurrency 1';
+/** The log of CI shows only the beginning of a wrong output. */
+const verdictIn = (output) => /^\S+ [A-Z ]{4,} .*/m.exec(output)?.[0] ?? output;
 const logOf = (run, name = 'servers/1/server.log') => readFileSync(run.file(name), 'utf8');
 
 test('clients in Python reach a leader that is cut off, and get a stale read', async () => {
@@ -94,7 +98,7 @@ volumes: { kept: { name: umpire-test-${randomUUID()} } }`,
   expect(made.output).toContain('the nodes are app.');
   const options = '--nemesis kill,pause,reset,lose-reply --time-limit 6s';
   const { output, run } = await runStack(join(folder, 'umpire.ts'), options, FIRST);
-  expect(output).toContain('✓ PASS');
+  expect(verdictIn(output)).toContain('✓ PASS');
   expect(logOf(run)).toMatch(/^umpire-\w+ \$five\n.*its policy starts it again/);
   for (const list of ['ps -a', 'network ls', 'volume ls', 'images'])
     expect(docker(...list.split(' '))).not.toContain(logOf(run).split(' ')[0]);
@@ -152,7 +156,7 @@ volumes: { bound: { driver_opts: { type: none, o: bind, device: $HERE/bound } } 
 networks: { default: { ipam: { config: [{ subnet: ${subnet} }] } } }`,
   });
   const { output, run } = await runStack(file, QUIET, { ...environment, HERE: folder });
-  expect(output).toContain('✓ PASS');
+  expect(verdictIn(output)).toContain('✓ PASS');
   expect(output).toContain('Warning: Compose: services.n1.cap_add has IPC_LOCK.');
   expect(logOf(run)).toContain('\nnew 1234e56 08540 override mine bound secret seeded true\n');
   expect(run.readResult().environment['compose services']).toBe('n1, seed');
@@ -184,6 +188,42 @@ test.each([
   expect(logOf(run, 'services/db.log')).toMatch(/^(no space left\n)+$/);
   expect(logOf(run, 'report.html')).toContain('no space left');
   expect((await runUmpire(run.path, ['check', '.', '--trust'])).output).toContain(text);
+});
+
+test('a service that a node dials gets the faults of `uses`, and one that none dials is left out', async () => {
+  const faults = SERVICE_FAULTS.filter((fault) => fault !== 'power-loss').map((one) => `db-${one}`);
+  const script = faults.map((fault) => ({
+    fault,
+    target: 1,
+    afterMs: 100,
+    forMs: 100,
+    ...(fault === 'db-sigterm' && { params: { graceMs: 0 } }),
+  }));
+  const sources = ['echo.mjs', 'echo-client.mjs'].map((name) => [
+    name,
+    readFileSync(join(dirname(ECHOES), name), 'utf8'),
+  ]);
+  const common = `image: ${image}, volumes: ['.:/app:ro']`;
+  const { file } = project({
+    ...Object.fromEntries(sources),
+    'umpire.mjs':
+      `${TEST_FILE.replace('ports.client)', "ports.client + '/echo/1234')").replace('pauseMs: 100', 'pauseMs: 30, timeoutMs: 1000, script')}`.replace(
+        'const system',
+        `const script = ${JSON.stringify(script)};\n const system`,
+      ),
+    'compose.yaml': `services:
+  db: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000, restart: always }
+  idle: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000 }
+  n1: { ${common}, command: node /app/echo-client.mjs 0.0.0.0 8000 db 9000, expose: [8000] }`,
+  });
+  const scripted = await runStack(file, '--concurrency 2', SECOND);
+  expect(verdictIn(scripted.output)).toContain('✓ PASS');
+  expect(scripted.verified().map(({ kind }) => kind)).toEqual(faults);
+  const drawn = file.replace('umpire.mjs', 'umpire.ts');
+  writeFileSync(drawn, readFileSync(file, 'utf8').replace(', script', ''));
+  const { output } = await runStack(drawn, '--concurrency 2 --without process,connection', SECOND);
+  expect(output).toMatch(/met traffic: .*db-kill/);
+  expect(output).toMatch(/idle-\S+ (is|are) left out: no node used idle/);
 });
 
 test("the volumes of the user's container are refused", async () => {

@@ -57,7 +57,7 @@ test.each([
     { FIXED: '1' },
   );
   expect(output).toContain('✓ PASS');
-  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(6);
+  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(12);
 });
 
 test.each([

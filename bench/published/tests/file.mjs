@@ -1,9 +1,9 @@
-/** The guarantee: a file is always one whole version. It need not be the newest after a crash. */
+/** The guarantee: a file is always one whole version. It need not be the newest after a crash or a power loss. */
 import assert from 'node:assert';
 import { defineWorkload } from 'umpire/harness';
 import { remote, systemOf } from './glue.mjs';
 
-export const workload = defineWorkload(systemOf('file'), {
+export const workload = defineWorkload(systemOf('file', undefined, { disk: 'ordered' }), {
   name: 'file',
   draw: (random, id) =>
     random.chance(500) ? { f: 'read' } : { f: 'write', value: JSON.stringify({ version: id }) },

@@ -73,6 +73,10 @@ export const runOptions = {
       return { nemesis: names, namedFaults: named, isNemesisChosen: true };
     },
   },
+  without: {
+    flags: '--without <names>',
+    about: 'for a test file: faults or families that are not drawn, such as kill-all,db-kill',
+  },
   nodes: {
     flags: '--nodes <count>',
     about: 'servers of the cluster; default: 3, or random with many simulated runs',
@@ -120,7 +124,7 @@ export const runOptions = {
   timeLimit: {
     flags: '--time-limit <duration>',
     about:
-      'length of the workload phase of one run, without waits for the system; default: 10s, or random with many simulated runs',
+      'length of the workload phase of one run, without waits for the system; default: 90s for a test file with the default faults, else 10s, or random with many simulated runs',
     isOfDefaultJob: true,
     parse: (text) => ({ timeLimitMs: parseDuration(text, '--time-limit') }),
   },
@@ -181,8 +185,8 @@ export function parseRunOptions(
   kinds: FaultKinds = faultKinds,
   isOfFile = false,
 ): AskedRun {
-  const own = [...kinds.values()].filter(({ name, family, isSpecial }) =>
-    family === 'connection' ? isOfFile : !usualFaults.includes(name) && !isSpecial,
+  const own = [...kinds.values()].filter(({ name, isOfTestFiles, isSpecial }) =>
+    isOfTestFiles ? isOfFile : !usualFaults.includes(name) && !isSpecial,
   );
   const usual = [...usualFaults, ...own.map(({ name }) => name)];
   const given = Object.entries<RunOption>(runOptions).flatMap(([name, option]) => {
@@ -190,14 +194,17 @@ export function parseRunOptions(
     return text === undefined ? [] : [{ option, part: option.parse?.(text, kinds) }];
   });
   const asked: Partial<AskedRun> = Object.assign({}, ...given.map(({ part }) => part));
+  const { nemesis = asked.hasRareSettings === true ? [...usual, 'members'] : usual } = asked;
+  const leftOut =
+    options.without === undefined ? [] : resolveNemesis(options.without, kinds, '--without').names;
   const isDefaultJob = given.every(({ option }) => option.isOfDefaultJob === true);
   const request: AskedRun = {
     world: isDefaultJob ? undefined : asked.system === undefined ? 'simulation' : 'namespace',
     workloads: workloadNames,
-    nemesis: asked.hasRareSettings === true ? [...usual, 'members'] : usual,
     seed: randomSeed(),
     concurrency: DEFAULT_CONCURRENCY,
     ...asked,
+    nemesis: nemesis.filter((name) => !leftOut.includes(name)),
     ...parseTiming(options, asked.timeLimitMs),
   };
   checkSystem(request);
@@ -325,6 +332,7 @@ function checkNodes(request: AskedRun, kinds: FaultKinds): void {
 export function resolveNemesis(
   text: string,
   table: FaultKinds = faultKinds,
+  option = '--nemesis',
 ): { names: string[]; named: string[] } {
   const named = text
     .split(',')
@@ -333,7 +341,7 @@ export function resolveNemesis(
   const selected = (named.length === 0 ? [''] : named).flatMap((name) => {
     const kinds = faultKindsNamed(name, table);
     if (kinds !== undefined) return kinds;
-    throw unknownName(name, '--nemesis', [...table.keys(), ...faultFamilies(table).keys()]);
+    throw unknownName(name, option, [...table.keys(), ...faultFamilies(table).keys()]);
   });
   const names = [...table.values()]
     .filter((kind) => selected.includes(kind))

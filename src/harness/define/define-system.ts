@@ -96,7 +96,8 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   isRefusal?(error: unknown): boolean;
   /**
    * What a power loss may do to unflushed changes below `data`. `ordered`, the default, is close to a journaling file
-   * system. `strict` keeps only what was flushed explicitly, so each new name needs a flush of its directory.
+   * system. `strict` keeps only what was flushed explicitly, so each new name needs a flush of its directory. With
+   * either value, real nodes get power losses by default, as simulated ones always do.
    */
   readonly disk?: 'ordered' | 'strict';
   /** Files that simulated programs get in the place of modules, by the names that they import. Paths start at the test file. */
@@ -119,7 +120,7 @@ export interface DefinedSystem<Client> extends System {
 export interface ComposeDefinition<Port extends string = string> {
   /** The path of a Compose file, from the test file. */
   readonly compose: string;
-  /** The services that are nodes, in the order of their ids. The others run beside them. */
+  /** The services that are nodes, in the order of their ids. The others get the faults of `uses`, if a node dials them. */
   readonly nodes: readonly string[];
   /** Default: `compose`. */
   readonly name?: string;
@@ -222,8 +223,8 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     definition.simulatedModules ?? {},
     RULES.modules,
   );
-  const { disk = 'ordered' } = definition;
-  checkChoice(`the system ${name}`, 'disk', disk, ['ordered', 'strict']);
+  const { disk } = definition;
+  checkChoice(`the system ${name}`, 'disk', disk ?? 'ordered', ['ordered', 'strict']);
   const uses = definition.uses as System['uses'];
   if (definition.singleLeader === true)
     requireMembers(`the system ${name}, which has singleLeader,`, definition, ['role']);
@@ -246,13 +247,13 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
   return {
     name,
     ports,
-    disk,
+    ...(disk && { disk }),
     simulatedModules: definition.simulatedModules,
     cluster(nodes) {
       warn(definition);
       return { nodes, tickTimeMs: 100 };
     },
-    faults: checkedFaults(name, [...ownFaults, ...faultsOfUsed(name, uses ?? {})]),
+    faults: checkedFaults(name, [...ownFaults, ...faultsOfUsed(name, uses ?? {}, ownFaults)]),
     ...(uses === undefined ? {} : { uses }),
     hasSingleLeader,
     ...kindsOf(definition),
@@ -316,6 +317,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
             open: async (address, all) =>
               await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
             close: (opened) => definition.close?.(opened),
+            isNeverClosed: definition.close === undefined,
           },
     client: (options) => new ProgramClient(options),
     *close() {},

@@ -23,6 +23,7 @@ import { mistakesIn } from '../judge/workload-mistakes.ts';
 import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { checkArgument, type Rule, whole } from '../world/programs/script-arguments.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
@@ -92,6 +93,18 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
   /** Milliseconds after which an operation, also a final one, counts as unanswered. Default: 5000. */
   readonly timeoutMs?: number;
   /**
+   * While no fault is open, a node has to answer and a call has to end within so many milliseconds. Default: 60,000, or more for a
+   * long `timeoutMs` or `failoverMs`. `never` turns this check off.
+   */
+  readonly progressMs?: number | 'never';
+  /**
+   * The operations whose calls need not end, such as a wait for a message that may be lost. Default: none. If `timeoutMs` is below
+   * 5000, the workload expects such losses, and the default is all.
+   */
+  readonly mayHang?: readonly string[];
+  /** In a burst, a client begins so many operations at once. Use it only if they are independent of each other. Default: 1. */
+  readonly pipeline?: number;
+  /**
    * What a function returns is the answer of a successful operation. If it returns undefined, the answer is the value
    * that was drawn. What its errors mean is defined by `isRefusal` of the system.
    */
@@ -110,12 +123,20 @@ const members = {
   final: true,
   catchUpMs: true,
   timeoutMs: true,
+  progressMs: true,
+  mayHang: true,
+  pipeline: true,
   operations: true,
   check: true,
   script: true,
 } as const;
 
 const DEFAULT_CATCH_UP_MS = 30_000;
+const NAMES: Rule = [
+  'a list of names of operations',
+  (value) => Array.isArray(value) && value.every((one) => typeof one === 'string'),
+];
+const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
 const DEFAULT_PAUSE_MS = 20;
 /**
@@ -163,7 +184,15 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     ...(forwards ? [] : ['operations' as const]),
     'check',
   ]);
-  const { timeoutMs, catchUpMs } = definition;
+  const { timeoutMs, catchUpMs, progressMs, mayHang, pipeline } = definition;
+  if (progressMs !== 'never')
+    checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1);
+  if (pipeline !== undefined)
+    checkArgument(`pipeline of the workload ${name}`, pipeline, whole(1, 100));
+  checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], NAMES);
+  const mustEnd = (f: string): boolean =>
+    system.library?.isNeverClosed === true &&
+    !(mayHang?.includes(f) ?? (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS);
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
   const warn = memberWarner<typeof definition>(`the workload ${name}`, members);
@@ -203,13 +232,14 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       for (const { ops } of clients)
         for (const { f } of ops) checkName(name, f, operations, 'draw');
       for (const { f } of final) checkName(name, f, operations, 'final');
+      for (const f of mayHang ?? []) checkName(name, f, operations, 'mayHang');
       return { clients, workloadParams: {} };
     },
     needsNewCluster: setup === undefined,
     *setup(): Program<void> {
       if (setup !== undefined) yield withClient((client: Client) => setup.call(definition, client));
     },
-    *operation({ f, key, value: drawn }): Program<OperationResult> {
+    *operation({ f, key, value: drawn }, context): Program<OperationResult> {
       const run = operations[f] ?? (forwards ? forward : undefined);
       if (run === undefined) throw unknownOperation(name, f, operations, 'the plan');
       const draft: Draft = {
@@ -217,7 +247,11 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         ...(key === undefined ? {} : { key }),
         ...(drawn === undefined ? {} : { value: drawn }),
       };
-      const value = yield withClient((client: Client) => run.call(operations, client, draft));
+      const value = yield withClient((client: Client) => {
+        const answer = run.call(operations, client, draft);
+        const end = mustEnd(f) ? context?.beginCall?.() : undefined;
+        return end === undefined ? answer : Promise.resolve(answer).finally(end);
+      });
       return value === undefined ? { type: 'ok' } : { type: 'ok', value: storable(f, value) };
     },
     final: () => finals,
@@ -225,6 +259,8 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     mayRefuseFinal: true,
     script: definition.script,
     timeoutMs,
+    pipeline,
+    progress: progressMs === 'never' ? undefined : { withinMs: progressMs },
     owedKinds: Object.keys(operations),
     ...(forwards && { requiresPlannedKinds: true }),
     mistakes: (history) => [...new Set(checks.flatMap((one) => mistakesIn(history, one)))],

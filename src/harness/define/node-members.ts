@@ -33,7 +33,7 @@ export function kindsOf(definition: Definition): Pick<System, 'kindOf'> {
 
 function checkedKind(kind: NodeKind): NodeKind {
   const isMember = ([name, value = true]: [string, unknown]): boolean =>
-    ['clients', 'faults'].includes(name) && typeof value === 'boolean';
+    ['clients', 'faults', 'progress'].includes(name) && typeof value === 'boolean';
   if (kind instanceof Promise) throw new Error('It must not be async.');
   if (typeof kind === 'object' && Object.entries(kind).every(isMember)) return kind;
   throw new Error(`It returned ${JSON.stringify(kind)}.`);

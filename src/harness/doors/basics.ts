@@ -116,7 +116,6 @@ export {
   type Want,
 } from '../messages/wire-tap/stream-parser.ts';
 export type { DecodeWire, WireEvent, WireRecording } from '../messages/wire-tap/wire-tap.ts';
-export { drawPercent, PERCENT } from '../nemesis/connection-faults.ts';
 export {
   type FaultKinds,
   familyOf,
@@ -142,6 +141,12 @@ export {
   titleOf,
   withNamedFaults,
 } from '../nemesis/named-faults.ts';
+export {
+  diskSetting,
+  SERVICE_FAULTS,
+  type ServiceFault,
+  serviceFault,
+} from '../nemesis/service-faults.ts';
 export { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 export { lastWordOf } from '../output/last-words.ts';
 export { type OutputLine, TimedOutput } from '../output/timed-output.ts';

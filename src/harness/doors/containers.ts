@@ -1,5 +1,6 @@
 /** Docker: its engine, images and Compose files. Its packages are loaded only when a container is needed. */
 
+export { withComposeFaults } from '../define/compose-faults.ts';
 export {
   type ComposeFile,
   type ComposeService,

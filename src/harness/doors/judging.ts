@@ -16,6 +16,7 @@ export {
   propertyOf,
   type ShrunkFailure,
 } from '../judge/failure-groups.ts';
+export { metTraffic } from '../judge/fault-notes.ts';
 export { BOUND_FAULTS_GOAL, FAULT_GOAL, goalNames, operationGoal } from '../judge/goals.ts';
 export type { JobDetails, ModelContribution, ModelRun, PartTime } from '../judge/job-result.ts';
 export { checkersIn, INTERRUPTED, type Judgement, judge, operationsText } from '../judge/judge.ts';

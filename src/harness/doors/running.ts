@@ -20,6 +20,7 @@ export {
 export { whyNoFuse, whyNoMount } from '../world/fuse/mount.ts';
 export { diskProgram } from '../world/fuse/mounted-disk.ts';
 export { enterWorld, isInNamespaces, whyNoNamespaces } from '../world/namespace/enter.ts';
+export { interceptorProgram } from '../world/namespace/interceptor-process.ts';
 export { namespaceLinks, whyNoTool } from '../world/namespace/link-tools.ts';
 export { NamespaceWorld } from '../world/namespace/namespace-world.ts';
 export { ProcessWorld, processSupport } from '../world/process/process-world.ts';

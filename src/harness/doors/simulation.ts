@@ -2,6 +2,7 @@
 
 export { ProgramClient } from '../define/program-client.ts';
 export { generatePlan, type PlanOptions } from '../generate/generator.ts';
+export { PHASES_MS } from '../generate/phases.ts';
 export { cutBetween } from '../generate/script.ts';
 export { ClientRunner, CRASHED, type RunContext } from '../run/client-runner.ts';
 export { STEP_POLL_MS } from '../run/follow-steps.ts';

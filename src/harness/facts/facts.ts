@@ -14,6 +14,15 @@ import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
 
+/** A node has answered none of so many calls, or so many calls have not ended. */
+export interface Stuck {
+  readonly what: 'node' | 'call';
+  readonly node: number;
+  /** The index of the first invocation. */
+  readonly first: number;
+  readonly calls: number;
+}
+
 /** The values of the entries that the harness adds to a history beside the steps of faults, by their `f`. */
 interface Notes {
   readonly phase: string;
@@ -23,6 +32,9 @@ interface Notes {
   readonly leaders: LeadersSeen;
   /** A fresh client sends a request to this node after a failover. */
   readonly 'old-leader': { readonly node: number };
+  readonly stuck: Stuck;
+  /** The first fault of this kind that did not run, because its links had carried nothing. */
+  readonly 'left-out': { readonly kind: string; readonly why: string };
   readonly disk: DiskEvent;
   readonly step: ComparedStep;
   readonly search: Searched;

@@ -10,7 +10,6 @@ import { isQuorum } from '../../base/quorum-rule.ts';
 import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
-import type { Failover } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import { faultKindsOf, laneOf, lanes, leavesAlive } from '../nemesis/faults.ts';
@@ -34,6 +33,7 @@ import {
   type SimulationKnobs,
 } from '../plan/plan.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
+import { drawPhases } from './phases.ts';
 import { checkOperations, type PlannedScript, planScript } from './script.ts';
 import { sparingNodes } from './spare-nodes.ts';
 
@@ -46,6 +46,8 @@ export interface PlanOptions {
   readonly nemesis: readonly string[];
   /** The user has chosen `nemesis`. It then replaces the script of the workload. */
   readonly isNemesisChosen?: boolean;
+  /** The faults run in phases, some with long faults. Otherwise all kinds are mixed for the whole time. */
+  readonly hasPhases?: boolean;
   readonly nodes: number;
   /** See `ClusterSpec`; only where the system has them. */
   readonly observers?: number;
@@ -99,21 +101,36 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   const needed = Object.fromEntries(kinds.flatMap(({ settings = {} }) => Object.entries(settings)));
   const cluster = { ...needed, ...drawnCluster };
   const knobs = knobPrng ? drawKnobs(knobPrng, cluster, timeLimitMs) : fixedKnobs(timeLimitMs);
-  const short =
-    script?.faults ??
-    drawFaults(sparingNodes(kinds, system, nodes), {
-      timeLimitMs,
+  const drawing = { nodes, sessionTimeoutMs: knobs.sessionTimeoutMs };
+  const mix = (mixed: readonly FaultKind[], lengthMs: number, round = 0): readonly PlanFault[] => {
+    const own = round === 0 ? stream : (label: string): Prng => stream(`${round}/${label}`);
+    const short = drawFaults(mixed, {
+      timeLimitMs: lengthMs,
       intervalMs: scenario?.nemesisIntervalMs ?? options.nemesisIntervalMs,
       lengthMs: options.faultLengthMs,
       triggers: isSimulated ? system.triggers : loggedTriggers(options),
-      draw: { nodes, sessionTimeoutMs: knobs.sessionTimeoutMs },
-      stream,
+      draw: drawing,
+      stream: own,
     });
-  const { faults, ...watched } =
-    system.failover === undefined || script !== undefined
-      ? { faults: short }
-      : withFailovers(short, system.failover, options);
-  const reserveMs = faults.some(waitsForSystem) ? reserveForWaits(faults, meanPauseMs(options)) : 0;
+    return withFailovers(short, { ...options, timeLimitMs: lengthMs }, own('failovers'));
+  };
+  const phased =
+    options.hasPhases === true && script === undefined && kinds.length > 0
+      ? drawPhases({
+          ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
+          kinds: sparingNodes(kinds, system, nodes),
+          hasSpareServices: system.compose !== undefined,
+        })
+      : undefined;
+  const faults =
+    script?.faults ?? phased?.faults ?? mix(sparingNodes(kinds, system, nodes), timeLimitMs);
+  const owesFailover = script === undefined && mustFailOver(options, faults);
+  const progressMs = progressLimitOf(options);
+  const waits = (phased?.phases.length ?? 0) + (progressMs === undefined ? 0 : 1);
+  const reserveMs =
+    faults.some(waitsForSystem) || waits > 0
+      ? reserveForWaits(faults, meanPauseMs(options), waits, progressMs)
+      : 0;
   // Enough operations for faults that had to wait, and for the recovery.
   const opsForMs = Math.ceil((timeLimitMs * 1.5) / calm) + 4000 + reserveMs;
   const params = { concurrency, nodes, timeLimitMs: opsForMs, prng: stream };
@@ -133,11 +150,14 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     knobs: {
       ...knobs,
       operationTimeoutMs: workload.timeoutMs ?? knobs.operationTimeoutMs,
+      ...(progressMs === undefined ? {} : { progressMs }),
       ...scenario?.knobs,
       simulation: { ...knobs.simulation, ...scenario?.simulation },
     },
     clients,
     faults,
+    phases: phased?.phases,
+    omitted: phased?.omitted.length ? phased.omitted : undefined,
     behaviour: scenario?.behaviour,
     search: scenario?.search,
     final: withoutUndefined<Plan['final']>({
@@ -151,7 +171,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ...scenario?.final,
     }),
     modesEveryMs: scenario?.modesEveryMs,
-    ...watched,
+    ...(owesFailover && { modesEveryMs: MODES_EVERY_MS, owesFailover }),
     visitsOldLeaders: mayFailOver(options, faults) || undefined,
     goals: scenario?.goals,
     system: options.system,
@@ -241,39 +261,37 @@ function mayFailOver(
 
 function withFailovers(
   drawn: readonly PlanFault[],
-  { hasRoles, timeMs: statedMs }: Failover,
-  {
-    seed,
-    nodes,
-    timeLimitMs,
-    nemesisIntervalMs,
-    faultLengthMs,
-    failoverMs: timeMs = statedMs,
-    workload,
-  }: PlanOptions,
-): Pick<Plan, 'faults' | 'modesEveryMs' | 'owesFailover'> {
+  { nodes, timeLimitMs, nemesisIntervalMs, faultLengthMs, failoverMs, workload }: PlanOptions,
+  prng: Prng,
+): readonly PlanFault[] {
+  const { failover } = workload.system;
+  if (failover === undefined) return drawn;
   const isGapSet = nemesisIntervalMs !== undefined;
   const isLengthSet = isGapSet || faultLengthMs !== undefined;
-  const prng = prngStream(seed, 'failovers');
-  const faults = withLongFaults(
+  const timeMs = failoverMs ?? failover.timeMs;
+  return withLongFaults(
     drawn,
-    {
-      hasRoles,
-      timeMs,
-      nodes,
-      timeLimitMs,
-      isLengthSet,
-      isGapSet,
-      prng,
-    },
+    { ...failover, timeMs, nodes, timeLimitMs, isLengthSet, isGapSet, prng },
     faultKindsOf(workload.system),
   );
-  const owesFailover =
-    hasRoles &&
-    timeMs !== 'never' &&
-    nodes > 1 &&
-    faults.some(({ kind }) => canDepose(kind, nodes, faultKindsOf(workload.system)));
-  return owesFailover ? { faults, modesEveryMs: MODES_EVERY_MS, owesFailover } : { faults };
+}
+
+function mustFailOver(
+  { workload: { system }, nodes, failoverMs }: PlanOptions,
+  faults: readonly PlanFault[],
+): boolean {
+  const { hasRoles = false, timeMs } = system.failover ?? {};
+  if (!hasRoles || nodes < 2 || (failoverMs ?? timeMs) === 'never') return false;
+  return faults.some(({ kind }) => canDepose(kind, nodes, faultKindsOf(system)));
+}
+
+/** The default leaves time for the backoff of a client library, for a failover, and for a few calls that time out. */
+function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefined {
+  const { progress, system, timeoutMs = 0 } = workload;
+  if (progress === undefined) return undefined;
+  const timeMs = failoverMs ?? system.failover?.timeMs;
+  const recoveryMs = typeof timeMs === 'number' ? 2 * timeMs : 0;
+  return progress.withinMs ?? Math.max(MIN_SERVING_LIMIT_MS, recoveryMs, 3 * timeoutMs);
 }
 
 /** The time between two operations of the workload's slowest client, from a short sample. */

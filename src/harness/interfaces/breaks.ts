@@ -1,8 +1,15 @@
-/** Decides which connections a `reset` or a `lose-reply` breaks. The simulated network and the proxies share this rule. */
+/** Decides what a fault does to each connection and each message. The simulated network and the proxies share this rule. */
 import type { Prng } from '../../base/prng.ts';
 
 export interface BreakOrder {
-  readonly how: 'reset' | 'lose-reply';
+  /**
+   * - `reset`, `close`: both ends get a reset, or an orderly close.
+   * - `lose-reply`: a reset takes the place of a reply.
+   * - `truncate`: only the beginning of a message arrives, and then a reset or a close.
+   * - `fragment`: messages arrive in small pieces.
+   * - `half-open`: the connections that are open now lose all bytes, and are reset at the heal. New ones work.
+   */
+  readonly how: 'reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open';
   /** The chance of each message. Below 100, the later messages of a dialogue also get their turn. */
   readonly percent: number;
 }
@@ -15,15 +22,29 @@ export const BREAK_EVERY_MS = 250;
 
 /** After a write has lost its reply, so many per mille of the reads can lose theirs: a view can hide a write. */
 const READS_PER_MILLE = 50;
+/** A client sends the next request only after a reply, so `truncate` spares most requests. */
+const REQUESTS_PER_MILLE = 200;
+const MAX_PIECES = 12;
+/** The time between two pieces, so that the receiver reads them one by one. */
+export const PIECE_MS = 2;
+
+/** How a fault ends a connection. */
+export interface Severance {
+  /** So many bytes of the present message still arrive. */
+  readonly passedBytes: number;
+  /** The ends get a FIN, and not a reset. */
+  readonly isOrderly: boolean;
+}
 
 export class Breaks {
-  /** One text for each connection that has ended by this fault. It names the lost message, if that is known. */
+  /** One text for each connection that this fault has disturbed. It names the lost message, if that is known. */
   readonly broken: string[] = [];
   /** While this is true, a link that reads its protocol loses mostly the replies to writes. */
   prefersWrites = true;
   readonly order: BreakOrder;
   readonly #prng: Prng;
   readonly #older = new WeakSet<object>();
+  readonly #disturbed = new WeakSet<object>();
   readonly #lastMs = new Map<string, number>();
 
   constructor(order: BreakOrder, prng: Prng) {
@@ -31,10 +52,10 @@ export class Breaks {
     this.#prng = prng;
   }
 
-  /** Call it for each connection that is open when the fault begins. Returns true if that has to be reset now. */
+  /** Call it for each connection that is open when the fault begins. Returns true if that has to end now. */
   meets(connection: object, nowMs: number): boolean {
     this.#older.add(connection);
-    if (this.order.how !== 'reset') return false;
+    if (this.order.how !== 'reset' && this.order.how !== 'close') return false;
     this.#lastMs.set('', nowMs);
     return true;
   }
@@ -45,16 +66,52 @@ export class Breaks {
     return this.broken.length === 0 || !this.#prng.chance(READS_PER_MILLE);
   }
 
-  /** Returns true if the connection has to be reset in the place of a message. A reply comes from the end that accepted. */
+  /** Returns true if the connection has to end in the place of a message. A reply comes from the end that accepted. */
   takes(connection: object, isReply: boolean, nowMs: number, write = ''): boolean {
     const { how, percent } = this.order;
+    if (how === 'fragment' || how === 'half-open') return false;
     if (how === 'lose-reply' && !isReply) return false;
+    if (how === 'truncate' && !isReply && !this.#prng.chance(REQUESTS_PER_MILLE)) return false;
     const kind = how === 'lose-reply' ? write : '';
     const dueMs = (this.#lastMs.get(kind) ?? -Infinity) + BREAK_EVERY_MS;
     if (!this.#older.has(connection) && nowMs < dueMs) return false;
     if (!this.#prng.chance(10 * percent)) return false;
     this.#lastMs.set(kind, nowMs);
     return true;
+  }
+
+  /** `sizeBytes`: of the message in whose place the connection ends, if there is one. */
+  severance(sizeBytes = 0): Severance {
+    const { how } = this.order;
+    if (how !== 'truncate') return { passedBytes: 0, isOrderly: how === 'close' };
+    const passedBytes = sizeBytes < 2 ? 0 : this.#prng.int(1, sizeBytes - 1);
+    return { passedBytes, isOrderly: this.#prng.chance(500) };
+  }
+
+  /** True if nothing passes on this connection. The heal has to reset it. */
+  silences(connection: object): boolean {
+    return this.order.how === 'half-open' && this.#older.has(connection);
+  }
+
+  /** The pieces in which a message arrives. Undefined if it stays whole. */
+  piecesOf(connection: object, bytes: Uint8Array): readonly Uint8Array[] | undefined {
+    if (this.order.how !== 'fragment' || bytes.length < 2) return undefined;
+    this.disturb(connection);
+    // Headers and terminators are at the ends of a message, so half of the cuts are near them.
+    const draw = (): number => {
+      const near = this.#prng.int(1, Math.min(8, bytes.length - 1));
+      const anywhere = this.#prng.int(1, bytes.length - 1);
+      return this.#prng.pick([near, bytes.length - near, anywhere, anywhere]);
+    };
+    const cuts = Array.from({ length: this.#prng.int(1, MAX_PIECES - 1) }, draw);
+    const ends = [...new Set([...cuts, bytes.length])].sort((a, b) => a - b);
+    return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
+  }
+
+  /** Counts a connection that goes on although the fault has met its bytes. */
+  disturb(connection: object): void {
+    if (!this.#disturbed.has(connection)) this.broken.push('');
+    this.#disturbed.add(connection);
   }
 }
 

@@ -23,6 +23,7 @@ export interface FaultKind extends FaultNeeds, FaultDrawing, FaultReach, FaultSc
     | 'own'
     | 'links'
     | 'connection'
+    | 'shutdown'
     | 'members';
   /** One sentence for `list`. */
   readonly title: string;
@@ -47,6 +48,8 @@ export interface FaultNeeds {
   readonly uses?: 'addresses' | 'operator';
   /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
   whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
+  /** Calls back with a reason if its links have carried nothing so far. A plan with phases then leaves it out. */
+  whyNoTraffic?(world: World, done: (why: string | undefined) => void): void;
   /** The parameters that the cluster needs for it. */
   readonly settings?: Readonly<Record<string, number>>;
   /** It is left out in clusters of an even size. */
@@ -67,6 +70,15 @@ export interface FaultDrawing {
   readonly isAlone?: boolean;
   /** It is drawn only if it is asked for. Without this mark it is one of the default faults. */
   readonly isSpecial?: true;
+  /** It is a default fault of test files only. A fault or a service of the file may take its name. */
+  readonly isOfTestFiles?: true;
+  /** The quick look of a short run leaves it out, unless it is asked for. */
+  readonly needsPhase?: true;
+  /**
+   * A phase chooses its lengths and moments by this. `breaks` acts on single messages. `silences` gives no sign, so only a timeout
+   * notices it. `stops` ends a process.
+   */
+  readonly manner?: 'breaks' | 'silences' | 'stops';
   /** The ensemble in which the fault does most, if not three servers. */
   readonly bestNodes?: number;
   /** The plan's time stands still while it is injected, and while it is healed. */
@@ -75,6 +87,8 @@ export interface FaultDrawing {
 
 /** Whom the fault strikes. Plans and checkers ask this, and not its name. */
 export interface FaultReach {
+  /** The name of the service that it acts on, or whose links. */
+  readonly service?: string;
   /** It chooses its victims itself, so a script cannot give it a target. */
   readonly hasOwnTarget?: true;
   /** It leaves no group of nodes whole. So it cuts only links between nodes that take faults. */

@@ -34,7 +34,7 @@ export type Injection =
   /** Bytes between the node and all clients stall, and connections stay open. */
   | { readonly action: 'cut-clients'; readonly node: number }
   | { readonly action: 'join-clients'; readonly node: number }
-  /** The node's TCP connections are reset while both ends live. */
+  /** The node's TCP connections are disturbed while both ends live. */
   | ({ readonly action: 'break'; readonly node: number } & NodeBreaks)
   | { readonly action: 'end-breaks'; readonly node: number }
   /** kill -9: the operating system keeps what the process has written. */
@@ -43,6 +43,8 @@ export type Injection =
       readonly node: number;
       /** The node gets SIGTERM instead, and must end without an error within so many milliseconds. Nodes of a running cluster ignore it. */
       readonly graceMs?: number;
+      /** With `graceMs`: the node is killed after that time, as by `docker stop`, and may end in any way. */
+      readonly isForced?: boolean;
       /** A simulated node takes no further step. Otherwise it may end in the middle of its next one. */
       readonly isAtOnce?: boolean;
     }
@@ -119,7 +121,7 @@ export type Probe =
   /** Does the node react to a connection that takes the way of its clients? */
   | { readonly probe: 'clients'; readonly node: number }
   | { readonly probe: 'process'; readonly node: number }
-  /** Has the present fault ended a connection of the node? */
+  /** Has the present fault disturbed a connection of the node? */
   | { readonly probe: 'connections'; readonly node: number }
   /** Which item of the node waits? */
   | { readonly probe: 'held'; readonly node: number }
@@ -198,6 +200,8 @@ export type Expectation =
       readonly probe: 'connections';
       readonly node: number;
       readonly state: 'reset' | 'undisturbed';
+      /** The word for the report, if the connections are disturbed in another way than by a reset. */
+      readonly word?: string;
     }
   /** The link loses about this share of the probes; with 0, none. */
   | { readonly probe: 'loss'; readonly from: number; readonly to: number; readonly percent: number }

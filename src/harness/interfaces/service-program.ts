@@ -8,7 +8,7 @@ export interface HostAndPort {
 }
 
 /** The way from one node to the service. */
-export interface ServiceLink extends HostAndPort {
+export interface ServiceLink {
   setCut(isCut: boolean): void;
   /** It applies to each direction. 0 ends it. */
   setDelay(delayMs: number): void;
@@ -18,13 +18,27 @@ export interface ServiceLink extends HostAndPort {
   roundTrip(silenceMs: number, done: (ms: number) => void): void;
 }
 
-export interface ServiceProgram extends HostAndPort {
+export type ServiceChange =
+  | { readonly action: 'power-loss' | 'start' | 'pause' | 'resume' }
+  /** With `graceMs` it gets SIGTERM first, and so much time to end. */
+  | { readonly action: 'kill'; readonly graceMs?: number };
+
+/** What the faults of a service need. */
+export interface ServiceTarget {
   linkOf(node: number): ServiceLink;
-  /** True once data has passed one of its links. */
-  isUsed(): boolean;
-  change(action: 'kill' | 'power-loss' | 'start', done: Done): void;
+  /** Calls back with the nodes whose links have carried something so far. */
+  users(done: (nodes: readonly number[]) => void): void;
+  change(change: ServiceChange, done: Done): void;
+  /** Present if the links of a stopped service accept connections and end them, as a load balancer does. Now they refuse them. */
+  refuse?(): void;
   /** Why the last power loss could not have lost anything. */
   whyUnmet?(): string | undefined;
   isServing(done: (isServing: boolean) => void): void;
+  isPaused(done: (isPaused: boolean) => void): void;
+}
+
+/** A service that the harness starts, and whose addresses it gives to the nodes. */
+export interface ServiceProgram extends ServiceTarget, HostAndPort {
+  linkOf(node: number): ServiceLink & HostAndPort;
   failure(): string | undefined;
 }

@@ -160,12 +160,14 @@ export interface NodeStart {
   readonly variant: string | undefined;
 }
 
-/** What a node takes part in. Both are true by default. */
+/** What a node takes part in. All are true by default. */
 export interface NodeKind {
   /** False: no client, setup or final operation goes to it. */
   readonly clients?: boolean;
   /** False: it is never drawn as the victim of a fault. */
   readonly faults?: boolean;
+  /** False: it may leave its clients without answers, also while no fault is open. */
+  readonly progress?: boolean;
 }
 
 export type MakeNodeProgram = (
@@ -191,6 +193,8 @@ export interface SessionJournal {
 export interface ClientLibrary<Connection = unknown> {
   /** Each client is a program of its own. */
   readonly isCommand?: true;
+  /** `close` does nothing, so a call goes on after its operation has timed out. */
+  readonly isNeverClosed?: boolean;
   open(node: NodeAddress, all: readonly NodeAddress[], site?: ClientSite): Promise<Connection>;
   close(connection: Connection): unknown;
 }

@@ -62,6 +62,8 @@ export interface ClientConduct {
   readonly killsClient?: readonly string[];
   /** Operation kinds that begin also while the client has no connection, because they only use services. */
   readonly offlineKinds?: readonly string[];
+  /** In a burst, a client has so many operations under way at once. Default: 1. */
+  readonly pipeline?: number | undefined;
   /** The services that answer `external` calls, by name. They are made anew for each run. */
   services?(): ReadonlyMap<string, Service>;
 }
@@ -100,6 +102,8 @@ export interface WorkloadJudging {
    * not run.
    */
   mistakes?(history: Evidence['history']): readonly string[];
+  /** Present if each node has to answer, and each call has to end, while no fault is open. The default limit is at least 60 s. */
+  readonly progress?: { readonly withinMs?: number | undefined } | undefined;
   /** In a combined workload: the name of the workload that a client's entry belongs to. */
   readonly partOf?: (entry: Evidence['history'][number]) => string;
   /** A checker reads `wholeOutput`, so the run keeps every line that the nodes print. */
@@ -135,6 +139,8 @@ export interface OperationContext {
   readonly prng: Prng;
   /** State that a client keeps between its operations (a lock that it holds). Emptied with its session. */
   readonly memory: Map<string, unknown>;
+  /** Announces a call that has to end, also if the operation times out. The returned function reports its end. */
+  readonly beginCall?: (() => () => void) | undefined;
 }
 
 /** Carries out the behaviours of a model. The harness itself imports no model. */
@@ -146,6 +152,9 @@ export interface Lockstep {
   /** Yields shorter behaviours. It is resumed with the number of steps after which each one failed, if it did. */
   shorten(failing: Behaviour): Generator<Behaviour, void, number | undefined>;
 }
+
+/** These operations change nothing, so they can be repeated, and their success is no acknowledgement. */
+export const isReading = (f: string): boolean => f === 'read' || f === 'get';
 
 /** The kinds of operations that must each succeed in a run of this plan. */
 export function requiredKinds(

@@ -20,6 +20,8 @@ export interface WorldFaults {
   readonly disks?: DiskWitness;
   /** The services of `System.uses`. Absent in worlds that cannot start any. */
   readonly used?: UsedServices;
+  /** The pairs of nodes that have talked to each other so far, apart from probes. Undefined if this host cannot see that. */
+  usedLinks?(done: (links: readonly (readonly [number, number])[] | undefined) => void): void;
   /** @deprecated Use `primitives`. */
   readonly missing: ReadonlyMap<Injection['action'], string>;
   /** @deprecated Use `primitives`. */

@@ -6,14 +6,14 @@
 
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
-import { type FaultRecord, type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
+import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
-import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { answersGoal } from './answers.ts';
+import { hasMetNothing } from './fault-notes.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
 /** The goals about faults begin with it. */
@@ -42,25 +42,7 @@ export function goalsOf(
   const answers = answersGoal(workload, evidence);
   // Otherwise it would look like a goal that many runs must reach together.
   if (answers.isOwed) goals.push(answers);
-  const kinds = [...new Set(plan.faults.map((fault) => fault.kind))];
-  const counted = recording.faults.filter(hasCounted).map(({ kind }) => kind);
-  const usedServices = faultsByService(workload.system).filter((own) =>
-    own.some((kind) => counted.includes(kind)),
-  );
-  for (const kind of kinds) {
-    const count = counted.filter((one) => one === kind).length;
-    const missed = recording.faults.find((record) => record.kind === kind && hasMetNothing(record));
-    // A system may have no TCP connections, and a service may write nothing. `judgeNamedFaults` requires what the user has named.
-    const mayNotApply =
-      faultKindsOf(workload.system).get(kind)?.family === 'connection' ||
-      (missed !== undefined && usedServices.some((own) => own.includes(kind)));
-    goals.push({
-      name: `${FAULT_GOAL}${kind} verified and met operations`,
-      isOwed: count > 0 || !mayNotApply || workload.script !== undefined,
-      count,
-      ...(count === 0 && missed !== undefined ? { detail: whyNotCounted(missed) ?? '' } : {}),
-    });
-  }
+  goals.push(...faultGoals(workload, recording, evidence));
   goals.push(...boundFaults(plan, recording), ...workAtStake(plan, recording));
   if (plan.owesFailover === true) goals.push(...leaderChanged(evidence));
   if (plan.visitsOldLeaders === true) {
@@ -78,18 +60,39 @@ export function goalsOf(
   return goals;
 }
 
-const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
-  isMissed === true || whyUnmet !== undefined;
-
-/** The notes of a pass on faults that met nothing. With another verdict a missed goal names them, or they do not matter. */
-export function uncountedFaults(faults: readonly FaultRecord[]): string[] {
-  return faults.filter(hasMetNothing).flatMap((fault) => {
-    const { id, kind, whyUnmet } = fault;
-    if (whyUnmet !== undefined) return `fault ${id} (${kind}) did not count: ${whyUnmet}`;
-    const own = faults.filter((other) => other.kind === kind);
-    return fault !== own.find(hasMetNothing) || own.some(hasCounted)
-      ? []
-      : `${kind} is left out: ${fault.evidence}`;
+function faultGoals(
+  { system, script }: Workload,
+  { faults }: Recording,
+  evidence: Evidence,
+): Goal[] {
+  const kinds = faultKindsOf(system);
+  const counted = faults.filter(hasCounted).map(({ kind }) => kind);
+  const leftOut = factsOf(evidence).notes('left-out');
+  const planned = evidence.plan.faults.filter(
+    ({ id, insteadOf }) => insteadOf === undefined || faults.some((one) => one.id === id),
+  );
+  return [...new Set(planned.map(({ kind }) => kind))].map((name) => {
+    const { family, service, needsPhase, whyNoTraffic } = kinds.get(name) ?? {};
+    const count = counted.filter((one) => one === name).length;
+    const missed = faults.find((record) => record.kind === name && hasMetNothing(record));
+    const why = missed
+      ? whyNotCounted(missed)
+      : leftOut.find(({ value }) => value.kind === name)?.value.why;
+    // Nodes may have no TCP connections or not talk to each other, and a service may write nothing. But they have to use a service
+    // of `uses`. `judgeNamedFaults` requires what the user has named.
+    const isUnused =
+      system.uses?.[service ?? ''] !== undefined &&
+      !counted.some((one) => kinds.get(one)?.service === service);
+    const mayNotApply =
+      family === 'connection' ||
+      (!isUnused &&
+        (needsPhase === true || (why !== undefined && (service ?? whyNoTraffic) !== undefined)));
+    return {
+      name: `${FAULT_GOAL}${name} verified and met operations`,
+      isOwed: count > 0 || !mayNotApply || script !== undefined,
+      count,
+      ...(count === 0 && why !== undefined && { detail: why }),
+    };
   });
 }
 

@@ -26,8 +26,10 @@ import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
-import { goalsOf, uncountedFaults } from './goals.ts';
+import { faultNotes } from './fault-notes.ts';
+import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
+import { nodeProgress } from './node-progress.ts';
 import { searchChecker } from './search.ts';
 import { violationReasons } from './violation-text.ts';
 import { mayBeMisconfigured } from './workload-mistakes.ts';
@@ -93,6 +95,7 @@ export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[
     ...systems.flatMap(({ causes }) => causes),
     ...all.flatMap(({ checkers }) => checkers),
     answers,
+    ...(all.some(({ progress }) => progress) ? [nodeProgress] : []),
     ...systems.flatMap(({ checkers }) => checkers),
     ...lives,
   ];
@@ -172,7 +175,9 @@ export function judge(
   if (isSound && isReached) {
     run(system.causes, evidence);
     run(workload.checkers, evidence);
-    if (hasClients) run([answers], about);
+    // A stuck node explains the missing answers, and its finding names the fault.
+    if (hasClients && factsOf(evidence).notes('stuck').length === 0) run([answers], about);
+    run([nodeProgress], evidence);
     run(system.checkers, evidence);
   }
   if (isSound && plan.search === undefined) run(hasClients ? lives : [serversLived], about);
@@ -189,8 +194,8 @@ export function judge(
     return withoutService(plan, { ...recorded, faults }, down);
   // What a run did not reach says nothing about a violation.
   if (verdict === 'violation') found.delete('not-exercised');
-  const uncounted = verdict === 'pass' ? uncountedFaults(faults) : [];
-  const all = [...found.values(), diskNotes(recording), uncounted, excusedStarts(recording)].flat();
+  const uncounted = verdict === 'pass' ? faultNotes(evidence) : [];
+  const all = [...found.values(), uncounted, diskNotes(recording), excusedStarts(recording)].flat();
   return {
     verdict,
     sentence: sentenceOf(verdict, reasons, checks, recording),

@@ -1,27 +1,86 @@
-/** The faults that break connections while both ends live. */
+/** The faults that disturb connections while both ends live. Nodes and services share this table. */
 import type { Prng } from '../../base/prng.ts';
 import type { BreakOrder, Side } from '../interfaces/breaks.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import type { FaultKind, FaultParams } from '../interfaces/fault-kind.ts';
 
-export const PERCENT = { least: 1, most: 100 } as const;
-export const drawPercent = (prng: Prng): number => prng.pick([100, 50, 30]);
+interface Disturbance extends Pick<FaultKind, 'manner' | 'needsPhase'> {
+  /** It completes "the connections …". */
+  readonly effect: string;
+  /** For the evidence of a fault. */
+  readonly word: string;
+  /** The chances of each message that are drawn. Without them it acts on all messages. */
+  readonly percents?: readonly number[];
+}
 
-function breaking(how: BreakOrder['how'], title: string): FaultKind {
+const PERCENTS = [100, 50, 30];
+
+export const disturbances: Readonly<Record<BreakOrder['how'], Disturbance>> = {
+  reset: { effect: 'are reset', word: 'reset', manner: 'breaks', percents: PERCENTS },
+  'lose-reply': {
+    effect: 'deliver requests, and a reset takes the place of their replies',
+    word: 'reset',
+    manner: 'breaks',
+    percents: PERCENTS,
+  },
+  close: {
+    effect: 'are closed in good order',
+    word: 'closed',
+    manner: 'breaks',
+    percents: [100, 30, 10],
+    needsPhase: true,
+  },
+  truncate: {
+    effect: 'end after any byte of a message',
+    word: 'ended inside a message',
+    manner: 'breaks',
+    percents: [50, 20, 10],
+    needsPhase: true,
+  },
+  fragment: {
+    effect: 'deliver their bytes in small pieces',
+    word: 'split into pieces',
+    needsPhase: true,
+  },
+  'half-open': {
+    effect: 'go silent while new ones work, and are reset at the heal',
+    word: 'silenced',
+    manner: 'silences',
+    needsPhase: true,
+  },
+};
+
+/** The members that the kinds of nodes and of services have in common, and their drawn parameters. */
+export function disturbing(
+  how: BreakOrder['how'],
+): Pick<FaultKind, 'manner' | 'needsPhase' | 'allowed'> & { params(prng: Prng): FaultParams } {
+  const { effect: _, word: __, percents, ...drawing } = disturbances[how];
   return {
+    ...drawing,
+    allowed: percents === undefined ? {} : { percent: { least: 1, most: 100 } },
+    params: (prng) => (percents === undefined ? {} : { percent: prng.pick(percents) }),
+  };
+}
+
+function ofNodes(how: BreakOrder['how']): FaultKind {
+  const { params: drawParams, allowed, ...common } = disturbing(how);
+  const { effect, word } = disturbances[how];
+  return {
+    ...common,
     name: how,
-    title,
+    title: `the connections of one server with its clients and peers ${effect}`,
     family: 'connection',
     lane: 'connection',
     needs: ['break'],
     settings: { breaksConnections: 1 },
     optional: { with: 'all' },
-    allowed: { percent: PERCENT, with: ['clients', 'peers', 'all'] },
+    allowed: { ...allowed, with: ['clients', 'peers', 'all'] },
     minNodes: 1,
     isSpecial: true,
+    isOfTestFiles: true,
     maxHoldMs: 1500,
     draw: (prng) => ({
       target: { pick: prng.pick(['leader', 'any'] as const) },
-      params: { percent: drawPercent(prng) },
+      params: drawParams(prng),
     }),
     effect({ victims, params }) {
       const { with: side = 'all', percent = 100 } = params;
@@ -35,17 +94,12 @@ function breaking(how: BreakOrder['how'], title: string): FaultKind {
           percent: Number(percent),
           sides,
         })),
-        expectations: victims.map((node) => ({ probe: 'connections', node, state: 'reset' })),
+        expectations: victims.map((node) => ({ probe: 'connections', node, state: 'reset', word })),
       };
     },
   };
 }
 
-/** A test file gets them by default. It may have a fault of its own with such a name, which then replaces this one. */
-export const connectionFaults: readonly FaultKind[] = [
-  breaking('reset', 'the connections of one server with its clients and peers are reset'),
-  breaking(
-    'lose-reply',
-    'requests to and from one server arrive, and a reset takes the place of their replies',
-  ),
-];
+export const connectionFaults: readonly FaultKind[] = (
+  Object.keys(disturbances) as BreakOrder['how'][]
+).map(ofNodes);

@@ -2,20 +2,22 @@
  * Many programs exit at their start if a service is down, and count on a supervisor. Such a node is started again when the
  * faults of its services have ended. Once it has served, an exit is a violation as usual.
  */
+
 import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
-import type { System } from '../interfaces/system.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
+import type { FaultKinds } from './faults.ts';
 import type { Ledger } from './ledger.ts';
 
 const POLL_MS = 100;
 /** A program may listen before it connects. So it has served only after a successful operation, or after listening so long. */
 const SERVING_NS = 2e9;
 
-/** For each service, the kinds of the faults that keep nodes from it. */
-export function faultsByService({ uses = {}, compose }: System): readonly (readonly string[])[] {
-  if (compose !== undefined) return [['reset', 'lose-reply']];
-  return Object.entries(uses).map(([key, one]) => one.faults(key).map(({ name }) => name));
+/** The kinds of the faults that may keep a node from a service. In a Compose project, those of its connections do so too. */
+export function faultsOfServices(kinds: FaultKinds, isCompose: boolean): readonly string[] {
+  return [...kinds.values()]
+    .filter(({ service, family }) => service ?? (isCompose && family === 'connection'))
+    .map(({ name }) => name);
 }
 
 interface Site {

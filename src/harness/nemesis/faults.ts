@@ -18,8 +18,11 @@ import type { FaultTarget } from '../plan/plan.ts';
 import { type Abilities, gapOf } from '../world/shared/released-world.ts';
 import { connectionFaults } from './connection-faults.ts';
 import { diskFaults } from './disk-faults.ts';
+import { whyNodesAreSilent } from './traffic.ts';
 
 type Link = readonly [from: number, to: number];
+
+const LINK_PRIMITIVES: readonly Primitive[] = ['cut', 'delay', 'lose-packets'];
 
 function cutting(nodes: readonly number[], links: readonly Link[]): FaultEffect {
   return {
@@ -115,15 +118,20 @@ function drawSites(prng: Prng, { sessionTimeoutMs }: DrawContext): ReturnType<Fa
   return { target: { pick: 'all' }, params };
 }
 
+export const GRACE_MS = { least: 0, most: 60_000 } as const;
+export const SIGTERM_GRACE_MS = 3000;
+
 function strikingProcesses(
   action: 'kill' | 'power-loss',
   { victims, params }: FaultContext,
+  isForced = false,
 ): FaultEffect {
   const grace = params.graceMs === undefined ? {} : { graceMs: Number(params.graceMs) };
+  const forced = isForced && { isForced };
   const exact = params.isAtOnce === true && { isAtOnce: true };
   return {
     nodes: victims,
-    injections: victims.map((node) => ({ action, node, ...grace, ...exact })),
+    injections: victims.map((node) => ({ action, node, ...grace, ...forced, ...exact })),
     expectations: victims.map(
       (node): Expectation => ({ probe: 'process', node, state: 'dead', ...grace }),
     ),
@@ -169,7 +177,7 @@ function pausing({ prefix, name, target, parties }: Struck): FaultKind {
   return {
     name: `${prefix}pause`,
     ...(prefix === ''
-      ? { family: 'process', subfamily: 'pause', isolates: {} }
+      ? { family: 'process', subfamily: 'pause', isolates: {}, manner: 'silences' }
       : { family: 'client' }),
     title: `${name} stands still${prefix === '' ? ' (SIGSTOP)' : ''} and then goes on`,
     needs: ['pause', 'resume'],
@@ -401,7 +409,7 @@ const changingMembers: FaultKind = {
   }),
 };
 
-const rows: readonly FaultKind[] = [
+const table: readonly FaultKind[] = [
   {
     name: 'none',
     family: 'none',
@@ -509,8 +517,9 @@ const rows: readonly FaultKind[] = [
   {
     name: 'kill',
     optional: { graceMs: 0 },
-    allowed: { graceMs: { least: 0, most: 60_000 } },
+    allowed: { graceMs: GRACE_MS },
     subfamily: 'crash',
+    manner: 'stops',
     isolates: {},
     family: 'process',
     title: 'kill -9 of one server; the operating system keeps what it has written',
@@ -523,6 +532,7 @@ const rows: readonly FaultKind[] = [
   {
     name: 'kill-all',
     subfamily: 'crash',
+    manner: 'stops',
     hasOwnTarget: true,
     family: 'process',
     title: 'kill -9 of every server at once',
@@ -535,6 +545,7 @@ const rows: readonly FaultKind[] = [
   pausing(servers),
   {
     name: 'power-loss',
+    manner: 'stops',
     family: 'disk',
     title: 'machines lose their power: unflushed writes and names are lost, torn or reordered',
     needs: ['power-loss', 'start'],
@@ -567,7 +578,28 @@ const rows: readonly FaultKind[] = [
   losingPackets,
   cuttingClients,
   ...connectionFaults,
+  {
+    name: 'sigterm',
+    family: 'shutdown',
+    manner: 'stops',
+    title: 'one server gets SIGTERM, and a kill if it has not ended in time, and starts again',
+    needs: ['kill', 'start'],
+    whyNot: ({ name }) => (name === 'running' ? 'only a kill has a command here' : undefined),
+    allowed: { graceMs: GRACE_MS },
+    minNodes: 1,
+    isSpecial: true,
+    isOfTestFiles: true,
+    needsPhase: true,
+    maxHoldMs: 2500,
+    draw: (prng) => ({ target: drawOne(prng), params: { graceMs: SIGTERM_GRACE_MS } }),
+    effect: (context) => strikingProcesses('kill', context, true),
+  },
 ];
+
+const rows = table.map((kind): FaultKind => {
+  const isOfLinks = primitivesOf(kind).some((one) => LINK_PRIMITIVES.includes(one));
+  return isOfLinks ? { ...kind, whyNoTraffic: whyNodesAreSilent } : kind;
+});
 
 export const faultKinds: ReadonlyMap<string, FaultKind> = new Map(
   rows.map((kind) => [kind.name, kind] as const),
@@ -626,9 +658,9 @@ export function faultKindsNamed(
 ): readonly FaultKind[] | undefined {
   const all = [...kinds.values()];
   const exact = kinds.get(name);
-  // Test files of earlier releases could use the names of connection faults for families of their own.
+  // Test files of earlier releases could use the names of newer faults for families of their own.
   const own = all.filter((kind) => kind.family === 'own' && belongsTo(kind, name));
-  if (exact !== undefined && (exact.family !== 'connection' || own.length === 0)) return [exact];
+  if (exact !== undefined && (exact.isOfTestFiles !== true || own.length === 0)) return [exact];
   if (own.length > 0 && !isBuiltInName(name)) return own;
   // A system's own faults may have the name of a subfamily, or begin with it. They come first.
   return [
@@ -645,7 +677,7 @@ function belongsTo({ name, family, subfamily }: FaultKind, group: string): boole
 /** True if a system may not give this name to a fault or a service. */
 export function isBuiltInName(name: string): boolean {
   return rows.some(
-    (kind) => kind.family !== 'connection' && (kind.name === name || belongsTo(kind, name)),
+    (kind) => kind.isOfTestFiles !== true && (kind.name === name || belongsTo(kind, name)),
   );
 }
 

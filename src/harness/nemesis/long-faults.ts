@@ -121,12 +121,20 @@ export function waitsForSystem({ failover, servingWithinMs, stopsClock }: PlanFa
 
 /**
  * For how many more milliseconds operations have to be drawn, so that they last even if every wait reaches its limit.
- * `pauseMs`: the workload's mean time between two operations of a client.
+ * `pauseMs`: the workload's mean time between two operations of a client. `checks`: so often the run waits for progress. Only one of
+ * those waits can reach `progressMs`.
  */
-export function reserveForWaits(faults: readonly PlanFault[], pauseMs: number): number {
+export function reserveForWaits(
+  faults: readonly PlanFault[],
+  pauseMs: number,
+  checks = 0,
+  progressMs = 0,
+): number {
   const pace = Math.min(1, pauseMs / SLOW_PACE.pauseMs);
-  let reserveMs = 0;
+  const takeoverMs = Math.max(0, ...faults.map((fault) => fault.takeoverMs ?? 0));
+  let reserveMs = checks * SLOW_PACE.afterMs + pace * (2 * progressMs + takeoverMs);
   for (const fault of faults) {
+    if (fault.insteadOf !== undefined) continue;
     // A wait for service first lets the open faults end.
     reserveMs += pace * lengthOf(fault);
     const stepMs = fault.stopsClock === true ? STEP_TIMEOUT_MS : undefined;

@@ -9,7 +9,7 @@
 
 import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { field } from '../../checker/doors/results.ts';
+import { field, type HistoryEntry } from '../../checker/doors/results.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type {
   FaultEffect,
@@ -18,14 +18,17 @@ import type {
   FaultSteps,
   HeldInjection,
 } from '../interfaces/fault-kind.ts';
-import { type Expectation, primitives, rowOf } from '../interfaces/primitives.ts';
+import { sparedNodes } from '../interfaces/node-kinds.ts';
+import { type Expectation, nameOf, primitives, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
-import type { Injection, World } from '../interfaces/world.ts';
-import type { Plan, PlanFault } from '../plan/plan.ts';
+import type { System } from '../interfaces/system.ts';
+import { isReading } from '../interfaces/workload.ts';
+import type { Injection, ServerExit, World } from '../interfaces/world.ts';
+import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanPhase } from '../plan/plan.ts';
 import { probeModes } from '../world/shared/ensemble.ts';
 import { injectInto } from '../world/shared/released-world.ts';
 import { BoundFaults } from './bound-faults.ts';
-import { FailedStarts } from './failed-starts.ts';
+import { FailedStarts, faultsOfServices } from './failed-starts.ts';
 import {
   excludeEachOther,
   type FaultKinds,
@@ -36,10 +39,13 @@ import {
   whyNoSteps,
 } from './faults.ts';
 import { Ledger, slotOf } from './ledger.ts';
+import { MIN_SERVING_LIMIT_MS } from './long-faults.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
 import { PlanClock } from './plan-clock.ts';
 import { playScript } from './play-script.ts';
-import { Reactions } from './reactions.ts';
+import { type ProgressWatch, Reactions } from './reactions.ts';
+import { isSubstitute, Substitutes } from './substitutes.ts';
+import { whyLinksAreSilent } from './traffic.ts';
 import { describe, verify } from './verify.ts';
 
 const VERIFY_MS = 4000;
@@ -53,6 +59,8 @@ const MEET_MS = 200;
 /** A failing disk that began with an operation waits so long for a call that it can refuse. */
 const MEET_DISK_MS = 10_000;
 const IDLE_POLL_MS = 50;
+/** Within this time it is known whether an exit was that of a failed start. */
+const EXCUSE_MS = 3000;
 const DECIDE_POLL_MS = 200;
 const VISIT_MS = 4000;
 
@@ -104,6 +112,9 @@ export class Nemesis {
   readonly unvisited = new Set<PlanFault>();
   /** Present if the nodes have services. */
   readonly failedStarts: FailedStarts | undefined;
+  /** The present phase of the plan. Its silence ends by the plan's clock. */
+  phase: { readonly load: PlanPhase['load']; readonly silentUntilNs: number } | undefined;
+  readonly #progress: ProgressWatch | undefined;
   readonly #reactions: Reactions;
   readonly #plan: Plan;
   readonly #kinds: FaultKinds;
@@ -122,6 +133,7 @@ export class Nemesis {
   readonly #exposed: readonly number[];
   /** By node: the other node that its events named last. */
   readonly #partners = new Map<number, number>();
+  #substitutes: Substitutes | undefined;
   #isOver = false;
   #whenHealed: (() => void) | undefined;
   #whenHeld: (() => void) | undefined;
@@ -131,8 +143,8 @@ export class Nemesis {
     world: World,
     recorder: HistoryRecorder,
     kinds: FaultKinds,
-    spared: readonly number[] = [],
-    ofServices: readonly string[] = [],
+    system: Pick<System, 'kindOf' | 'compose'> = {},
+    progress?: ProgressWatch,
   ) {
     this.#kinds = kinds;
     this.#plan = plan;
@@ -141,10 +153,16 @@ export class Nemesis {
     this.#streams = world.streams ?? new RandomStreams(plan.seed);
     this.clock = new PlanClock(world);
     this.bound = new BoundFaults(plan, this.clock);
-    this.#reactions = new Reactions(world, recorder);
     this.#nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
+    const spared = sparedNodes({ name: '', ...system }, plan.cluster.nodes);
     this.#exposed = this.#nodes.filter((node) => !spared.includes(node));
-    this.#unstarted = plan.faults.length;
+    this.#unstarted = plan.faults.filter((fault) => !isSubstitute(fault, plan)).length;
+    this.#progress = progress;
+    this.#reactions = new Reactions(world, recorder, {
+      progress,
+      hasCrashed: () => this.#crashes().length > 0,
+    });
+    const ofServices = faultsOfServices(kinds, system.compose !== undefined);
     if (ofServices.length > 0)
       this.failedStarts = new FailedStarts({
         ...{ world, recorder, ledger: this.#ledger },
@@ -194,6 +212,7 @@ export class Nemesis {
         ((fault.failover ?? fault.branch) !== undefined ||
           (fault.isScripted === true && fault.heal !== 'final')) &&
         !this.#leftOut.has(fault) &&
+        (fault.insteadOf === undefined || this.#due.has(fault)) &&
         !this.#active.some((active) => active.fault === fault && active.state === 'done'),
     );
   }
@@ -203,9 +222,43 @@ export class Nemesis {
     this.#world.disks?.beginWorkload();
     this.#awaitFirstWrites();
     this.#playScript();
-    for (const fault of this.#plan.faults) {
-      if (fault.isScripted !== true && !this.bound.has(fault)) this.#schedule(fault);
+    const [plan, world, recorder, kinds] = [this.#plan, this.#world, this.#recorder, this.#kinds];
+    this.#substitutes = new Substitutes({ plan, world, recorder, kinds, clock: this.clock });
+    for (const { at, load, silentMs = 0 } of plan.phases?.slice(1) ?? []) {
+      this.clock.schedule(at, () =>
+        this.#awaitService(MIN_SERVING_LIMIT_MS, false, () => {
+          this.phase = { load, silentUntilNs: this.clock.nowNs() + silentMs * 1e6 };
+        }),
+      );
     }
+    for (const fault of plan.faults) {
+      if (fault.isScripted !== true && !this.bound.has(fault) && !isSubstitute(fault, plan))
+        this.#schedule(fault);
+    }
+  }
+
+  /** In a plan with phases: a node has crashed or is stuck, so further faults cannot change the verdict. */
+  get isDecided(): boolean {
+    if (this.#plan.phases === undefined) return false;
+    const excusedNs = this.#world.nowNs() - EXCUSE_MS * 1e6;
+    return (
+      this.#progress?.isBroken === true || this.#crashes().some(({ time }) => time < excusedNs)
+    );
+  }
+
+  #crashes(): readonly ServerExit[] {
+    return this.#world.exits().filter((exit) => this.failedStarts?.excuses.has(exit) !== true);
+  }
+
+  /** A fault is open, or a node is down after a failed start or a crash. */
+  get isDisturbing(): boolean {
+    return this.open.length + (this.failedStarts?.waiting.size ?? 0) + this.#crashes().length > 0;
+  }
+
+  /** A client's operation has succeeded on this node. */
+  operationSucceeded({ op = '', f, node }: HistoryEntry): void {
+    this.bound.succeeded(op);
+    if (node !== undefined && !isReading(f)) this.#reached(node, ACKNOWLEDGED);
   }
 
   /** A power loss or damage tests nothing before its victim has written, and a slow node may take seconds for that. */
@@ -234,14 +287,21 @@ export class Nemesis {
     this.#unstarted = 0;
   }
 
-  #schedule(fault: PlanFault): void {
-    if (fault.when === undefined) {
-      this.#whenDue(fault, () => this.#request({ fault, reporter: undefined }));
-      return;
-    }
-    const trigger: Trigger = { fault, seen: 0, isArmed: false, fallback: undefined };
-    this.#triggers.push(trigger);
-    this.#whenDue(fault, () => this.#arm(trigger));
+  #schedule(planned: PlanFault): void {
+    const trigger: Trigger = { fault: planned, seen: 0, isArmed: false, fallback: undefined };
+    if (planned.when !== undefined) this.#triggers.push(trigger);
+    const begin = (fault: PlanFault): void => {
+      if (fault.when === undefined) this.#request({ fault, reporter: undefined });
+      else if (fault === planned) this.#arm(trigger);
+      else this.#arm(this.#triggers[this.#triggers.push({ ...trigger, fault }) - 1] as Trigger);
+    };
+    this.clock.schedule(planned.at ?? 0, () => {
+      this.#substitutes?.choose(planned, (fault) => {
+        if (fault !== planned) this.#leftOut.add(planned);
+        if (fault === undefined) this.#unstarted--;
+        else this.#whenServing(fault, () => begin(fault));
+      });
+    });
   }
 
   #playScript(): void {
@@ -260,23 +320,25 @@ export class Nemesis {
     });
   }
 
-  #whenDue(fault: PlanFault, begin: () => void): void {
-    this.clock.schedule(fault.at ?? 0, () => this.#whenServing(fault, begin));
+  #whenServing(fault: PlanFault, begin: () => void): void {
+    const { servingWithinMs, isScripted = false } = fault;
+    if (servingWithinMs === undefined || this.#leftOut.has(fault)) begin();
+    else this.#awaitService(servingWithinMs, isScripted, begin);
   }
 
-  #whenServing(fault: PlanFault, begin: () => void): void {
-    const { servingWithinMs, isScripted } = fault;
-    if (servingWithinMs === undefined || this.#isOver || this.#leftOut.has(fault)) {
-      begin();
+  /** `isAtOnce`: the wait begins also while faults are open. */
+  #awaitService(withinMs: number, isAtOnce: boolean, next: () => void): void {
+    if (this.#isOver) {
+      next();
       return;
     }
     const resume = this.clock.stop('the system to serve again');
     const wait = (): void =>
-      this.#reactions.service(this.#nodes, servingWithinMs, () => {
+      this.#reactions.service(this.#nodes, withinMs, () => {
         resume();
-        begin();
+        next();
       });
-    if (isScripted === true) wait();
+    if (isAtOnce) wait();
     else this.#whenIdle(wait);
   }
 
@@ -285,7 +347,10 @@ export class Nemesis {
     if (this.#isOver) return;
     // A scripted fault does not end while the clock stands still.
     const isIdle = this.#active.every(({ state, fault }) => state === 'done' || fault.isScripted);
-    if (this.#active.length === this.#due.size && isIdle) next();
+    const isArmed = this.#triggers.some(
+      ({ isArmed, fault }) => isArmed && fault.when?.act === ACKNOWLEDGED,
+    );
+    if (this.#active.length === this.#due.size && isIdle && !isArmed) next();
     else this.#world.schedule(IDLE_POLL_MS, () => this.#whenIdle(next));
   }
 
@@ -708,10 +773,21 @@ export class Nemesis {
       }
       this.#hold(active, effect);
     };
-    verify(this.#world, expectations, timeoutMs, (failures) => {
+    const probed = (failures: readonly string[]): void => {
       if (steps === undefined || !isApplied || failures.length > 0) verified(failures);
       else verifyStep(this.#world, steps, 'start', verified);
-    });
+    };
+    // A node that another fault has stopped has no traffic. In a script that fault ends only after this one is verified.
+    const isPostponed = (one: Expectation): boolean =>
+      one.probe === 'connections' &&
+      this.#progress !== undefined &&
+      this.clock.waitingFor === undefined &&
+      this.#active.some(
+        ({ state, effect: other }) =>
+          state !== 'done' &&
+          other?.injections.some((item) => rowOf(item).stops && nameOf(item) === nameOf(one)),
+      );
+    verify(this.#world, expectations, timeoutMs, probed, { isPostponed });
   }
 
   #hold(active: ActiveFault, effect: FaultEffect): void {
@@ -751,7 +827,14 @@ export class Nemesis {
       this.#whyUnmet(held.filter(({ action }) => action === 'fail-disk')) !== undefined &&
       this.#world.nowNs() < (record.applied ?? 0) + MEET_DISK_MS * 1e6;
     if (isAwaited) this.#world.schedule(IDLE_POLL_MS, () => this.#healWhenMet(active));
-    else this.#heal(active);
+    else if (fault.takeoverMs === undefined || active.state !== 'held') this.#heal(active);
+    else {
+      const resume = this.clock.stop(`the other nodes to go on under ${fault.kind}`);
+      this.#reactions.takeover(record.nodes, fault.takeoverMs, () => {
+        resume();
+        this.#heal(active);
+      });
+    }
   }
 
   #holdForFailover(
@@ -829,7 +912,10 @@ export class Nemesis {
         if (steps?.heal !== undefined && isSound) verifyStep(this.#world, steps, 'heal', verified);
         else verified(failures);
       };
-      verify(this.#world, expectations, VERIFY_HEAL_MS, probed, isWaived);
+      whyLinksAreSilent(this.#world, undone, (why) => {
+        if (why !== undefined) record.whyUnmet = why;
+        verify(this.#world, expectations, VERIFY_HEAL_MS, probed, { isWaived });
+      });
     });
   }
 }

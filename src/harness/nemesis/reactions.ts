@@ -1,6 +1,7 @@
 /** Waits for the system to react: to the workload with writes, to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
 import type { HistoryRecorder } from '../history/history.ts';
+import { isReading } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
 import { awaitServing, probeModes } from '../world/shared/ensemble.ts';
 
@@ -12,12 +13,40 @@ export const MAX_CALM_MS = 1000;
 /** After so many waits of one kind in a row have run out, the run no longer waits in that way. */
 const MAX_MISSES = 2;
 
+/** The other nodes count as blocked if none of their writes has succeeded for so long. */
+const BLOCKED_MS = 120;
+const TAKEOVER_POLL_MS = 50;
+/** The other nodes work for so long before the old holder of a lease comes back. */
+const AFTER_TAKEOVER_MS = 300;
+/** A shorter wait was no lease. */
+const MIN_LEASE_MS = 300;
+const MAX_TAKEOVERS = 4;
+
+export interface ProgressWatch {
+  /** A node or a call was stuck, so the run is a violation. */
+  readonly isBroken: boolean;
+  /** A wait of this length is enough to see whether something is stuck. */
+  readonly waitMs: number;
+  /** True until each node has answered since that time, and each call from before it has ended. */
+  isPending(sinceNs: number): boolean;
+}
+
+interface Watch {
+  readonly progress: ProgressWatch | undefined;
+  /** A node has ended by itself. It is not started again before the final phase. */
+  hasCrashed(): boolean;
+}
+
 export class Reactions {
   readonly #world: World;
   readonly #recorder: HistoryRecorder;
   readonly #missed = { leaders: 0, service: 0 };
 
-  constructor(world: World, recorder: HistoryRecorder) {
+  readonly #watch: Watch;
+  #takeovers = { count: 0, waitedMs: 0 };
+
+  constructor(world: World, recorder: HistoryRecorder, watch: Watch) {
+    this.#watch = watch;
     this.#world = world;
     this.#recorder = recorder;
   }
@@ -44,6 +73,32 @@ export class Reactions {
     else look();
   }
 
+  /**
+   * Calls back at once, unless the other nodes are blocked by the victims. Then it waits until one of their writes succeeds, as after
+   * the end of a lease. `budgetMs` is for all such waits of the run.
+   */
+  takeover(victims: readonly number[], budgetMs: number, done: () => void): void {
+    const world = this.#world;
+    const writtenNs = (): number | undefined =>
+      this.#recorder.entries.findLast(
+        ({ type, f, node = 0 }) => type === 'ok' && !isReading(f) && !victims.includes(node),
+      )?.time;
+    const startNs = world.nowNs();
+    const look = (): void => {
+      const { count, waitedMs: earlierMs } = this.#takeovers;
+      const waitedMs = (world.nowNs() - startNs) / 1e6;
+      const isBlocked = (writtenNs() ?? Infinity) < startNs - BLOCKED_MS * 1e6;
+      if (isBlocked && count < MAX_TAKEOVERS && earlierMs + waitedMs < budgetMs) {
+        world.schedule(TAKEOVER_POLL_MS, look);
+        return;
+      }
+      const wasLease = waitedMs >= MIN_LEASE_MS;
+      if (wasLease) this.#takeovers = { count: count + 1, waitedMs: earlierMs + waitedMs };
+      world.schedule(wasLease ? AFTER_TAKEOVER_MS : 0, done);
+    };
+    look();
+  }
+
   /** Calls back when all nodes have written to their mounted disks, or when the time is over. */
   firstWrites(done: () => void): void {
     const world = this.#world;
@@ -56,15 +111,17 @@ export class Reactions {
     look();
   }
 
-  /** Calls back when all nodes serve and clients succeed again, or when the time is over. */
+  /** Calls back when all nodes serve and make progress, and clients succeed again, or when the time is over. */
   service(nodes: readonly number[], withinMs: number, done: () => void): void {
     const world = this.#world;
     const startNs = world.nowNs();
     const waitedMs = (): number => (world.nowNs() - startNs) / 1e6;
-    // A server that ended by itself is not started again before the final phase.
-    const isHopeless = (): boolean => world.exits().length > 0 || waitedMs() >= withinMs;
+    const { progress, hasCrashed } = this.#watch;
+    const limitMs = Math.max(withinMs, progress?.waitMs ?? 0);
+    const isHopeless = (): boolean =>
+      hasCrashed() || progress?.isBroken === true || waitedMs() >= limitMs;
     const look = (isServing: boolean): void => {
-      if (isServing && this.#areClientsServed(startNs)) {
+      if (isServing && progress?.isPending(startNs) !== true && this.#areClientsServed(startNs)) {
         this.#missed.service = 0;
         world.schedule(Math.min(MAX_CALM_MS, waitedMs()), done);
       } else if (isServing && !isHopeless()) world.schedule(POLL_MS, () => look(true));
@@ -74,7 +131,7 @@ export class Reactions {
       }
     };
     if (this.#missed.service >= MAX_MISSES) done();
-    else world.schedule(POLL_MS, () => awaitServing(world, nodes, withinMs, look, isHopeless));
+    else world.schedule(POLL_MS, () => awaitServing(world, nodes, limitMs, look, isHopeless));
   }
 
   /**

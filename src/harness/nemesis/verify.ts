@@ -41,7 +41,7 @@ export function describe(expectation: Expectation): string {
     case 'clients':
       return `link from clients to ${place} ${expectation.state}`;
     case 'connections':
-      return `connections of ${place} ${expectation.state}`;
+      return `connections of ${place} ${expectation.word ?? expectation.state}`;
     case 'disk':
       return `disk of ${place} slower by ${expectation.delayMs} ms`;
     case 'disk-failure':
@@ -129,6 +129,13 @@ function seen(result: ProbeResult): string {
   }
 }
 
+interface Exceptions {
+  /** It need not hold any more. */
+  readonly isWaived?: (expectation: Expectation) => boolean;
+  /** It cannot hold yet, so the time begins anew. */
+  readonly isPostponed?: (expectation: Expectation) => boolean;
+}
+
 /**
  * Sends all probes in parallel and repeats them until all expectations hold or the time is over. Calls back
  * with the failed ones.
@@ -138,9 +145,9 @@ export function verify(
   expectations: readonly Expectation[],
   timeoutMs: number,
   done: (failures: readonly string[]) => void,
-  isWaived: (expectation: Expectation) => boolean = () => false,
+  { isWaived = () => false, isPostponed = () => false }: Exceptions = {},
 ): void {
-  const deadlineNs = world.nowNs() + timeoutMs * 1e6;
+  let deadlineNs = world.nowNs() + timeoutMs * 1e6;
   const readings = new Map<Expectation, Reading>();
   const attempt = (open: readonly Expectation[]): void => {
     if (open.length === 0) {
@@ -160,6 +167,7 @@ export function verify(
         }
         if (++answered < open.length) return;
         const failed = open.filter((item) => failures.has(item) && !isWaived(item));
+        if (failed.some(isPostponed)) deadlineNs = world.nowNs() + timeoutMs * 1e6;
         if (failed.length === 0) done([]);
         else if (world.nowNs() < deadlineNs) world.schedule(RETRY_MS, () => attempt(failed));
         else done(failed.map((item) => failures.get(item) as string));

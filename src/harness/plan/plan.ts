@@ -70,6 +70,13 @@ export interface PlanFault {
     readonly nth: number;
     readonly withinMs?: number;
   };
+  /**
+   * If the other nodes get no write through when its time is over, its victim may hold a lease. It is then held until they do. All
+   * faults of a run together wait for at most so long.
+   */
+  readonly takeoverMs?: number;
+  /** The id of a fault whose time it gets, if that one is left out because its links have carried nothing. */
+  readonly insteadOf?: string;
   /** Names the event of `when`, in a branch. The fault waits for no other, and the workload goes on until it is healed. */
   readonly branch?: string;
   /** Scripted faults begin and end strictly in the order of their times, and may overlap within a lane. */
@@ -81,6 +88,21 @@ export interface PlanFault {
   readonly params: Readonly<Record<string, number | string | boolean>>;
   /** Healed after so many milliseconds, at the latest in the final phase. */
   readonly heal: { readonly after: number } | 'final';
+}
+
+/** The `act` of a trigger that waits until a client's write has succeeded on a node. */
+export const ACKNOWLEDGED = 'acknowledged';
+
+const loads = ['steady', 'bursts', 'light'] as const;
+
+/** A part of the workload phase. It begins when all earlier faults are healed, and the nodes make progress again. */
+export interface PlanPhase {
+  /** As for a fault. */
+  readonly at: number;
+  /** In `bursts` the clients save up their pauses, and begin together. */
+  readonly load: (typeof loads)[number];
+  /** The clients begin no operation for so long at its start. */
+  readonly silentMs?: number;
 }
 
 /** The nodes, and parameters that only their system reads. */
@@ -141,6 +163,8 @@ export interface PlanKnobs {
   readonly operationTimeoutMs: number;
   /** Length of the workload phase. */
   readonly timeLimitMs: number;
+  /** Without a fault, a node has to answer and a call has to end within this time. Absent: that is not judged. */
+  readonly progressMs?: number;
   readonly simulation: SimulationKnobs;
 }
 
@@ -166,6 +190,10 @@ export interface Plan {
   readonly knobs: PlanKnobs;
   readonly clients: readonly PlanClient[];
   readonly faults: readonly PlanFault[];
+  /** Present if no fault was chosen by the user. The run then ends early when a node has crashed or is stuck. */
+  readonly phases?: readonly PlanPhase[];
+  /** In words: the phases that did not fit into the time limit. */
+  readonly omitted?: readonly string[];
   /** Present if a model drives the nodes. The plan then has no clients, no faults and no final phase. */
   readonly behaviour?: Behaviour;
   /** Present if a part of the system runs alone. The cluster, the knobs and the final phase then have no effect. */
@@ -233,6 +261,7 @@ const planSchema = object<Plan>({
     sessionTimeoutMs: count,
     operationTimeoutMs: count,
     timeLimitMs: count,
+    progressMs: count.optional(),
     simulation: object<SimulationKnobs>({
       networkLatencyMs: range,
       diskLatencyMs: range,
@@ -273,6 +302,8 @@ const planSchema = object<Plan>({
         nth: count,
         withinMs: millis.optional(),
       }).optional(),
+      takeoverMs: millis.optional(),
+      insteadOf: z.string().optional(),
       branch: z.string().optional(),
       isScripted: z.boolean().optional(),
       stopsClock: z.boolean().optional(),
@@ -285,6 +316,10 @@ const planSchema = object<Plan>({
       heal: z.union([z.literal('final'), z.strictObject({ after: millis })]),
     }),
   ),
+  phases: z
+    .array(object<PlanPhase>({ at: millis, load: z.enum(loads), silentMs: millis.optional() }))
+    .optional(),
+  omitted: z.array(z.string()).optional(),
   behaviour: object<Behaviour>({
     model: z.string(),
     title: z.string(),

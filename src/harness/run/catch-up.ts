@@ -43,7 +43,11 @@ function readEverywhere(
   read: PlanOperation,
   done: (endings: readonly Ending[]) => void,
 ): void {
-  const unrecorded: RunContext = { ...run, recorder: new HistoryRecorder(run.world, 0) };
+  const unrecorded: RunContext = {
+    ...run,
+    progress: undefined,
+    recorder: new HistoryRecorder(run.world, 0),
+  };
   const endings: Ending[] = [];
   for (const node of nodes) {
     const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0, firstProcess: 0 };

@@ -1,8 +1,10 @@
 /**
- * Runs the operations of one client of the plan, one after another. An operation that is not answered in time
+ * Runs the operations of one client of the plan, one after another unless its workload pipelines them. An operation that is not answered in time
  * ends as `info`. Its client ends too, like a crashed process: its session is left to expire, and a new
  * process with a new session continues. The same happens if the session was lost.
  */
+
+import { forAll } from '../../base/for-all.ts';
 import { prngStream } from '../../base/prng.ts';
 import type { HistoryEntry } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
@@ -12,6 +14,8 @@ import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 import type { World, WorldClient } from '../interfaces/world.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
+import type { Pace } from './load.ts';
+import type { Progress as NodeProgress } from './progress.ts';
 
 export interface RunContext {
   readonly plan: Plan;
@@ -21,8 +25,9 @@ export interface RunContext {
   readonly journal: SessionJournal | undefined;
   /** Gets the id of each operation when its client begins it. */
   readonly begins?: (id: string) => void;
-  /** Gets the id of each operation that ended as `ok`. */
-  readonly succeeded?: (id: string) => void;
+  /** Gets the completion of each operation that ended as `ok`. */
+  readonly succeeded?: (entry: HistoryEntry) => void;
+  readonly progress?: NodeProgress | undefined;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
 }
@@ -35,8 +40,8 @@ export interface RunnerOptions {
   readonly firstProcess: number;
   /** Default: that of the plan. */
   readonly sessionTimeoutMs?: number | undefined;
-  /** The shortest pause before the next operation; default: none. */
-  readonly minPauseMs?: () => number;
+  /** Default: the pauses of the plan. */
+  readonly pace?: Pace;
 }
 
 /** The error of the last entry of a client that was killed. */
@@ -44,6 +49,7 @@ export const CRASHED = 'crashed';
 
 /** Of one operation. */
 interface Progress {
+  readonly invoke: HistoryEntry;
   /** The client was connected, so that the operation may have had an effect. */
   hasBegun: boolean;
   isDone: boolean;
@@ -54,7 +60,12 @@ export class ClientRunner {
   readonly #options: RunnerOptions;
   #client: WorldClient;
   #generation = 0;
-  #process: number;
+  /** Process numbers without an operation. A client needs several only if it pipelines. */
+  readonly #processes: number[];
+  #underWay = 0;
+  /** An operation has ended the client. It is replaced when the others have ended too. */
+  #isEnded = false;
+  #owedMs = 0;
   #nextOp = 0;
   /** The operation that is under way. */
   #pending: { readonly sinceNs: number; expire(): void } | undefined;
@@ -65,7 +76,7 @@ export class ClientRunner {
   constructor(run: RunContext, options: RunnerOptions) {
     this.#run = run;
     this.#options = options;
-    this.#process = options.firstProcess;
+    this.#processes = [options.firstProcess];
     this.#client = this.#open();
   }
 
@@ -91,6 +102,7 @@ export class ClientRunner {
   }
 
   #reopen(): void {
+    this.#isEnded = false;
     this.#client.drop();
     this.#memory.clear();
     this.#client = this.#open();
@@ -101,7 +113,8 @@ export class ClientRunner {
    * open.
    */
   work(ops: readonly PlanOperation[], isOver: () => boolean, done: () => void): void {
-    const { world } = this.#run;
+    const { world, workload } = this.#run;
+    const { pace } = this.#options;
     const step = (): void => {
       const op = ops[this.#nextOp];
       if (op === undefined || isOver()) {
@@ -111,17 +124,22 @@ export class ClientRunner {
       const { at, after = 0 } = op;
       const waitMs =
         at === undefined
-          ? after
+          ? (pace?.pauseMs(after + this.#owedMs) ?? after)
           : (this.#options.startNs - world.nowNs()) / 1e6 + at + this.#delayMs;
-      const minPauseMs = this.#options.minPauseMs?.() ?? 0;
+      this.#owedMs = 0;
+      const minPauseMs = pace?.minPauseMs() ?? 0;
       if (minPauseMs > 0 && at !== undefined) this.#delayMs += Math.max(0, minPauseMs - waitMs);
       world.schedule(Math.max(minPauseMs, waitMs), () => {
         if (isOver()) {
           done();
           return;
         }
-        this.#nextOp++;
-        this.runOne(op, step);
+        const depth = pace?.isBurst() === true ? (workload.pipeline ?? 1) : 1;
+        const batch = ops.slice(this.#nextOp, this.#nextOp + depth);
+        this.#nextOp += batch.length;
+        // The pauses of the other operations are saved up, so that the plan lasts.
+        for (const other of batch.slice(1)) this.#owedMs += other.after ?? 0;
+        forAll(batch, (one, ended) => this.runOne(one, ended), step);
       });
     };
     step();
@@ -130,15 +148,15 @@ export class ClientRunner {
   /** Runs one operation and calls back with its outcome. */
   runOne(op: PlanOperation, done: (ending: Ending) => void): void {
     const { plan, world, workload } = this.#run;
-    const progress: Progress = { hasBegun: false, isDone: false };
-    this.#record(op, { type: 'invoke', ...valueOf(op.value) });
+    const invoke = this.#invoke(op);
+    const progress: Progress = { invoke, hasBegun: false, isDone: false };
     this.#run.begins?.(op.id);
     const finish = (ending: Ending): void => {
       if (progress.isDone) return;
       progress.isDone = true;
       this.#pending = undefined;
       timeout.cancel();
-      this.#complete(op, ending);
+      this.#complete(op, invoke, ending);
       done(ending);
     };
     const running = this.#client.run(this.#program(op, progress), (outcome) =>
@@ -174,25 +192,33 @@ export class ClientRunner {
     // start now.
     if (progress.isDone) return { type: 'fail', error: 'NotConnected' };
     progress.hasBegun = true;
-    const { plan, world, workload } = this.#run;
+    const { plan, world, workload, progress: watch } = this.#run;
     const label = `op/${op.id}`;
     return yield* workload.operation(op, {
       client: this.#options.id,
       memory: this.#memory,
+      ...(watch && { beginCall: () => watch.beginCall(progress.invoke) }),
       prng: world.streams?.stream(label) ?? prngStream(plan.seed, label),
     });
   }
 
-  #record(
-    { f, id, key }: PlanOperation,
-    facts: Pick<HistoryEntry, 'type' | 'value' | 'error' | 'node' | 'endsClient'>,
-  ): void {
-    const client = this.#options.id;
-    const ofKey = key === undefined ? {} : { key };
-    this.#run.recorder.add({ process: this.#process, f, client, op: id, ...ofKey, ...facts });
+  #invoke(op: PlanOperation): HistoryEntry {
+    this.#underWay++;
+    const process = this.#processes.pop() ?? this.#run.recorder.newProcess();
+    return this.#record(op, process, { type: 'invoke', ...valueOf(op.value) });
   }
 
-  #complete(op: PlanOperation, ending: Ending): void {
+  #record(
+    { f, id, key }: PlanOperation,
+    process: HistoryEntry['process'],
+    facts: Pick<HistoryEntry, 'type' | 'value' | 'error' | 'node' | 'endsClient'>,
+  ): HistoryEntry {
+    const client = this.#options.id;
+    const ofKey = key === undefined ? {} : { key };
+    return this.#run.recorder.add({ process, f, client, op: id, ...ofKey, ...facts });
+  }
+
+  #complete(op: PlanOperation, invoke: HistoryEntry, ending: Ending): void {
     const { recorder, problem, workload } = this.#run;
     const view = this.#client.session();
     const { type, value = op.value, error, problem: broken, ...facts } = ending;
@@ -202,7 +228,7 @@ export class ClientRunner {
       view.state === 'lost' ||
       (error === 'timeout' && workload.outlivesTimeouts !== true) ||
       workload.killsClient?.includes(op.f) === true;
-    this.#record(op, {
+    const completion = this.#record(op, invoke.process, {
       type,
       ...valueOf(value),
       ...(error === undefined ? {} : { error }),
@@ -215,9 +241,11 @@ export class ClientRunner {
       ...facts,
     });
     if (broken !== undefined) problem(`the operation ${op.f} failed: ${broken}`);
-    if (type === 'ok') this.#run.succeeded?.(op.id);
-    if (type === 'info') this.#process = recorder.newProcess();
-    if (endsClient) this.#reopen();
+    this.#run.progress?.completed(invoke, completion);
+    if (type === 'ok') this.#run.succeeded?.(completion);
+    this.#processes.push(type === 'info' ? recorder.newProcess() : (invoke.process as number));
+    this.#isEnded ||= endsClient;
+    if (--this.#underWay === 0 && this.#isEnded) this.#reopen();
   }
 
   /** Ends the session in good order. Without an answer it drops the client after `timeoutMs`. */
@@ -238,8 +266,7 @@ export class ClientRunner {
   /** Ends as a killed process does. Its session is left to expire. */
   crash(): void {
     const op = { id: `crash-${this.#options.id}`, f: 'final-crash' };
-    this.#record(op, { type: 'invoke' });
-    this.#complete(op, { type: 'info', error: CRASHED });
+    this.#complete(op, this.#invoke(op), { type: 'info', error: CRASHED });
     this.#client.drop();
   }
 }

@@ -13,14 +13,13 @@ import type { Program } from '../../program/program.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { isRefusal } from '../history/outcome.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
-import { nodesTaking, sparedNodes } from '../interfaces/node-kinds.ts';
+import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
-import { faultsByService } from '../nemesis/failed-starts.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { Fork } from '../plan/fork.ts';
@@ -31,7 +30,9 @@ import { awaitCatchUp } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 import { followSteps } from './follow-steps.ts';
 import { watchLeaders } from './leader-watch.ts';
+import { paceOf } from './load.ts';
 import { visitOldLeaders } from './old-leader.ts';
+import { Progress } from './progress.ts';
 
 /** How far a run is. */
 export interface RunStatus {
@@ -134,13 +135,17 @@ class Interpreter {
     for (const sid of this.#nodes) this.#events.set(sid, []);
     this.#recorder = new HistoryRecorder(world, plan.clients.length);
     this.#journal = workload.system.journal?.(() => world.nowNs());
+    const { system } = workload;
+    const site = { plan, world, system, recorder: this.#recorder, nemesis: () => this.#nemesis };
+    const { progressMs } = plan.knobs;
+    const progress = progressMs === undefined ? undefined : new Progress(site, progressMs);
     this.#nemesis = new Nemesis(
       plan,
       world,
       this.#recorder,
       faultKindsOf(workload.system),
-      sparedNodes(workload.system, plan.cluster.nodes),
-      faultsByService(workload.system).flat(),
+      system,
+      progress,
     );
     this.#run = {
       plan,
@@ -149,12 +154,12 @@ class Interpreter {
       recorder: this.#recorder,
       journal: this.#journal,
       begins: (id) => this.#nemesis.operationBegins(id),
-      succeeded: (id) => this.#nemesis.bound.succeeded(id),
+      succeeded: (entry) => this.#nemesis.operationSucceeded(entry),
+      progress,
       problem: (text) => this.#problem(text),
     };
     world.onProblem?.((text) => this.#problem(text));
     world.disks?.onEvent((event) => this.#noteDisk(event));
-    const { system } = workload;
     const readDurable = world.durableFiles && system.readsDurableStates?.();
     world.onEvent((event) => {
       if (this.#beforeDrill !== undefined) return;
@@ -325,6 +330,7 @@ class Interpreter {
       this.#stop();
       return;
     }
+    this.#run.progress?.stop();
     this.#phase('final');
     this.#closeRunners(this.#runners, () =>
       this.#world.schedule(this.#plan.final.quietMs ?? 0, () => this.#catchUp([])),
@@ -393,6 +399,7 @@ class Interpreter {
     const endNs = startNs + knobs.timeLimitMs * 1e6;
     this.#workloadNs = [startNs, endNs];
     this.#nemesis.start();
+    this.#run.progress?.start();
     this.#noteModes();
     const { hasSingleLeader = false, failover } = this.#workload.system;
     const ledNs =
@@ -407,6 +414,7 @@ class Interpreter {
       });
     const nemesis = this.#nemesis;
     const isOver = (): boolean => {
+      if (nemesis.isDecided) return true;
       const nowNs = nemesis.clock.nowNs();
       // A fault that had to wait for another one, or for a slow client, must still meet operations.
       const lastNs = Math.max(endNs, nemesis.bound.progressNs) + MAX_OVERTIME_MS * 1e6;
@@ -431,7 +439,7 @@ class Interpreter {
         servers: client.node === undefined ? this.#clientNodes : [client.node],
         startNs,
         firstProcess: index,
-        minPauseMs: () => (this.#isHealing ? 0 : nemesis.clock.minPauseMs),
+        pace: paceOf(this.#world, nemesis, () => this.#isHealing),
       });
       this.#runners.push(runner);
       runner.work(client.ops, isOver, finish);
@@ -492,7 +500,7 @@ class Interpreter {
 
   /**
    * The same clients are served again: they go on with their plans, for a second at least, and until every
-   * owed kind of operation has succeeded once more or the time for it is over.
+   * owed kind of operation has succeeded once more and all nodes make progress, or the time for it is over.
    */
   #recover(): void {
     this.#phase('recovery');
@@ -506,13 +514,20 @@ class Interpreter {
     const owedKinds = requiredKinds(this.#workload, this.#plan).filter(isOwed);
     const { sessionTimeoutMs } = this.#plan.knobs;
     const maxMs = Math.max(MAX_RECOVERY_MS, RECOVERY_TIMEOUTS * sessionTimeoutMs);
+    const { progress } = this.#run;
+    const isPending = (): boolean =>
+      progress?.isPending(startNs) === true &&
+      this.#world.nowNs() < startNs + progress.waitMs * 1e6;
     const isOver = (): boolean => {
       const elapsedMs = (this.#world.nowNs() - startNs) / 1e6;
-      if (elapsedMs < MIN_RECOVERY_MS) return false;
-      if (elapsedMs >= maxMs) return true;
+      if (elapsedMs < MIN_RECOVERY_MS || isPending()) return false;
+      if (elapsedMs >= maxMs || progress?.isBroken === true) return true;
       return owedKinds.every((f) => this.#recorder.hasSucceeded(f, startIndex));
     };
     const finish = (): void => {
+      // A call may be open when the clients have no operations left.
+      if (isPending()) return void this.#world.schedule(FINAL_RETRY_MS, finish);
+      progress?.stop();
       this.#phase('final');
       const { quietMs = 0, crashes = 0 } = this.#plan.final;
       const [crashing, closing] = [this.#runners.splice(0, crashes), this.#runners.splice(0)];

@@ -2,6 +2,7 @@
  * Sends requests to a leader that is paused or cut off, once another node leads. Only a request that begins after the successor's
  * write can show a stale read, and the node's own clients hang in earlier ones.
  */
+import { isReading } from '../interfaces/workload.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
@@ -15,8 +16,6 @@ const CONNECTING_MAX = 3;
 const LED_WITHIN_NS = 1e9;
 /** In a workload without reads, a hanging client is replaced after so long. */
 const HANG_NS = 1e9;
-
-const isReading = (f: string): boolean => f === 'read' || f === 'get';
 
 type Isolation = Nemesis['isolations'][number];
 

@@ -10,7 +10,7 @@ import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/workload.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
-import type { Plan, PlanFault, PlanOperation } from '../plan/plan.ts';
+import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanOperation } from '../plan/plan.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {
@@ -167,12 +167,13 @@ function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: num
   const faults = plan.faults.filter(({ id }) => {
     return sinceStartMs(requested.get(id) ?? Infinity) < endMs;
   });
-  const hasWaits = plan.faults.some(waitsForSystem);
+  const { phases, omitted: _, ...unphased } = plan;
+  const hasWaits = plan.faults.some(waitsForSystem) || phases !== undefined;
   const healNs = history.find(({ f, value }) => f === 'phase' && value === 'heal')?.time;
   const lengthMs = hasWaits && healNs !== undefined ? sinceStartMs(healNs) : plan.knobs.timeLimitMs;
   const timeLimitMs = Math.max(1, Math.ceil(Math.min(lengthMs, endMs)));
   const timed = hasWaits ? asTheyRan(faults, result.faults, sinceStartMs) : faults;
-  return { ...plan, clients, faults: timed, knobs: { ...plan.knobs, timeLimitMs } };
+  return { ...unphased, clients, faults: timed, knobs: { ...plan.knobs, timeLimitMs } };
 }
 
 /**
@@ -188,14 +189,24 @@ function asTheyRan(
     faults.filter(({ id }) => id === record.id).map((fault) => ({ fault, record })),
   );
   return ran.map(({ fault: planned, record }, index) => {
-    const { servingWithinMs: _, stopsClock: __, failover, ...fault } = planned;
+    const {
+      servingWithinMs: _,
+      stopsClock: __,
+      insteadOf: ___,
+      failover,
+      takeoverMs,
+      ...fault
+    } = planned;
     const { requested, applied = requested, healRequested = applied } = record;
-    const at = sinceStartMs(requested);
+    // A fault that waits for an acknowledgement gets the one that it got then, or the next.
+    const isAimed = fault.when?.act === ACKNOWLEDGED;
+    const at = Math.max(0, sinceStartMs(requested) - (isAimed ? 1 : 0));
+    if (isAimed) return { ...fault, at, when: { ...fault.when, act: ACKNOWLEDGED, nth: 1 } };
     if (fault.isScripted === true) {
       return { ...fault, at, heal: { after: (healRequested - requested) / 1e6 } };
     }
-    if (failover === undefined) return { ...fault, at };
-    if (index === ran.length - 1) return { ...fault, at, failover };
+    if ((failover ?? takeoverMs) === undefined) return { ...fault, at };
+    if (failover !== undefined && index === ran.length - 1) return { ...fault, at, failover };
     return { ...fault, at, heal: { after: (healRequested - applied) / 1e6 } };
   });
 }

@@ -21,7 +21,7 @@ import {
   whyNotInjectable,
   whyNotWithNodes,
 } from '../../harness/doors/basics.ts';
-import type { PlanOptions } from '../../harness/doors/simulation.ts';
+import { PHASES_MS, type PlanOptions } from '../../harness/doors/simulation.ts';
 import { describeWorld, type RunContext } from '../engine/run-context.ts';
 import { abilitiesOf, worldWithFaults } from './other-world.ts';
 
@@ -125,7 +125,7 @@ async function fitFaults(
   world: WorldName,
   context: RunContext,
 ): Promise<{ readonly kinds: FaultKinds; readonly gaps: Gaps; draw(): Plan }> {
-  const { zoo = [], nodes = DEFAULT_NODES, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = request;
+  const { zoo = [], nodes = DEFAULT_NODES } = request;
   // In simulation only the run itself has the known bugs, not the drawing of its plan.
   const engine = await context.testbed.importEngine(world === 'simulation' ? [] : zoo);
   const workload = engine.workloads.get(name) as Workload;
@@ -139,8 +139,15 @@ async function fitFaults(
       'Add it to `faults` of that system, or choose another workload with --workload.',
     );
   }
+  const hasPhases = request.hasPhases === true && workload.script === undefined;
+  const { timeLimitMs = hasPhases ? PHASES_MS : DEFAULT_TIME_LIMIT_MS } = request;
   const options = { ...request, workload, world, nodes, timeLimitMs };
-  const faultless = engine.generatePlan({ ...options, nemesis: [] });
+  // Without a script, only the cluster of this plan is used, so it needs few operations.
+  const faultless = engine.generatePlan({
+    ...options,
+    nemesis: [],
+    ...(hasPhases && { timeLimitMs: 1 }),
+  });
   if (faultless.faults.length > 0) {
     // The workload has a script.
     await requireInjectable(faultless, world, context);
@@ -148,7 +155,12 @@ async function fitFaults(
   }
   const named = namedKinds(request, kinds);
   const takesAll = world === 'simulation' || named.size > 0 || request.isNemesisChosen === true;
-  const wanted = known.filter((kind) => takesAll || !isUsualOnlyInSimulation(kind));
+  // A system that says what a power loss may do to its files promises to survive one.
+  const isPromised = ({ manner }: FaultKind): boolean =>
+    hasPhases && manner === 'stops' && workload.system.disk !== undefined;
+  const wanted = known.filter(
+    (kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind),
+  );
   const keepsPorts =
     world === 'process' && !takesAll && workload.system.library?.isCommand !== true;
   const settings = {

@@ -1,4 +1,5 @@
 /** Combines the results of many runs into one verdict. */
+
 import { counted } from '../../base/counted.ts';
 import { mergeVerdicts } from '../../checker/doors/results.ts';
 import {
@@ -13,6 +14,7 @@ import {
   FAULT_GOAL,
   isFailure,
   type JobDetails,
+  metTraffic,
 } from '../../harness/doors/judging.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { CheckedItem } from './self-check.ts';
@@ -145,11 +147,20 @@ function isMadeUpFor(result: RunResult, reached: ReadonlySet<string>): boolean {
 /** Remarks that are shown even if the verdict is a pass. */
 function notesOf({ results, byChance }: ManyRuns): string[] {
   const thin = results.filter(({ verdict }) => verdict !== 'pass').length;
-  const notes = results
-    .filter(({ verdict }) => verdict === 'pass')
-    .flatMap(({ reasons, workload, seed }) =>
-      reasons.map((note) => `${note} (${workload}, seed ${seed})`),
-    );
+  const passed = results.filter(({ verdict }) => verdict === 'pass');
+  // One line stands for the faults of all runs, and a note that several runs have names the first one.
+  const firstRuns = new Map<string, string>();
+  let isTrafficNoted = false;
+  for (const { reasons, faults, workload, seed } of passed) {
+    for (const note of reasons) {
+      if (metTraffic(faults).includes(note)) isTrafficNoted = true;
+      else if (!firstRuns.has(note)) firstRuns.set(note, `${note} (${workload}, seed ${seed})`);
+    }
+  }
+  const notes = [
+    ...(isTrafficNoted ? metTraffic(passed.flatMap(({ faults }) => faults)) : []),
+    ...firstRuns.values(),
+  ];
   const runs = counted(thin, 'run');
   const note =
     byChance === undefined

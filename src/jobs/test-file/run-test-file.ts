@@ -17,8 +17,10 @@ export interface TestFileOptions {
   readonly world?: 'simulation' | 'process' | 'namespace' | 'container';
   readonly workload?: string | readonly string[];
   readonly nemesis?: string | readonly string[];
+  readonly without?: string | readonly string[];
   readonly nodes?: number;
   readonly concurrency?: number;
+  /** Default: `'10s'`, a quick look. `'90s'` has time for all phases. */
   readonly timeLimit?: string;
   readonly seed?: string;
   readonly runs?: number;
@@ -62,6 +64,9 @@ interface Summary extends Omit<TestFileResult, 'report'> {
   readonly paths: { readonly report?: string; readonly result: string };
 }
 
+/** With this variable, the default time limit of `umpire test` is 10 s. */
+export const QUICK_LOOK = 'UMPIRE_QUICK_LOOK';
+
 const REASONS_MAX = 3;
 const OUTPUT_MAX = 4_000_000;
 const COMPLAINT_MAX = 4000;
@@ -101,6 +106,7 @@ export async function runTestFile(
         ...process.env,
         GITHUB_ACTIONS: undefined,
         GITHUB_STEP_SUMMARY: undefined,
+        [QUICK_LOOK]: '1',
         ...environment,
       },
     },

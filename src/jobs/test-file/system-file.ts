@@ -65,9 +65,33 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
   }
   return {
     path: relative(process.cwd(), absolute).split(sep).join('/'),
-    workloads: new Map(found.map((one) => [one.name, one] as const)),
+    workloads: new Map(
+      (await withServiceFaults(found, absolute)).map((one) => [one.name, one] as const),
+    ),
     options: options as SystemFile['options'],
   };
+}
+
+/** Only the Compose file of a system says which services it has. */
+async function withServiceFaults(
+  workloads: readonly Workload[],
+  path: string,
+): Promise<readonly Workload[]> {
+  const systems = new Map<System, System>();
+  for (const { system } of workloads) {
+    if (system.compose === undefined || systems.has(system)) continue;
+    const { readComposeFile, withComposeFaults } = await import(
+      '../../harness/doors/containers.ts'
+    );
+    const { file, nodes } = system.compose;
+    // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.
+    const read = await readComposeFile(resolve(dirname(path), file), nodes).catch(() => undefined);
+    systems.set(system, read === undefined ? system : withComposeFaults(system, read));
+  }
+  return workloads.map((one) => {
+    const system = systems.get(one.system);
+    return system === undefined ? one : { ...one, system };
+  });
 }
 
 function isWorkload(value: unknown): value is Workload {

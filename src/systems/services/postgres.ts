@@ -21,7 +21,10 @@ export interface PostgresOptions extends CommonServiceOptions {
   readonly settings?: Readonly<Record<string, string | number>>;
 }
 
-/** Distributions keep the server out of the PATH. After a kill, the pid in the lock file may belong to another process. */
+/**
+ * Distributions keep the server out of the PATH. After a kill, the pid in the lock file may belong to another process. SIGTERM
+ * becomes the fast shutdown that service managers use, because the server would otherwise wait for all clients to leave.
+ */
 const START = `set -e
 for folder in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin /opt/homebrew/opt/postgresql*/bin; do usual=$folder:$usual; done
 PATH=$PATH:$usual/usr/local/bin
@@ -34,7 +37,9 @@ if [ ! -e "$PGDATA" ]; then
   echo 'host all all all trust' >>"$PGDATA/pg_hba.conf"
 fi
 rm -f "$PGDATA/postmaster.pid"
-exec postgres -k '' "$@"`;
+postgres -k '' "$@" &
+trap 'kill -INT $!; wait $!; exit' TERM
+wait $!`;
 
 /**
  * A real PostgreSQL server beside the system under test. User and database are `postgres`, and any password is accepted.

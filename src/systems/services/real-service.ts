@@ -1,6 +1,8 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
+import { messageOf } from '../../base/thrown.ts';
 import {
   describeMessage,
+  diskSetting,
   type HostAndPort,
   type MessageText,
   type NodeAddress,
@@ -22,7 +24,6 @@ import {
 import { awaitServing } from '../../harness/doors/simulation.ts';
 import { makeImageWorld } from '../../jobs/doors/tasks.ts';
 import type { Protocol, ServiceDescription } from './description.ts';
-import { diskSetting } from './faults.ts';
 
 const START_MS = 120_000;
 /** A server that is killed at the end may leave shared memory behind. */
@@ -61,8 +62,8 @@ export async function startService(
 ): Promise<ServiceProgram & { stop(): Promise<void> }> {
   const world = await worldOf(description, run);
   const proxies: LinkProxy[] = [];
-  const links: ServiceLink[] = [];
-  let isUsed = false;
+  const links: (ServiceLink & HostAndPort)[] = [];
+  const users = new Set<number>();
   const failure = (): string | undefined => {
     const [exit] = world.exits();
     return (
@@ -95,18 +96,33 @@ export async function startService(
     world.disks.beginWorkload();
     for (let node = 1; node <= run.cluster.nodes; node++) {
       const follow = (): Follower =>
-        follower(description.protocol, node, run, () => {
-          isUsed = true;
-        });
+        follower(description.protocol, node, run, () => users.add(node));
       const proxy = new LinkProxy(server.port, { host: server.host, announces: false, follow });
       proxies.push(proxy);
       links.push(linkThrough(proxy, { host, port: await proxy.open(host) }, node, run));
     }
     return {
       ...server,
-      linkOf: (node) => links[node - 1] as ServiceLink,
-      isUsed: () => isUsed,
-      change: (action, done) => world.inject({ action, node: 1 }, done),
+      linkOf: (node) => links[node - 1] as ServiceLink & HostAndPort,
+      users: (done) => done([...users]),
+      change: (change, done) =>
+        world.inject(
+          { ...change, node: 1, ...('graceMs' in change && { isForced: true }) },
+          (error) => {
+            if (change.action !== 'start' || error !== undefined) return done(error);
+            Promise.all(proxies.map((proxy) => proxy.accept())).then(
+              () => done(),
+              (cause: unknown) => done(messageOf(cause)),
+            );
+          },
+        ),
+      refuse(): void {
+        for (const proxy of proxies) proxy.refuse();
+      },
+      isPaused: (done) =>
+        world.probe({ probe: 'process', node: 1 }, (seen) =>
+          done('state' in seen && seen.state === 'paused'),
+        ),
       whyUnmet: () =>
         world.disks.whyUnmet({ action: 'power-loss', node: 1 }) &&
         `${run.name} had written nothing below data`,
@@ -133,7 +149,7 @@ function linkThrough(
   at: HostAndPort,
   node: number,
   run: ServiceRun,
-): ServiceLink {
+): ServiceLink & HostAndPort {
   return {
     ...at,
     setCut(isCut): void {
@@ -164,7 +180,7 @@ export function follower(
   return (direction, chunk) => {
     const isRequest = direction === 'forward';
     onData();
-    if (chunk === undefined) texts.push({ text: 'connection reset' });
+    if (typeof chunk === 'string') texts.push({ text: chunk });
     else if (parsers === undefined)
       texts.push(describeMessage(narrateAny(chunk, isRequest).join()));
     else parsers[isRequest ? 0 : 1]?.push(chunk);

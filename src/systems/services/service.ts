@@ -1,6 +1,13 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
-import type { NodeProgram, ServiceProgram, UsedService } from '../../harness/doors/basics.ts';
+import {
+  type NodeProgram,
+  SERVICE_FAULTS,
+  type ServiceFault,
+  type ServiceProgram,
+  serviceFault,
+  type UsedService,
+} from '../../harness/doors/basics.ts';
 import {
   checkArgument,
   checkOptionsBy,
@@ -9,7 +16,6 @@ import {
   whole,
 } from '../../harness/doors/programs.ts';
 import type { ServiceDescription } from './description.ts';
-import { SERVICE_FAULTS, type ServiceFault, serviceFault } from './faults.ts';
 import { startService } from './real-service.ts';
 
 /** How one node reaches a service. */

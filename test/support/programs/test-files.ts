@@ -1,4 +1,5 @@
 /** Simulated runs of test files, without the command line. */
+
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as checker from '../../../src/entry/checker.ts';
@@ -6,6 +7,7 @@ import * as harness from '../../../src/entry/harness.ts';
 import * as services from '../../../src/entry/services.ts';
 import type { PlanOptions } from '../../../src/harness/generate/generator.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
+import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
 import type { SimulationRun } from '../../../src/jobs/engine/engine.ts';
 import { programEngine } from '../../../src/jobs/engine/program-engine.ts';
@@ -23,7 +25,7 @@ const nodeFaults = ['kill', 'pause', 'partition-one', 'power-loss'];
 const serviceFaults = ['cut', 'delay', 'expire', 'lose-reply', 'lose-renewal', 'kill', 'outage'];
 const allFaults = [...nodeFaults, ...serviceFaults.map((fault) => `zk-${fault}`)];
 
-async function workloadIn(file: string, name?: string): Promise<Workload> {
+export async function workloadIn(file: string, name?: string): Promise<Workload> {
   const exports = await import(pathToFileURL(file).href);
   return exports.workload ?? exports.workloads.find((one: Workload) => one.name === name);
 }
@@ -45,8 +47,17 @@ export async function simulatorOf(
   const usual = { workload, nemesis, nodes: 3, concurrency: 5, timeLimitMs: 10_000 };
   return (seed, options) => {
     const plan = engine.generatePlan({ ...usual, ...options, seed, world: 'simulation' });
-    return inNewTurn(() => engine.simulate({ plan, keep: 'never' }));
+    return inNewTurn(() => engine.simulate({ plan, keep: 'never' })).then((run) => ({
+      ...run,
+      plan,
+    }));
   };
+}
+
+/** For plans that a test has changed. The runs keep their recordings. */
+export async function planSimulator(file: string, name: string) {
+  const engine = programEngine(file, [await workloadIn(file, name)], aliases);
+  return (plan: Plan) => inNewTurn(() => engine.simulate({ plan, keep: 'always' }));
 }
 
 export const storeSimulator = (): Promise<Simulator> =>

@@ -20,6 +20,11 @@ const builtInOptions = Object.entries({ ...runFlags, ...runOptions }).filter(
   ([name]) => !(name in testOptions),
 );
 
+const ONLY_FOR_FILES = [
+  ['failoverTime', '--failover-time', '--fault-length'],
+  ['without', '--without', '--nemesis'],
+] as const;
+
 export function addSharedOptions(command: Command): void {
   const groups = {
     'For every system:': Object.entries(testOptions).filter(([name]) => !(name in connectOptions)),
@@ -46,11 +51,12 @@ export async function runOrTest(
   const namesBuiltIn = name === 'run' || 'system' in options || namesJob;
   const isBuiltIn = file === undefined && options.connect === undefined && namesBuiltIn;
   const isZooKeeper = isBuiltIn || (file === undefined && options.connect !== undefined);
-  if (isZooKeeper && options.failoverTime !== undefined) {
+  for (const [option, flag, instead] of ONLY_FOR_FILES) {
+    if (!isZooKeeper || options[option] === undefined) continue;
     throw new UsageError({
       code: 'bad-options',
-      what: '--failover-time needs a file that describes the system.',
-      next: 'For a ZooKeeper ensemble, use --fault-length.',
+      what: `${flag} needs a file that describes the system.`,
+      next: `For a ZooKeeper ensemble, use ${instead}.`,
     });
   }
   if (isBuiltIn) {

@@ -10,6 +10,7 @@ import {
   type Job,
   loadSystemFile,
   neededWorld,
+  QUICK_LOOK,
   requireFit,
   type SystemFile,
   systemsOf,
@@ -37,6 +38,7 @@ const forAnySystem = [
   'world',
   'workload',
   'nemesis',
+  'without',
   'nodes',
   'timeLimit',
   'concurrency',
@@ -62,11 +64,12 @@ export type TestOptions = Pick<RunOptions, (typeof forAnySystem)[number]> & Conn
 /** `path`: the file. Without it, a running cluster is one of ZooKeeper. */
 export async function testJob(
   path: string | undefined,
-  given: TestOptions,
+  asked: TestOptions,
   shell: Shell,
 ): Promise<Job> {
-  const isZooKeeper = path === undefined && given.connect !== undefined;
+  const isZooKeeper = path === undefined && asked.connect !== undefined;
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
+  const given = withQuickLook(asked, file);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
   const testbed = file === undefined ? (await systems.running()).runningTestbed() : testbedOf(file);
@@ -99,6 +102,13 @@ export async function testJob(
       return seedArguments(run, ...fileWord, ...optionWords(own, testOptions));
     },
   };
+}
+
+/** `runTestFile` keeps a short default, because its callers have timeouts of their own. */
+function withQuickLook(asked: TestOptions, file: SystemFile | undefined): TestOptions {
+  const { timeLimit, faultLength, nemesisInterval } = { ...file?.options, ...asked };
+  const isTimed = (timeLimit ?? faultLength ?? nemesisInterval) !== undefined;
+  return isTimed || process.env[QUICK_LOOK] === undefined ? asked : { ...asked, timeLimit: '10s' };
 }
 
 function askedWorld(
@@ -145,12 +155,17 @@ function requestOf(
   const running = parseRunning(options, file === undefined);
   const composed =
     file && systemsOf(file, request.workloads).find(({ compose }) => compose)?.compose;
+  const hasPhases =
+    (options.nemesis ?? options.faultLength ?? options.nemesisInterval) === undefined;
   if (running === undefined)
-    return composed ? { nodes: composed.nodes.length, ...request } : request;
+    return { ...(composed && { nodes: composed.nodes.length }), ...request, hasPhases };
   const { commands, nodes } = running;
   // Faults that take the whole cluster down have to be asked for.
   const gentle = ['kill', 'pause'].filter((name) => Object.hasOwn(commands, name));
-  const nemesis = options.nemesis === undefined ? gentle : request.nemesis;
+  const nemesis =
+    options.nemesis === undefined
+      ? gentle.filter((name) => request.nemesis.includes(name))
+      : request.nemesis;
   return { ...request, nemesis, nodes: nodes.length, running };
 }
 

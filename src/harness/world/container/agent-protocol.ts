@@ -3,6 +3,7 @@
  * input, and messages come from its standard output.
  */
 
+import type { InterceptorTask } from '../real/interceptor.ts';
 import type { KernelClocks } from '../real/probes.ts';
 import type { RelayOrder, RelayReport } from '../real/socket-relay.ts';
 
@@ -36,6 +37,8 @@ export type AgentTask =
   | { readonly task: 'capture-end' }
   /** An order for the sockets by which the harness holds the messages of this server. */
   | { readonly task: 'relay'; readonly order: RelayOrder }
+  /** A task for the proxies that change the streams of this server. */
+  | { readonly task: 'intercept'; readonly order: InterceptorTask }
   /** Reads the true clocks. */
   | { readonly task: 'clocks' }
   /** Reports which optional tools work in a container on this host. */
@@ -56,6 +59,8 @@ export interface AgentAnswer {
   readonly port?: number | undefined;
   /** `nft`: what it has printed. `capture-end`: why packets are missing. */
   readonly output?: string | undefined;
+  /** The answer to `intercept`. */
+  readonly number?: number;
   readonly clocks?: KernelClocks;
   readonly examined?: Examination;
 }

@@ -13,7 +13,8 @@ import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { BREAK_TRIAL } from '../real/filter-breaks.ts';
+import { BREAK_TRIAL } from '../real/filter-rules.ts';
+import { Interceptor } from '../real/interceptor.ts';
 import { netemCommands } from '../real/netem.ts';
 import { SocketRelay } from '../real/socket-relay.ts';
 import {
@@ -37,6 +38,7 @@ const CAPTURE_FLUSH_MS = 1200;
 
 const hearing = createSocket('udp4');
 const relay = new SocketRelay();
+const interceptor = new Interceptor();
 
 function say(message: AgentMessage): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
@@ -233,6 +235,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
       return { output: await endCapture() };
     case 'relay':
       return { port: await relay.carryOut(request.order) };
+    case 'intercept':
+      return { number: await interceptor.carryOut(request.order) };
     case 'clocks': {
       const monotonicMs = Number(process.hrtime.bigint() / 1_000_000n);
       return { clocks: { monotonicMs, wallMs: Date.now() } };

@@ -1,6 +1,7 @@
 /** The harness's side of one agent: starts its container, asks, and waits for answers. */
 
 import type Docker from 'dockerode';
+import { NodeFilter } from '../real/node-filter.ts';
 import type { KernelClocks } from '../real/probes.ts';
 import type { Relay } from '../real/socket-relay.ts';
 import type {
@@ -10,6 +11,7 @@ import type {
   AskOutcome,
   Examination,
 } from './agent-protocol.ts';
+import { HEARING_PORT } from './agent-protocol.ts';
 import { awaitEngine } from './engine-timeouts.ts';
 import { attach, type Streams, startPod } from './pod.ts';
 
@@ -43,6 +45,7 @@ export class ContainerAgent {
   readonly port: number;
   /** The same for `morePorts`. */
   readonly ports: Readonly<Record<string, number>>;
+  readonly packetFilter: NodeFilter;
   readonly #conversation: Conversation;
 
   private constructor(
@@ -62,6 +65,14 @@ export class ContainerAgent {
       Object.entries(morePorts).map(([key, own]) => [key, mapped(own)]),
     );
     this.#conversation = conversation;
+    this.packetFilter = new NodeFilter({
+      own: this.addresses,
+      harness: [gateway],
+      probePort: HEARING_PORT,
+      nft: async (commands) => (await conversation.ask({ task: 'nft', commands })).output ?? '',
+      intercept: async (order) =>
+        (await conversation.ask({ task: 'intercept', order })).number ?? 0,
+    });
   }
 
   static start(options: AgentOptions): Promise<ContainerAgent> {
@@ -127,10 +138,6 @@ export class ContainerAgent {
 
   async perform(task: Extract<AgentTask, { task: 'lose' | 'delay' | 'send' }>): Promise<void> {
     await this.#conversation.ask(task);
-  }
-
-  async nft(commands: string): Promise<string> {
-    return (await this.#conversation.ask({ task: 'nft', commands })).output ?? '';
   }
 
   async reach(host: string, tcpPort: number, nonce: string): Promise<boolean> {

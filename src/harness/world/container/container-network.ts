@@ -12,9 +12,9 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { WireRecording } from '../../messages/wire-tap/wire-tap.ts';
 import type { ConnectionBreaks } from '../real/bad-links.ts';
 import { DELAY_PROBE_MS, type LinkDefect, LOSS_PROBES } from '../real/bad-links.ts';
-import { filterBreaks } from '../real/filter-breaks.ts';
+import { filteredNetwork } from '../real/node-filter.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
-import { HEARING_PORT, LINK_SILENCE_MS } from './agent-protocol.ts';
+import { LINK_SILENCE_MS } from './agent-protocol.ts';
 import type { Capture } from './capture.ts';
 import type { ContainerAgent } from './container-agent.ts';
 
@@ -23,6 +23,8 @@ const LOOK_EVERY_MS = 20;
 type Done = (error?: string) => void;
 
 export class ContainerNetwork implements PeerNetwork {
+  readonly breaks: ConnectionBreaks;
+  readonly usedLinks: NonNullable<PeerNetwork['usedLinks']>;
   readonly #agents: ReadonlyMap<number, ContainerAgent>;
   readonly #electionPort: number;
   readonly #capture: Capture | undefined;
@@ -33,6 +35,9 @@ export class ContainerNetwork implements PeerNetwork {
     electionPort: number,
     capture: Capture | undefined,
   ) {
+    const filtered = filteredNetwork([...agents.values()].map(({ packetFilter }) => packetFilter));
+    this.breaks = filtered.breaks;
+    this.usedLinks = filtered.usedLinks;
     this.#agents = agents;
     this.#electionPort = electionPort;
     this.#capture = capture;
@@ -94,11 +99,6 @@ export class ContainerNetwork implements PeerNetwork {
       this.#agent(to).perform({ task: 'lose', from: this.#agent(from).addresses.join(), percent }),
     measure: (from, to) => this.#countLost(from, to, LOSS_PROBES, LINK_SILENCE_MS),
   };
-
-  readonly breaks: ConnectionBreaks = filterBreaks(
-    (node, commands) => this.#agent(node).nft(commands),
-    () => ({ harness: [this.#agent(1).gateway], probePort: HEARING_PORT }),
-  );
 
   /** Sends datagrams, and waits until all have arrived or the time is over. */
   async #countLost(from: number, to: number, length: number, withinMs: number): Promise<number> {

@@ -242,7 +242,7 @@ class Run {
         addressOf(index + 1, address, compose?.nodes[index]?.ports ?? ports),
       )
       .map((node) => used?.addTo(node) ?? node);
-    if (used !== undefined) this.#project?.watchOthers(used);
+    if (used !== undefined) this.#project?.watchOthers(used, started);
     const servers: ServerContainer[] = [];
     for (const [sid, agent] of agents) {
       const peers = (await held?.add(sid, nodes, agent.relay, '127.0.0.1')) ?? nodes;

@@ -1,19 +1,14 @@
 /** A directory whose files lie in the memory of a disk process (disk-main.ts) until it is closed. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, realpathSync, renameSync, statfs } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { isBuilt, projectRoot } from '../../../build/installation.ts';
+import { sourceProgram } from '../../support/source-program.ts';
 import type { CrashRules } from '../disk/crash-model.ts';
 import type { DiskCommands } from './commands.ts';
 import { FUSE_DEVICE, mount } from './mount.ts';
 
 /** The arguments with which `node` runs a disk process. */
-export function diskProgram(): readonly string[] {
-  if (isBuilt) return [join(projectRoot, 'dist/harness/world/fuse/disk-main.js')];
-  const main = join(projectRoot, 'src/harness/world/fuse/disk-main.ts');
-  return ['--import', createRequire(main).resolve('tsx'), main];
-}
+export const diskProgram = (): readonly string[] => sourceProgram('harness/world/fuse/disk-main');
 
 /** Where the plain directory waits while the disk is in its place. */
 const asideOf = (directory: string): string => `${directory}.plain`;

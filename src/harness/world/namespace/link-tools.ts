@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import type { Support } from '../../interfaces/primitives.ts';
-import { BREAK_TRIAL } from '../real/filter-breaks.ts';
+import { BREAK_TRIAL } from '../real/filter-rules.ts';
 import { netemCommands } from '../real/netem.ts';
 import { tryInNamespaces } from './enter.ts';
 

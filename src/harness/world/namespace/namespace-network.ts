@@ -22,11 +22,12 @@ import {
   type LinkDefect,
   LOSS_PROBES,
 } from '../real/bad-links.ts';
-import { filterBreaks } from '../real/filter-breaks.ts';
 import { netemCommands } from '../real/netem.ts';
+import { filteredNetwork, NodeFilter } from '../real/node-filter.ts';
 import { allProcesses } from '../real/process-state.ts';
 import type { LinkState, PeerNetwork } from '../real/real-world.ts';
 import { DETOUR, FrameRelay } from './frame-relay.ts';
+import { InterceptorProcess } from './interceptor-process.ts';
 import { IpBatch } from './ip-batch.ts';
 import { lossRules, runTool, toolPids, whyNoTool } from './link-tools.ts';
 
@@ -58,6 +59,8 @@ export class NamespaceNetwork implements PeerNetwork {
   /** Two runs of `tc` must not create the root of one device at the same time. */
   #shaping: Promise<unknown> = Promise.resolve();
 
+  readonly #interceptors: InterceptorProcess[] = [];
+
   private constructor(nodes: number) {
     this.#nodes = new Map(
       Array.from({ length: nodes }, (_, index) => [index + 1, new IpBatch('own')] as const),
@@ -65,12 +68,16 @@ export class NamespaceNetwork implements PeerNetwork {
   }
 
   /** Leaves nothing behind where it fails. */
-  static async open(nodes: number): Promise<NamespaceNetwork> {
+  static async open(
+    nodes: number,
+    interceptorProgram?: readonly string[],
+  ): Promise<NamespaceNetwork> {
     if (nodes >= SENDERS_MAX) throw new Error(`no more than ${SENDERS_MAX - 1} nodes are possible`);
     const network = new NamespaceNetwork(nodes);
     try {
       await network.#build();
       await network.#awaitLinks();
+      network.#addFilters(interceptorProgram);
       return network;
     } catch (error) {
       await network.close();
@@ -156,10 +163,27 @@ export class NamespaceNetwork implements PeerNetwork {
     },
   };
 
-  readonly breaks: ConnectionBreaks = filterBreaks(
-    (node, commands) => runTool([...this.launcherFor(node), 'nft', commands]),
-    () => ({ harness: [this.harnessAddress], probePort: PROBE_PORT }),
-  );
+  readonly #filters: NodeFilter[] = [];
+  readonly #filtered = filteredNetwork(this.#filters);
+  readonly breaks: ConnectionBreaks = this.#filtered.breaks;
+  readonly usedLinks = this.#filtered.usedLinks;
+
+  #addFilters(interceptorProgram: readonly string[] | undefined): void {
+    for (const node of this.#nodes.keys()) {
+      const launcher = this.launcherFor(node);
+      const interceptor = new InterceptorProcess(launcher, interceptorProgram);
+      this.#interceptors.push(interceptor);
+      this.#filters.push(
+        new NodeFilter({
+          own: [this.addressOf(node)],
+          harness: [this.harnessAddress],
+          probePort: PROBE_PORT,
+          nft: (commands) => runTool([...launcher, 'nft', commands]),
+          intercept: (task) => interceptor.carryOut(task),
+        }),
+      );
+    }
+  }
 
   /** The cut concerns only the node's own address, so probes of its other links still pass. */
   readonly clients: ClientLinks = {
@@ -214,6 +238,7 @@ export class NamespaceNetwork implements PeerNetwork {
   }
 
   async close(): Promise<void> {
+    for (const interceptor of this.#interceptors) interceptor.close();
     const links = [...this.#nodes.keys()].map((node) => this.#linkName(node));
     await this.#relay?.close();
     const all = this.#number === 0 ? [] : [...links, ...(this.#relay?.devices ?? []), this.#bridge];

@@ -48,7 +48,7 @@ export class NamespaceWorld extends ChildWorld {
     network: NamespaceNetwork;
   }> {
     const { cluster, system } = this.options;
-    const network = await NamespaceNetwork.open(cluster.nodes);
+    const network = await NamespaceNetwork.open(cluster.nodes, this.options.interceptorProgram);
     this.#network = network;
     await this.startServices(this.used, network.harnessAddress);
     const seen = Array.from({ length: cluster.nodes }, (_, index): NodeAddress => {

@@ -42,6 +42,7 @@ export class PeerLinks implements PeerNetwork {
         for (const name of names) {
           const proxy = new LinkProxy(ports[name] as number, {
             announces: system.awaitsProxies === true,
+            probeBytes: system.linkProbe?.bytes,
             ...(tap === undefined ? {} : { tap: () => tap.connection(name, from, to) }),
           });
           links.push({ from, to, name, proxy, proxyPort: await proxy.open() });
@@ -100,6 +101,13 @@ export class PeerLinks implements PeerNetwork {
     return this.#links
       .filter(({ from, to }) => from === node || to === node)
       .map(({ proxy }) => proxy);
+  }
+
+  /** Without proxies the traffic is not known. */
+  async usedLinks(): Promise<readonly (readonly [number, number])[] | undefined> {
+    if (this.#system.linkProbe === undefined) return undefined;
+    const used = this.#links.filter(({ proxy }) => proxy.isUsed);
+    return used.map(({ from, to }) => [from, to]);
   }
 
   close(): void {

@@ -36,6 +36,7 @@ export class Computer {
   #starts = 0;
   /** Set while the process has been asked to end. */
   #onStopped: (() => void) | undefined;
+  #mayCrash = false;
 
   constructor(site: Surroundings, options: ComputerOptions) {
     const { hostname, disk = 'ordered', beside } = options;
@@ -115,8 +116,9 @@ export class Computer {
     }, done);
   }
 
-  /** SIGTERM, and a kill after `graceMs`. */
-  stop(graceMs: number, done: () => void): void {
+  /** SIGTERM, and a kill after `graceMs`. A crash in that time is reported, unless `mayCrash`. */
+  stop(graceMs: number, done: () => void, mayCrash = false): void {
+    this.#mayCrash = mayCrash;
     const { queue } = this.#site;
     const { guest } = this;
     const limit = queue.after(graceMs * 1000, () => {
@@ -166,7 +168,8 @@ export class Computer {
           site.network.closeAll(machine, this.#heldBy(this.guest));
           this.guest = undefined;
         }
-        if (this.#onStopped === undefined || exit.isCrash) this.#options.onExit(exit);
+        const isExcused = this.#onStopped !== undefined && (this.#mayCrash || !exit.isCrash);
+        if (!isExcused) this.#options.onExit(exit);
         this.#onStopped?.();
       },
     });

@@ -110,7 +110,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       if (unloaded !== undefined) return done(unloaded);
       const site = new ProgramServiceSite(
         this.#site,
-        (node) => this.#computer(node).machine,
+        this.#computers.map(({ machine }) => machine),
         (line) => this.output.add(CLIENTS, this.nowNs(), line),
       );
       this.used.simulate(system.uses, site, (unserved) => {
@@ -192,11 +192,11 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       ),
       kill: {
         ...ofProcess,
-        apply: ({ node, graceMs }, done) => {
+        apply: ({ node, graceMs, isForced }, done) => {
           const computer = this.#computer(node);
           if (computer.guest === undefined) done(`server ${node} does not run`);
           else if (graceMs === undefined) computer.kill(done);
-          else computer.stop(graceMs, done);
+          else computer.stop(graceMs, done, isForced);
         },
       },
       'power-loss': {
@@ -212,6 +212,17 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
         probe: ({ probe, node }, done) => this.#probeProgram(probe, node, done),
       },
     };
+  }
+
+  usedLinks(done: (links: readonly (readonly [number, number])[]) => void): void {
+    const machines = [...this.#computers.map(({ machine }) => machine).entries()];
+    done(
+      machines.flatMap(([from, one]) =>
+        machines
+          .filter(([to, other]) => to !== from && this.#site.network.hasDialled(one, other))
+          .map(([to]) => [from + 1, to + 1] as const),
+      ),
+    );
   }
 
   protected probeMode(node: number, done: (result: ProbeResult) => void): void {

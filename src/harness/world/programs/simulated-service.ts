@@ -1,28 +1,31 @@
 /** Runs the Node program of a service on a simulated machine. The network itself has the faults of its links. */
 
 import type { NodeProgram } from '../../interfaces/node-program.ts';
-import type { ServiceLink, ServiceProgram } from '../../interfaces/service-program.ts';
+import type { HostAndPort, ServiceLink, ServiceProgram } from '../../interfaces/service-program.ts';
 import type { Machine } from '../simulation/network.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
 import type { Site } from './site.ts';
+import { ask } from './test-process.ts';
+
+const SILENCE_MS = 20;
 
 export class ProgramServiceSite extends SimulatedServiceSite {
   readonly #site: Site;
-  readonly #machineOf: (node: number) => Machine;
+  readonly #nodes: readonly Machine[];
   readonly #print: (line: string) => void;
 
-  constructor(site: Site, machineOf: (node: number) => Machine, print: (line: string) => void) {
+  constructor(site: Site, nodes: readonly Machine[], print: (line: string) => void) {
     super(site);
     this.#site = site;
-    this.#machineOf = machineOf;
+    this.#nodes = nodes;
     this.#print = print;
   }
 
   addProgram(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram {
     let failure: string | undefined;
-    let [isUsed, hasServed] = [false, false];
+    let hasServed = false;
     const computer = new Computer(this.#site, {
       name: `the service ${name}`,
       hostname: `${name}-1`,
@@ -32,6 +35,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
       },
     });
     const { machine } = computer;
+    const { network } = this.#site;
     const program = programAt(machine.address);
     const launch = launchOf(program);
     computer.install(program.files);
@@ -39,27 +43,37 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     return {
       host: machine.address,
       port,
-      linkOf: (node) => this.#link(this.#machineOf(node), machine, port),
-      isUsed: () => isUsed,
-      change: (action, done) => {
-        if (action !== 'start') return computer[action === 'kill' ? 'kill' : 'losePower'](done);
-        if (computer.guest === undefined) computer.start(launch);
+      linkOf: (node) => this.#link(this.#nodes[node - 1] as Machine, machine, port),
+      users: (done) =>
+        done(
+          this.#nodes.flatMap((one, index) => (network.hasDialled(one, machine) ? index + 1 : [])),
+        ),
+      change: (change, done) => {
+        const { action } = change;
+        if (action === 'power-loss') return computer.losePower(done);
+        if (action === 'kill') {
+          const { graceMs } = change;
+          return graceMs === undefined ? computer.kill(done) : computer.stop(graceMs, done, true);
+        }
+        if (action !== 'start') computer.guest?.setPaused(action === 'pause');
+        else if (computer.guest === undefined) computer.start(launch);
         this.schedule(0, done);
+      },
+      isPaused(done): void {
+        if (computer.guest === undefined) done(false);
+        else ask(computer.guest, SILENCE_MS, Boolean, (answer) => done('error' in answer));
       },
       isServing: (done) => {
         const isServing = machine.listeners.has(port);
         if (isServing && !hasServed) computer.files.flushAll();
         hasServed ||= isServing;
-        machine.onSent = () => {
-          isUsed = true;
-        };
         this.schedule(0, () => done(isServing));
       },
       failure: () => failure,
     };
   }
 
-  #link(node: Machine, service: Machine, port: number): ServiceLink {
+  #link(node: Machine, service: Machine, port: number): ServiceLink & HostAndPort {
     const { network, queue } = this.#site;
     const ways = [
       [node.name, service.name],

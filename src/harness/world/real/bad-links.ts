@@ -21,7 +21,9 @@ export interface ClientLinks {
 }
 
 export interface ConnectionBreaks {
-  /** Without an order it ends the breaks. That call also has to come once before the node starts. */
+  /** Called once before the nodes start. */
+  prepare?(): Promise<unknown>;
+  /** Without an order it ends the breaks. */
   set(node: number, order: NodeBreaks | undefined): unknown;
   hasBroken(node: number): boolean | Promise<boolean>;
 }

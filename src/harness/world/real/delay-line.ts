@@ -9,6 +9,10 @@ export class DelayLine {
       this.#runDue();
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
   clear(): void {
     this.#waiting.length = 0;
   }

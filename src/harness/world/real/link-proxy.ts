@@ -11,7 +11,7 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { Breaks } from '../../interfaces/breaks.ts';
+import { type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
@@ -23,6 +23,9 @@ const HELD_LIMIT_BYTES = 64 * 1024;
 
 /** The same while it is delayed. */
 const DELAYED_LIMIT_BYTES = 4 << 20;
+
+/** A reset that follows at once might overtake the bytes before it. */
+const RESET_AFTER_MS = 5;
 
 const ANNOUNCEMENT = Buffer.from([0x06]);
 
@@ -36,14 +39,15 @@ export interface Passage {
   passed(): void;
 }
 
-/** Follows one connection. Without a chunk, the proxy sends a reset. */
-export type Follower = (direction: Direction, chunk?: Buffer) => Passage;
+/** Follows one connection. A text in the place of a chunk says how the proxy ends it. */
+export type Follower = (direction: Direction, chunk: Buffer | string) => Passage;
 
 /** One direction of one connection. */
 interface Pipe {
   readonly source: Socket;
   readonly sink: Socket;
-  held: { readonly chunk: Buffer; readonly passage: Passage | undefined }[];
+  readonly line: DelayLine;
+  held: { readonly chunk: Uint8Array; readonly passage: Passage | undefined }[];
   heldBytes: number;
   stalled: Stalled | undefined;
 }
@@ -54,9 +58,14 @@ interface Link {
   pipes: Partial<Record<Direction, Pipe>>;
   readonly follow: Follower | undefined;
   readonly tap: ConnectionTap | undefined;
+  /** A fault has ended it. Only that end reaches the two sides. */
+  isSevered?: true;
 }
 
 export class LinkProxy {
+  /** A dialler has sent something other than a probe. */
+  isUsed = false;
+  readonly #probeBytes: Uint8Array;
   readonly #server: Server;
   readonly #targetHost: string;
   readonly #targetPort: number;
@@ -67,6 +76,7 @@ export class LinkProxy {
   /** The target's reaction by source port of the dialler; bounded by forgetting the oldest. */
   readonly #endedByPort = new Set<number>();
 
+  #place: [host: string, port: number] = ['', 0];
   readonly #breaks = new Set<Breaks>();
   readonly #follow: (() => Follower) | undefined;
   readonly #tap: (() => ConnectionTap) | undefined;
@@ -81,12 +91,14 @@ export class LinkProxy {
       readonly announces: boolean;
       readonly tap?: () => ConnectionTap;
       readonly follow?: () => Follower;
+      readonly probeBytes?: Uint8Array | undefined;
       /** Default: loopback. */
       readonly host?: string;
     },
   ) {
     this.#targetHost = options.host ?? '127.0.0.1';
     this.#targetPort = targetPort;
+    this.#probeBytes = options.probeBytes ?? new Uint8Array();
     this.#tap = options.tap;
     this.#follow = options.follow;
     this.#announces = options.announces;
@@ -98,19 +110,30 @@ export class LinkProxy {
   }
 
   /** Resolves with the port that stands for the target. */
-  open(host = '127.0.0.1'): Promise<number> {
+  open(host = '127.0.0.1', port = 0): Promise<number> {
     return new Promise((opened, failed) => {
-      this.#server.on('error', failed);
-      this.#server.listen({ host, port: 0 }, () => {
+      this.#server.removeAllListeners('error').on('error', failed);
+      this.#server.listen({ host, port }, () => {
         const address = this.#server.address();
-        if (typeof address === 'object' && address !== null) opened(address.port);
-        else failed(new Error('the proxy has no port'));
+        if (typeof address !== 'object' || address === null)
+          return failed(new Error('the proxy has no port'));
+        this.#place = [host, address.port];
+        opened(address.port);
       });
     });
   }
 
-  close(): void {
+  /** Refuses new connections until `accept`, as a target that is down would. */
+  refuse(): void {
     this.#server.close();
+  }
+
+  async accept(): Promise<void> {
+    if (!this.#server.listening) await this.open(...this.#place);
+  }
+
+  close(): void {
+    this.refuse();
     for (const { dialler, target } of this.#links) {
       dialler.destroy();
       target?.destroy();
@@ -136,33 +159,59 @@ export class LinkProxy {
     }
   }
 
-  /** Breaks connections until the returned function is called. */
+  /** Disturbs connections until the returned function is called. */
   breakConnections(breaks: Breaks): () => void {
     this.#breaks.add(breaks);
     for (const link of this.#links) {
       const isOpen = link.pipes.forward !== undefined && link.dialler.readyState === 'open';
-      if (isOpen && breaks.meets(link, performance.now())) this.#sever(link, breaks, '');
+      if (isOpen && breaks.meets(link, performance.now())) this.#sever(link, breaks);
     }
-    return () => this.#breaks.delete(breaks);
+    return () => {
+      this.#breaks.delete(breaks);
+      for (const link of this.#links) if (breaks.silences(link)) this.#sever(link, breaks);
+    };
   }
 
-  /** Returns true if a fault has reset the connection in the place of a chunk. */
-  #isTaken(link: Link, direction: Direction, write: Passage['write']): boolean {
+  /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
+  #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: Passage['write']): boolean {
     const { text = '', kind = '' } = write || {};
     for (const breaks of this.#breaks) {
+      if (breaks.silences(link)) {
+        breaks.disturb(link);
+        return true;
+      }
       if (write === false && breaks.sparesRead()) continue;
-      if (!breaks.takes(link, direction === 'backward', performance.now(), kind)) continue;
-      this.#sever(link, breaks, text);
+      if (!breaks.takes(link, pipe.sink === link.dialler, performance.now(), kind)) continue;
+      this.#sever(link, breaks, { text, chunk, pipe });
       return true;
     }
     return false;
   }
 
-  #sever({ dialler, target, follow }: Link, { broken }: Breaks, lost: string): void {
-    dialler.once('close', () => broken.push(lost));
-    follow?.('backward').passed();
-    reset(dialler);
-    if (target !== undefined) reset(target);
+  #piecesOf(link: Link, chunk: Buffer): readonly Uint8Array[] {
+    for (const breaks of this.#breaks) {
+      const pieces = breaks.piecesOf(link, chunk);
+      if (pieces !== undefined) return pieces;
+    }
+    return [chunk];
+  }
+
+  #sever(link: Link, breaks: Breaks, lost?: { text: string; chunk: Buffer; pipe: Pipe }): void {
+    if (link.isSevered) return;
+    link.isSevered = true;
+    const { passedBytes, isOrderly } = breaks.severance(lost?.chunk.length);
+    // Bytes that still wait in the proxy are lost, so later ones must not arrive.
+    const isNext = lost?.pipe.line.isEmpty === true && lost.pipe.held.length === 0;
+    const part = isNext && passedBytes > 0 ? lost.chunk.subarray(0, passedBytes) : undefined;
+    if (part !== undefined) lost?.pipe.sink.write(part);
+    const where = part ? ` after ${part.length} of ${lost?.chunk.length} bytes` : '';
+    link.follow?.('backward', `connection ${isOrderly ? 'closed' : 'reset'}${where}`).passed();
+    breaks.broken.push(lost?.text ?? '');
+    for (const { sink } of Object.values(link.pipes)) {
+      if (isOrderly) sink.end().resume();
+      else if (part === undefined) reset(sink);
+      else setTimeout(reset, RESET_AFTER_MS, sink.pause());
+    }
   }
 
   /** True if the target itself ended the connection that was dialled from this port. */
@@ -218,27 +267,35 @@ export class LinkProxy {
   }
 
   #pipe(link: Link, direction: Direction, source: Socket, sink: Socket): Pipe {
-    const pipe: Pipe = { source, sink, held: [], heldBytes: 0, stalled: undefined };
     const line = new DelayLine();
-    const later = (action: () => void): void => line.add(this.#delaysMs[direction], action);
+    const pipe: Pipe = { source, sink, line, held: [], heldBytes: 0, stalled: undefined };
+    const later = (action: () => void, moreMs = 0): void =>
+      line.add(this.#delaysMs[direction] + moreMs, action);
     let delayedBytes = 0;
     source.on('data', (chunk: Buffer) => {
+      if (link.isSevered) return reset(source);
+      this.isUsed ||= direction === 'forward' && !chunk.equals(this.#probeBytes);
       link.tap?.bytes(direction, chunk);
       const passage = link.follow?.(direction, chunk);
-      if (this.#isTaken(link, direction, passage?.write)) return;
+      if (this.#isTaken(link, pipe, chunk, passage?.write)) return;
       delayedBytes += chunk.length;
       const isFull = delayedBytes >= DELAYED_LIMIT_BYTES;
       if (isFull) source.pause();
-      later(() => {
-        delayedBytes -= chunk.length;
-        if (isFull) source.resume();
-        this.#forward(direction, pipe, chunk, passage);
-      });
+      const pieces = this.#piecesOf(link, chunk);
+      for (const [index, piece] of pieces.entries()) {
+        later(() => {
+          delayedBytes -= piece.length;
+          const isLast = index === pieces.length - 1;
+          if (isFull && isLast) source.resume();
+          this.#forward(direction, pipe, piece, isLast ? passage : undefined);
+        }, index * PIECE_MS);
+      }
     });
     sink.on('drain', () => {
       if (pipe.held.length === 0) source.resume();
     });
     const stall = (stalled: Stalled): void => {
+      if (link.isSevered || [...this.#breaks].some((one) => one.silences(link))) return;
       pipe.stalled = stalled;
       if (!this.#cut.has(direction)) this.#release(link, pipe);
     };
@@ -247,13 +304,13 @@ export class LinkProxy {
     return pipe;
   }
 
-  #forward(direction: Direction, pipe: Pipe, chunk: Buffer, passage?: Passage): void {
+  #forward(direction: Direction, pipe: Pipe, chunk: Uint8Array, passage?: Passage): void {
     const { source, sink } = pipe;
     if (this.#cut.has(direction) || pipe.held.length > 0) {
       pipe.held.push({ chunk, passage });
       pipe.heldBytes += chunk.length;
       if (pipe.heldBytes >= HELD_LIMIT_BYTES) source.pause();
-    } else if (!sink.destroyed) {
+    } else if (sink.writable) {
       passage?.passed();
       if (!sink.write(chunk)) source.pause();
     }
@@ -262,7 +319,7 @@ export class LinkProxy {
   /** Sends on the bytes that stalled in one direction. */
   #release(link: Link, pipe: Pipe): void {
     const { source, sink, stalled } = pipe;
-    for (const { chunk, passage } of sink.destroyed ? [] : pipe.held) {
+    for (const { chunk, passage } of sink.writable ? pipe.held : []) {
       passage?.passed();
       sink.write(chunk);
     }

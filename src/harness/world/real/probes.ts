@@ -58,6 +58,17 @@ export function roundTripMs(host: string, port: number, silenceMs: number): Prom
   });
 }
 
+export function accepts(host: string, port: number): Promise<boolean> {
+  return new Promise((answered) => {
+    const socket = connect({ host, port, timeout: TEXT_MS });
+    const finish = (isAccepted: boolean) => (): void => {
+      answered(isAccepted);
+      socket.destroy();
+    };
+    socket.on('connect', finish(true)).on('error', finish(false)).on('timeout', finish(false));
+  });
+}
+
 /** Connects directly to the clients' port, without a proxy. */
 export function probeMode(
   host: string,

@@ -78,6 +78,8 @@ export interface RealWorldOptions {
   readonly folder?: string;
   /** For a world in a bundle, which cannot find its package: the arguments with which `node` serves a disk. */
   readonly diskProgram?: readonly string[];
+  /** The same for the proxies in the namespace of a node. */
+  readonly interceptorProgram?: readonly string[];
 }
 export type LinkState = Extract<ProbeResult, { probe: 'link' }>['state'];
 
@@ -89,6 +91,8 @@ export interface PeerNetwork {
   /** A network breaks connections itself, or has proxies for it. */
   readonly breaks?: ConnectionBreaks;
   proxiesOf?(node: number): readonly LinkProxy[];
+  /** See `World.usedLinks`. */
+  usedLinks?(): Promise<readonly (readonly [number, number])[] | undefined>;
   cut(from: number, to: number, done: Done): void;
   join(from: number, to: number, done: Done): void;
   probe(from: number, to: number, done: (state: LinkState) => void): void;
@@ -150,6 +154,8 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #listeners: ((event: TracedEvent) => void)[] = [];
   readonly #stepListeners: ((node: number, act: string) => void)[] = [];
   readonly #exits: ServerExit[] = [];
+  /** The nodes that are being stopped, and may end in any way. */
+  readonly #forced = new Set<number>();
   /** As the nodes report them. */
   readonly #versions = new Map<number, string>();
   readonly #timers = new Set<NodeJS.Timeout>();
@@ -224,8 +230,10 @@ export abstract class RealWorld extends ListingWorld implements World {
   async #prepareGates(ensemble: Ensemble): Promise<Ensemble> {
     const { cutsClients, breaksConnections, keepsClientPorts } = this.#options.cluster;
     const { clients, breaks } = ensemble.network ?? {};
-    if (breaksConnections === 1)
-      await Promise.all(ensemble.servers.map(async ({ sid }) => await breaks?.set(sid, undefined)));
+    const isOfUser = this.#options.system.library !== undefined;
+    // The filter also shows which links are used, which matters only for a user's system.
+    if (breaksConnections === 1 || (isOfUser && gapIn(this.primitives, 'break') === undefined))
+      await breaks?.prepare?.();
     const breaksClients = breaksConnections === 1 && breaks === undefined && keepsClientPorts !== 1;
     if (breaksClients || (clients === undefined && cutsClients === 1)) {
       this.#gates = new ClientGates();
@@ -537,6 +545,13 @@ export abstract class RealWorld extends ListingWorld implements World {
     );
   }
 
+  usedLinks(done: (links: readonly (readonly [number, number])[] | undefined) => void): void {
+    const answer = (links?: readonly (readonly [number, number])[]): void =>
+      void this.schedule(0, () => done(links));
+    if (this.#options.system.library === undefined) done(undefined);
+    else Promise.resolve(this.#network?.usedLinks?.()).then(answer, () => answer());
+  }
+
   addresses(): readonly NodeAddress[] {
     return this.nodes;
   }
@@ -603,7 +618,7 @@ export abstract class RealWorld extends ListingWorld implements World {
 
   /** A server ended without having been killed from here. Where the host lacks disk space, that is not its fault. */
   protected serverEnded(exit: Omit<ServerExit, 'time'>): void {
-    if (this.#isStopped || this.broken() !== undefined) return;
+    if (this.#isStopped || this.#forced.has(exit.node) || this.broken() !== undefined) return;
     const time = this.nowNs();
     const accuse = (): void => void this.#exits.push({ ...exit, time });
     const disk = this.#disks.of(exit.node);
@@ -690,18 +705,19 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { server, tail } = this.#peer(injection.node);
     if (injection.action === 'kill') {
       if (injection.graceMs === undefined) server.kill(done);
-      else this.#stopCleanly(server, injection.graceMs, done);
+      else this.#stopCleanly(server, injection.graceMs, injection.isForced === true, done);
       return;
     }
     tail.read();
     server.start(done, injection.variant);
   }
 
-  #stopCleanly(server: RealServer, graceMs: number, done: Done): void {
+  #stopCleanly(server: RealServer, graceMs: number, isForced: boolean, done: Done): void {
     if (server.terminate === undefined) {
       server.kill(done);
       return;
     }
+    if (isForced) this.#forced.add(server.sid);
     const limit = this.schedule(graceMs, () => {
       const reason = `it did not end within ${graceMs} ms after SIGTERM`;
       this.serverEnded({ node: server.sid, code: -1, reason, isCrash: true });
@@ -709,6 +725,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     });
     server.terminate(() => {
       limit.cancel();
+      this.#forced.delete(server.sid);
       done();
     });
   }

@@ -13,7 +13,7 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
-import type { Breaks } from '../../interfaces/breaks.ts';
+import { type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
 import type { Narration } from '../../messages/narrator.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -120,6 +120,7 @@ export class Network {
   readonly #stalled = new Set<Socket>();
   readonly #breaks: Prng;
   readonly #breaking = new Map<Breaks, (socket: Socket) => boolean>();
+  readonly #usedLinks = new Map<Machine, Set<Machine>>();
   #nextPort = 32768;
 
   constructor(options: NetworkOptions) {
@@ -168,21 +169,37 @@ export class Network {
       machine !== remote &&
       (machine === own ? isOther(remote) : remote === own && isOther(machine));
     this.#breaking.set(breaks, covers);
-    for (const socket of [...this.#sockets]) {
-      if (socket.dialledPort === 0 || !covers(socket)) continue;
+    const open = [...this.#sockets].filter((socket) => socket.dialledPort !== 0 && covers(socket));
+    for (const socket of open)
       if (breaks.meets(socket, this.queue.nowUs / 1000)) socket.sever(breaks);
-    }
-    return () => this.#breaking.delete(breaks);
+    return () => {
+      this.#breaking.delete(breaks);
+      for (const socket of open) if (breaks.silences(socket)) socket.sever(breaks);
+    };
   }
 
   /** Called before data of this socket arrives. A fault may break the connection in its place. */
-  offerToBreaks(sender: Socket): void {
+  offerToBreaks(sender: Socket, bytes: Uint8Array): void {
     if (this.#breaking.size === 0) return;
-    const dialler = sender.dialledPort === 0 ? (sender.peer as Socket) : sender;
+    const { dialler } = sender;
     for (const [breaks, covers] of this.#breaking) {
       if (covers(sender) && breaks.takes(dialler, sender !== dialler, this.queue.nowUs / 1000))
-        sender.sever(breaks);
+        sender.sever(breaks, bytes);
     }
+  }
+
+  /** The fault that swallows everything on this connection. */
+  silencerOf({ dialler }: Socket): Breaks | undefined {
+    if (this.#breaking.size === 0) return undefined;
+    return [...this.#breaking.keys()].find((breaks) => breaks.silences(dialler));
+  }
+
+  piecesOf(sender: Socket, bytes: Uint8Array): readonly Uint8Array[] {
+    for (const [breaks, covers] of this.#breaking) {
+      const pieces = covers(sender) ? breaks.piecesOf(sender.dialler, bytes) : undefined;
+      if (pieces !== undefined) return pieces;
+    }
+    return [bytes];
   }
 
   /** Connects the machine with all others again. */
@@ -254,6 +271,7 @@ export class Network {
     const target = this.#machines.get(host);
     const socket = new Socket(this, machine, target ?? machine, owner);
     this.#sockets.add(socket);
+    this.#usedLinks.set(machine, (this.#usedLinks.get(machine) ?? new Set()).add(socket.remote));
     if (target === undefined) {
       this.queue.after(0, () => socket.fail(`unknown host ${host}`, 'EHOSTUNREACH'));
       return socket;
@@ -320,6 +338,10 @@ export class Network {
       return isListening ? accept(self, remote) : undefined;
     };
     socket.establish();
+  }
+
+  hasDialled(from: Machine, to: Machine): boolean {
+    return this.#usedLinks.get(from)?.has(to) === true;
   }
 
   stall(socket: Socket, isStalled: boolean): void {
@@ -414,8 +436,10 @@ export class Socket {
   #hasFinQueued = false;
   readonly #input: Segment[] = [];
   #isReadingPaused = false;
-  /** The fault that has broken the connection. Only resets arrive from then on. */
+  /** The fault that has broken the connection. No data arrives from then on. */
   #severedBy: Breaks | undefined;
+  /** The FIN that this fault has sent in the name of this end. */
+  #faultsFin: Segment | undefined;
 
   constructor(network: Network, machine: Machine, remote: Machine, owner: SocketOwner | undefined) {
     this.#network = network;
@@ -430,6 +454,11 @@ export class Socket {
 
   get peer(): Socket | undefined {
     return this.#peer;
+  }
+
+  /** The end that stands for the connection. */
+  get dialler(): Socket {
+    return this.dialledPort === 0 ? (this.#peer as Socket) : this;
   }
 
   pair(other: Socket): void {
@@ -482,9 +511,11 @@ export class Socket {
       this.#unreadBytes += sizeBytes;
       const bytes = concat(chunks, sizeBytes);
       this.tap?.(bytes);
-      const data: Data = { kind: 'data', bytes };
-      this.#lastData = this.#network.queue.nowUs < this.#lastArrivalUs ? undefined : data;
-      this.#transmit(data);
+      for (const [index, piece] of this.#network.piecesOf(this, bytes).entries()) {
+        const data: Data = { kind: 'data', bytes: piece };
+        this.#lastData = this.#network.queue.nowUs < this.#lastArrivalUs ? undefined : data;
+        this.#transmit(data, index * PIECE_MS * 1000);
+      }
       const { onSent } = this.machine;
       if (onSent !== undefined) {
         this.machine.onSent = undefined;
@@ -557,11 +588,15 @@ export class Socket {
     if (wasOpen) this.#transmit({ kind: 'reset' });
   }
 
-  /** The network sends a reset to both ends. */
-  sever(breaks: Breaks): void {
+  /** The network sends a reset or a FIN to both ends. `bytes`: the data of this end that was about to arrive. */
+  sever(breaks: Breaks, bytes?: Uint8Array): void {
+    const { passedBytes, isOrderly } = breaks.severance(bytes?.length);
+    if (bytes !== undefined && passedBytes > 0)
+      this.#deliver({ kind: 'data', bytes: bytes.subarray(0, passedBytes) });
     for (const end of [this, this.#peer as Socket]) {
       end.#severedBy = breaks;
-      end.#transmit({ kind: 'reset' });
+      end.#faultsFin = isOrderly ? { kind: 'fin' } : undefined;
+      end.#transmit(end.#faultsFin ?? { kind: 'reset' });
     }
   }
 
@@ -569,6 +604,7 @@ export class Socket {
   keepAlive(): boolean {
     const [network, peer] = [this.#network, this.#peer];
     if (peer === undefined || this.#stalled.length > 0) return true;
+    if (network.silencerOf(this) !== undefined) return false;
     if (network.isBlocked(this.machine, this.remote) || network.isCut(this.remote, this.machine))
       return false;
     if (peer.isAbandoned && !peer.isEnded) peer.#transmit({ kind: 'reset' });
@@ -612,12 +648,12 @@ export class Socket {
     });
   }
 
-  #transmit(segment: Segment): void {
+  #transmit(segment: Segment, laterUs = 0): void {
     const { queue } = this.#network;
     // The data may have arrived before this segment does.
     if (segment !== this.#lastData) this.#lastData = undefined;
     const latencyUs = this.#network.latencyUs(this.machine, this.remote);
-    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, queue.nowUs + latencyUs);
+    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, queue.nowUs + latencyUs + laterUs);
     this.#watched('sent', segment);
     const travel = (): void => {
       if (this.#isHeld(segment, travel)) return;
@@ -649,9 +685,23 @@ export class Socket {
   }
 
   #arrive(segment: Segment): void {
-    if (segment.kind === 'data' && this.#severedBy === undefined) this.#network.offerToBreaks(this);
-    if (this.#severedBy !== undefined && segment.kind !== 'reset') return;
+    const silencer = this.#network.silencerOf(this);
+    if (silencer !== undefined) {
+      silencer.disturb(this.dialler);
+      return;
+    }
+    const isData = segment.kind === 'data';
+    if (isData && this.#faultsFin !== undefined)
+      (this.#peer as Socket).#transmit({ kind: 'reset' });
+    else if (isData && this.#severedBy === undefined)
+      this.#network.offerToBreaks(this, segment.bytes);
+    if (this.#severedBy !== undefined && segment.kind !== 'reset' && segment !== this.#faultsFin)
+      return;
     this.#watched('arrived', segment);
+    this.#deliver(segment);
+  }
+
+  #deliver(segment: Segment): void {
     const peer = this.#peer;
     if (peer === undefined) return;
     if (peer.isAbandoned) {
@@ -688,6 +738,7 @@ export class Socket {
   #read(segment: Segment): void {
     if (segment.kind !== 'data') {
       if (this.owner?.kernel !== undefined) {
+        if (this.dialledPort !== 0) this.#severedBy?.disturb(this);
         this.owner.kernel.ended();
         return;
       }
@@ -714,7 +765,7 @@ export class Socket {
     this.#output.length = 0;
     this.#network.forget(this);
     if (wasEnded) return;
-    if (this.dialledPort !== 0) this.#severedBy?.broken.push('');
+    if (this.dialledPort !== 0) this.#severedBy?.disturb(this);
     owner?.closed(reason, code);
   }
 }

@@ -14,7 +14,11 @@ import {
   openEngine,
   type ServerImage,
 } from '../../../harness/doors/containers.ts';
-import { type ContainerHost, diskProgram } from '../../../harness/doors/running.ts';
+import {
+  type ContainerHost,
+  diskProgram,
+  interceptorProgram,
+} from '../../../harness/doors/running.ts';
 import { bundleOnce } from '../../../harness/doors/store.ts';
 import type { RealWorldName, WorldPlan } from '../../../jobs/doors/runs.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
@@ -83,7 +87,12 @@ export async function makeRealWorld(
   const { cluster, seed, zoo = [], systemFolder: jars } = plan;
   const system = serversOf(plan);
   const tested = { zoo, system, jars };
-  const options = { cluster, seed, diskProgram: diskProgram() };
+  const options = {
+    cluster,
+    seed,
+    diskProgram: diskProgram(),
+    interceptorProgram: interceptorProgram(),
+  };
   if (name === 'container') {
     return engine.makeContainerWorld({
       ...options,

@@ -19,7 +19,8 @@ import {
 } from './link-steps.ts';
 import { killSteps } from './server-steps.ts';
 
-interface Row extends Pick<FaultKind, 'name' | 'title' | 'draw' | 'stopsClock' | 'deposes'> {
+interface Row
+  extends Pick<FaultKind, 'name' | 'title' | 'draw' | 'stopsClock' | 'deposes' | 'manner'> {
   readonly isOfServers?: true;
   steps(scene: Scene, params: FaultParams): FaultSteps;
 }
@@ -32,6 +33,7 @@ const drawOneNode: Row['draw'] = (prng) => ({ target: oneNode(prng), params: {} 
 const rows: readonly Row[] = [
   {
     name: 'cut',
+    manner: 'silences',
     title: 'nothing passes between one node and ZooKeeper, and neither is notified',
     draw: drawOneNode,
     steps: (scene) => cutSteps(scene),
@@ -87,6 +89,7 @@ const rows: readonly Row[] = [
   },
   {
     name: 'outage',
+    manner: 'stops',
     title: "all of ZooKeeper's servers are killed",
     isOfServers: true,
     draw: () => ({ target: { pick: 'any' }, params: {} }),

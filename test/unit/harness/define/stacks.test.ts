@@ -39,7 +39,7 @@ const composed = { compose: 'compose.yaml', nodes: ['a'], open() {} };
 
 test.each([
   [() => postgres({ version: 16 }), 'no option version'],
-  [() => redis({ faults: ['pause'] }), 'faults must be'],
+  [() => redis({ faults: ['sleep'] }), 'faults must be'],
   [() => service({}), 'program of service()'],
   [() => defineSystem({ ...composed, nodes: 3 }), 'names of different services'],
   [() => defineSystem({ ...composed, program() {} }), 'both `compose` and `program`'],

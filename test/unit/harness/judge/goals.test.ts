@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { redis } from '../../../../src/entry/services.ts';
 import { defineSystem, defineWorkload } from '../../../../src/harness/index.ts';
-import { goalsOf, uncountedFaults, workAtStake } from '../../../../src/harness/judge/goals.ts';
+import { faultNotes } from '../../../../src/harness/judge/fault-notes.ts';
+import { goalsOf, workAtStake } from '../../../../src/harness/judge/goals.ts';
 
 const plan = { cluster: { nodes: 2 }, clients: [{}] };
 const faultOf = (kind, nodes) => ({
@@ -45,7 +46,7 @@ test('a fault that cannot apply to a service is left out, unless no fault has me
   };
   expect(missedGoals([missed, faultOf('db-kill', [])])).toBe(0);
   expect(missedGoals([missed, faultOf('kill', [1])])).toBe(1);
-  expect(uncountedFaults([missed, { ...missed }])).toEqual([
+  expect(faultNotes({ plan, history: [], faults: [missed, { ...missed }] })).toEqual([
     'db-power-loss is left out: db had written nothing',
   ]);
 });

@@ -1,4 +1,5 @@
 /** The Compose project of one run. Compose creates its containers, and starts them in the order of `depends_on`. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
@@ -9,8 +10,9 @@ import { buildOrder } from './built-images.ts';
 import { composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
 import { foreignMount, kindOf } from './host-paths.ts';
-import { OtherService } from './other-service.ts';
+import type { OtherService } from './other-service.ts';
 import { agentOf, buildsOf, dockerfileOf, type Project, projectFile } from './project-file.ts';
+import { ComposeTarget } from './service-target.ts';
 
 const LABEL = 'com.docker.compose';
 /** Docker waits so long before the first restart, and twice as long before each further one. */
@@ -86,7 +88,8 @@ export class ComposeProject {
   }
 
   /** Adds the services that are no nodes to `used`. */
-  watchOthers(used: UsedServices): void {
+  watchOthers(used: UsedServices, agents: readonly ContainerAgent[]): void {
+    const filters = agents.map(({ packetFilter }) => packetFilter);
     const { file } = this.#system;
     for (const [key, { Id, Config }] of this.#containers) {
       const service = file.services[key];
@@ -95,7 +98,7 @@ export class ComposeProject {
       const serves = Boolean(service.ports ?? service.expose ?? service.healthcheck);
       const container = this.#docker.getContainer(Id);
       const make = (print: (line: string) => void): OtherService =>
-        new OtherService(container, serves && !isJob(file, key), print);
+        new ComposeTarget(filters, container, serves && !isJob(file, key), print);
       this.#others.push(used.adopt(number === '1' ? key : `${key}#${number}`, make));
     }
   }

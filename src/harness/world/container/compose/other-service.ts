@@ -8,11 +8,11 @@ import { readLines, type Streams } from '../pod.ts';
 
 const LOOK_MS = 500;
 const LAST_LINES = 12;
-/** A service that was started again so recently may not serve yet. */
-const RESTART_MS = 2000;
+/** As for Docker, a start has succeeded only when the container has run for so long. */
+const RESTART_MS = 10_000;
 
 export class OtherService implements RunningService {
-  readonly #container: Docker.Container;
+  protected readonly container: Docker.Container;
   readonly #isServer: boolean;
   readonly #print: (line: string) => void;
   readonly #timer = setInterval(() => void this.look(), LOOK_MS).unref();
@@ -23,6 +23,9 @@ export class OtherService implements RunningService {
   #printedNs = 0n;
   #restarts = 0;
   #restartedMs = -Infinity;
+  /** When the engine was last asked. A slow engine must not make a life look longer than it was. */
+  #askedMs = 0;
+  #isWatched = true;
   /** The engine shows the exit code only until the next start. */
   #how = '';
   #failure: string | undefined;
@@ -30,7 +33,7 @@ export class OtherService implements RunningService {
 
   /** `isServer`: the container has to keep running, so that also an exit with 0 is a failure. */
   constructor(container: Docker.Container, isServer: boolean, print: (line: string) => void) {
-    this.#container = container;
+    this.container = container;
     this.#isServer = isServer;
     this.#print = print;
   }
@@ -44,7 +47,7 @@ export class OtherService implements RunningService {
   restarts(): ServiceEnd | undefined {
     if (this.#restarts === 0) return undefined;
     const text = `ended ${counted(this.#restarts, 'time')}${this.#how}, and its policy starts it again`;
-    return performance.now() - this.#restartedMs > RESTART_MS
+    return this.#askedMs - this.#restartedMs > RESTART_MS
       ? { state: 'restarted', text }
       : { state: 'restarting', text: this.#withOutput(text) };
   }
@@ -59,6 +62,17 @@ export class OtherService implements RunningService {
     return this.#looked;
   }
 
+  protected fail(why: string): void {
+    if (!this.#isOver) this.#failure ??= why;
+  }
+
+  /** An end is no failure while the service is not watched. */
+  protected async watch(isWatched: boolean): Promise<void> {
+    await this.look();
+    this.#isWatched = isWatched;
+    await this.#looked;
+  }
+
   async leave(): Promise<void> {
     await this.look();
     this.close();
@@ -71,8 +85,9 @@ export class OtherService implements RunningService {
   }
 
   async #look(): Promise<void> {
-    if (this.#isOver) return;
-    const { State, RestartCount, Config } = await this.#container.inspect();
+    if (this.#isOver || !this.#isWatched) return;
+    this.#askedMs = performance.now();
+    const { State, RestartCount, Config } = await this.container.inspect();
     if (State.Status === 'created') return;
     if (State.Restarting || RestartCount > this.#restarts) this.#restartedMs = performance.now();
     this.#restarts = RestartCount;
@@ -100,8 +115,8 @@ export class OtherService implements RunningService {
       this.#print(line);
       if (this.#lastLines.push(shortened(line)) > LAST_LINES) this.#lastLines.shift();
     };
-    const stream = await this.#container.logs(options);
-    const output = readLines(this.#container, stream, { onLine, onErrorLine: onLine }, hasTerminal);
+    const stream = await this.container.logs(options);
+    const output = readLines(this.container, stream, { onLine, onErrorLine: onLine }, hasTerminal);
     void output.ended.then(() => {
       this.#output = undefined;
     });

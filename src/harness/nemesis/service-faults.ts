@@ -2,31 +2,33 @@
 
 import { forAll } from '../../base/for-all.ts';
 import type { Prng } from '../../base/prng.ts';
+import { type BreakOrder, Breaks } from '../interfaces/breaks.ts';
 import {
-  type BreakOrder,
-  Breaks,
-  drawPercent,
   type FaultContext,
   type FaultKind,
   type FaultSteps,
-  type FaultTarget,
   MIN_DELAY_MS,
-  PERCENT,
-  type ServiceLink,
-  type ServiceProgram,
-  type World,
-} from '../../harness/doors/basics.ts';
-import { gapOf } from '../../harness/doors/simulation.ts';
+} from '../interfaces/fault-kind.ts';
+import type { ServiceChange, ServiceLink, ServiceTarget } from '../interfaces/service-program.ts';
+import type { World } from '../interfaces/world.ts';
+import type { FaultTarget } from '../plan/plan.ts';
+import { gapOf } from '../world/shared/released-world.ts';
+import { disturbances, disturbing } from './connection-faults.ts';
+import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
-  readonly service: ServiceProgram;
+  readonly service: ServiceTarget;
   readonly world: World;
 }
 
 type Steps = { -readonly [Key in keyof FaultSteps]: FaultSteps[Key] };
 
-interface Row extends Pick<FaultKind, 'title' | 'draw' | 'allowed' | 'stopsClock' | 'deposes'> {
+interface Row
+  extends Pick<
+    FaultKind,
+    'title' | 'draw' | 'allowed' | 'stopsClock' | 'deposes' | 'manner' | 'needsPhase' | 'optional'
+  > {
   readonly isOfServer?: true;
   steps(scene: Scene): FaultSteps;
 }
@@ -37,29 +39,35 @@ const TRAFFIC_MS = 6000;
 
 const oneNode = (prng: Prng): FaultTarget => ({ pick: prng.pick(['leader', 'any'] as const) });
 const drawNothing: Row['draw'] = () => ({ target: { pick: 'any' }, params: {} });
-const drawBreaks: Row['draw'] = (prng, { nodes }) => ({
-  target: { nodes: Array.from({ length: nodes }, (_, index) => index + 1) },
-  params: { percent: drawPercent(prng) },
-});
+
+function breaking(how: BreakOrder['how']): Row {
+  const { params, ...common } = disturbing(how);
+  return {
+    ...common,
+    title: `the connections of the nodes with the service ${disturbances[how].effect}`,
+    stopsClock: true,
+    draw: (prng, { nodes }) => ({
+      target: { nodes: Array.from({ length: nodes }, (_, index) => index + 1) },
+      params: params(prng),
+    }),
+    steps: (scene) => breakSteps(scene, how),
+  };
+}
+
+const ofServer = {
+  isOfServer: true,
+  stopsClock: true,
+  manner: 'stops',
+  draw: drawNothing,
+} as const;
 
 const rows = {
-  reset: {
-    title: 'the connections of the nodes with the service are reset',
-    allowed: { percent: PERCENT },
-    stopsClock: true,
-    draw: drawBreaks,
-    steps: (scene) => breakSteps(scene, 'reset'),
-  },
-  'lose-reply': {
-    title: 'the service carries out writes, and a reset takes the place of their replies',
-    allowed: { percent: PERCENT },
-    stopsClock: true,
-    draw: drawBreaks,
-    steps: (scene) => breakSteps(scene, 'lose-reply'),
-  },
+  reset: breaking('reset'),
+  'lose-reply': breaking('lose-reply'),
   cut: {
     title: 'nothing passes between one node and the service, and neither is notified',
     deposes: true,
+    manner: 'silences',
     draw: (prng) => ({ target: oneNode(prng), params: {} }),
     steps: (scene) => slowSteps(scene, Infinity, (link, isOn) => link.setCut(isOn)),
   },
@@ -73,23 +81,52 @@ const rows = {
     },
   },
   kill: {
+    ...ofServer,
     title: 'kill -9 of the service',
-    isOfServer: true,
-    stopsClock: true,
-    draw: drawNothing,
-    steps: (scene) => stopSteps(scene, 'kill'),
+    optional: { refusesAfterMs: 0 },
+    steps: (scene) => stopSteps(scene, { action: 'kill' }),
   },
   'power-loss': {
+    ...ofServer,
     title: 'the machine of the service loses its power',
-    isOfServer: true,
-    stopsClock: true,
-    draw: drawNothing,
-    steps: (scene) => stopSteps(scene, 'power-loss'),
+    steps: (scene) => stopSteps(scene, { action: 'power-loss' }),
   },
-} as const satisfies Record<string, Row>;
+  close: breaking('close'),
+  truncate: breaking('truncate'),
+  fragment: breaking('fragment'),
+  'half-open': breaking('half-open'),
+  sigterm: {
+    ...ofServer,
+    title: 'the service gets SIGTERM, and a kill if it has not ended in time',
+    needsPhase: true,
+    optional: { refusesAfterMs: 0 },
+    allowed: { graceMs: GRACE_MS },
+    draw: () => ({ target: { pick: 'any' }, params: { graceMs: SIGTERM_GRACE_MS } }),
+    steps: (scene) => stopSteps(scene, { action: 'kill', graceMs: Number(scene.params.graceMs) }),
+  },
+  pause: {
+    ...ofServer,
+    title: 'the service stands still (SIGSTOP) and then goes on',
+    manner: 'silences',
+    needsPhase: true,
+    steps: pauseSteps,
+  },
+} as const satisfies Record<ServiceFault, Row>;
 
 /** A fault of a service, without the name of the service in front. */
-export type ServiceFault = 'reset' | 'lose-reply' | 'cut' | 'delay' | 'kill' | 'power-loss';
+export type ServiceFault =
+  | 'reset'
+  | 'lose-reply'
+  | 'cut'
+  | 'delay'
+  | 'kill'
+  | 'power-loss'
+  | 'close'
+  | 'truncate'
+  | 'fragment'
+  | 'half-open'
+  | 'sigterm'
+  | 'pause';
 export const SERVICE_FAULTS = Object.keys(rows) as readonly ServiceFault[];
 
 /** The parameter of a cluster for which this service gets a mounted disk. */
@@ -98,10 +135,15 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault): FaultKind {
   const { steps, isOfServer, ...row }: Row = rows[fault];
+  const serviceIn = (world: World): ServiceTarget =>
+    world.used?.get(name) as unknown as ServiceTarget;
   return {
     allowed: {},
     ...row,
     name: `${name}-${fault}`,
+    service: name,
+    whyNoTraffic: (world, done) =>
+      serviceIn(world).users(({ length }) => done(length === 0 ? unused(name) : undefined)),
     family: 'own',
     lane: 'client',
     needs: [],
@@ -120,7 +162,7 @@ export function serviceFault(name: string, fault: ServiceFault): FaultKind {
           ...context,
           name,
           world,
-          service: world.used?.get(name) as unknown as ServiceProgram,
+          service: serviceIn(world),
         }),
     }),
   };
@@ -137,8 +179,11 @@ function breakSteps(
   const steps: Steps = {
     evidence: unused(name),
     start(done) {
-      ends = open.map(({ node, breaks }) => service.linkOf(node).breakConnections(breaks));
-      done();
+      service.users((users) => {
+        if (users.length > 0) steps.evidence = `no node had traffic with ${name} at that time`;
+        ends = open.map(({ node, breaks }) => service.linkOf(node).breakConnections(breaks));
+        done();
+      });
     },
     heal(done) {
       for (const end of ends.splice(0)) end();
@@ -156,6 +201,8 @@ function breakSteps(
         }) => {
           if (first === undefined) return [];
           if (how === 'reset') return `node ${node} got a reset`;
+          if (how !== 'lose-reply')
+            return `a connection of node ${node} was ${disturbances[how].word}`;
           return `node ${node} lost ${first === '' ? 'a reply' : `the reply to ${first}`}`;
         },
       );
@@ -169,7 +216,7 @@ function breakSteps(
 }
 
 const unused = (name: string): string =>
-  `no node used ${name} through the address that program() gets`;
+  `no node used ${name} through the address that it was given`;
 
 /** Makes the round trips of the victims' links take so long. */
 function slowSteps(
@@ -186,7 +233,7 @@ function slowSteps(
       for (const link of links) set(link, isOn);
       done();
     };
-  return whenUsed(scene, {
+  return whenUsed(scene, victims, {
     evidence: `${name} ${isCut ? 'does not answer' : `takes ${tripMs} ms to answer`} through the link of node ${victims.join(', ')}`,
     start: setAll(true),
     heal: setAll(false),
@@ -204,31 +251,51 @@ function slowSteps(
   });
 }
 
-function stopSteps(scene: Scene, action: 'kill' | 'power-loss'): Steps {
-  const { name, service } = scene;
-  const steps: Steps = whenUsed(scene, {
+function stopSteps(scene: Scene, change: ServiceChange): Steps {
+  const { name, service, nodes, world, params } = scene;
+  let refusing: { cancel(): void } | undefined;
+  const steps: Steps = whenUsed(scene, nodes, {
     evidence: `${name} does not serve`,
     start: (done) =>
-      service.change(action, (error) => {
-        const evidence = action === 'kill' ? undefined : service.whyUnmet?.();
+      service.change(change, (error) => {
+        const evidence = change.action === 'kill' ? undefined : service.whyUnmet?.();
         if (evidence !== undefined) Object.assign(steps, { isMissed: true, evidence });
+        if (params.refusesAfterMs !== undefined)
+          refusing = world.schedule(Number(params.refusesAfterMs), () => service.refuse?.());
         done(error);
       }),
-    heal: (done) => service.change('start', done),
+    heal(done) {
+      refusing?.cancel();
+      service.change({ action: 'start' }, done);
+    },
     verify: (done) => service.isServing((isServing) => done(!isServing)),
   });
   return steps;
 }
 
-/** A fault of a service that no node uses tests nothing. */
-function whenUsed({ name, service, world }: Scene, steps: Steps): Steps {
+function pauseSteps(scene: Scene): Steps {
+  const { name, service, nodes } = scene;
+  return whenUsed(scene, nodes, {
+    evidence: `${name} stands still`,
+    start: (done) => service.change({ action: 'pause' }, done),
+    heal: (done) => service.change({ action: 'resume' }, done),
+    verify: (done) => service.isPaused(done),
+  });
+}
+
+/** A fault tests nothing if none of the nodes that it concerns uses the service. */
+function whenUsed({ name, service, world }: Scene, nodes: readonly number[], steps: Steps): Steps {
   const { start } = steps;
   const untilNs = world.nowNs() + TRAFFIC_MS * 1e6;
-  steps.start = (done) => {
-    if (!service.isUsed() && world.nowNs() < untilNs)
-      return void world.schedule(100, () => steps.start(done));
-    if (!service.isUsed()) Object.assign(steps, { isMissed: true, evidence: unused(name) });
-    start(done);
-  };
+  steps.start = (done) =>
+    service.users((users) => {
+      if (users.length === 0 && world.nowNs() < untilNs)
+        return void world.schedule(100, () => steps.start(done));
+      const evidence =
+        users.length === 0 ? unused(name) : `node ${nodes.join(', ')} had no traffic with ${name}`;
+      if (!nodes.some((node) => users.includes(node)))
+        Object.assign(steps, { isMissed: true, evidence });
+      start(done);
+    });
   return steps;
 }

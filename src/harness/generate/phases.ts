@@ -1,0 +1,215 @@
+/**
+ * Fills the time limit of a default run with phases. The first one mixes all faults. Each later one has one or few kinds, as in swarm
+ * testing, so that no fault hides the effect of another. Nodes come before services, because a restart cures a stuck client. The long
+ * outage comes last, so that its damage lasts until the final reads.
+ */
+import type { Prng } from '../../base/prng.ts';
+import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
+import { ACKNOWLEDGED, type PlanFault, type PlanPhase } from '../plan/plan.ts';
+import { type Choice, groupsOf, hasOwnPhase, type Phase, phasesFor } from './phase-table.ts';
+
+/** The default time limit. A longer run has several rounds of about this length. */
+export const PHASES_MS = 90_000;
+/** The first phase gets this time before any other gets some. */
+const MIXED_MS = 10_000;
+const MIN_PHASE_MS = 1500;
+const MIN_LONG_MS = 6000;
+const MIN_HOLD_MS = 50;
+/** The clients are silent for so long before an outage, so that their connections are idle. */
+const IDLE_MS = 1500;
+const LEAD_MS = 100;
+/** About so long a process needs to end and to serve again. */
+const RESTART_MS = 800;
+const ACKNOWLEDGED_WITHIN_MS = 1000;
+/** The share of the time limit that a run may wait, beside it, for leases to expire. */
+const TAKEOVER_SHARE = 0.4;
+
+export interface PhaseOptions {
+  readonly kinds: readonly FaultKind[];
+  readonly timeLimitMs: number;
+  readonly draw: DrawContext;
+  readonly prng: Prng;
+  /** The nodes may not use some services at all, as in a Compose file. Their faults then share the time of one service. */
+  readonly hasSpareServices: boolean;
+  /** Draws overlapping faults of these kinds for so long. */
+  mix(kinds: readonly FaultKind[], lengthMs: number, round: number): readonly PlanFault[];
+}
+
+export interface Phased {
+  readonly faults: readonly PlanFault[];
+  readonly phases: readonly PlanPhase[];
+  readonly omitted: readonly string[];
+}
+
+export function drawPhases(options: PhaseOptions): Phased {
+  const writer = new PhaseWriter(options);
+  const rounds = Math.max(1, Math.floor(options.timeLimitMs / PHASES_MS));
+  for (let round = 0; round < rounds; round++)
+    writer.addRound(round, Math.floor((options.timeLimitMs * (round + 1)) / rounds));
+  const { faults, phases, omitted } = writer;
+  return { faults, phases, omitted: [...omitted] };
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+const endOf = ({ at = 0, heal }: PlanFault): number => at + (heal === 'final' ? 0 : heal.after);
+const isOfService = ({ choices }: Phase): boolean => choices[0]?.[0]?.service !== undefined;
+
+class PhaseWriter {
+  readonly faults: PlanFault[] = [];
+  readonly phases: PlanPhase[] = [];
+  readonly omitted = new Set<string>();
+  readonly #options: PhaseOptions;
+  readonly #prng: Prng;
+  #atMs = 0;
+
+  constructor(options: PhaseOptions) {
+    this.#options = options;
+    this.#prng = options.prng;
+  }
+
+  addRound(round: number, untilMs: number): void {
+    const { kinds } = this.#options;
+    const roundMs = untilMs - this.#atMs;
+    const all = phasesFor(kinds, this.#prng);
+    const scale = Math.min(1, roundMs / PHASES_MS);
+    const leastMs = ({ longMs, isOutage }: Phase): number =>
+      longMs === undefined
+        ? MIN_PHASE_MS
+        : Math.max(MIN_LONG_MS, Math.floor(longMs * scale)) +
+          (isOutage ? IDLE_MS : 0) +
+          2 * LEAD_MS;
+    let spareMs = roundMs - MIXED_MS;
+    const fitting = all.filter((phase) => {
+      const fits = leastMs(phase) <= spareMs;
+      if (fits) spareMs -= leastMs(phase);
+      else this.omitted.add(phase.title);
+      return fits;
+    });
+    const weights = sum(fitting.map(({ weight }) => weight));
+    // Replicas need overlapping faults most, and some kinds run only there.
+    const mixWeight =
+      (all.some(isOfService) ? 1 : 16) + 2 * kinds.filter((one) => !hasOwnPhase(one)).length;
+    this.#addMix(
+      round,
+      MIXED_MS + Math.floor((spareMs * mixWeight) / (weights + mixWeight)),
+      fitting.length === 0 ? roundMs : undefined,
+    );
+    spareMs = Math.max(0, untilMs - this.#atMs - sum(fitting.map(leastMs)));
+    const rank = (phase: Phase): number => (phase.isOutage ? 2 : Number(isOfService(phase)));
+    for (const phase of this.#prng.shuffle(fitting).sort((a, b) => rank(a) - rank(b))) {
+      const lengthMs = leastMs(phase) + Math.floor((spareMs * phase.weight) / (weights || 1));
+      const others = all.filter((one) => one.longMs === undefined && rank(one) >= rank(phase));
+      if (phase.longMs === undefined) this.#addShort(phase, lengthMs, others);
+      else this.#addLong(phase, lengthMs);
+      this.#atMs += lengthMs;
+    }
+  }
+
+  #addMix(round: number, shareMs: number, wholeMs: number | undefined): void {
+    const { kinds, hasSpareServices, mix } = this.#options;
+    const usual = kinds.filter(({ needsPhase }) => needsPhase !== true);
+    const groups = hasSpareServices ? groupsOf(usual.filter(({ service }) => service)) : [];
+    const groupOf = (name: string): Choice | undefined =>
+      groups.find((group) => group.some((kind) => kind.name === name));
+    const firsts = usual.filter((kind) => (groupOf(kind.name)?.[0] ?? kind) === kind);
+    const drawn = mix(firsts, wholeMs ?? shareMs, round);
+    this.phases.push({ at: this.#atMs, load: 'steady' });
+    for (const fault of drawn) {
+      const chain = this.#prng.shuffle(groupOf(fault.kind) ?? []).map(({ name }) => name);
+      const id = round === 0 ? fault.id : `${fault.id}r${round}`;
+      const moved = { ...fault, id, at: this.#atMs + (fault.at ?? 0) };
+      this.#addChain(chain.length === 0 ? [moved] : chain.map((kind) => ({ ...moved, kind })));
+    }
+    this.#atMs += Math.max(wholeMs ?? shareMs, ...drawn.map(endOf));
+  }
+
+  /** `others`: phases whose faults get the time of those that find no traffic. */
+  #addShort({ choices, load }: Phase, lengthMs: number, others: readonly Phase[]): void {
+    const prng = this.#prng;
+    const spare = others.flatMap((one) => one.choices).filter(([kind]) => kind?.manner);
+    const busy = spare.filter(([kind]) => kind?.service && kind.manner === 'breaks');
+    const sure = spare.flat().filter(({ whyNoTraffic }) => whyNoTraffic === undefined);
+    this.phases.push({ at: this.#atMs, load });
+    let offsetMs = LEAD_MS;
+    for (let turn = 0; turn < choices.length || offsetMs < lengthMs - 300; turn++) {
+      const chain = prng.shuffle(choices[turn % choices.length] as Choice);
+      const [first] = chain as [FaultKind];
+      if (first.whyNoTraffic && !first.service && busy.length > 0) chain.push(...prng.pick(busy));
+      if (first.whyNoTraffic && sure.length > 0) chain.push(prng.pick(sure));
+      const leftMs = (lengthMs - offsetMs) / Math.max(1, choices.length - turn);
+      const [holdMs, gapMs] = timesOf(first, leftMs, prng);
+      const at = this.#atMs + Math.min(offsetMs, lengthMs - LEAD_MS);
+      this.#addChain(chain.map((kind) => this.#aimed(kind, this.#faultOf(kind, at, holdMs))));
+      offsetMs += holdMs + gapMs;
+    }
+  }
+
+  #addLong({ choices: [choice = []], load, isOutage }: Phase, lengthMs: number): void {
+    const leadMs = LEAD_MS + (isOutage ? IDLE_MS : 0);
+    const holdMs = lengthMs - leadMs - LEAD_MS;
+    // Calls that wait during an outage matter too, so the silence ends before it does.
+    const silence = isOutage && { silentMs: leadMs + Math.floor(holdMs * 0.7) };
+    this.phases.push({ at: this.#atMs, load, ...silence });
+    const nodes = Array.from({ length: this.#options.draw.nodes }, (_, index) => index + 1);
+    this.#addChain(
+      this.#prng.shuffle(choice).map((kind) => ({
+        ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
+        ...(kind.service && { target: { nodes } }),
+      })),
+    );
+  }
+
+  #faultOf(kind: FaultKind, at: number, holdMs: number): PlanFault {
+    const { target, params } = kind.draw(this.#prng, this.#options.draw);
+    const id = `p${this.phases.length}.${this.faults.length + 1}`;
+    // Libraries treat a connection that ends at once differently from one that is refused, so an outage has both.
+    const refusal = kind.optional?.refusesAfterMs !== undefined && { refusesAfterMs: holdMs >> 1 };
+    return {
+      id,
+      at,
+      kind: kind.name,
+      target,
+      params: { ...params, ...refusal },
+      heal: { after: holdMs },
+    };
+  }
+
+  /** A stop comes just after an acknowledgement. The silence of one node lasts until its lease has expired, if it holds one. */
+  #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
+    const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
+    if (kind.manner === 'silences' && isOfOne && this.#options.draw.nodes > 1)
+      return {
+        ...fault,
+        takeoverMs: Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs)),
+      };
+    if (kind.manner !== 'stops') return fault;
+    const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
+    return {
+      ...fault,
+      when,
+      ...(isOfOne && this.#prng.chance(700) && { target: { pick: 'reporter' } }),
+    };
+  }
+
+  /** Each fault takes the place of the one before it. */
+  #addChain([first, ...others]: readonly PlanFault[]): void {
+    if (first === undefined) return;
+    const idOf = (place: number): string => (place === 0 ? first.id : `${first.id}-${place}`);
+    this.faults.push(
+      first,
+      ...others.map((fault, place) => ({ ...fault, id: idOf(place + 1), insteadOf: idOf(place) })),
+    );
+  }
+}
+
+/** Returns how long a fault holds, and the time from its heal to the next one. Short times are as likely as long ones. */
+function timesOf(kind: FaultKind, leftMs: number, prng: Prng): [holdMs: number, gapMs: number] {
+  const between = (least: number, most: number): number => {
+    const top = Math.max(least, Math.floor(Math.min(most, leftMs)));
+    return prng.int(least, Math.max(least, prng.pick([top >> 3, top >> 1, top])));
+  };
+  if (kind.manner === 'breaks') return [between(MIN_HOLD_MS, 600), between(100, 600)];
+  if (kind.manner === 'stops') return [between(MIN_HOLD_MS, 2000), RESTART_MS + between(0, 400)];
+  if (kind.subfamily === 'pause') return [prng.int(150, 250), prng.int(40, 120)];
+  return [between(500, kind.maxHoldMs), between(100, 1500)];
+}

@@ -1,0 +1,71 @@
+/** The notes of a pass on its faults: which ones met traffic, which met nothing, and for which there was no time. */
+import { formatTime } from '../../checker/doors/results.ts';
+import { factsOf } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
+
+export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
+  isMissed === true || whyUnmet !== undefined;
+
+const OMITTED_MAX = 6;
+
+/** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
+export function faultNotes(evidence: Evidence): string[] {
+  const { plan, faults = [] } = evidence;
+  const { omitted = [] } = plan;
+  const more = omitted.length > OMITTED_MAX ? ' and more' : '';
+  return [
+    ...(plan.file === undefined ? [] : metTraffic(faults)),
+    ...(omitted.length === 0
+      ? []
+      : [
+          `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
+        ]),
+    ...leftOut(evidence),
+  ];
+}
+
+/** One line, unless no fault has counted. */
+export function metTraffic(all: readonly FaultRecord[]): string[] {
+  const faults = all.filter(hasCounted);
+  const lengthOf = ({ applied = 0, healed = applied }: FaultRecord): number => healed - applied;
+  const [longest] = faults.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  if (longest === undefined) return [];
+  const kinds = [...new Set(faults.map(({ kind }) => kind))].sort();
+  const counts = kinds.map(
+    (name) => `${faults.filter(({ kind }) => kind === name).length} ${name}`,
+  );
+  return [
+    `these faults met traffic: ${counts.join(', ')}; the longest was ${longest.kind}, for ${formatTime(lengthOf(longest))}`,
+  ];
+}
+
+/** Kinds with the same reason share a line. A single fault of a disk has a line, because its reason says what to change. */
+function leftOut(evidence: Evidence): string[] {
+  const { faults = [] } = evidence;
+  const { timeline } = factsOf(evidence);
+  const isOfDisk = ({ id, whyUnmet }: FaultRecord): boolean =>
+    whyUnmet !== undefined &&
+    timeline.faults.some((one) => one.id === id && one.injections.every((item) => 'node' in item));
+  const unmet = [
+    ...factsOf(evidence)
+      .notes('left-out')
+      .map(({ value }) => value),
+    ...faults
+      .filter((fault) => hasMetNothing(fault) && !isOfDisk(fault))
+      .map(({ kind, whyUnmet, evidence: seen }) => ({ kind, why: whyUnmet ?? seen })),
+  ].filter(
+    ({ kind }, index, all) =>
+      all.findIndex((one) => one.kind === kind) === index &&
+      !faults.some((fault) => fault.kind === kind && hasCounted(fault)),
+  );
+  return [
+    ...faults
+      .filter(isOfDisk)
+      .map(({ id, kind, whyUnmet }) => `fault ${id} (${kind}) did not count: ${whyUnmet}`),
+    ...[...new Set(unmet.map(({ why }) => why))].map((reason) => {
+      const kinds = unmet.filter(({ why }) => why === reason).map(({ kind }) => kind);
+      return `${kinds.join(', ')} ${kinds.length === 1 ? 'is' : 'are'} left out: ${reason}`;
+    }),
+  ];
+}

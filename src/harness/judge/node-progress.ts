@@ -1,0 +1,67 @@
+/** Reports the nodes and calls that were stuck while no fault was open. run/progress.ts has noted them during the run. */
+import { counted } from '../../base/counted.ts';
+import {
+  type Checker,
+  Findings,
+  formatTime,
+  type HistoryEntry,
+} from '../../checker/doors/results.ts';
+import { factsOf, type Stuck } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+import { faultName } from './losses.ts';
+import { errorsIn } from './workload-mistakes.ts';
+
+/** The first call without an answer may begin a moment before the fault that hits it. */
+const IN_FLIGHT_NS = 0.1e9;
+
+export const nodeProgress: Checker<Evidence> = {
+  name: 'node-progress',
+  promise: 'each node answers, and each call ends, while no fault is open',
+  property: 'Unavailable',
+  layer: 'progress',
+  check(evidence) {
+    const { cluster, knobs } = evidence.plan;
+    if (knobs.progressMs === undefined) return [];
+    const findings = new Findings();
+    findings.looked = cluster.nodes;
+    for (const { value, time } of factsOf(evidence).notes('stuck')) {
+      findings.add({
+        kind: value.what === 'node' ? 'stuck-node' : 'stuck-call',
+        message: describe(value, time, evidence),
+        entries: [value.first],
+        time,
+        nodes: [value.node],
+      });
+    }
+    const good = `no node and no call was stuck for ${knobs.progressMs / 1000} s`;
+    return [findings.result('node-progress', 'nodes', good)];
+  },
+};
+
+function describe({ what, node, first, calls }: Stuck, time: number, evidence: Evidence): string {
+  const { history, plan } = evidence;
+  const invoke = history[first] as HistoryEntry;
+  const before = factsOf(evidence).timeline.faults.filter(
+    ({ requested }) => requested <= invoke.time + IN_FLIGHT_NS,
+  );
+  const fault =
+    before.findLast(({ nodes }) => nodes.length === 0 || nodes.includes(node)) ?? before.at(-1);
+  const cause = fault
+    ? `after ${faultName(fault)} (at ${formatTime(fault.applied)})`
+    : 'before any fault';
+  const calm = `although no fault was open for the last ${(plan.knobs.progressMs ?? 0) / 1000} s`;
+  if (what === 'call') {
+    const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
+    return (
+      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)}, ${cause}, and had not ended at ${formatTime(time)}${more}, ${calm}. ` +
+      `If it may wait for ever, add mayHang: ['${invoke.f}'] to the workload`
+    );
+  }
+  const errors = errorsIn(
+    history.slice(first).filter((one) => one.node === node && one.time <= time),
+  );
+  return (
+    `node ${node} stopped answering at ${formatTime(invoke.time)}, ${cause}, and answered none of ${counted(calls, 'call')} until ${formatTime(time)}, ${calm} (${errors}). ` +
+    'If that is allowed, set `progressMs` or `isRefusal`'
+  );
+}

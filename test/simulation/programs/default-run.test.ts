@@ -1,0 +1,153 @@
+import { expect, test } from 'vitest';
+import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
+import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
+import { shrinkSlowly, signatureOf } from '../../../src/harness/shrink/shrink.ts';
+import { planSimulator, simulatorOf, workloadIn } from '../../support/programs/test-files.ts';
+import { ECHOES, LISTS } from '../../support/stacks/run.ts';
+
+const OF_CLIENTS = /^client|slow-disk/;
+
+async function runOf(name, options = {}, file = ECHOES) {
+  const { system } = await workloadIn(file, name);
+  const usual = parseRunOptions({}, faultKindsOf(system), true).nemesis;
+  const run = await simulatorOf(
+    file,
+    usual.filter((kind) => !OF_CLIENTS.test(kind)),
+    name,
+  );
+  const sizes = { nodes: 2, concurrency: 2, timeLimitMs: 90_000 };
+  return await run('1', { ...sizes, hasPhases: true, file, ...options });
+}
+
+test('a correct client passes all phases, and the verdict says what met traffic', async () => {
+  const { verdict, reasons, faults } = (await runOf('none')).result;
+  expect(verdict).toBe('pass');
+  expect(reasons[0]).toMatch(
+    /^these faults met traffic: .*; the longest was db-\w+, for (1[6-9]|2\d)\./,
+  );
+  for (const kind of ['close', 'truncate', 'fragment', 'half-open', 'sigterm', 'pause'])
+    for (const name of [kind, `db-${kind}`])
+      expect(reasons[0]).toMatch(new RegExp(`\\d ${name}[,;]`));
+  expect(reasons[1]).toMatch(
+    /partition-one.* are left out: there was no traffic between the nodes/,
+  );
+  expect(faults.filter(({ kind }) => kind.startsWith('partition'))).toEqual([]);
+  expect(faults.filter(({ id }) => id.endsWith('-1')).length).toBeGreaterThan(0);
+});
+
+test.each([
+  ['deaf', /^Unavailable: node \d stopped answering at .*, after db-/],
+  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .*, after db-/],
+  ['keeps-bytes', /a reply is wrong/],
+  ['whole-chunks', /a reply is wrong/],
+  ['ignores-end', /^Unavailable: node \d stopped answering/],
+  ['gives-up', /^Unavailable: node \d stopped answering/],
+])('the default run finds the bug %s', async (name, sentence) => {
+  expect((await runOf(name)).result.sentence).toMatch(sentence);
+});
+
+test('a pause lasts until the lease of its victim has expired', async () => {
+  const { sentence, faults } = (await runOf('lease', { nemesis: ['pause'], timeLimitMs: 16_000 }))
+    .result;
+  expect(sentence).toContain('was returned twice');
+  const held = faults
+    .filter(({ id }) => id.startsWith('p'))
+    .map((one) => (one.healed - one.applied) / 1e6);
+  expect(held.filter((ms) => ms > 2000 && ms < 3000).length).toBeGreaterThan(0);
+  expect(held.filter((ms) => ms < 600).length).toBeGreaterThan(0);
+});
+
+test.each([
+  [
+    'cured',
+    /^Unavailable: node 1 stopped answering at .*, after db-reset of server 1 .* no fault was open for the last 60 s/,
+  ],
+  ['hanging', /^Unavailable: a call of echo .* after db-lose-reply .* mayHang: \['echo'\]/],
+  ['must-end', /^Unavailable: a call of echo/],
+])('%s is stuck', async (name, sentence) => {
+  expect((await runOf(name, { timeLimitMs: 3000 })).result.sentence).toMatch(sentence);
+});
+
+test.each(['cured-patient', 'cured-never', 'cured-exempt', 'may-hang', 'gives-calls-up'])(
+  '%s is allowed to be stuck',
+  async (name) => {
+    const { checks } = (await runOf(name, { timeLimitMs: 3000 })).result;
+    expect(checks.length).toBeGreaterThan(2);
+    expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+  },
+);
+
+test('a short limit is a quick look, and the verdict says so', async () => {
+  const { verdict, reasons } = (await runOf('none', { timeLimitMs: 5000 })).result;
+  expect(verdict).toBe('pass');
+  expect(reasons[1]).toMatch(/^a quick look, with no time for: a long outage, /);
+});
+
+test('a partition counts only if its links have carried something', async () => {
+  const options = { nemesis: ['partition-one'], hasPhases: false, timeLimitMs: 3000 };
+  const silent = (await runOf('none', options)).result;
+  expect(silent.faults[0].whyUnmet).toBe('there was no traffic between the nodes');
+  expect(silent.sentence).toContain('0 faults verified');
+  const { faults } = (await runOf('peers', { ...options, isNemesisChosen: true }, LISTS)).result;
+  expect(faults[0]).toMatchObject({ verified: expect.any(Number) });
+  expect(faults[0].whyUnmet).toBeUndefined();
+});
+
+test.each(['close', 'truncate', 'fragment', 'half-open'])(
+  '%s reaches clients and peers',
+  async (kind) => {
+    for (const side of ['clients', 'peers']) {
+      const { plan } = await runOf('peers', { timeLimitMs: 1 }, LISTS);
+      const faults = [{ ...plan.faults[0], kind, params: { with: side } }];
+      const { result } = await (await planSimulator(LISTS, 'peers'))({ ...plan, faults });
+      expect(result.faults).toMatchObject([
+        { verified: expect.any(Number), healVerified: expect.any(Number) },
+      ]);
+    }
+  },
+);
+
+test('a failure of a phase replays exactly, and shrinks to the fault that causes it', async () => {
+  const options = {
+    nemesis: ['db-truncate', 'db-delay'],
+    timeLimitMs: 13_000,
+    concurrency: 1,
+    nodes: 1,
+  };
+  const { plan, result } = await runOf('keeps-bytes', options);
+  const simulate = await planSimulator(ECHOES, 'keeps-bytes');
+  const first = await simulate(plan);
+  expect(first.result.traceHash).toBe(result.traceHash);
+  let tries = 0;
+  const fails = async (candidate) => {
+    const run = await simulate(candidate);
+    const isSame = signatureOf(run.result) === signatureOf(result);
+    return isSame ? { result: run.result, history: run.recording.history } : undefined;
+  };
+  const failed = { result, history: first.recording.history };
+  const shrunk = await shrinkSlowly(plan, failed, fails, (isUrgent) => isUrgent && ++tries < 30);
+  expect(new Set(shrunk.plan.faults.map(({ kind }) => kind))).toEqual(new Set(['db-truncate']));
+  expect(shrunk.plan.faults.length).toBeLessThan(3);
+});
+
+test('clients pipeline in bursts, and rest in the first part of an outage', async () => {
+  const { plan } = await runOf('pipelined', { nemesis: ['db-kill'], timeLimitMs: 20_000 });
+  const phases = plan.phases.map((phase) =>
+    phase.load === 'steady' ? { ...phase, load: 'bursts' } : phase,
+  );
+  const { result, recording } = await (await planSimulator(ECHOES, 'pipelined'))({
+    ...plan,
+    phases,
+  });
+  let [open, most] = [0, 0];
+  for (const { type } of recording.history.filter(({ client }) => client === 0)) {
+    open += type === 'invoke' ? 1 : -1;
+    most = Math.max(most, open);
+  }
+  expect({ verdict: result.verdict, most }).toEqual({ verdict: 'pass', most: 4 });
+  const { applied, healed } = result.faults.at(-1);
+  const begun = recording.history.filter(
+    ({ type, time }) => type === 'invoke' && time > applied - 1e9 && time < healed,
+  );
+  expect((begun[0].time - applied) / (healed - applied)).toBeCloseTo(0.7, 1);
+});

@@ -1,0 +1,70 @@
+/** The faults of streams, of shutdowns and of progress, with real processes. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { commandLineArguments } from '../support/cli/programs.ts';
+import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
+
+const WRONG = 'a reply is wrong';
+const STUCK = 'node 1 stopped answering';
+
+test.each([
+  ['keeps-bytes', 'process', WRONG],
+  ['keeps-bytes', 'namespace', WRONG],
+  ['whole-chunks', 'namespace', WRONG],
+  ['ignores-end', 'namespace', STUCK],
+  ['deaf', 'process', STUCK],
+  ['deaf', 'namespace', STUCK],
+])('a fault between peers shows the bug %s in the world %s', async (bug, world, text) => {
+  const options = `--workload peers-${bug} --world ${world} --nodes 2 --concurrency 2`;
+  const { run, verified } = await runStack(ECHOES, options);
+  expect(run.readResult().reasons.join()).toContain(text);
+  expect(verified()).toHaveLength(1);
+});
+
+test.each(['process', 'namespace'])(
+  'a correct node survives them with its clients in the world %s',
+  async (world) => {
+    const { output, verified } = await runStack(
+      ECHOES,
+      `--workload clients --world ${world} --nodes 1`,
+    );
+    expect(output).toContain('✓ PASS');
+    expect(verified()).toHaveLength(5);
+  },
+);
+
+test('a partition between real nodes that never talk does not count', async () => {
+  const { output, exitCode } = await runStack(
+    ECHOES,
+    '--workload none --nodes 2 --nemesis partition-one',
+  );
+  expect(output).toContain('there was no traffic between the nodes');
+  expect(exitCode).toBe(3);
+});
+
+test('--without leaves faults out of the default run', async () => {
+  const options = '--workload none --world simulation --without kill,kill-all,db-kill';
+  const { output, verified } = await runStack(ECHOES, options);
+  expect(output).toContain('a quick look, with no time for');
+  const kinds = verified().map(({ kind }) => kind);
+  expect(kinds).toContain('db-reset');
+  expect(kinds.filter((kind) => kind.includes('kill'))).toEqual([]);
+});
+
+test('a harness that stands still for longer than the limit of progress blames no node', async () => {
+  const options = '--workload stalled --world process --nodes 1 --nemesis none --time-limit 6s';
+  const argv = [...commandLineArguments, 'test', ECHOES, ...options.split(' ')];
+  const child = spawn(process.execPath, argv, { cwd: newFolder() });
+  let output = '';
+  child.stdout.on('data', (chunk) => {
+    output += chunk;
+  });
+  child.stderr.on('data', (chunk) => {
+    if (String(chunk).includes('the clients work'))
+      child.kill('SIGSTOP') && sleep(3000).then(() => child.kill('SIGCONT'));
+  });
+  const [code] = await once(child, 'close');
+  expect({ code, output }).toEqual({ code: 2, output: expect.stringContaining('stood still') });
+});
