@@ -1,4 +1,5 @@
 /** The three classic mistakes with kazoo on real processes: the default faults find each, and each mended program passes. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { describe, test } from 'vitest';
 import { runDecided } from '../support/cli/command-line.ts';
 import { applications, fileOf } from '../support/harness/zookeeper-applications.ts';
+import { sized } from '../support/setup/size.ts';
 
 const hasKazoo = spawnSync('/usr/bin/python3', ['-c', 'import kazoo']).status === 0;
 if (!hasKazoo) console.log('skipped: kazoo: apt-get install python3-kazoo');
@@ -17,6 +19,7 @@ describe.skipIf(!hasKazoo).each(applications)('$name', ({ name, says }) => {
   ] as const)('%s', async ([workload, code, sentence], { expect }) => {
     const folder = mkdtempSync(join(tmpdir(), 'umpire-application-'));
     const argv = ['test', fileOf(name), '--workload', workload, '--seed', '5eed'];
+    argv.push(...sized(['--time-limit', '10s'], []));
     const { exitCode, output } = await runDecided(folder, argv);
     expect(output, `the run stays in ${folder}`).toMatch(sentence);
     expect(exitCode).toBe(code);

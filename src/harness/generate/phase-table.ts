@@ -29,6 +29,9 @@ export function phasesFor(kinds: readonly FaultKind[], prng: Prng): readonly Pha
     where(ofServices, ({ manner }) => manner === one),
   ) as [Choice[], Choice[], Choice[], Choice[]];
   const pauses = where(ofNodes, ({ subfamily }) => subfamily === 'pause');
+  const kills = where(ofNodes, ({ manner }) => manner === 'stops');
+  // Only some power losses keep a part of what was not flushed, so they come more often.
+  const powerLosses = kills.filter(([kind]) => kind?.family === 'disk');
   // With services, the code under test is mostly behind the node, and the test's own connections matter little.
   const share = ofServices.length > 0 ? 1 : 4;
   const short = (choices: readonly Choice[], weight: number, title = titleOf(choices)): Phase => ({
@@ -49,11 +52,7 @@ export function phasesFor(kinds: readonly FaultKind[], prng: Prng): readonly Pha
     ...breaks.map((choice) => short([choice], 4)),
     short(pauses, 5, 'pauses that outlast a lease'),
     long('a long pause', pauses, 11_000),
-    short(
-      where(ofNodes, ({ manner }) => manner === 'stops'),
-      3 * share,
-      'kills after a write',
-    ),
+    short([...kills, ...powerLosses, ...powerLosses], 3 * share, 'kills after a write'),
     short(stops, 4, 'kills of a service after a write'),
     ...silences
       .filter((choice) => !isOfLink(choice))
@@ -110,5 +109,5 @@ function outageOf(ofServices: readonly Choice[], ofNodes: readonly Choice[], prn
     .filter(
       ({ isolates, hasOwnTarget, manner }) => isolates && !hasOwnTarget && manner !== 'silences',
     );
-  return able.length === 0 ? [] : [prng.pick(able)];
+  return prng.shuffle(able).slice(0, 1);
 }

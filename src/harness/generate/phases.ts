@@ -54,6 +54,33 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 const endOf = ({ at = 0, heal }: PlanFault): number => at + (heal === 'final' ? 0 : heal.after);
 const isOfService = ({ choices }: Phase): boolean => choices[0]?.[0]?.service !== undefined;
 
+/** The phases that fit into `leftMs`, each with its length. They leave the share of `otherWeight` unused. */
+function lengthsOf(
+  phases: readonly Phase[],
+  leftMs: number,
+  roundMs: number,
+  otherWeight: number,
+): Map<Phase, number> {
+  const scale = Math.min(1, roundMs / PHASES_MS);
+  const lengths = new Map<Phase, number>();
+  let spareMs = leftMs;
+  for (const phase of phases) {
+    const { longMs, isOutage } = phase;
+    const aroundMs = 2 * LEAD_MS + (isOutage ? IDLE_MS : 0);
+    const leastMs =
+      longMs === undefined
+        ? MIN_PHASE_MS
+        : Math.max(MIN_LONG_MS, Math.floor(longMs * scale)) + aroundMs;
+    if (leastMs > spareMs) continue;
+    lengths.set(phase, leastMs);
+    spareMs -= leastMs;
+  }
+  const weights = sum([otherWeight, ...[...lengths.keys()].map(({ weight }) => weight)]);
+  for (const [phase, leastMs] of lengths)
+    lengths.set(phase, leastMs + Math.floor((spareMs * phase.weight) / Math.max(1, weights)));
+  return lengths;
+}
+
 class PhaseWriter {
   readonly faults: PlanFault[] = [];
   readonly phases: PlanPhase[] = [];
@@ -71,48 +98,32 @@ class PhaseWriter {
     const { kinds } = this.#options;
     const roundMs = untilMs - this.#atMs;
     const all = phasesFor(kinds, this.#prng);
-    const scale = Math.min(1, roundMs / PHASES_MS);
-    const leastMs = ({ longMs, isOutage }: Phase): number =>
-      longMs === undefined
-        ? MIN_PHASE_MS
-        : Math.max(MIN_LONG_MS, Math.floor(longMs * scale)) +
-          (isOutage ? IDLE_MS : 0) +
-          2 * LEAD_MS;
-    let spareMs = roundMs - MIXED_MS;
-    const fitting = all.filter((phase) => {
-      const fits = leastMs(phase) <= spareMs;
-      if (fits) spareMs -= leastMs(phase);
-      else this.omitted.add(phase.title);
-      return fits;
-    });
-    const weights = sum(fitting.map(({ weight }) => weight));
     // Replicas need overlapping faults most, and some kinds run only there.
     const mixWeight =
       (all.some(isOfService) ? 1 : 16) + 2 * kinds.filter((one) => !hasOwnPhase(one)).length;
-    this.#addMix(
-      round,
-      MIXED_MS + Math.floor((spareMs * mixWeight) / (weights + mixWeight)),
-      fitting.length === 0 ? roundMs : undefined,
-    );
-    spareMs = Math.max(0, untilMs - this.#atMs - sum(fitting.map(leastMs)));
+    const expected = lengthsOf(all, roundMs - MIXED_MS, roundMs, mixWeight);
+    this.#addMix(round, roundMs - sum([...expected.values()]));
+    // Each kind has to fit into the first phase once, so that may have become longer.
+    const lengths = lengthsOf([...expected.keys()], untilMs - this.#atMs, roundMs, 0);
+    for (const phase of all) if (!lengths.has(phase)) this.omitted.add(phase.title);
     const rank = (phase: Phase): number => (phase.isOutage ? 2 : Number(isOfService(phase)));
-    for (const phase of this.#prng.shuffle(fitting).sort((a, b) => rank(a) - rank(b))) {
-      const lengthMs = leastMs(phase) + Math.floor((spareMs * phase.weight) / (weights || 1));
-      const others = all.filter((one) => one.longMs === undefined && rank(one) >= rank(phase));
-      if (phase.longMs === undefined) this.#addShort(phase, lengthMs, others);
+    for (const [phase, lengthMs] of this.#prng
+      .shuffle([...lengths])
+      .sort(([a], [b]) => rank(a) - rank(b))) {
+      if (phase.longMs === undefined) this.#addShort(phase, lengthMs);
       else this.#addLong(phase, lengthMs);
       this.#atMs += lengthMs;
     }
   }
 
-  #addMix(round: number, shareMs: number, wholeMs: number | undefined): void {
+  #addMix(round: number, lengthMs: number): void {
     const { kinds, hasSpareServices, mix } = this.#options;
     const usual = kinds.filter(({ needsPhase }) => needsPhase !== true);
     const groups = hasSpareServices ? groupsOf(usual.filter(({ service }) => service)) : [];
     const groupOf = (name: string): Choice | undefined =>
       groups.find((group) => group.some((kind) => kind.name === name));
     const firsts = usual.filter((kind) => (groupOf(kind.name)?.[0] ?? kind) === kind);
-    const drawn = mix(firsts, wholeMs ?? shareMs, round);
+    const drawn = mix(firsts, lengthMs, round);
     this.phases.push({ at: this.#atMs, load: 'steady' });
     for (const fault of drawn) {
       const chain = this.#prng.shuffle(groupOf(fault.kind) ?? []).map(({ name }) => name);
@@ -120,22 +131,32 @@ class PhaseWriter {
       const moved = { ...fault, id, at: this.#atMs + (fault.at ?? 0) };
       this.#addChain(chain.length === 0 ? [moved] : chain.map((kind) => ({ ...moved, kind })));
     }
-    this.#atMs += Math.max(wholeMs ?? shareMs, ...drawn.map(endOf));
+    this.#atMs += Math.max(lengthMs, ...drawn.map(endOf));
   }
 
-  /** `others`: phases whose faults get the time of those that find no traffic. */
-  #addShort({ choices, load }: Phase, lengthMs: number, others: readonly Phase[]): void {
+  /** Returns the kinds in the order in which they get their turn, if those before them find no traffic. */
+  #chainOf(choice: Choice): readonly FaultKind[] {
+    const { kinds, hasSpareServices } = this.#options;
+    const chain = this.#prng.shuffle(choice);
+    const { whyNoTraffic, service, manner } = chain[0] as FaultKind;
+    if (whyNoTraffic === undefined) return chain;
+    const drawn = (test: (kind: FaultKind) => unknown): FaultKind[] =>
+      this.#prng.shuffle(kinds.filter((kind) => hasOwnPhase(kind) && test(kind)));
+    const ofNodes = (wanted: FaultKind['manner']): FaultKind[] =>
+      drawn((kind) => !(kind.service ?? kind.whyNoTraffic) && kind.manner === wanted).slice(0, 1);
+    if (service !== undefined) return hasSpareServices ? [...chain, ...ofNodes(manner)] : chain;
+    // Nodes that talk to no other program have only their files.
+    const [breaks = []] = groupsOf(drawn((kind) => kind.service && kind.manner === 'breaks'));
+    return [...chain, ...breaks, ...ofNodes('stops')];
+  }
+
+  #addShort({ choices, load }: Phase, lengthMs: number): void {
     const prng = this.#prng;
-    const spare = others.flatMap((one) => one.choices).filter(([kind]) => kind?.manner);
-    const busy = spare.filter(([kind]) => kind?.service && kind.manner === 'breaks');
-    const sure = spare.flat().filter(({ whyNoTraffic }) => whyNoTraffic === undefined);
     this.phases.push({ at: this.#atMs, load });
     let offsetMs = LEAD_MS;
     for (let turn = 0; turn < choices.length || offsetMs < lengthMs - 300; turn++) {
-      const chain = prng.shuffle(choices[turn % choices.length] as Choice);
+      const chain = this.#chainOf(choices[turn % choices.length] as Choice);
       const [first] = chain as [FaultKind];
-      if (first.whyNoTraffic && !first.service && busy.length > 0) chain.push(...prng.pick(busy));
-      if (first.whyNoTraffic && sure.length > 0) chain.push(prng.pick(sure));
       const leftMs = (lengthMs - offsetMs) / Math.max(1, choices.length - turn);
       const [holdMs, gapMs] = timesOf(first, leftMs, prng);
       const at = this.#atMs + Math.min(offsetMs, lengthMs - LEAD_MS);
@@ -152,10 +173,12 @@ class PhaseWriter {
     this.phases.push({ at: this.#atMs, load, ...silence });
     const nodes = Array.from({ length: this.#options.draw.nodes }, (_, index) => index + 1);
     this.#addChain(
-      this.#prng.shuffle(choice).map((kind) => ({
-        ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
-        ...(kind.service && { target: { nodes } }),
-      })),
+      this.#chainOf(choice)
+        .filter(({ manner }) => manner !== 'breaks')
+        .map((kind) => ({
+          ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
+          ...(kind.service && { target: { nodes } }),
+        })),
     );
   }
 

@@ -455,7 +455,7 @@ export class Nemesis {
   }
 
   #request(due: Due): void {
-    if (this.#isOver) return;
+    if (this.#isOver || this.isDecided) return;
     const { fault } = due;
     if (this.#leftOut.has(fault)) {
       due.begun?.();

@@ -218,7 +218,7 @@ function breakSteps(
 const unused = (name: string): string =>
   `no node used ${name} through the address that it was given`;
 
-/** Makes the round trips of the victims' links take so long. */
+/** Makes the round trips of the victims' links take so long. The greeting of a server that speaks first takes half of that. */
 function slowSteps(
   scene: Scene,
   tripMs: number,
@@ -245,7 +245,7 @@ function slowSteps(
           done(
             !isCut && times.includes(Infinity)
               ? 'the link is silent'
-              : Math.min(...times) >= tripMs,
+              : Math.min(...times) >= tripMs / 2,
           ),
       ),
   });

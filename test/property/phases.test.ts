@@ -1,0 +1,114 @@
+/** What every default plan has, whatever its seed. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parseRunOptions } from '../../src/cli/shared/run-options.ts';
+import { postgres, redis, zookeeper } from '../../src/entry/services.ts';
+import { withComposeFaults } from '../../src/harness/define/compose-faults.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { defineSystem, defineWorkload } from '../../src/harness/index.ts';
+import { faultKindsOf } from '../../src/harness/nemesis/faults.ts';
+import { checkPlan } from '../../src/harness/plan/plan.ts';
+
+const open = (): void => {};
+const using = (uses) => defineSystem({ name: 'a', ports: { http: 1 }, program: open, open, uses });
+const composed = withComposeFaults(defineSystem({ compose: 'c', nodes: ['n'], open }), {
+  services: {
+    n: {},
+    cache: {},
+    client: {},
+    seed: {},
+    app: { depends_on: { seed: { condition: 'service_completed_successfully' } } },
+  },
+});
+const systems = [
+  using({}),
+  using({ db: redis() }),
+  using({ db: postgres(), zk: zookeeper() }),
+  composed,
+];
+
+function planOf(system, seed, options = {}) {
+  const draw = () => ({ f: 'a' });
+  const workload = defineWorkload(system, {
+    name: 'a',
+    pauseMs: 60_000,
+    draw,
+    operations: { a: open },
+    check: open,
+  });
+  const kinds = faultKindsOf(system);
+  const nemesis = parseRunOptions({}, kinds, true).nemesis.filter(
+    (name) => !name.startsWith('client'),
+  );
+  const sizes = { nodes: 3, concurrency: 1, timeLimitMs: 90_000 };
+  return generatePlan({
+    ...sizes,
+    seed,
+    workload,
+    nemesis,
+    world: 'process',
+    hasPhases: true,
+    ...options,
+  });
+}
+
+const forAll = (holds) =>
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...systems),
+      fc.nat(),
+      fc.integer({ min: 1000, max: 200_000 }),
+      (system, seed, timeLimitMs) => holds(system, seed.toString(16), timeLimitMs),
+    ),
+    { numRuns: 12 },
+  );
+
+test('a default plan has all phases, a long pause, and a long outage at its end', () =>
+  forAll((system, seed) => {
+    const { faults, omitted } = planOf(system, seed);
+    const planned = faults.filter(({ insteadOf }) => insteadOf === undefined);
+    expect(omitted).toBeUndefined();
+    expect(planned.some(({ kind, heal }) => kind === 'pause' && heal.after >= 11_000)).toBe(true);
+    const { at, heal } = planned.at(-1);
+    expect(heal.after).toBeGreaterThanOrEqual(16_000);
+    expect(at + heal.after).toBeGreaterThan(89_000);
+    expect(at + heal.after).toBeLessThanOrEqual(90_000);
+  }));
+
+test('the phases of services follow the last kill of a node', () =>
+  forAll((system, seed) => {
+    const kinds = faultKindsOf(system);
+    const planned = planOf(system, seed).faults.filter(({ insteadOf }) => insteadOf === undefined);
+    const killedAt = Math.max(
+      ...planned.filter(({ kind }) => kinds.get(kind).needs.includes('start')).map(({ at }) => at),
+    );
+    const later = planned
+      .filter(({ at }) => at > killedAt)
+      .map(({ kind }) => kind.split('-').at(-1));
+    if (system.faults.length > 0)
+      expect(later).toEqual(expect.arrayContaining(['reset', 'truncate', 'close']));
+  }));
+
+test('a plan of any length can be stored, and has no id twice', () =>
+  forAll((system, seed, timeLimitMs) => {
+    const plan = planOf(system, seed, { timeLimitMs });
+    expect(checkPlan(JSON.parse(JSON.stringify(plan)))).toEqual({ plan });
+    expect(new Set(plan.faults.map(({ id }) => id)).size).toBe(plan.faults.length);
+  }));
+
+test('a quick look has the faults of a run without phases, apart from those that need one', () => {
+  const [, system] = systems;
+  const { faults, omitted } = planOf(system, '1', { timeLimitMs: 10_000 });
+  const nemesis = [...faultKindsOf(system).keys()].filter((name) =>
+    faults.some(({ kind }) => kind === name),
+  );
+  expect(planOf(system, '1', { timeLimitMs: 10_000, hasPhases: false, nemesis }).faults).toEqual(
+    faults,
+  );
+  expect(omitted).toContain('db-truncate');
+});
+
+test('the other services of a Compose file have faults under their keys, apart from jobs', () => {
+  const kills = composed.faults.map(({ name }) => name).filter((name) => name.endsWith('kill'));
+  expect(kills).toEqual(['cache-kill', 'service-client-kill', 'app-kill']);
+});
