@@ -197,7 +197,8 @@ for (const round of rounds) {
 
 test('each file of bench/ belongs to a benchmark that runs here', () => {
   const sources = readSources(['bench']);
-  const reached = new Set(rounds.map(({ file }) => file));
+  // published.test.ts runs this one.
+  const reached = new Set([...rounds.map(({ file }) => file), 'bench/published/main.ts']);
   for (const path of reached) {
     const { imports = [], text = '' } = sources.find((source) => source.path === path) ?? {};
     for (const specifier of imports) reached.add(resolveImport(path, specifier));

@@ -1,7 +1,6 @@
 /** The faults of streams, of shutdowns and of progress, with real processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { ECHOES, newFolder, runStack } from '../support/stacks/run.ts';
@@ -62,8 +61,9 @@ test('a harness that stands still for longer than the limit of progress blames n
     output += chunk;
   });
   child.stderr.on('data', (chunk) => {
-    if (String(chunk).includes('the clients work'))
-      child.kill('SIGSTOP') && sleep(3000).then(() => child.kill('SIGCONT'));
+    if (!String(chunk).includes('the clients work')) return;
+    child.kill('SIGSTOP');
+    setTimeout(() => child.kill('SIGCONT'), 3000);
   });
   const [code] = await once(child, 'close');
   expect({ code, output }).toEqual({ code: 2, output: expect.stringContaining('stood still') });

@@ -24,12 +24,14 @@ export const log = (error) => console.log(`error: ${error?.message}`);
 export class Refusal extends Error {}
 
 export function serve(operations) {
-  createServer(async (request, response) => {
+  async function answer(request, response) {
     const [, f, value] = request.url.split('/');
     try {
       response.end(JSON.stringify(await operations[f](JSON.parse(decodeURIComponent(value)))));
     } catch (error) {
       response.writeHead(error instanceof Refusal ? 409 : 500).end(String(error?.message));
     }
-  }).listen(Number(process.env.NODE_PORT), process.env.NODE_HOST);
+  }
+  const server = createServer((request, response) => void answer(request, response));
+  server.listen(Number(process.env.NODE_PORT), process.env.NODE_HOST);
 }

@@ -2,7 +2,6 @@
 
 export { HistoryRecorder } from '../history/history.ts';
 export type { Ending } from '../history/outcome.ts';
-export { type BreakOrder, Breaks } from '../interfaces/breaks.ts';
 export type { Evidence, TimedEvent } from '../interfaces/evidence.ts';
 export {
   type FaultContext,

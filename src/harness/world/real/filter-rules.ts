@@ -132,7 +132,9 @@ function faultChains(order: FilterOrder, turn: number, surroundings: Surrounding
         : each(
             `ct status & dnat == 0 ct mark != ${DOOMED}-3 tcp flags & psh != 0 ct mark set ${DOOMED}`,
           );
-    return { 'chain fault': [...first, `ct mark ${newer} return`, ...older] };
+    // An end that has reset its connection sends nothing more, so the heal could not reset the other end.
+    const spared = [`ct mark ${newer} return`, 'tcp flags & rst != 0 return'];
+    return { 'chain fault': [...first, ...spared, ...older] };
   }
   const reject = `ct mark set ${broken} reject with tcp reset`;
   const choose = [

@@ -1,0 +1,36 @@
+/** Two pairs of the benchmark of published bugs, with the phases that fit into a short run. The libraries come from the npm registry. */
+import { execFile } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { projectRoot } from '../../src/build/installation.ts';
+import { decided } from '../support/harness/decided.ts';
+import { sized } from '../support/setup/size.ts';
+import { newFolder } from '../support/stacks/run.ts';
+
+const measure = (id) =>
+  new Promise((ended) => {
+    const words = [
+      id,
+      '--jobs',
+      '2',
+      '--out',
+      newFolder(),
+      ...sized(['--', '--time-limit', '20s'], []),
+    ];
+    const argv = ['--import', 'tsx', 'bench/published/main.ts', ...words];
+    execFile(process.execPath, argv, { cwd: projectRoot }, (_, stdout, stderr) =>
+      ended(stdout + stderr),
+    );
+  });
+
+test.each(['redis-resubscribe', 'mqtt-resubscribe'])(
+  '%s is found, and its fixed version passes',
+  async (id) => {
+    const output = await decided(
+      () => measure(id),
+      (text) => /seed 1 +unknown/.test(text),
+    );
+    expect(output.match(/^\S+ +fixed .*/m)?.[0] ?? output).toMatch(/seed 1 +pass /);
+    expect(output).toMatch(/buggy +seed 1 +violation .* stopped answering/);
+    expect(output).toContain('development: 1 of 1 runs of fixed versions passed');
+  },
+);
