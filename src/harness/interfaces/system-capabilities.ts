@@ -166,7 +166,7 @@ export interface NodeKind {
   readonly clients?: boolean;
   /** False: it is never drawn as the victim of a fault. */
   readonly faults?: boolean;
-  /** False: it may leave its clients without answers, also while no fault is open. */
+  /** False: it may leave its clients without answers, also while no fault is open, and in the final operations. */
   readonly progress?: boolean;
 }
 

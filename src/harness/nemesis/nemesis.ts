@@ -99,7 +99,7 @@ interface Due {
 const naming = ['leader', 'learner', 'from'] as const;
 
 interface Trigger {
-  readonly fault: PlanFault;
+  fault: PlanFault;
   seen: number;
   isArmed: boolean;
   fallback: { cancel(): void } | undefined;
@@ -289,11 +289,12 @@ export class Nemesis {
 
   #schedule(planned: PlanFault): void {
     const trigger: Trigger = { fault: planned, seen: 0, isArmed: false, fallback: undefined };
-    if (planned.when !== undefined) this.#triggers.push(trigger);
+    // A substitute may wait for an event although the planned fault does not.
+    if ((planned.when ?? this.#plan.phases) !== undefined) this.#triggers.push(trigger);
     const begin = (fault: PlanFault): void => {
+      trigger.fault = fault;
       if (fault.when === undefined) this.#request({ fault, reporter: undefined });
-      else if (fault === planned) this.#arm(trigger);
-      else this.#arm(this.#triggers[this.#triggers.push({ ...trigger, fault }) - 1] as Trigger);
+      else this.#arm(trigger);
     };
     this.clock.schedule(planned.at ?? 0, () => {
       this.#substitutes?.choose(planned, (fault) => {

@@ -1,7 +1,7 @@
 /**
- * Runs the operations of one client of the plan, one after another unless its workload pipelines them. An operation that is not answered in time
- * ends as `info`. Its client ends too, like a crashed process: its session is left to expire, and a new
- * process with a new session continues. The same happens if the session was lost.
+ * Runs the operations of one client of the plan, one after another unless its workload pipelines them. An operation that is not
+ * answered in time ends as `info`. Its client ends too, like a crashed process: its session is left to expire, and a new process
+ * with a new session continues. The same happens if the session was lost.
  */
 
 import { forAll } from '../../base/for-all.ts';

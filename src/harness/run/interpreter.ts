@@ -652,13 +652,14 @@ class Interpreter {
       next();
       return;
     }
+    const mayBeSilent = this.#workload.system.kindOf?.(sid, this.#nodes.length)?.progress === false;
     const attempt = (count: number): void =>
       runner.runOne(op, (ending) => {
         if (ending.type === 'ok') {
           this.#readAll(runner, ops, index + 1, sid, next);
         } else if (count < FINAL_ATTEMPTS) {
           this.#world.schedule(FINAL_RETRY_MS, () => attempt(count + 1));
-        } else if (this.#workload.mayRefuseFinal === true && isRefusal(ending)) {
+        } else if (this.#workload.mayRefuseFinal === true && (isRefusal(ending) || mayBeSilent)) {
           this.#readAll(runner, ops, index + 1, sid, next);
         } else {
           // An error thrown by a program does not concern the server. It was recorded as a problem already.

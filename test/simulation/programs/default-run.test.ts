@@ -68,14 +68,18 @@ test.each([
   expect((await runOf(name, { timeLimitMs: 3000 })).result.sentence).toMatch(sentence);
 });
 
-test.each(['cured-patient', 'cured-never', 'cured-exempt', 'may-hang', 'gives-calls-up'])(
-  '%s is allowed to be stuck',
-  async (name) => {
-    const { checks } = (await runOf(name, { timeLimitMs: 3000 })).result;
-    expect(checks.length).toBeGreaterThan(2);
-    expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
-  },
-);
+test.each([
+  'cured-patient',
+  'cured-never',
+  'cured-exempt',
+  'stays-silent',
+  'may-hang',
+  'gives-calls-up',
+])('%s is allowed to be stuck', async (name) => {
+  const { checks } = (await runOf(name, { timeLimitMs: 3000 })).result;
+  expect(checks.length).toBeGreaterThan(2);
+  expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+});
 
 test('a short limit is a quick look, and the verdict says so', async () => {
   const { verdict, reasons } = (await runOf('none', { timeLimitMs: 5000 })).result;

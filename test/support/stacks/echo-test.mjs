@@ -76,7 +76,7 @@ export const workloads = [
   workload('cured-patient', 'deaf', { ...cured, progressMs: 120_000 }),
   workload('cured-never', 'deaf', { ...cured, progressMs: 'never' }),
   workload('cured-exempt', 'deaf', cured, { kind: (id) => ({ progress: id !== 1 }) }),
-  workload('impatient', 'deaf', { script: [{ fault: 'db-reset', target: 1, forMs: 300 }], progressMs: 3000 }),
+  workload('stays-silent', 'deaf', { script: [{ fault: 'db-reset', target: 1 }], final: [{ f: 'echo', value: 1 }] }, { kind: (id) => ({ progress: id !== 1 }) }),
   workload('hanging', 'forgets-calls', lost),
   workload('may-hang', 'forgets-calls', { ...lost, mayHang: ['echo'] }),
   workload('gives-calls-up', 'forgets-calls', { ...lost, timeoutMs: 1000 }),

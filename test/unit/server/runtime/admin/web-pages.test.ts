@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { hostname } from 'node:os';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { whyFromWebPage } from '../../../../../src/server/runtime/net/web-pages.ts';
 import { runTestServer, testAdmin } from '../../../../support/real-servers/running-server.ts';
 
@@ -38,8 +38,9 @@ test('the admin server answers probes, and no web page', async () => {
   ])
     expect(await ask('ruok', { host }), host).toBe(200);
   vi.stubEnv('UMPIRE_ALLOWED_HOSTS', 'a.example, zk.example');
-  expect(await ask('snapshot', { host: 'zk.example' })).toBe(200);
-  vi.unstubAllEnvs();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  // The admin server listens before the server has read its disk, and answers 503 until then.
+  await expect.poll(() => ask('snapshot', { host: 'zk.example' })).toBe(200);
   await server.close();
 });
 
