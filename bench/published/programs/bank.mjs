@@ -1,5 +1,5 @@
 /** Moves money between accounts in a database, in transactions of the library's pool. */
-import { isLibrary, loadDefault, serve, sleep, url } from './serve.mjs';
+import { alias, load, loadDefault, ofLibrary, serve, sleep, url } from './serve.mjs';
 
 function withPostgres() {
   const sql = loadDefault()(url);
@@ -13,8 +13,15 @@ function withKnex() {
   return (body) => knex.transaction((tx) => body(async (text) => (await tx.raw(text))[0]));
 }
 
+async function withTypeorm() {
+  const { DataSource, createConnection } = load(alias);
+  const options = { type: 'postgres', url };
+  const db = await (DataSource ? new DataSource(options).initialize() : createConnection(options));
+  return (body) => db.transaction((manager) => body((text) => manager.query(text)));
+}
+
 /** Runs a body in a transaction. The body gets a function from SQL to rows. */
-const transaction = isLibrary('knex') ? withKnex() : withPostgres();
+const transaction = await (ofLibrary({ knex: withKnex, typeorm: withTypeorm }) ?? withPostgres)();
 
 serve({
   transfer: ([low, high, amount]) =>

@@ -1,6 +1,6 @@
 /** Publishes a message to the node's own channel, and answers when its subscriber has heard it. */
 import { EventEmitter, once } from 'node:events';
-import { alias, isLibrary, load, log, nodeId, serve, url } from './serve.mjs';
+import { alias, load, loadDefault, log, nodeId, ofLibrary, serve, url } from './serve.mjs';
 
 const channel = `node${nodeId}`;
 const heard = new EventEmitter();
@@ -24,7 +24,44 @@ async function withMqtt() {
   return (message) => client.publish(channel, message);
 }
 
-const publish = await (isLibrary('mqtt') ? withMqtt() : withRedis());
+async function withNats() {
+  const { connect, StringCodec } = load(alias);
+  const { encode, decode } = StringCodec();
+  // By default the client rightly gives up after ten attempts.
+  const client = await connect({ servers: new URL(url).host, maxReconnectAttempts: -1 });
+  client.closed().then(log);
+  client.subscribe(channel, {
+    callback: (error, message) => (error ? log(error) : heard.emit(decode(message.data))),
+  });
+  return (message) => client.publish(channel, encode(message));
+}
+
+async function withPgListen() {
+  let current;
+  function open() {
+    const subscriber = loadDefault()({ connectionString: url });
+    current = subscriber;
+    // The README calls every error fatal and exits. A new subscriber stands for the restart.
+    function replace(error) {
+      log(error);
+      if (current !== subscriber) return;
+      current = undefined;
+      subscriber.close().catch(log);
+      setTimeout(() => void open(), 1000);
+    }
+    subscriber.events.on('error', replace);
+    subscriber.notifications.on(channel, (message) => heard.emit(message));
+    return subscriber
+      .connect()
+      .then(() => subscriber.listenTo(channel))
+      .catch(replace);
+  }
+  await open();
+  return async (message) => current?.notify(channel, message);
+}
+
+const clients = { mqtt: withMqtt, nats: withNats, 'pg-listen': withPgListen };
+const publish = await (ofLibrary(clients) ?? withRedis)();
 
 serve({
   async hear(id) {

@@ -1,5 +1,7 @@
 /** Sends a list of texts to a server that echoes them, and answers with what came back. */
-import { isLibrary, loadDefault, log, serve, url } from './serve.mjs';
+import { promisify } from 'node:util';
+import { echoService } from './grpc.mjs';
+import { alias, load, loadDefault, log, ofLibrary, serve, url } from './serve.mjs';
 
 function withIoredis() {
   const Redis = loadDefault();
@@ -14,7 +16,30 @@ function withIoredis() {
 
 function withNodeFetch() {
   const fetch = loadDefault();
-  return async (texts) => (await fetch(url, { method: 'POST', body: JSON.stringify(texts) })).json();
+  return async (texts) =>
+    (await fetch(url, { method: 'POST', body: JSON.stringify(texts) })).json();
 }
 
-serve({ echo: isLibrary('node-fetch') ? withNodeFetch() : withIoredis() });
+function withGrpc() {
+  const { credentials, makeGenericClientConstructor } = load(alias);
+  const Client = makeGenericClientConstructor(echoService);
+  const client = new Client(new URL(url).host, credentials.createInsecure());
+  const echo = promisify(client.echo.bind(client));
+  // Without a deadline, a call may rightly wait for ever on a silent connection.
+  return (texts) => echo(texts, { deadline: Date.now() + 2000 });
+}
+
+function withSocketIo() {
+  // Its heartbeats end a silent connection, so a request needs no timeout.
+  const socket = load(alias).io(url).on('connect_error', log);
+  return (texts) => socket.emitWithAck('echo', texts);
+}
+
+const clients = {
+  ioredis: withIoredis,
+  'node-fetch': withNodeFetch,
+  grpc: withGrpc,
+  'socket.io': withSocketIo,
+};
+
+serve({ echo: ofLibrary(clients)() });

@@ -18,6 +18,9 @@ export const load = createRequire(
 /** The default export of the version under test, whether it is CommonJS or an ES module. */
 export const loadDefault = () => load(alias).default ?? load(alias);
 
+/** The entry of a table for the package of the version under test. */
+export const ofLibrary = (table) => Object.entries(table).find(([name]) => isLibrary(name))?.[1];
+
 export const log = (error) => console.log(`error: ${error?.message}`);
 
 /** An operation throws this if it certainly did not happen. */

@@ -1,11 +1,26 @@
-/** The servers that are Node programs: a web server that answers with the body of the request, and an MQTT broker. */
+/** The servers that are Node programs: an MQTT broker, and three that answer a request with its own content. */
 import http from 'node:http';
 import net from 'node:net';
+import { echoService } from './grpc.mjs';
 import { load, log } from './serve.mjs';
 
 const servers = {
   http: () => http.createServer((request, response) => request.on('error', log).pipe(response)),
   mqtt: async () => net.createServer((await load('aedes').Aedes.createBroker()).handle),
+  grpc() {
+    const { Server, ServerCredentials } = load('@grpc/grpc-js');
+    const server = new Server();
+    server.addService(echoService, { echo: ({ request }, answer) => answer(null, request) });
+    const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+    return net.createServer((socket) => injector.injectConnection(socket));
+  },
+  'socket.io'() {
+    const server = http.createServer();
+    new (load('socket.io').Server)(server).on('connection', (socket) => {
+      socket.on('echo', (texts, answer) => answer(texts));
+    });
+    return server;
+  },
 };
 
 const [kind, host, port] = process.argv.slice(2);

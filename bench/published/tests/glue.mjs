@@ -10,6 +10,9 @@ if (!PUBLISHED_LIBRARY) {
 /** Whether the version under test belongs to this package. */
 export const isLibrary = (name) => PUBLISHED_LIBRARY.startsWith(`${name}-`);
 
+/** The entry of a table for the package of the version under test. */
+export const ofLibrary = (table) => Object.entries(table).find(([name]) => isLibrary(name))?.[1];
+
 /** The command that runs a file of `programs`. */
 export const commandOf = (name) => [
   process.execPath,

@@ -1,10 +1,14 @@
 /** The guarantee: each job that the queue has accepted is done at least once. */
 import { checkSetFull } from 'umpire/checker';
 import { defineWorkload } from 'umpire/harness';
-import { redis } from 'umpire/services';
-import { remote, systemOf } from './glue.mjs';
+import { postgres, redis } from 'umpire/services';
+import { isLibrary, remote, systemOf } from './glue.mjs';
 
-export const workload = defineWorkload(systemOf('jobs', redis()), {
+const system = isLibrary('pg-boss')
+  ? systemOf('boss', postgres({ schema: 'CREATE TABLE done (id INT)' }))
+  : systemOf('jobs', redis());
+
+export const workload = defineWorkload(system, {
   name: 'jobs',
   // Jobs must not come faster than they are done, and the last read waits up to 20 s for the rest.
   pauseMs: 100,

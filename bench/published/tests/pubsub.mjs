@@ -1,10 +1,10 @@
 /** The guarantee: messages may be lost during a fault, but afterwards a subscriber hears its channel again. */
 import { defineWorkload } from 'umpire/harness';
-import { redis } from 'umpire/services';
-import { isLibrary, remote, systemOf } from './glue.mjs';
-import { server } from './services.mjs';
+import { postgres, redis } from 'umpire/services';
+import { ofLibrary, remote, systemOf } from './glue.mjs';
+import { nats, server } from './services.mjs';
 
-const db = isLibrary('mqtt') ? server('mqtt') : redis();
+const db = (ofLibrary({ mqtt: () => server('mqtt'), nats, 'pg-listen': postgres }) ?? redis)();
 
 export const workload = defineWorkload(systemOf('pubsub', db), {
   name: 'pubsub',

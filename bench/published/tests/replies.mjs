@@ -2,10 +2,11 @@
 import assert from 'node:assert';
 import { defineWorkload } from 'umpire/harness';
 import { redis } from 'umpire/services';
-import { isLibrary, remote, systemOf } from './glue.mjs';
+import { ofLibrary, remote, systemOf } from './glue.mjs';
 import { server } from './services.mjs';
 
-const db = isLibrary('node-fetch') ? server('http') : redis();
+const kind = ofLibrary({ 'node-fetch': 'http', grpc: 'grpc', 'socket.io': 'socket.io' });
+const db = kind ? server(kind) : redis();
 
 export const workload = defineWorkload(systemOf('replies', db), {
   name: 'replies',

@@ -21,6 +21,16 @@ export const etcd = () =>
     }),
   });
 
+// Debian puts the server in a folder that only root has on the PATH.
+const startNats = 'PATH="$PATH:/usr/sbin" exec nats-server "$@"';
+
+export const nats = () =>
+  service({
+    program: ({ host, port }) => ({
+      command: ['sh', '-c', startNats, 'sh', '-a', host, '-p', `${port}`],
+    }),
+  });
+
 // A new MariaDB survives a kill only after one orderly shutdown, so `--bootstrap` runs first.
 const startMariadb = `
   PATH="$PATH:/usr/sbin"
