@@ -10,13 +10,14 @@ import { aliasOf, type Bug, bugs, sets } from './bugs.ts';
 
 const here = import.meta.dirname;
 const root = join(here, '../..');
-const usage = `Usage: npx tsx bench/published/main.ts [ID…] [options] [-- arguments of umpire test]
+const usage = `Usage: npx tsx bench/published/main.ts [ID…] [options] [-- arguments of umpire test, such as --time-limit 20s]
   --set NAME        only the bugs of one set: ${sets.join(', ')}
   --versions WHICH  buggy, fixed or both; default: both
   --seeds LIST      hexadecimal seeds, with commas; default: 1
   --jobs N          runs at the same time; default: 1
   --out DIRECTORY   where runs and their output are stored; default: store/published
   --umpire FILE     the script of another Umpire, such as its dist/umpire.js; default: this clone
+  --install         only installs the libraries
 The ids: ${bugs.map(({ id }) => id).join(', ')}`;
 
 type Version = 'buggy' | 'fixed';
@@ -52,6 +53,7 @@ function parse() {
         jobs: { type: 'string', default: '1' },
         out: { type: 'string', default: join(root, 'store/published') },
         umpire: { type: 'string', default: join(root, 'scripts/start.js') },
+        install: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
     });
@@ -155,6 +157,7 @@ async function perform(run: Run): Promise<void> {
 }
 
 install();
+if (values.install) process.exit(0);
 try {
   mkdirSync(values.out, { recursive: true });
 } catch (error) {

@@ -83,13 +83,14 @@ function faultGoals(
     const isUnused =
       system.uses?.[service ?? ''] !== undefined &&
       !counted.some((one) => kinds.get(one)?.service === service);
+    const isBetweenNodes = whyNoTraffic !== undefined && service === undefined;
     const mayNotApply =
       family === 'connection' ||
       (!isUnused &&
         (needsPhase === true || (why !== undefined && (service ?? whyNoTraffic) !== undefined)));
     return {
       name: `${FAULT_GOAL}${name} verified and met operations`,
-      isOwed: count > 0 || !mayNotApply || script !== undefined,
+      isOwed: count > 0 || !mayNotApply || (script !== undefined && !isBetweenNodes),
       count,
       ...(count === 0 && why !== undefined && { detail: why }),
     };
