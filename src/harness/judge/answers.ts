@@ -60,7 +60,8 @@ export function answersGoal(workload: Workload, evidence: Evidence): Goal {
 
 /**
  * Leaves out the operations between a heal and the first success after it. A system may refuse hundreds of them at once while
- * it elects a leader. If no success comes before the next fault, they all count.
+ * it elects a leader. If no success comes before the next fault, they all count. A node that starts slowly does the same while the
+ * others serve, so its operations are left out until its own next success, if there is one.
  */
 function withoutRecoveries(
   operations: readonly Operation[],
@@ -75,7 +76,19 @@ function withoutRecoveries(
     if (operation.completion?.type === 'ok' && !recovered.has(gap))
       recovered.set(gap, operation.invoke.time);
   }
-  return operations.filter((one) => one.invoke.time >= (recovered.get(gapOf(one)) ?? 0));
+  const nodeOf = ({ completion }: Operation): number | undefined => completion?.node;
+  const isOk = ({ completion }: Operation): boolean => completion?.type === 'ok';
+  const lastOkNs = new Map(operations.filter(isOk).map((one) => [nodeOf(one), one.invoke.time]));
+  /** By node: the gap of its newest success so far. */
+  const servedIn = new Map<number | undefined, number>();
+  return operations.filter((one) => {
+    const [gap, node, { time }] = [gapOf(one), nodeOf(one), one.invoke];
+    if (isOk(one)) servedIn.set(node, gap);
+    const sinceNs = recovered.get(gap);
+    if (sinceNs === undefined) return true;
+    const isStarting = gap >= 0 && servedIn.get(node) !== gap && time < (lastOkNs.get(node) ?? 0);
+    return time >= sinceNs && (!isStarting || hasAnswer(one));
+  });
 }
 
 /**

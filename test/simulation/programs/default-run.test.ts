@@ -25,9 +25,10 @@ test('a correct client passes all phases, and the verdict says what met traffic'
   expect(reasons[0]).toMatch(
     /^these faults met traffic: .*; the longest was db-\w+, for (1[6-9]|2\d)\./,
   );
-  for (const kind of ['close', 'truncate', 'fragment', 'half-open', 'sigterm', 'pause'])
-    for (const name of [kind, `db-${kind}`])
-      expect(reasons[0]).toMatch(new RegExp(`\\d ${name}[,;]`));
+  for (const kind of ['close', 'truncate', 'fragment', 'half-open', 'sigterm', 'pause']) {
+    expect(reasons[0]).toMatch(new RegExp(`\\d db-${kind}[,;]`));
+    expect(faults.map((fault) => fault.kind)).toContain(kind);
+  }
   expect(reasons[1]).toMatch(
     /partition-one.* are left out: there was no traffic between the nodes/,
   );

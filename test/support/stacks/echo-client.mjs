@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [host, port, dbHost, dbPort] = process.argv.slice(2);
 const { BUG } = process.env;
-let [socket, waiting, rest, answeredMs] = [undefined, [], '', undefined];
+let [socket, waiting, rest, hasAnswered, downMs] = [undefined, [], '', false, undefined];
 
 function dial() {
   let hasFailed = false;
@@ -16,16 +16,16 @@ function dial() {
     const lines = `${BUG === 'whole-chunks' ? '' : rest}${bytes}`.split('\n');
     rest = lines.pop();
     for (const line of lines) waiting.shift()?.resolve(line);
-    answeredMs = performance.now();
+    hasAnswered = true;
   });
   own.on('close', () => {
+    if (socket === own) downMs = performance.now();
     socket = undefined;
     for (const { reject } of waiting.splice(0)) if (BUG !== 'forgets-calls') reject(new Error('lost'));
-    if (answeredMs !== undefined && (BUG === 'deaf' || (BUG === 'ignores-end' && !hasFailed))) return;
-    if (BUG !== 'gives-up' || !(performance.now() - answeredMs > 14_000 && ++dial.failures > 100)) setTimeout(dial, 20);
+    if (hasAnswered && (BUG === 'deaf' || (BUG === 'ignores-end' && !hasFailed))) return;
+    if (BUG !== 'gives-up' || !(performance.now() - downMs > 12_000)) setTimeout(dial, 20);
   });
 }
-dial.failures = 0;
 dial();
 
 const send = (line) =>
