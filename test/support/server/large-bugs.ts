@@ -2,12 +2,13 @@
 import type { SourcePatch } from '../../../src/build/bundle.ts';
 
 export const largeBugs = {
+  // It has to be a session that is counted, and not one of the benchmark's own clients.
   sessionRefused: {
     file: 'src/server/core/zab/primary.ts',
     find: 'const isValid = this.touch(sessionId, timeoutMs);',
     replacement: `
-      globalThis.asked = (globalThis.asked ?? 0) + 1;
-      const isValid = globalThis.asked !== 50 && this.touch(sessionId, timeoutMs);`,
+      const refused = this.#replica.database.tree.get('/sessions/51')?.ephemeralOwner;
+      const isValid = sessionId !== refused && this.touch(sessionId, timeoutMs);`,
   },
   watchesForgotten: {
     file: 'src/server/core/watch/catch-up.ts',
