@@ -79,8 +79,13 @@ const sectionLinks = [
   ['environment', 'Plan'],
 ].map(([id, name]) => html`<a href="#${id}">${name}</a>`);
 
+const SUBTITLE_FAULTS_MAX = 6;
+
 export function runSubtitle({ result }: ReportInput): string {
-  const faults = result.nemesis.length === 0 ? 'no faults' : result.nemesis.join(', ');
+  const fits = (names: readonly string[]): boolean => names.length <= SUBTITLE_FAULTS_MAX;
+  const ran = [...new Set(result.faults.map(({ kind }) => kind))];
+  const named = [result.nemesis, ran].find(fits)?.join(', ');
+  const faults = named === '' ? 'no faults' : (named ?? `${ran.length} kinds of faults`);
   return `${result.workload} · ${faults} · ${counted(result.nodes, 'server')} · ${result.world}`;
 }
 

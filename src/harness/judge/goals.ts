@@ -6,6 +6,7 @@
 
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
@@ -71,26 +72,29 @@ function faultGoals(
   const planned = evidence.plan.faults.filter(
     ({ id, insteadOf }) => insteadOf === undefined || faults.some((one) => one.id === id),
   );
+  /** Whether a kind that never counted stands against a pass. `judgeNamedFaults` adds what the user has named. */
+  const isOwed = (kind: FaultKind | undefined, hasReason: boolean): boolean => {
+    const { family, service, needsPhase, whyNoTraffic } = kind ?? {};
+    const isBetweenNodes = whyNoTraffic !== undefined && service === undefined;
+    if (script !== undefined && !isBetweenNodes) return true;
+    // The nodes may have no TCP connections.
+    if (family === 'connection') return false;
+    // They have to use each service of `uses`.
+    const isUsed = counted.some((one) => kinds.get(one)?.service === service);
+    if (system.uses?.[service ?? ''] !== undefined && !isUsed) return true;
+    if (needsPhase === true) return false;
+    // They need not talk to each other, and a service need not write.
+    return !(hasReason && (isBetweenNodes || service !== undefined));
+  };
   return [...new Set(planned.map(({ kind }) => kind))].map((name) => {
-    const { family, service, needsPhase, whyNoTraffic } = kinds.get(name) ?? {};
     const count = counted.filter((one) => one === name).length;
     const missed = faults.find((record) => record.kind === name && hasMetNothing(record));
     const why = missed
       ? whyNotCounted(missed)
       : leftOut.find(({ value }) => value.kind === name)?.value.why;
-    // Nodes may have no TCP connections or not talk to each other, and a service may write nothing. But they have to use a service
-    // of `uses`. `judgeNamedFaults` requires what the user has named.
-    const isUnused =
-      system.uses?.[service ?? ''] !== undefined &&
-      !counted.some((one) => kinds.get(one)?.service === service);
-    const isBetweenNodes = whyNoTraffic !== undefined && service === undefined;
-    const mayNotApply =
-      family === 'connection' ||
-      (!isUnused &&
-        (needsPhase === true || (why !== undefined && (service ?? whyNoTraffic) !== undefined)));
     return {
       name: `${FAULT_GOAL}${name} verified and met operations`,
-      isOwed: count > 0 || !mayNotApply || (script !== undefined && !isBetweenNodes),
+      isOwed: count > 0 || isOwed(kinds.get(name), why !== undefined),
       count,
       ...(count === 0 && why !== undefined && { detail: why }),
     };

@@ -46,14 +46,16 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
   );
   const fault =
     before.findLast(({ nodes }) => nodes.length === 0 || nodes.includes(node)) ?? before.at(-1);
-  const cause = fault
-    ? `after ${faultName(fault)} (at ${formatTime(fault.applied)})`
-    : 'before any fault';
+  const hitNs = Math.max(invoke.time, fault?.applied ?? 0);
+  const cause = (timeNs: number): string =>
+    fault
+      ? `${timeNs < hitNs ? 'just before' : 'after'} ${faultName(fault)} (at ${formatTime(fault.applied)})`
+      : 'before any fault';
   const calm = `although no fault was open for the last ${(plan.knobs.progressMs ?? 0) / 1000} s`;
   if (what === 'call') {
     const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
     return (
-      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)}, ${cause}, and had not ended at ${formatTime(time)}${more}, ${calm}. ` +
+      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)}, ${cause(invoke.time)}, and had not ended at ${formatTime(time)}${more}, ${calm}. ` +
       `If it may wait for ever, add mayHang: ['${invoke.f}'] to the workload`
     );
   }
@@ -61,7 +63,7 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
     history.slice(first).filter((one) => one.node === node && one.time <= time),
   );
   return (
-    `node ${node} stopped answering at ${formatTime(invoke.time)}, ${cause}, and answered none of ${counted(calls, 'call')} until ${formatTime(time)}, ${calm} (${errors}). ` +
+    `node ${node} stopped answering at ${formatTime(hitNs)}, ${cause(hitNs)}, and answered none of ${counted(calls, 'call')} until ${formatTime(time)}, ${calm} (${errors}). ` +
     'If that is allowed, set `progressMs` or `isRefusal`'
   );
 }

@@ -58,7 +58,9 @@ export function judgeNamedFaults(
   const records = results.flatMap(({ faults }) => faults);
   const ran = new Set(records.filter(hasCounted).map(({ kind }) => kind));
   const whyMissing = (name: string): string => {
-    if (records.some(({ kind }) => kind === name)) return 'no injection of it counted';
+    const own = records.filter(({ kind }) => kind === name);
+    if (own.length > 0)
+      return own.find(({ whyUnmet }) => whyUnmet)?.whyUnmet ?? 'no injection of it counted';
     const [why, ...others] = results.map(({ notInjected }) => notInjected[name]);
     return why === undefined || others.includes(undefined) ? NOT_DRAWN : why;
   };

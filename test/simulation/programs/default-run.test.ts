@@ -38,7 +38,7 @@ test('a correct client passes all phases, and the verdict says what met traffic'
 
 test.each([
   ['deaf', /^Unavailable: node \d stopped answering at .*, after db-/],
-  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .*, after db-/],
+  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .*, (after|just before) db-/],
   ['keeps-bytes', /a reply is wrong/],
   ['whole-chunks', /a reply is wrong/],
   ['ignores-end', /^Unavailable: node \d stopped answering/],
@@ -63,7 +63,10 @@ test.each([
     'cured',
     /^Unavailable: node 1 stopped answering at .*, after db-reset of server 1 .* no fault was open for the last 60 s/,
   ],
-  ['hanging', /^Unavailable: a call of echo .* after db-lose-reply .* mayHang: \['echo'\]/],
+  [
+    'hanging',
+    /^Unavailable: a call of echo .* (after|just before) db-lose-reply .* mayHang: \['echo'\]/,
+  ],
   ['must-end', /^Unavailable: a call of echo/],
 ])('%s is stuck', async (name, sentence) => {
   expect((await runOf(name, { timeLimitMs: 3000 })).result.sentence).toMatch(sentence);

@@ -31,7 +31,7 @@ export interface CampaignRunOptions extends RunOptions {
 }
 
 const portfolioNames = [
-  ...['workload', 'nemesis', 'nodes', 'settings', 'seed', 'runs', 'twice'],
+  ...['workload', 'nemesis', 'without', 'nodes', 'settings', 'seed', 'runs', 'twice'],
   ...['timeLimit', 'concurrency', 'zoo', ...Object.keys(timingOptions)],
 ] as readonly (keyof typeof runOptions)[];
 

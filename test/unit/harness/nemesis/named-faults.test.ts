@@ -44,6 +44,13 @@ test('a name of which nothing was verified in any run is a reason against a pass
   ]);
 });
 
+test('a named fault that met nothing says why', () => {
+  const faults = [{ kind: 'partition-one', verified: 1, whyUnmet: 'there was no traffic' }];
+  expect(judgeNamedFaults(asking('partition-one'), [runWith([], { faults })]).reasons).toEqual([
+    'The fault partition-one never ran: there was no traffic.',
+  ]);
+});
+
 test('faults that the user has not named need not run', () => {
   expect(judgeNamedFaults({ nemesis: ['kill'] }, [runWith([])])).toEqual({
     reasons: [],
