@@ -54,6 +54,7 @@ export const properties = {
   'Recipe broken': { checkers: ['queue'] },
   'Client broken': { checkers: ['search'] },
   'Setting ignored': {},
+  'Assertion broken': {},
   Crash: { checkers: ['servers-lived'] },
   'Resource leak': {},
   Unavailable: {

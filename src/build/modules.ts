@@ -44,6 +44,7 @@ export const moduleSources = (): Readonly<Record<string, string>> => ({
   ...Object.fromEntries(exportedModules().map(({ name, source }) => [name, source])),
   umpire: 'src/cli/main.ts',
   'file-worker': 'src/jobs/test-file/file-worker.ts',
+  'module-main': 'src/harness/world/module/module-main.ts',
   'node-worker': 'src/systems/maelstrom/node-worker.ts',
   'spec-file-worker': 'src/cli/commands/spec/spec-file-worker.ts',
   'typescript-hooks': 'src/jobs/test-file/typescript-hooks.ts',

@@ -1,5 +1,6 @@
 /** Small helpers that all checkers share: results, times, and the reading of untyped values. */
 
+import { nodeWord } from '../base/node-word.ts';
 import type { HistoryEntry } from './history.ts';
 import { produced } from './produced.ts';
 import type { Anomaly, CheckResult, CheckVerdict, Loss } from './verdict.ts';
@@ -145,9 +146,9 @@ export function clientOf({ client, process, processName, op }: HistoryEntry): st
 /** `servers 1 and 3` */
 export function serversOf(nodes: Iterable<number>): string {
   const sorted = [...nodes].sort((a, b) => a - b);
-  if (sorted.length === 0) return 'no server';
-  if (sorted.length === 1) return `server ${sorted[0]}`;
-  return `servers ${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
+  if (sorted.length === 0) return `no ${nodeWord()}`;
+  if (sorted.length === 1) return `${nodeWord()} ${sorted[0]}`;
+  return `${nodeWord()}s ${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
 }
 
 /** `by server 2 at 12.481 s` */
@@ -155,7 +156,7 @@ export function whenAndWhere(entry: {
   readonly node?: number | undefined;
   readonly time: number;
 }): string {
-  const node = entry.node === undefined ? '' : `by server ${entry.node} `;
+  const node = entry.node === undefined ? '' : `by ${nodeWord()} ${entry.node} `;
   return `${node}at ${formatTime(entry.time)}`;
 }
 

@@ -8,6 +8,7 @@ export {
   type ComposeDefinition,
   type DefinedSystem,
   defineSystem,
+  type ModuleDefinition,
   type Node,
   Refused,
   type Role,

@@ -1,5 +1,6 @@
 /** Run → columns for the page's script. */
 
+import { nodeWordOf } from '../base/node-word.ts';
 import { printable } from '../base/plain-text.ts';
 import { type HistoryEntry, propertyOfCheck } from '../checker/doors/results.ts';
 import type { FaultRecord, MessageTrace, RunResult } from '../harness/doors/basics.ts';
@@ -48,6 +49,7 @@ export function buildPayload(input: ReportInput): Payload {
     v: PAYLOAD_VERSION,
     end,
     nodes: input.result.nodes,
+    nodeWord: nodeWordOf(input.plan),
     operations: operationColumns(operations, dictionary),
     faults: input.result.faults.map((fault) => payloadFault(fault, input.result)),
     spans: spans.length > 0 ? spans : askedRoles(input, end),

@@ -1,6 +1,7 @@
 /** `summary.md`: what a pull request comment or a CI job summary shows. */
 
 import { counted, formatCount } from '../base/counted.ts';
+import { nodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/doors/results.ts';
 import type { RunResult, Verdict } from '../harness/doors/basics.ts';
@@ -60,7 +61,7 @@ export function renderMarkdown(result: RunResult): string {
   const reasons = [...others, ...describeLikelihood(result)];
   if (reasons.length > 0) parts.push(reasons.map((reason) => `* ${escape(reason)}`).join('\n'), '');
   parts.push(
-    `${escape(result.workload)} in ${result.world}, ${counted(result.nodes, 'server')}, faults ` +
+    `${escape(result.workload)} in ${result.world}, ${counted(result.nodes, nodeWord())}, faults ` +
       `${escape(result.nemesis.join(', ')) || 'none'}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
     '',
     table(

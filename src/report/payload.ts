@@ -4,6 +4,7 @@
  * entries and decode into typed arrays, so that 100 000 operations stay quick.
  */
 
+import type { NodeWord } from '../base/node-word.ts';
 import type { Certainty, MessageTrace } from '../harness/doors/basics.ts';
 
 /** See `OperationColumns.answered`. */
@@ -131,6 +132,7 @@ export interface Payload {
   /** Nanoseconds that the axis spans. */
   readonly end: number;
   readonly nodes: number;
+  readonly nodeWord: NodeWord;
   readonly texts: readonly string[];
   readonly operations: OperationColumns;
   readonly faults: readonly PayloadFault[];

@@ -1,6 +1,7 @@
 /** The report of many runs: their verdicts, what was tested, and the most important run in full. */
 
 import { counted, formatCount } from '../base/counted.ts';
+import { nodeWord } from '../base/node-word.ts';
 import { verdicts } from '../checker/doors/results.ts';
 import { hasCounted, printedSeed } from '../harness/doors/basics.ts';
 import type { FailureGroup, JobDetails } from '../harness/doors/judging.ts';
@@ -67,9 +68,10 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
     return undefined;
   const shrunk = decisiveGroup(input)?.shrunk;
   const { workload, nodes, world } = focus.result;
-  const which = `The first failure (${workload}, ${counted(nodes, 'server')}, ${world})`;
+  const which = `The first failure (${workload}, ${counted(nodes, nodeWord())}, ${world})`;
   const how =
-    shrunk && `, shrunk to ${shrunk.size}. Its times and servers may differ from those above.`;
+    shrunk &&
+    `, shrunk to ${shrunk.size}. Its times and ${nodeWord()}s may differ from those above.`;
   const note = html`<span>${which}${how}</span>`;
   return html`${runBody(focus, note)}<h2 class="focus-title">All runs together</h2>`;
 }

@@ -5,9 +5,11 @@
 
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
+import { nodeWord } from '../base/node-word.ts';
 import { hasCounted, isTimed, type RunResult } from '../harness/doors/basics.ts';
 import { factsOf, propertyOf } from '../harness/doors/judging.ts';
 import { buildPayload } from './build-payload.ts';
+import { debugCommands, sourceLines } from './debugging.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';
 import { Html, html, scriptJson } from './html.ts';
@@ -86,7 +88,7 @@ export function runSubtitle({ result }: ReportInput): string {
   const ran = [...new Set(result.faults.map(({ kind }) => kind))];
   const named = [result.nemesis, ran].find(fits)?.join(', ');
   const faults = named === '' ? 'no faults' : (named ?? `${ran.length} kinds of faults`);
-  return `${result.workload} · ${faults} · ${counted(result.nodes, 'server')} · ${result.world}`;
+  return `${result.workload} · ${faults} · ${counted(result.nodes, nodeWord())} · ${result.world}`;
 }
 
 /** A violation is told first in words, and then by the timeline and the logs. Everything else is folded below them. */
@@ -123,7 +125,7 @@ function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
 <h1>${propertySentence(propertyOf(result), failure.headline)}</h1>
 <ul id="reasons">${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
-${result.replay.slice(0, 1).map(commandBox)}</div>`;
+${sourceLines(result)}${[...result.replay.slice(0, 1), ...(isTimed(input.plan) ? debugCommands(result, failure) : [])].map(commandBox)}</div>`;
 }
 
 export function folded(
@@ -194,8 +196,9 @@ function messagesPart({ messageTrace }: ReportInput): Html {
 const overviewPart = html`<div class="script"><h3>The whole run <span class="quiet">click to move the window above</span></h3>
 <div class="canvas-box"><canvas id="overview" role="img" aria-label="Faults, lost writes, latency and rate over the whole run"></canvas></div></div>`;
 
-const logsPart = html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
-<select aria-label="Whose lines"><option value="">all servers</option></select><label><input type="checkbox"> debug lines</label></div>
+const logsPart =
+  (): Html => html`<div id="logs" class="script"><div class="toolbar"><h3>Logs at <output></output> <span class="quiet">click the timeline to choose a moment</span></h3>
+<select aria-label="Whose lines"><option value="">all ${nodeWord()}s</option></select><label><input type="checkbox"> debug lines</label></div>
 <div class="logs"><div class="mono" tabindex="0"></div></div></div>`;
 
 function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
@@ -207,7 +210,7 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
     nodeFiles === undefined
       ? ''
       : html`<p id="node-files" class="quiet">The directory of each node N, with its data, is kept in <code>${nodeFiles}</code>${logs}.</p>`;
-  return html`${logsPart}${files}`;
+  return html`${logsPart()}${files}`;
 }
 
 /** With a failure the logs follow the picture, and the tools are folded. A behaviour has steps in place of a time axis. */

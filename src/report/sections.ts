@@ -1,6 +1,7 @@
 /** The parts of the page that stand without JavaScript. */
 
 import { counted, formatCount } from '../base/counted.ts';
+import { nodeWord } from '../base/node-word.ts';
 import {
   type Anomaly,
   type CheckResult,
@@ -99,7 +100,7 @@ function anomalyCard(
     anomaly.zxid === undefined ? undefined : html`zxid <code>${anomaly.zxid}</code>`,
     anomaly.nodes === undefined || anomaly.nodes.length === 0
       ? undefined
-      : html`server <b>${anomaly.nodes.join(', ')}</b>`,
+      : html`${nodeWord()} <b>${anomaly.nodes.join(', ')}</b>`,
   ].filter((fact) => fact !== undefined);
   return html`<article class="anomaly" id="anomaly-${number + 1}">
 <header><span class="flag">${number + 1}</span><h3>${anomaly.kind}</h3>

@@ -1,6 +1,8 @@
 /** Puts rendered reports beside their data. Each function returns the path of the HTML file. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inWordsOf } from '../base/node-word.ts';
 import { type ComparisonInput, renderComparison } from './comparison/index.ts';
 import type { PortfolioReportInput, ReportInput, ToleranceReportInput } from './input.ts';
 import { renderJunit, renderPortfolioJunit, renderToleranceJunit } from './junit.ts';
@@ -22,12 +24,20 @@ function write(
 
 export function writeRunReports(directory: string, input: ReportInput): string {
   const { result } = input;
-  return write(directory, renderReport(input), renderJunit([result]), renderMarkdown(result));
+  return inWordsOf(input.plan, () =>
+    write(directory, renderReport(input), renderJunit([result]), renderMarkdown(result)),
+  );
 }
 
 export function writePortfolioReports(directory: string, input: PortfolioReportInput): string {
-  const page = renderPortfolioReport(input);
-  return write(directory, page, renderPortfolioJunit(input), renderPortfolioMarkdown(input));
+  return inWordsOf(input.focus?.plan, () =>
+    write(
+      directory,
+      renderPortfolioReport(input),
+      renderPortfolioJunit(input),
+      renderPortfolioMarkdown(input),
+    ),
+  );
 }
 
 export function writeToleranceReports(directory: string, input: ToleranceReportInput): string {

@@ -52,12 +52,7 @@ test('an image without a shell gets verified faults, and its data is kept', asyn
   ).toEqual(['set-full']);
   expect(
     faults.filter((fault) => fault.verified && fault.healVerified).map(({ evidence }) => evidence),
-  ).toEqual([
-    'link 1→2 blocked, link 2→1 blocked',
-    'server 1 paused',
-    'server 2 dead',
-    'server 1 dead',
-  ]);
+  ).toEqual(['link 1→2 blocked, link 2→1 blocked', 'node 1 paused', 'node 2 dead', 'node 1 dead']);
   expect(statSync(run.file('nodes/1/data/appendonlydir')).uid).toBe(process.getuid?.());
   expect(output).toMatch(/^logs +store.*server\.log\ndata +store.*nodes$/m);
 });

@@ -15,7 +15,7 @@ test('a crash is a violation with its stack, and its replay says that a file has
   );
   const options = '--world simulation --nemesis none --time-limit 2s --concurrency 1 --seed 1';
   const run = await runUmpire(folder, ['test', ...options.split(' ')]);
-  expect(run.output).toMatch(/Crash: server 3 crashed.*planted.*kv-server.mjs:\d+/s);
+  expect(run.output).toMatch(/Crash: node 3 crashed.*planted.*kv-server.mjs:\d+/s);
   expect(run.exitCode).toBe(1);
   appendFileSync(server, '// changed\n');
   const { output } = await runUmpire(folder, ['replay', 'store/latest']);

@@ -1,6 +1,8 @@
 /** A client in any language: a program that reads one request on each line, and answers each with one line of JSON. */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/doors/results.ts';
 import type { ClientSite } from '../interfaces/system-capabilities.ts';
@@ -67,7 +69,14 @@ export class ClientProcess implements CommandClient {
     { command: [program = '', ...args], environment }: ClientCommand,
     site: ClientSite,
   ) {
-    const env = { ...process.env, NODE_OPTIONS: '', PYTHONUNBUFFERED: '1', ...environment };
+    const assertions = site.followAssertions?.();
+    const env = {
+      ...process.env,
+      NODE_OPTIONS: '',
+      PYTHONUNBUFFERED: '1',
+      ...environment,
+      [ASSERTION_FILE]: assertions?.path,
+    };
     const child = spawn(program, args, { cwd: site.folder, env, detached: true });
     this.#child = child;
     this.#site = site;
@@ -78,6 +87,7 @@ export class ClientProcess implements CommandClient {
     );
     child.on('exit', () => {
       this.#kill();
+      assertions?.end();
       site.watchdog().remove(child.pid as number);
     });
     child.on('close', (code, signal) =>

@@ -5,6 +5,7 @@ import { initialStates, type Model, type ParamsOf, type Spec } from '../../../sp
 import { ModelFailure } from '../../../spec/kernel/seen-step.ts';
 import { checkedSpec, refuseUnknown } from '../../../spec/kernel/shape.ts';
 import { counted } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker, CheckResult } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
@@ -240,7 +241,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
         .filter(({ stepsBefore }) => stepsBefore <= (reached[index] as number))
         .map(
           ({ line, why: [what, next] }) =>
-            `${what} of server ${node} (${sourceOf({ node, line })}). ${next}`,
+            `${what} of ${nodeWord()} ${node} (${sourceOf({ node, line })}). ${next}`,
         );
     });
     const required = Object.keys(spec.actions)
@@ -251,7 +252,7 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
     let summary = messageOf(error);
     if (error instanceof ModelFailure) {
       const step = error.step as NodeStep;
-      summary = `the model threw at the step ${showStep(step.action, step.params)} of server ${step.node} (${sourceOf(step)}): ${messageOf(error.cause)}. Correct the model, or add a guard`;
+      summary = `the model threw at the step ${showStep(step.action, step.params)} of ${nodeWord()} ${step.node} (${sourceOf(step)}): ${messageOf(error.cause)}. Correct the model, or add a guard`;
     }
     return { result: { ...empty, verdict: 'unknown', isMistake: true, summary } };
   }

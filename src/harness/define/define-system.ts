@@ -21,7 +21,15 @@ import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
-import { checkClient, checkImageMembers, composeOf, imageOf, kindsOf } from './node-members.ts';
+import { moduleClient, originOf, requireStarted } from './module-client.ts';
+import {
+  checkClient,
+  checkImageMembers,
+  composeOf,
+  imageOf,
+  kindsOf,
+  withoutModule,
+} from './node-members.ts';
 import { ProgramClient } from './program-client.ts';
 import { Refused } from './refused.ts';
 import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
@@ -128,6 +136,23 @@ export interface ComposeDefinition<Port extends string = string> {
   readonly ports?: Readonly<Record<Port, number>>;
 }
 
+/** `module` takes the place of `program` and `open`. */
+export interface ModuleDefinition<Port extends string = string> {
+  /**
+   * The path of a JavaScript or TypeScript module, from the test file. Each node loads it, and awaits its export
+   * `start({ id, host, ports, dial, nodes, ...uses })` if there is one. The other exported functions are the operations, and
+   * get `(value, key)`.
+   */
+  readonly module: string;
+  /** Default: the name of the module's file. */
+  readonly name?: string;
+  /** Only nodes that dial each other need ports. */
+  readonly ports?: Readonly<Record<Port, number>>;
+  readonly environment?: Readonly<Record<string, string>>;
+  /** As in other systems. `node.invoke({ f })` calls a function of the module. */
+  role?(node: Node<Port> & CommandClient, all: readonly Node<Port>[]): Promise<Role | undefined>;
+}
+
 type WithNodes<Client, Port extends string, Uses, Without extends string> =
   | Omit<SystemDefinition<Client, Port, Uses>, Without>
   | (Omit<SystemDefinition<Client, Port, Uses>, Without | 'name' | 'ports' | 'program'> &
@@ -135,6 +160,8 @@ type WithNodes<Client, Port extends string, Uses, Without extends string> =
 
 type AnyDefinition<Client, Port extends string, Uses> = SystemDefinition<Client, Port, Uses> &
   Partial<ComposeDefinition<Port>> & { readonly client?: ClientCommand };
+
+type OfPrograms = 'name' | 'ports' | 'program' | 'image' | 'open' | 'close' | 'role';
 
 export { Refused };
 
@@ -190,6 +217,11 @@ const programMembers = {
 export function defineSystem<Client, const Port extends string, Uses = object>(
   definition: SystemDefinition<Client, Port, Uses>,
 ): DefinedSystem<Client>;
+/** The same for nodes that are a module, whose exported functions are the operations. */
+export function defineSystem<const Port extends string = never, Uses = object>(
+  definition: ModuleDefinition<Port> &
+    Omit<SystemDefinition<CommandClient, Port, Uses>, OfPrograms>,
+): DefinedSystem<CommandClient>;
 /** The same for the services of a Compose file, and for a `client` that is a program in any language. */
 export function defineSystem<
   Client = CommandClient,
@@ -203,6 +235,11 @@ export function defineSystem<
 export function defineSystem<Client, const Port extends string, Uses = object>(
   given: object,
 ): DefinedSystem<Client> {
+  // Earlier releases ignored `module` beside `program`.
+  if (Reflect.get(given, 'module') !== undefined && !('program' in given || 'compose' in given)) {
+    const { module, definition: plain } = withoutModule(given);
+    return { ...defineSystem(plain as SystemDefinition<Client>), module };
+  }
   const definition = given as AnyDefinition<Client, Port, Uses>;
   const { role, isReady, bootstrap, clock, linkProbe, failoverMs } = definition;
   // Earlier releases ignored such members, so a definition may have them with a meaning of its own.
@@ -241,8 +278,8 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ...(client && { client: true }),
   });
   const warnOfProgram = memberWarner<NodeProgram>(`the program of ${name}`, programMembers);
-  const nodeOf = ({ node: id, host, ports: numbers, dial }: NodeAddress): Node<Port> =>
-    ({ id, host, ports: numbers, dial }) as Node<Port>;
+  const nodeOf = ({ node: id, host, ports: numbers, dial, call }: NodeAddress): Node<Port> =>
+    ({ id, host, ports: numbers, dial, ...(call && moduleClient(call)) }) as Node<Port>;
   const nodesOf = (all: readonly NodeAddress[]): readonly Node<Port>[] => all.map(nodeOf);
   return {
     name,
@@ -268,7 +305,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     async questions(address, all) {
       const node = nodeOf(address);
       if (role === undefined) {
-        await acceptsConnections(address);
+        await (address.call ? requireStarted(address.call) : acceptsConnections(address));
         return 'equal';
       }
       const found = await role.call(definition, node, nodesOf(all));
@@ -281,7 +318,11 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ...(bootstrap && {
       async bootstrap(all: readonly NodeAddress[]): Promise<boolean> {
         const listens = (node: NodeAddress): Promise<boolean> =>
-          Promise.any(Object.values(node.ports).map((port) => acceptsConnections(node, port))).then(
+          Promise.any(
+            node.call
+              ? [requireStarted(node.call)]
+              : Object.values(node.ports).map((port) => acceptsConnections(node, port)),
+          ).then(
             () => true,
             () => false,
           );
@@ -375,6 +416,9 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   }
   if (error instanceof Refused) return { code: error.message || 'refused', isDefinite: true };
   if (isRefusal(error)) return { code: codeOf(error), isDefinite: true };
+  // A module is the system under test, so its TypeError is no mistake of the test.
+  const origin = originOf(error);
+  if (origin !== undefined) return { code: codeOf(error), isDefinite: false, reason: origin };
   return isMistake(error) ? undefined : { code: codeOf(error), isDefinite: false };
 }
 

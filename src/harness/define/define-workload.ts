@@ -90,6 +90,11 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
    * no lag, so there the default is 0.
    */
   readonly catchUpMs?: number;
+  /**
+   * For systems that work in the background, such as queues. It takes the place of `catchUpMs`: the final reads are tried until
+   * `check` accepts their answers, for at most so many milliseconds.
+   */
+  readonly settleMs?: number;
   /** Milliseconds after which an operation, also a final one, counts as unanswered. Default: 5000. */
   readonly timeoutMs?: number;
   /**
@@ -102,6 +107,8 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
    * 5000, the workload expects such losses, and the default is all.
    */
   readonly mayHang?: readonly string[];
+  /** Messages of `sometimes` and `reachable` in the programs. The verdict is `not-exercised` if no run reaches one of them. */
+  readonly mustReach?: readonly string[];
   /** In a burst, a client begins so many operations at once. Use it only if they are independent of each other. Default: 1. */
   readonly pipeline?: number;
   /**
@@ -122,9 +129,11 @@ const members = {
   pauseMs: true,
   final: true,
   catchUpMs: true,
+  settleMs: true,
   timeoutMs: true,
   progressMs: true,
   mayHang: true,
+  mustReach: true,
   pipeline: true,
   operations: true,
   check: true,
@@ -132,8 +141,8 @@ const members = {
 } as const;
 
 const DEFAULT_CATCH_UP_MS = 30_000;
-const NAMES: Rule = [
-  'a list of names of operations',
+const textsRule = (what: string): Rule => [
+  `a list of ${what}`,
   (value) => Array.isArray(value) && value.every((one) => typeof one === 'string'),
 ];
 const DEFAULT_TIMEOUT_MS = 5000;
@@ -166,7 +175,7 @@ export function defineWorkload<
   const Drawn extends Draft,
   const Final extends Draft = never,
 >(system: DefinedSystem<Client>, definition: WorkloadDefinition<Client, Drawn, Final>): Workload;
-/** In a system with `client`, `operations` can be left out. The program then gets each operation as it is drawn. */
+/** In a system with `client` or `module`, `operations` can be left out. The program then gets each operation as it is drawn. */
 export function defineWorkload(
   system: DefinedSystem<CommandClient>,
   definition: Omit<WorkloadDefinition<CommandClient, Draft, Draft>, 'operations'>,
@@ -176,7 +185,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   given: object,
 ): Workload {
   const definition = given as WorkloadDefinition<Client, Drawn, Final>;
-  const forwards = system.library?.isCommand === true;
+  const forwards = system.library?.isCommand === true || system.module !== undefined;
   const { name, setup, check, final = [], pauseMs = DEFAULT_PAUSE_MS } = definition;
   requireMembers(`the workload ${name}`, definition, [
     'name',
@@ -184,17 +193,27 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     ...(forwards ? [] : ['operations' as const]),
     'check',
   ]);
-  const { timeoutMs, catchUpMs, progressMs, mayHang, pipeline } = definition;
+  const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
   if (progressMs !== 'never')
     checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1);
   if (pipeline !== undefined)
     checkArgument(`pipeline of the workload ${name}`, pipeline, whole(1, 100));
-  checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], NAMES);
+  checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], textsRule('names of operations'));
+  checkArgument(`mustReach of the workload ${name}`, mustReach ?? [], textsRule('messages'));
   const mustEnd = (f: string): boolean =>
     system.library?.isNeverClosed === true &&
     !(mayHang?.includes(f) ?? (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS);
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
+  checkMilliseconds(`the workload ${name}`, 'settleMs', settleMs, 0);
+  const readsOnly = final.length > 0 && final.every(({ f }) => f === 'read');
+  if (settleMs !== undefined && (!readsOnly || catchUpMs !== undefined)) {
+    throw new HarnessError(
+      'definition-invalid',
+      `\`settleMs\` of the workload ${name} needs final operations that are all called read, and no \`catchUpMs\``,
+      "Write final: [{ f: 'read' }], with a read that changes nothing.",
+    );
+  }
   const warn = memberWarner<typeof definition>(`the workload ${name}`, members);
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
@@ -255,11 +274,14 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       return value === undefined ? { type: 'ok' } : { type: 'ok', value: storable(f, value) };
     },
     final: () => finals,
-    ...catchUpOf(finals, catchUpMs ?? (allowsLag ? undefined : 0)),
+    ...(settleMs === undefined
+      ? catchUpOf(finals, catchUpMs ?? (allowsLag ? undefined : 0))
+      : { catchUp: { reads: finals, withinMs: settleMs, isUntilAccepted: true } }),
     mayRefuseFinal: true,
     script: definition.script,
     timeoutMs,
     pipeline,
+    mustReach,
     progress: progressMs === 'never' ? undefined : { withinMs: progressMs },
     owedKinds: Object.keys(operations),
     ...(forwards && { requiresPlannedKinds: true }),

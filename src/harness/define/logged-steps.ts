@@ -1,5 +1,7 @@
 /** Reads the steps of a model from the lines that a node printed, with the function that a test file gives for it. */
+
 import type { Params, Spec } from '../../../spec/kernel/model.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { NodeStep } from '../judge/model-conformance.ts';
@@ -63,7 +65,7 @@ export function readSteps(
       else if (hasOpenBrace(text)) torn.push({ line, stepsBefore: steps.length });
       else {
         throw new Error(
-          `server ${id} printed invalid JSON (${quotedLine(lines, line)}). Print one valid object, or begin the line with other text`,
+          `${nodeWord()} ${id} printed invalid JSON (${quotedLine(lines, line)}). Print one valid object, or begin the line with other text`,
         );
       }
       continue;
@@ -76,7 +78,7 @@ export function readSteps(
       for (const one of list) steps.push({ ...checked(one), node: id, line, time });
     } catch (cause) {
       throw new Error(
-        `step() failed for server ${id} (${quotedLine(lines, line)}): ${messageOf(cause)}`,
+        `step() failed for ${nodeWord()} ${id} (${quotedLine(lines, line)}): ${messageOf(cause)}`,
         { cause },
       );
     }

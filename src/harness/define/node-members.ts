@@ -1,5 +1,8 @@
-/** Checks the members of a system's definition that give its nodes a kind, an image, a Compose file or a client program. */
+/** Checks the members of a system's definition that give its nodes a kind, an image, a Compose file, a module or a client program. */
+
+import { parse } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
+import { MODULE_START } from '../interfaces/module-calls.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
 import type { System } from '../interfaces/system.ts';
 import type { NodeKind } from '../interfaces/system-capabilities.ts';
@@ -111,4 +114,40 @@ export function checkClient(name: string, definition: { readonly client?: object
     `\`client\` of the system ${name} takes \`command\`, a list of strings, and optionally \`environment\``,
     "Write, for example, client: { command: ['python3', 'client.py'] }.",
   );
+}
+
+const START_MEMBERS = ['id', 'host', 'ports', 'dial', 'nodes'];
+
+/** Turns a definition with `module` into one with `program` and `open`. The world adds the command. */
+export function withoutModule(given: object): {
+  readonly module: string;
+  readonly definition: object;
+} {
+  const { module, environment = {}, ...others } = given as Readonly<Record<string, unknown>>;
+  if (typeof module !== 'string' || module === '' || typeof environment !== 'object') {
+    throw invalid(
+      '`module` of a system must be a path, and its `environment` an object',
+      "Write, for example, module: './app.mjs', environment: { MODE: 'fast' }.",
+    );
+  }
+  const name = `${others.name ?? parse(module).name}`;
+  forbidBeside(name, given, 'module', ['image', 'client', 'open', 'close']);
+  const services = Object.keys(others.uses ?? {});
+  const taken = services.find((one) => START_MEMBERS.includes(one));
+  if (taken !== undefined) {
+    throw invalid(
+      `\`uses\` of the system ${name} cannot have the name ${taken}`,
+      'Choose another word.',
+      `The argument of the module's start() has a member ${taken} already.`,
+    );
+  }
+  const program = (self: object, nodes: object, used: object): NodeProgram => {
+    const access = services.map((one) => [one, Reflect.get(used, one)]);
+    const start = JSON.stringify({ ...self, nodes, ...Object.fromEntries(access) });
+    return { command: [], environment: { ...environment, [MODULE_START]: start } };
+  };
+  return {
+    module,
+    definition: { ports: {}, ...others, name, program, open: (node: object) => node },
+  };
 }

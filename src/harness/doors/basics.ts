@@ -32,6 +32,7 @@ export {
   type ProbeResult,
   type Steps,
 } from '../interfaces/primitives.ts';
+export type { SourceLines } from '../interfaces/result.ts';
 export {
   type Certainty,
   type Claim,
@@ -79,6 +80,7 @@ export {
   withoutClients,
 } from '../interfaces/workload.ts';
 export {
+  CLIENTS,
   type ClientObserver,
   type ClientSpec,
   type DrivenWorld,
@@ -129,6 +131,7 @@ export {
   primitivesOf,
   usualFaults,
   whyNotInjectable,
+  whyNotWithModule,
   whyNotWithNodes,
 } from '../nemesis/faults.ts';
 export { holdBack } from '../nemesis/hold-back.ts';

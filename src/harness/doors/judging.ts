@@ -7,6 +7,7 @@ export { effectOf, type FactSource, faultsIn } from '../facts/faults.ts';
 export { OWN_CLUSTER, SIMULATION } from '../facts/needs.ts';
 export { contains, overlaps, type Span } from '../facts/spans.ts';
 export type { Partition, Timeline } from '../facts/timeline.ts';
+export { isAssertionGoal, unreachedAssertions } from '../judge/assertions.ts';
 export { type Coverage, coverageOf } from '../judge/coverage.ts';
 export {
   type FailureGroup,

@@ -1,5 +1,6 @@
 /** The files of a stored run, temporary ones, and their paths in commands. */
 
+export { type Place, placesIn } from '../output/places.ts';
 export {
   ARCHIVE,
   archiveHash,

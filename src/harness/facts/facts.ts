@@ -9,6 +9,7 @@ import {
 } from '../../checker/doors/results.ts';
 import type { Searched } from '../interfaces/search.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
+import type { Assertion } from '../output/assertion-line.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';
@@ -33,6 +34,7 @@ interface Notes {
   /** A fresh client sends a request to this node after a failover. */
   readonly 'old-leader': { readonly node: number };
   readonly stuck: Stuck;
+  readonly assertion: Assertion & { readonly node: number };
   /** The first fault of this kind that did not run, because its links had carried nothing. */
   readonly 'left-out': { readonly kind: string; readonly why: string };
   readonly disk: DiskEvent;

@@ -1,4 +1,5 @@
 /** Where a node listens, and how others dial it. */
+import type { CallModule } from './module-calls.ts';
 
 /** The address of one node, as seen by the node that is being started. */
 export interface NodeAddress {
@@ -15,4 +16,6 @@ export interface NodeAddress {
   readonly isForwarded?: true;
   /** How the node reaches each service that its system uses, by name. */
   readonly uses?: Readonly<Record<string, unknown>>;
+  /** Present if the node is a module. */
+  readonly call?: CallModule | undefined;
 }

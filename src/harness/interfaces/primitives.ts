@@ -456,7 +456,7 @@ export function placeOf(item: Place): Place {
   return 'client' in item ? { client: item.client } : { node: item.node };
 }
 
-export function nameOf(place: Place): string {
+export function nameOf(place: Place, word = 'server'): string {
   if ('from' in place) return `link ${place.from}→${place.to}`;
-  return 'client' in place ? `client ${place.client}` : `server ${place.node}`;
+  return 'client' in place ? `client ${place.client}` : `${word} ${place.node}`;
 }

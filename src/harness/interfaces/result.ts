@@ -56,6 +56,17 @@ export interface Goal {
   readonly detail?: string;
 }
 
+/** Some lines of a program around the one at which it crashed, or at which an assertion broke. */
+export interface SourceLines {
+  readonly file: string;
+  /** Counted from 1, as `first` is. */
+  readonly line: number;
+  /** Nanoseconds on the world's clock at which the finding happened. */
+  readonly time: number;
+  readonly first: number;
+  readonly lines: readonly string[];
+}
+
 /** The verdict of a run, with the findings that led to it. */
 export interface RunResult {
   readonly v: number;
@@ -101,6 +112,8 @@ export interface RunResult {
   readonly certainty?: Certainty;
   /** The faults that this host cannot inject, with the reason. */
   readonly notInjected: Readonly<Record<string, string>>;
+  /** The source of the first finding, the innermost line first. It is added when the result is stored. */
+  readonly sources?: readonly SourceLines[];
   /** The folder in which the working directories of the nodes were kept, each under its id. */
   readonly nodeFiles?: string;
   /** Commands that repeat the run. After a failure the first one needs no stored file, if a command has drawn the plan. */

@@ -28,6 +28,8 @@ export interface RealNodes {
   readonly image?: string;
   /** The nodes are these services of a Compose file. Its path starts at the test file. */
   readonly compose?: { readonly file: string; readonly nodes: readonly string[] };
+  /** Each node runs this module, and `program` gives only its environment. The path starts at the test file. */
+  readonly module?: string;
   /** A client library with async functions. Real worlds use it in place of `client`. */
   readonly library?: ClientLibrary;
   /** Forms the cluster. It resolves with false, and does nothing, until all nodes accept connections. */
@@ -208,6 +210,8 @@ export interface ClientSite {
   /** It kills these groups of processes at the end of the run. */
   watchdog(): { add(group: number): void; remove(group: number): void };
   print(line: string): void;
+  /** Returns a new file for the assertions of a program. Call `end` when the program has ended. */
+  followAssertions?(): { readonly path: string; end(): void };
   /** Reports a mistake in the test. */
   problem(text: string): void;
 }

@@ -75,7 +75,12 @@ export interface WorkloadPhases {
   /** Milliseconds without clients before the final phase: for systems that agree only after a while. */
   readonly quietMs?: number;
   /** Before the final phase, these reads are repeated until all nodes give the same answers, for at most `withinMs`. */
-  readonly catchUp?: { readonly reads: readonly PlanOperation[]; readonly withinMs: number };
+  readonly catchUp?: {
+    readonly reads: readonly PlanOperation[];
+    readonly withinMs: number;
+    /** They are repeated until the checkers accept their answers instead. */
+    readonly isUntilAccepted?: true;
+  };
   /** A node may refuse an operation of the final phase, as long as another node answers it. */
   readonly mayRefuseFinal?: true;
 }
@@ -95,6 +100,8 @@ export interface WorkloadJudging {
    * history.
    */
   readonly sometimes?: Readonly<Record<string, (history: Evidence['history']) => number>>;
+  /** Messages of `sometimes` and `reachable` in the programs. A job in which one is never reached is not exercised. */
+  readonly mustReach?: readonly string[] | undefined;
   /** Further goals, which depend on the plan. A run that misses a required one is not exercised. */
   goals?(evidence: Evidence): readonly Goal[];
   /**

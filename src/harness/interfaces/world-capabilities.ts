@@ -57,6 +57,8 @@ export interface WithSimulation {
    * What a node would still have if it lost its power now, and with it everything that was not flushed. Simulation only.
    */
   durableFiles?(node: number): DurableFiles;
+  /** The listener is called before code runs, with its node, or else with `CLIENTS`. `step` is the function of a core. */
+  onTurn?(listener: (node: number, step?: unknown) => void): void;
   /** All that the nodes logged. */
   readonly logRecords?: readonly LogRecord[] | undefined;
 }

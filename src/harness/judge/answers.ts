@@ -1,5 +1,6 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
+import { nodeWord } from '../../base/node-word.ts';
 import {
   type CheckResult,
   Findings,
@@ -188,7 +189,7 @@ export function checkAnswers(
       !evidence.history.some((entry) => entry.f === f && entry.type === 'ok')
     ) {
       findings.excuse('operations of a kind that never succeeded', ofKind.length);
-    } else report('no-answer-after-heal', ofKind, `${f} operations`, 'every server');
+    } else report('no-answer-after-heal', ofKind, `${f} operations`, `every ${nodeWord()}`);
   }
   for (const client of new Set(
     isTrusted ? asked.flatMap(({ invoke }) => invoke.client ?? []) : [],
@@ -199,7 +200,7 @@ export function checkAnswers(
       'client-without-answers',
       own,
       `operations of client ${client}`,
-      'every server that was up',
+      `every ${nodeWord()} that was up`,
     );
   }
   const result = findings.result('answers', 'operations after the heal', '');

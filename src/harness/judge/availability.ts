@@ -3,6 +3,7 @@
  * healed must serve again within its bound.
  */
 
+import { nodeWord } from '../../base/node-word.ts';
 import type { Anomaly, CheckResult } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import { CLIENTS } from '../interfaces/world.ts';
@@ -16,10 +17,11 @@ function summaryOfPass(recording: Recording): string {
     effects.includes('disk'),
   );
   return mayStop
-    ? [...excusedEnds(recording), 'no server ended without a kill or a fault of its disk'].join(
-        '; ',
-      )
-    : 'no server ended without being killed';
+    ? [
+        ...excusedEnds(recording),
+        `no ${nodeWord()} ended without a kill or a fault of its disk`,
+      ].join('; ')
+    : `no ${nodeWord()} ended without being killed`;
 }
 
 /** The first frame of a stack that is neither in Node.js nor in an assertion, as ` (main.mjs:12)`. */
@@ -40,7 +42,7 @@ export function checkServersLived(recording: Recording): CheckResult {
         .split(/\n(?=\s+at )/) as [string, ...string[]];
       return {
         kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-        message: `${exit.node === CLIENTS ? 'the process of the clients' : `server ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
+        message: `${exit.node === CLIENTS ? 'the process of the clients' : `${nodeWord()} ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
         ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
         entries: [],
         time: exit.time,
@@ -53,11 +55,11 @@ export function checkServersLived(recording: Recording): CheckResult {
     checker: 'servers-lived',
     verdict: anomalies.length > 0 ? 'violation' : looked === 0 ? 'not-exercised' : 'pass',
     looked,
-    items: 'servers',
+    items: `${nodeWord()}s`,
     summary:
       anomalies.length === 0
         ? summaryOfPass(recording)
-        : `${anomalies.length} times a server ended without being killed`,
+        : `${anomalies.length} times a ${nodeWord()} ended without being killed`,
     anomalies,
     ...(ends === 0 ? {} : { excused: { 'ends after a fault of the disk': ends } }),
   };

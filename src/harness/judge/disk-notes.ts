@@ -1,4 +1,5 @@
 /** What a verdict has to say about disk faults beside its findings: excused ends, and the harness's help. */
+import { nodeWord } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -30,7 +31,7 @@ function describe(run: Run, kinds: readonly DiskEvent['event'][]): string[] {
       const count = events.filter((one) => one.node === node && one.event === kind).length;
       return count === 0
         ? []
-        : texts[kind](`server ${node}`, count === 1 ? 'once' : `${count} times`);
+        : texts[kind](`${nodeWord()} ${node}`, count === 1 ? 'once' : `${count} times`);
     }),
   );
 }

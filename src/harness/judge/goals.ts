@@ -4,6 +4,7 @@
  * of a portfolio must reach them.
  */
 
+import { nodeWord } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
@@ -14,6 +15,7 @@ import { faultKindsOf } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { answersGoal } from './answers.ts';
+import { assertionGoals } from './assertions.ts';
 import { hasMetNothing } from './fault-notes.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
@@ -50,7 +52,7 @@ export function goalsOf(
     const { length: count } = factsOf(evidence).notes('old-leader');
     goals.push({ name: 'a request went to the old leader after a failover', isOwed: false, count });
   }
-  goals.push(...(workload.goals?.(evidence) ?? []));
+  goals.push(...(workload.goals?.(evidence) ?? []), ...assertionGoals(workload, evidence));
   for (const goal of workload.system.goals) {
     const count = goal.countIn(evidence);
     if (count !== undefined) goals.push({ name: goal.name, isOwed: false, count });
@@ -151,7 +153,7 @@ function leaderChanged(evidence: Evidence): readonly Goal[] {
     ? `use --failover-time ${2 * seconds}s or more`
     : 'raise --fault-length, or leave it and --nemesis-interval out';
   const detail =
-    `server ${[...leaders].join()} stayed the leader under faults of up to ${seconds} s. ` +
+    `${nodeWord()} ${[...leaders].join()} stayed the leader under faults of up to ${seconds} s. ` +
     `If a failover takes longer, ${help}. If the leader is fixed, use --failover-time never`;
   return [{ ...goal, detail }];
 }

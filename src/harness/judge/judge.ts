@@ -1,6 +1,7 @@
 /** Judges a recording. The verdict is the worst of all findings. */
 
 import { counted, formatCount } from '../../base/counted.ts';
+import { inWordsOf } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import {
   type Checker,
@@ -24,6 +25,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
+import { assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
@@ -70,7 +72,7 @@ const answers: Checker<Run> = {
 };
 const serversLived: Checker<Run> = {
   name: 'servers-lived',
-  promise: 'no server ends without being killed',
+  promise: 'no node ends without being killed',
   layer: 'protocol',
   needs: [OWN_CLUSTER],
   check: ({ recording }) => [checkServersLived(recording)],
@@ -106,6 +108,15 @@ export function checkersIn(workloads: Iterable<Workload>): readonly CheckerInfo[
 
 /** `now`: wall milliseconds for the cost of each checker, given by the shell. */
 export function judge(
+  plan: Plan,
+  workload: Workload,
+  recorded: Recording,
+  now: () => number,
+): Judgement {
+  return inWordsOf(plan, () => judgeRun(plan, workload, recorded, now));
+}
+
+function judgeRun(
   plan: Plan,
   workload: Workload,
   recorded: Recording,
@@ -172,6 +183,8 @@ export function judge(
     mistakes.length + broken.length === 0 &&
     (isReached || !mayBeMisconfigured(plan, system)) &&
     (system.mayBeMisdescribed !== true || !recorded.history.some(hasBrokenProgram));
+  // A program's own assertion holds also where the description of its system is wrong.
+  run([assertions], evidence);
   if (isSound && isReached) {
     run(system.causes, evidence);
     run(workload.checkers, evidence);
@@ -194,7 +207,8 @@ export function judge(
     return withoutService(plan, { ...recorded, faults }, down);
   // What a run did not reach says nothing about a violation.
   if (verdict === 'violation') found.delete('not-exercised');
-  const uncounted = verdict === 'pass' ? faultNotes(evidence) : [];
+  const uncounted =
+    verdict === 'pass' ? [...faultNotes(evidence), ...unreachedAssertions(goals)] : [];
   const all = [...found.values(), uncounted, diskNotes(recording), excusedStarts(recording)].flat();
   return {
     verdict,

@@ -1,4 +1,5 @@
 /** Reports the nodes and calls that were stuck while no fault was open. run/progress.ts has noted them during the run. */
+
 import { counted } from '../../base/counted.ts';
 import {
   type Checker,
@@ -6,6 +7,7 @@ import {
   formatTime,
   type HistoryEntry,
 } from '../../checker/doors/results.ts';
+import { isAnswered } from '../facts/answered.ts';
 import { factsOf, type Stuck } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { faultName } from './losses.ts';
@@ -51,7 +53,8 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
     fault
       ? `${timeNs < hitNs ? 'just before' : 'after'} ${faultName(fault)} (at ${formatTime(fault.applied)})`
       : 'before any fault';
-  const calm = `although no fault was open for the last ${(plan.knobs.progressMs ?? 0) / 1000} s`;
+  const calmNs = time - (plan.knobs.progressMs ?? 0) * 1e6;
+  const calm = `although no fault was open after ${formatTime(calmNs)}`;
   if (what === 'call') {
     const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
     return (
@@ -59,11 +62,21 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
       `If it may wait for ever, add mayHang: ['${invoke.f}'] to the workload`
     );
   }
+  const ends = history.filter(
+    (one) =>
+      one.node !== undefined && one.time > calmNs && one.time <= time && one.type !== 'invoke',
+  );
+  const others = [...new Set(ends.map((one) => one.node))]
+    .filter((other) => other !== node && !ends.some((one) => one.node === other && isAnswered(one)))
+    .sort();
   const errors = errorsIn(
     history.slice(first).filter((one) => one.node === node && one.time <= time),
   );
   return (
-    `node ${node} stopped answering at ${formatTime(hitNs)}, ${cause(hitNs)}, and answered none of ${counted(calls, 'call')} until ${formatTime(time)}, ${calm} (${errors}). ` +
-    'If that is allowed, set `progressMs` or `isRefusal`'
+    `node ${node} stopped answering at ${formatTime(hitNs)}, ${cause(hitNs)}, and none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors}). ` +
+    (others.length === 0
+      ? ''
+      : `${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either. `) +
+    "If a node may stay unavailable, add progressMs: 'never' to the workload"
   );
 }

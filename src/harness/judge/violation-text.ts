@@ -2,7 +2,9 @@
  * Explains a violation: the broken property with its earliest evidence, the faults of that time, what clients saw, and the other
  * findings. The result of a run and its report use the same sentences.
  */
+
 import { counted } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import {
   clientOf,
   type Finding,
@@ -214,7 +216,7 @@ function operationText({ invoke, completion }: Operation): string {
   );
   const call = [invoke.f, valueWords(invoke.key), asked].filter(Boolean).join(' ');
   const answer = got === undefined || got === asked ? '' : ` → ${got}`;
-  const by = completion?.node === undefined ? '' : ` from server ${completion.node}`;
+  const by = completion?.node === undefined ? '' : ` from ${nodeWord()} ${completion.node}`;
   const end =
     completion === undefined
       ? 'never answered'

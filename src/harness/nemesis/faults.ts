@@ -13,6 +13,7 @@ import {
   MIN_DELAY_MS,
 } from '../interfaces/fault-kind.ts';
 import { type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
+import type { System } from '../interfaces/system.ts';
 import type { World } from '../interfaces/world.ts';
 import type { FaultTarget } from '../plan/plan.ts';
 import { type Abilities, gapOf } from '../world/shared/released-world.ts';
@@ -710,6 +711,16 @@ export function leavesAlive(kind: FaultKind | undefined): boolean {
   return (
     kind?.deposes === true || primitivesOf(kind).some((one) => one === 'pause' || one === 'cut')
   );
+}
+
+/** The calls of a module use no link, so some faults would have nothing to act on. */
+export function whyNotWithModule(kind: FaultKind, { module, ports }: System): string | undefined {
+  if (module === undefined) return undefined;
+  const used = primitivesOf(kind);
+  if (used.includes('cut-clients')) return 'no fault of a link touches the calls of a module';
+  return used.includes('break') && Object.keys(ports).length === 0
+    ? 'the nodes have no `ports`, and no fault of a link touches the calls of a module'
+    : undefined;
 }
 
 /** Returns why a kind cannot be injected here, or undefined if it can. */

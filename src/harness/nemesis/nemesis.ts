@@ -7,6 +7,7 @@
  * could not distinguish them. The later one waits until the earlier one is healed.
  */
 
+import { type NodeWord, nodeWordOf } from '../../base/node-word.ts';
 import { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { field, type HistoryEntry } from '../../checker/doors/results.ts';
@@ -117,6 +118,7 @@ export class Nemesis {
   readonly #progress: ProgressWatch | undefined;
   readonly #reactions: Reactions;
   readonly #plan: Plan;
+  readonly #word: NodeWord;
   readonly #kinds: FaultKinds;
   readonly #world: World;
   readonly #recorder: HistoryRecorder;
@@ -148,6 +150,7 @@ export class Nemesis {
   ) {
     this.#kinds = kinds;
     this.#plan = plan;
+    this.#word = nodeWordOf(plan);
     this.#world = world;
     this.#recorder = recorder;
     this.#streams = world.streams ?? new RandomStreams(plan.seed);
@@ -598,7 +601,9 @@ export class Nemesis {
     if (victims.length === 0 && kind.family !== 'none') {
       this.#fail(
         active,
-        kind.family === 'client' ? 'the plan has no clients' : 'no server was left for the fault',
+        kind.family === 'client'
+          ? 'the plan has no clients'
+          : `no ${this.#word} was left for the fault`,
       );
       return;
     }
@@ -607,7 +612,7 @@ export class Nemesis {
     const exposed = this.#exposed;
     const nodes = kind.splitsAll === true && 'pick' in fault.target ? exposed : this.#nodes;
     if (nodes.length < Math.min(kind.minNodes, this.#nodes.length)) {
-      this.#fail(active, `it needs ${kind.minNodes} servers that take faults`);
+      this.#fail(active, `it needs ${kind.minNodes} ${this.#word}s that take faults`);
       return;
     }
     const effect = kind.effect({ victims, nodes, exposed, params, prng });
@@ -652,13 +657,13 @@ export class Nemesis {
       const others = active.held.filter((item) => slotOf(item) !== slotOf(kill));
       const isStop = wanted.action === 'kill';
       if (active.steps === undefined) done('the fault is over');
-      else if (!this.#nodes.includes(node)) done(`there is no server ${node}`);
+      else if (!this.#nodes.includes(node)) done(`there is no ${this.#word} ${node}`);
       else if (!isStop && others.length === active.held.length) {
-        done(`this fault has not stopped server ${node}, so it cannot start it`);
+        done(`this fault has not stopped ${this.#word} ${node}, so it cannot start it`);
       } else if (this.#exchange(active, isStop ? [...others, kill] : others).some(Boolean)) {
         if (!isStop) this.failedStarts?.watch(node);
         this.#world.inject(wanted, done);
-      } else done(isStop ? undefined : `another fault keeps server ${node} down`);
+      } else done(isStop ? undefined : `another fault keeps ${this.#word} ${node} down`);
     };
     return {
       world: this.#world,
@@ -756,7 +761,7 @@ export class Nemesis {
     const verified = (failures: readonly string[]): void => {
       if (failures.length === 0 && isApplied) {
         record.evidence = expectations
-          .map(describe)
+          .map((one) => describe(one, this.#word))
           .concat(steps?.evidence ?? [])
           .join(', ');
         if (hasNoTarget) record.evidence = this.#whyUnmet(effect.injections) ?? '';
@@ -788,7 +793,7 @@ export class Nemesis {
           state !== 'done' &&
           other?.injections.some((item) => rowOf(item).stops && nameOf(item) === nameOf(one)),
       );
-    verify(this.#world, expectations, timeoutMs, probed, { isPostponed });
+    verify(this.#world, expectations, timeoutMs, probed, { isPostponed, word: this.#word });
   }
 
   #hold(active: ActiveFault, effect: FaultEffect): void {
@@ -866,7 +871,7 @@ export class Nemesis {
     this.#reactions.newLeader(candidates, withinMs, (leader) => {
       const seconds = ((this.#world.nowNs() - (record.applied ?? 0)) / 1e9).toFixed(1);
       if (leader !== undefined) record.newLeader = leader;
-      record.evidence += `; ${leader === undefined ? 'no other server' : `server ${leader}`} led after ${seconds} s`;
+      record.evidence += `; ${leader === undefined ? `no other ${this.#word}` : `${this.#word} ${leader}`} led after ${seconds} s`;
       goOn();
     });
   }
@@ -915,7 +920,7 @@ export class Nemesis {
       };
       whyLinksAreSilent(this.#world, undone, (why) => {
         if (why !== undefined) record.whyUnmet = why;
-        verify(this.#world, expectations, VERIFY_HEAL_MS, probed, { isWaived });
+        verify(this.#world, expectations, VERIFY_HEAL_MS, probed, { isWaived, word: this.#word });
       });
     });
   }

@@ -1,5 +1,6 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
 
+import type { NodeWord } from '../../base/node-word.ts';
 import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
 import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
 import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
@@ -31,8 +32,8 @@ const heldItems = {
   nothing: 'nothing of',
 } as const;
 
-export function describe(expectation: Expectation): string {
-  const place = nameOf(expectation);
+export function describe(expectation: Expectation, word?: NodeWord): string {
+  const place = nameOf(expectation, word);
   switch (expectation.probe) {
     case 'delay':
       return `${place} ${expectation.delayMs === 0 ? 'not delayed' : `delayed by ${expectation.delayMs} ms`}`;
@@ -145,7 +146,11 @@ export function verify(
   expectations: readonly Expectation[],
   timeoutMs: number,
   done: (failures: readonly string[]) => void,
-  { isWaived = () => false, isPostponed = () => false }: Exceptions = {},
+  {
+    isWaived = () => false,
+    isPostponed = () => false,
+    word,
+  }: Exceptions & { readonly word?: NodeWord } = {},
 ): void {
   let deadlineNs = world.nowNs() + timeoutMs * 1e6;
   const readings = new Map<Expectation, Reading>();
@@ -163,7 +168,7 @@ export function verify(
         const first = readings.get(expectation) ?? { atMs, offsetMs };
         if (Number.isFinite(offsetMs)) readings.set(expectation, first);
         if (!holds(expectation, result, first, atMs)) {
-          failures.set(expectation, `${describe(expectation)}: seen ${seen(result)}`);
+          failures.set(expectation, `${describe(expectation, word)}: seen ${seen(result)}`);
         }
         if (++answered < open.length) return;
         const failed = open.filter((item) => failures.has(item) && !isWaived(item));

@@ -3,7 +3,9 @@
  * busiest seconds lose their middle lines, so that a flood does not displace the rest of the run. For a checker it can also
  * keep every line as it was printed.
  */
+
 import { shortened, withoutColours } from '../../base/plain-text.ts';
+import { ASSERTION_MARK, type Assertion, assertionIn, describeBroken } from './assertion-line.ts';
 import { shortenedJsonLine } from './json-line.ts';
 
 export interface OutputLine {
@@ -29,7 +31,9 @@ const LINES_PER_NODE = 4000;
 const LINE_LENGTH = 500;
 
 export class TimedOutput {
-  onLine: ((line: string) => void) | undefined;
+  onLine: ((line: string, node: number, time: number) => void) | undefined;
+  /** Gets the lines that are assertions. A broken one stays in the output, in words. */
+  onAssertion: ((node: number, assertion: Assertion) => void) | undefined;
   readonly #byNode = new Map<number, OutputLine[]>();
   #whole: { lines: OutputLine[]; omitted: number } | undefined;
   #room = WHOLE_CHARACTERS;
@@ -42,8 +46,14 @@ export class TimedOutput {
 
   add(node: number, time: number, line: string): void {
     const lines = this.#byNode.get(node) ?? [];
-    const text = withoutColours(line);
-    this.onLine?.(text);
+    let text = withoutColours(line);
+    if (this.onAssertion !== undefined && text.includes(ASSERTION_MARK)) {
+      const assertion = assertionIn(text);
+      if (assertion !== undefined) this.onAssertion(node, assertion);
+      if (assertion?.state !== 'broken') return;
+      text = `umpire: ${describeBroken(assertion)}`;
+    }
+    this.onLine?.(text, node, time);
     if (this.#whole !== undefined) {
       this.#room -= text.length + LINE_OVERHEAD;
       if (this.#room < 0) this.#whole.omitted++;

@@ -1,8 +1,9 @@
 /**
- * Waits before the final reads until the replicas agree, so that a replica that only lags is not blamed for a loss. The
- * trial reads are not part of the history.
+ * Waits before the final reads until the replicas agree or the system has settled, so that a system that only lags is not blamed
+ * for a loss. The trial reads are not part of the history.
  */
 
+import { checkSafely, FINAL_CLIENT_ID, type HistoryEntry } from '../../checker/doors/results.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { PlanOperation } from '../plan/plan.ts';
@@ -13,24 +14,27 @@ const RETRY_MS = 500;
 const CLOSE_TIMEOUT_MS = 3000;
 const TRIAL_CLIENT_ID = 2000;
 
-/** Calls back when all nodes that take the workload's trial reads give the same answers, or when the time is over. */
+/** Calls back when the answers to the workload's trial reads are good enough, or when the time is over. */
 export function awaitCatchUp(run: RunContext, nodes: readonly number[], done: () => void): void {
   const { world } = run;
-  const { reads = [], withinMs = 0 } = run.workload.catchUp ?? {};
-  if (reads.length === 0 || withinMs === 0 || nodes.length < 2) {
+  const { reads = [], withinMs = 0, isUntilAccepted = false } = run.workload.catchUp ?? {};
+  if (reads.length === 0 || withinMs === 0 || (nodes.length < 2 && !isUntilAccepted)) {
     done();
     return;
   }
   const deadlineNs = world.nowNs() + withinMs * 1e6;
+  // Each read has to agree by itself, but a checker needs the answers to all of them.
+  const rounds = isUntilAccepted ? [reads] : reads.map((read) => [read]);
   const compare = (index: number): void => {
-    const read = reads[index];
-    if (read === undefined || world.nowNs() >= deadlineNs) {
+    const round = rounds[index];
+    if (round === undefined || world.nowNs() >= deadlineNs) {
       done();
       return;
     }
-    readEverywhere(run, nodes, read, (endings) => {
+    readEverywhere(run, nodes, round, (endings, entries) => {
       if (endings.some(({ problem }) => problem !== undefined)) done();
-      else if (agree(endings)) compare(index + 1);
+      else if (isUntilAccepted ? isAccepted(run, endings, entries) : agree(endings))
+        compare(index + 1);
       else world.schedule(RETRY_MS, () => compare(index));
     });
   };
@@ -40,24 +44,47 @@ export function awaitCatchUp(run: RunContext, nodes: readonly number[], done: ()
 function readEverywhere(
   run: RunContext,
   nodes: readonly number[],
-  read: PlanOperation,
-  done: (endings: readonly Ending[]) => void,
+  reads: readonly PlanOperation[],
+  done: (endings: readonly Ending[], entries: readonly HistoryEntry[]) => void,
 ): void {
-  const unrecorded: RunContext = {
-    ...run,
-    progress: undefined,
-    recorder: new HistoryRecorder(run.world, 0),
-  };
+  // No process of the history has a number as high as its length.
+  const unused = run.plan.clients.length + run.recorder.entries.length;
+  const recorder = new HistoryRecorder(run.world, unused);
+  const unrecorded: RunContext = { ...run, progress: undefined, recorder };
   const endings: Ending[] = [];
   for (const node of nodes) {
-    const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0, firstProcess: 0 };
-    const runner = new ClientRunner(unrecorded, options);
-    runner.runOne(read, (ending) =>
-      runner.close(CLOSE_TIMEOUT_MS, () => {
-        if (endings.push(ending) === nodes.length) done(endings);
-      }),
-    );
+    for (const read of reads) {
+      const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0 };
+      const runner = new ClientRunner(unrecorded, {
+        ...options,
+        firstProcess: recorder.newProcess(),
+      });
+      runner.runOne(read, (ending) =>
+        runner.close(CLOSE_TIMEOUT_MS, () => {
+          if (endings.push(ending) === nodes.length * reads.length) done(endings, recorder.entries);
+        }),
+      );
+    }
   }
+}
+
+/** Judges the history as if the trial reads were the final ones. */
+function isAccepted(
+  { plan, recorder, workload }: RunContext,
+  endings: readonly Ending[],
+  trial: readonly HistoryEntry[],
+): boolean {
+  if (endings.every(isRefusal) || !endings.every((one) => one.type === 'ok' || isRefusal(one)))
+    return false;
+  const finals = trial.map(({ index, client = 0, ...entry }) => ({
+    ...entry,
+    index: recorder.entries.length + index,
+    client: client - TRIAL_CLIENT_ID + FINAL_CLIENT_ID,
+  }));
+  const evidence = { plan, history: [...recorder.entries, ...finals], events: new Map() };
+  return (workload.checkers ?? [])
+    .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
+    .every(({ verdict }) => verdict !== 'violation');
 }
 
 function agree(endings: readonly Ending[]): boolean {

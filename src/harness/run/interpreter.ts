@@ -7,6 +7,7 @@
  * This file only records what happens. `judge.ts` decides the verdict.
  */
 
+import { nodeWordOf } from '../../base/node-word.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
 import { FINAL_CLIENT_ID } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
@@ -26,6 +27,7 @@ import type { Fork } from '../plan/fork.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
 import { awaitServing, bootstrap, type Modes, probeModes } from '../world/shared/ensemble.ts';
+import { noteAssertions } from './assertion-notes.ts';
 import { awaitCatchUp } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 import { followSteps } from './follow-steps.ts';
@@ -117,7 +119,7 @@ class Interpreter {
   readonly #problems: string[] = [];
   readonly #runners: ClientRunner[] = [];
   #maxLagMs = 0;
-  #waitingFor: string | undefined = 'all servers to serve';
+  #waitingFor: string | undefined;
   #workloadNs: [number, number] = [0, 0];
   #isHealing = false;
   #isFinished = false;
@@ -129,6 +131,7 @@ class Interpreter {
     this.#world = world;
     this.#workload = workload;
     this.#done = done;
+    this.#waitingFor = `all ${nodeWordOf(plan)}s to serve`;
     this.#wholeOutput = workload.readsOutput === true ? world.output?.keepWhole() : undefined;
     this.#nodes = Array.from({ length: plan.cluster.nodes }, (_, index) => index + 1);
     this.#clientNodes = nodesTaking('clients', workload.system, plan.cluster.nodes);
@@ -158,6 +161,7 @@ class Interpreter {
       progress,
       problem: (text) => this.#problem(text),
     };
+    if (world.output !== undefined) noteAssertions(world.output, this.#recorder);
     world.onProblem?.((text) => this.#problem(text));
     world.disks?.onEvent((event) => this.#noteDisk(event));
     const readDurable = world.durableFiles && system.readsDurableStates?.();
@@ -292,7 +296,7 @@ class Interpreter {
   #awaitServing(phase: 'start' | 'final', next: (modes: Modes) => void, nodes = this.#nodes): void {
     const { timeoutMs } = this.#plan.final;
     const world = this.#world;
-    this.#waitingFor = 'all servers to serve';
+    this.#waitingFor = `all ${nodeWordOf(this.#plan)}s to serve`;
     const done = (isServing: boolean, modes: Modes, seen: string): void => {
       if (this.#isFinished) return;
       if (isServing) {
@@ -312,13 +316,13 @@ class Interpreter {
         phase,
         ended === undefined
           ? `${who} did not serve within ${timeoutMs} ms after ${when}: ${seen}`
-          : `server ${ended.node} ended while ${who} started: ${describeExit(ended)}`,
+          : `${nodeWordOf(this.#plan)} ${ended.node} ended while ${who} started: ${describeExit(ended)}`,
       );
       if (phase === 'final') this.#readFromTheRest(modes);
       else this.#stop();
     };
     const isHopeless = (): boolean => phase === 'start' && world.exits().length > 0;
-    awaitServing(world, nodes, timeoutMs, done, isHopeless);
+    awaitServing(world, nodes, timeoutMs, done, isHopeless, nodeWordOf(this.#plan));
   }
 
   /** The nodes of a test file that serve get the final reads, so that a node that stays down hides no loss. */
@@ -590,7 +594,8 @@ class Interpreter {
   }
 
   #catchUp(survivors = this.#world.disks?.survivorsOfErrors() ?? []): void {
-    this.#waitingFor = 'the replicas to agree';
+    const settles = this.#workload.catchUp?.isUntilAccepted === true;
+    this.#waitingFor = settles ? 'the system to settle' : 'the replicas to agree';
     awaitCatchUp(this.#run, this.#clientNodes, () => {
       this.#waitingFor = undefined;
       const [node, ...others] = survivors;
@@ -608,7 +613,9 @@ class Interpreter {
       if (this.#isFinished) return;
       this.#world.inject({ action, node }, (error) => {
         if (error === undefined) return done();
-        this.#problem(`server ${node} could not be restarted after its disk error: ${error}`);
+        this.#problem(
+          `${nodeWordOf(this.#plan)} ${node} could not be restarted after its disk error: ${error}`,
+        );
         this.#stop();
       });
     };
@@ -670,7 +677,7 @@ class Interpreter {
           const error = ending.error ?? ending.type;
           this.#unavailableIn(
             'final',
-            `the operation ${op.f}${op.key === undefined ? '' : ` ${op.key}`} did not succeed on server ${sid} after the heal: ${error}`,
+            `the operation ${op.f}${op.key === undefined ? '' : ` ${op.key}`} did not succeed on ${nodeWordOf(this.#plan)} ${sid} after the heal: ${error}`,
           );
           next();
         }

@@ -3,6 +3,7 @@
  * simulated world, lets its time pass and returns.
  */
 
+import { nodeWordOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { CheckResult } from '../../checker/doors/results.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
@@ -202,7 +203,7 @@ export function brokenRun(
   const verdict: Verdict = 'harness-error';
   const evidence: Evidence = { plan, history: [], events: new Map() };
   const reasons =
-    crash === undefined ? [reason] : [reason, `server ${crash.node}: ${crash.reason}`];
+    crash === undefined ? [reason] : [reason, `${nodeWordOf(plan)} ${crash.node}: ${crash.reason}`];
   const judgement: Judgement = {
     verdict,
     sentence: `The run proves nothing: ${reason}`,

@@ -69,7 +69,8 @@ export class Progress implements ProgressWatch {
     this.#site = site;
     this.#limitMs = limitMs;
     this.waitMs = limitMs + MIN_CALLS * site.plan.knobs.operationTimeoutMs + IDLE_MS;
-    const kinds = [...faultKindsOf(site.system).values()];
+    // A call of a module ends with its node, and no fault of a link touches it.
+    const kinds = site.system.module === undefined ? [...faultKindsOf(site.system).values()] : [];
     this.#dropping = new Set(kinds.filter(mayDropCalls).map(({ name }) => name));
   }
 

@@ -1,5 +1,6 @@
 /** Testbeds, the plans of a request, and the loop over runs. */
 
+export type { Moment } from '../engine/break-at.ts';
 export {
   type Engine,
   makeEngine,
@@ -8,6 +9,7 @@ export {
 } from '../engine/engine.ts';
 export { inOrder } from '../engine/in-order.ts';
 export { type JobStatus, Meter, type Progress, weightIn, withUpdate } from '../engine/meter.ts';
+export type { DebugRequest } from '../engine/run-context.ts';
 export {
   contextFor,
   cores,

@@ -18,6 +18,7 @@ import {
   withMessageTrace,
 } from '../../harness/doors/running.ts';
 import { generatePlan } from '../../harness/doors/simulation.ts';
+import { type Debugging, debugged, type Say } from './debugging.ts';
 import { type SerializedRecording, serializeRecording } from './lazy-recording.ts';
 
 export interface SimulationTask {
@@ -30,6 +31,7 @@ export interface SimulationTask {
   readonly isInert?: boolean;
   /** Return the recording as `serialized`. */
   readonly isLazy?: boolean;
+  readonly debugging?: Debugging | undefined;
   /** When to return the recording too. */
   readonly keep: 'never' | 'unless-pass' | 'always';
 }
@@ -47,7 +49,7 @@ export interface Engine {
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly generatePlan: typeof generatePlan;
   readonly runPlan: typeof runPlan;
-  readonly simulate: (task: SimulationTask) => SimulationRun;
+  readonly simulate: (task: SimulationTask, say?: Say) => SimulationRun;
   readonly shrink: (task: ShrinkTask, report?: ShrinkProgress) => ShrunkPlan;
 }
 
@@ -68,7 +70,7 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
     workloads,
     generatePlan,
     runPlan,
-    simulate: (task) => simulate(task, workloadOf(task.plan), settings),
+    simulate: (task, say = () => {}) => simulate(task, workloadOf(task.plan), settings, say),
     shrink: (task, report) =>
       shrinkAndExplain(
         task,
@@ -80,18 +82,33 @@ export function makeEngine(workloads: ReadonlyMap<string, Workload>): Engine {
 }
 
 function simulate(
-  { plan, commit = null, isTwice = false, isInert = false, isLazy = false, keep }: SimulationTask,
+  {
+    plan,
+    commit = null,
+    isTwice = false,
+    isInert = false,
+    isLazy = false,
+    keep,
+    debugging,
+  }: SimulationTask,
   workload: Workload,
   shared: SimulatedSettings,
+  say: Say,
 ): SimulationRun {
   const settings = { ...shared, commit, ...(isInert ? { wrap: withoutInjection } : {}) };
-  const outcome = runSimulated(plan, workload, settings);
+  const outcome =
+    debugging === undefined
+      ? runSimulated(plan, workload, settings)
+      : debugged(debugging, say, (wrap) => runSimulated(plan, workload, { ...settings, wrap }));
   const { result } = outcome;
   // A run that broke off has no whole trace to compare.
   const isRepeated = isTwice && result.verdict !== 'harness-error';
   const secondTraceHash = isRepeated ? traceHashOf(plan, workload, settings) : undefined;
   const recording =
-    keep === 'never' ? outcome.recording : withMessageTrace(outcome, workload, settings);
+    // A second run would print the lines of a core again.
+    keep === 'never' || debugging !== undefined
+      ? outcome.recording
+      : withMessageTrace(outcome, workload, settings);
   const { recording: kept, ...run } = toSimulationRun({ result, recording }, keep);
   return {
     ...run,

@@ -1,4 +1,5 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
+
 import { dirname } from 'node:path';
 import type { MessageRecorder, Plan, System, Workload } from '../../harness/doors/basics.ts';
 import {
@@ -9,6 +10,7 @@ import {
   replacements,
 } from '../../harness/doors/programs.ts';
 import { traceHashOf } from '../../harness/doors/running.ts';
+import type { Say } from './debugging.ts';
 import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
 
 /** `file` is the absolute path of the module that exports `described`. The engine must not be called in a promise reaction. */
@@ -35,6 +37,7 @@ export function programEngine(
         plan,
         system,
         loadSystem,
+        folder: dirname(file),
         aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
         ...(recorder === undefined ? { audit } : { recorder }),
       });
@@ -53,9 +56,11 @@ export function programEngine(
 
   const engine = makeEngine(new Map(Array.from(described, (one) => [one.name, simulated(one)])));
 
-  function simulate(task: SimulationTask): SimulationRun {
+  function simulate(task: SimulationTask, say?: Say): SimulationRun {
     const workload = engine.workloads.get(task.plan.workload);
-    if (workload === undefined || audited.has(workload.name)) return engine.simulate(task);
+    // Under an audit each breakpoint would be met twice.
+    if (workload === undefined || audited.has(workload.name) || task.debugging !== undefined)
+      return engine.simulate(task, say);
     audit = new Audit();
     try {
       const secondTraceHash = traceHashOf(task.plan, workload, { now: Date.now, commit: null });

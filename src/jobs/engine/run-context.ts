@@ -1,9 +1,18 @@
 /** The input that every run gets from its caller: the testbed, and where to report progress. */
+
 import { availableParallelism } from 'node:os';
+import { counted } from '../../base/counted.ts';
+import { nodeWordOf } from '../../base/node-word.ts';
 import type { Plan, Recording, RunResult } from '../../harness/doors/basics.ts';
+import type { Debugging, PrintedLine } from './debugging.ts';
 import type { Engine } from './engine.ts';
 import type { RealWorldName, Testbed } from './testbed.ts';
 import { WorkerPool } from './worker-pool.ts';
+
+export interface DebugRequest {
+  readonly debugging: Debugging;
+  print(line: PrintedLine): void;
+}
 
 export interface RunContext<E extends Engine = Engine> {
   readonly testbed: Testbed<E>;
@@ -22,6 +31,8 @@ export interface RunContext<E extends Engine = Engine> {
     /** Prints a line that only `--verbose` shows. */
     detail?(text: string): void;
   };
+  /** Present in a replay under a debugger, or with logs. */
+  readonly debug?: DebugRequest | undefined;
   /** Gets the result of each run of a job when that run has ended. */
   readonly onResult?: ((result: RunResult) => void) | undefined;
 }
@@ -54,8 +65,8 @@ export async function openPool<E extends Engine>(
   return new WorkerPool<E>({ file: await testbed.engineFile(zoo), size, signal });
 }
 
-export function describeNodes({ nodes }: { readonly nodes: number }): string {
-  return nodes === 1 ? '1 server' : `${nodes} servers`;
+export function describeNodes(plan: Plan): string {
+  return counted(plan.cluster.nodes, nodeWordOf(plan));
 }
 
 export function describeWorld(world: RealWorldName): string {

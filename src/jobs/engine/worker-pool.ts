@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { HarnessError } from '../../harness/doors/basics.ts';
+import { passOnInspection } from '../../harness/doors/running.ts';
 
 /** Functions of one argument by name; the second argument reports progress. Other members are ignored. */
 type Functions = object;
@@ -134,6 +135,7 @@ export class WorkerPool<F extends Functions> {
 
   #hire(): Worker | undefined {
     if (this.#workers.size >= this.size) return undefined;
+    passOnInspection();
     const worker = new Worker(pathToFileURL(this.#options.file), {
       workerData: { ...this.#options.data, isUmpireWorker: true },
       // Loaders of the main thread (tsx) are of no use to a bundle.

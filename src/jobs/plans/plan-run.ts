@@ -19,6 +19,7 @@ import {
   type Workload,
   type WorldName,
   whyNotInjectable,
+  whyNotWithModule,
   whyNotWithNodes,
 } from '../../harness/doors/basics.ts';
 import { PHASES_MS, type PlanOptions } from '../../harness/doors/simulation.ts';
@@ -241,6 +242,7 @@ async function findGaps(
   const abilities = await abilitiesOf(world, plan, system, context);
   const exposed = nodes - sparedNodes(system, nodes).length;
   const whyNot = (kind: FaultKind): string | undefined =>
+    whyNotWithModule(kind, system) ??
     whyNotInjectable(kind, abilities, nodes) ??
     (kind.splitsAll === true && exposed < kind.minNodes
       ? `it needs ${kind.minNodes} nodes that take faults, and ${system.name} has ${exposed}: raise --nodes`

@@ -9,9 +9,9 @@ import type { WorkerPool } from '../engine/worker-pool.ts';
 import { type RunAllOptions, runAll } from './run-all.ts';
 
 export function carryOut(plan: Plan, world: WorldName, context: RunContext): Promise<FinishedRun> {
-  const { workload, cluster, seed } = plan;
+  const { workload, seed } = plan;
   if (world === 'simulation')
-    context.progress.update(`simulation  ${workload}, ${describeNodes(cluster)}, seed ${seed}`);
+    context.progress.update(`simulation  ${workload}, ${describeNodes(plan)}, seed ${seed}`);
   return runOne(plan, { world }, context);
 }
 

@@ -15,6 +15,7 @@ import {
   isFailure,
   type JobDetails,
   metTraffic,
+  unreachedAssertions,
 } from '../../harness/doors/judging.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { CheckedItem } from './self-check.ts';
@@ -144,23 +145,29 @@ function isMadeUpFor(result: RunResult, reached: ReadonlySet<string>): boolean {
   return missed.length > 0 && missed.every(({ name }) => reached.has(goalKey(result, name)));
 }
 
+/** The notes for which one line about all runs takes the place of the lines of single runs. */
+const sums: readonly ((runs: readonly RunResult[]) => string[])[] = [
+  (runs) => metTraffic(runs.flatMap(({ faults }) => faults)),
+  (runs) => unreachedAssertions(runs.flatMap(({ goals }) => goals)),
+];
+
 /** Remarks that are shown even if the verdict is a pass. */
 function notesOf({ results, byChance }: ManyRuns): string[] {
   const thin = results.filter(({ verdict }) => verdict !== 'pass').length;
   const passed = results.filter(({ verdict }) => verdict === 'pass');
-  // One line stands for the faults of all runs, and a note that several runs have names the first one.
+  // A note that several runs have names the first one.
   const firstRuns = new Map<string, string>();
-  let isTrafficNoted = false;
-  for (const { reasons, faults, workload, seed } of passed) {
-    for (const note of reasons) {
-      if (metTraffic(faults).includes(note)) isTrafficNoted = true;
-      else if (!firstRuns.has(note)) firstRuns.set(note, `${note} (${workload}, seed ${seed})`);
+  const summed = new Set<(typeof sums)[number]>();
+  for (const run of passed) {
+    for (const note of run.reasons) {
+      const sum = sums.find((one) => one([run]).includes(note));
+      if (sum !== undefined) summed.add(sum);
+      else if (!firstRuns.has(note))
+        firstRuns.set(note, `${note} (${run.workload}, seed ${run.seed})`);
     }
   }
-  const notes = [
-    ...(isTrafficNoted ? metTraffic(passed.flatMap(({ faults }) => faults)) : []),
-    ...firstRuns.values(),
-  ];
+  const ofAll = sums.filter((sum) => summed.has(sum)).flatMap((sum) => sum(results));
+  const notes = [...ofAll, ...firstRuns.values()];
   const runs = counted(thin, 'run');
   const note =
     byChance === undefined

@@ -18,8 +18,8 @@ export async function runForReal(
   name: RealWorldName,
   context: RunContext,
 ): Promise<FinishedRun> {
-  const { testbed, signal, progress, commit } = context;
-  const title = `${plan.workload}, ${describeNodes(plan.cluster)} in ${describeWorld(name)}`;
+  const { testbed, signal, progress, commit, debug } = context;
+  const title = `${plan.workload}, ${describeNodes(plan)} in ${describeWorld(name)}`;
   progress.update(`starting ${title}`, { share: 0 });
   const startedMs = performance.now();
   let timer: NodeJS.Timeout | undefined;
@@ -27,6 +27,10 @@ export async function runForReal(
     const engine = await testbed.importEngine(plan.zoo ?? []);
     const workload = engine.workloads.get(plan.workload) as Workload;
     const world = await testbed.makeWorld(name, plan, (line) => progress.line(line));
+    if (debug !== undefined && world.output === undefined)
+      progress.line('these nodes have no timed logs: use --verbose');
+    if (debug !== undefined && world.output !== undefined)
+      world.output.onLine = (text, node, time) => debug.print({ node, time, text });
     const nodeFiles = plan.file === undefined ? undefined : holdNodeFiles();
     if (nodeFiles !== undefined) world.leaveFilesIn?.(nodeFiles);
     let run = await new Promise<FinishedRun>((resolve) => {

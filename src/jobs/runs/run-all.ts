@@ -1,8 +1,10 @@
 /** The one loop over runs: plans go in, and finished runs come out in the same order. Every run has a time limit. */
+
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError, type Plan, type WorldName } from '../../harness/doors/basics.ts';
-import { lostRun } from '../../harness/doors/running.ts';
+import { isInspected, lostRun } from '../../harness/doors/running.ts';
+import type { Say } from '../engine/debugging.ts';
 import {
   type Engine,
   type SimulationRun,
@@ -61,16 +63,20 @@ export async function* runAll<Task extends RunTask>(
   context: RunContext,
 ): AsyncGenerator<EndedRun<Task>, void> {
   const { world, pool, workers = world === 'simulation' ? (pool?.size ?? cores) : 1 } = options;
-  const { testbed, commit, progress } = context;
+  const { testbed, commit, progress, debug } = context;
   let opened: WorkerPool<Engine> | Promise<WorkerPool<Engine>> | undefined;
 
   const simulate = async (task: Task, lines: string[], signal: AbortSignal): Promise<Ended> => {
     const { plan, keep = 'always', isTwice = false, isInert = false, isLazy = false } = task;
     opened ??= pool ?? openPool(context, plan.zoo, workers);
     const used = await opened;
-    const say = (line: string): void => void lines.push(line);
+    const say: Say = (said) => {
+      if (typeof said !== 'string') debug?.print(said);
+      else if (debug === undefined) lines.push(said);
+      else progress.line(said);
+    };
     try {
-      const asked = { plan, commit, keep, isTwice, isInert, isLazy };
+      const asked = { plan, commit, keep, isTwice, isInert, isLazy, debugging: debug?.debugging };
       const { serialized, ...run } = await used.call('simulate', asked, say, signal);
       return { ...run, ...(serialized && { recording: lazyRecording(serialized) }), plan };
     } catch (error) {
@@ -88,13 +94,14 @@ export async function* runAll<Task extends RunTask>(
     const { plan, keep = 'always' } = task;
     const { limitMs = limitMsOf(plan) } = options;
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), limitMs);
+    const mayStop = isInspected() || debug?.debugging.port !== undefined;
+    const timer = mayStop ? undefined : setTimeout(() => late.abort(), limitMs);
     const signal = AbortSignal.any([context.signal, left, late.signal]);
     try {
       let run: Ended;
       if (world === 'simulation') run = await simulate(task, lines, signal);
       else {
-        const real = await runForReal(plan, world, { testbed, commit, progress, signal });
+        const real = await runForReal(plan, world, { testbed, commit, progress, signal, debug });
         const { recording: _, ...rest } = real;
         run = { ...rest, ...toSimulationRun(real, late.signal.aborted ? 'always' : keep) };
       }

@@ -155,7 +155,9 @@ export async function judgeSeries(
   return {
     ...{ results, kept, nondeterministic, portfolio, otherReasons, isShard },
     selfCheck: [],
-    goals: isPortfolio ? tally.goals.map(({ name, count }) => ({ name, isOwed, count })) : [],
+    goals: isPortfolio
+      ? tally.goals.map((goal) => ({ ...goal, isOwed: isOwed && goal.isOwed }))
+      : [],
     isInterrupted: signal.aborted,
   };
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Goal, RunResult, Verdict } from '../../harness/doors/basics.ts';
-import { groupByProperty, isFailure } from '../../harness/doors/judging.ts';
+import { groupByProperty, isAssertionGoal, isFailure } from '../../harness/doors/judging.ts';
 import type { SimulationRun } from '../engine/engine.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 
@@ -153,7 +153,7 @@ function withoutDetails(detailed: RunResult): RunResult {
   };
 }
 
-/** Goals that one run need not reach, but many runs together must. */
+/** Goals that one run need not reach, but many runs together must. Only `mustReach` requires those of assertions. */
 export function goalsReached(results: readonly RunResult[], workloads: readonly string[]): Goal[] {
   const counts = new Map<string, number>();
   for (const workload of workloads) {
@@ -162,5 +162,5 @@ export function goalsReached(results: readonly RunResult[], workloads: readonly 
       if (!isOwed) counts.set(name, (counts.get(name) ?? 0) + count);
     }
   }
-  return [...counts].map(([name, count]) => ({ name, isOwed: true, count }));
+  return [...counts].map(([name, count]) => ({ name, isOwed: !isAssertionGoal(name), count }));
 }

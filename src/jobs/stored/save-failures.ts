@@ -1,5 +1,6 @@
 /** Saves the runs of a job that are kept in full, and describes each group of its failures. */
 
+import { inWordsOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
 import { type ArgumentsFor, isTimed, type RunResult } from '../../harness/doors/basics.ts';
 import {
@@ -67,7 +68,7 @@ export function saveFailures(
     size: sizeOf(plan),
     isMinimal,
     needs: isTimed(plan)
-      ? describeLikelihood(run.result)
+      ? inWordsOf(plan, () => describeLikelihood(run.result))
       : [`shrunk to ${sizeOf(plan)}; ${run.result.reasons[1]}`],
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {

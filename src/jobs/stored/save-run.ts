@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { inWordsOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import {
@@ -27,6 +28,7 @@ import { exitCodeOf } from '../summary/exit-code.ts';
 import { describeEnvironment, shownPath } from '../summary/host.ts';
 import { type Summary, verdictWords } from '../summary/summary.ts';
 import { limitsOf, needsSimulation } from '../summary/unjudged.ts';
+import { sourcesOf } from './source-lines.ts';
 import { evidenceOf, saveRun } from './stored-run.ts';
 
 const AS_PROCESSES = '--world process --times 10';
@@ -111,8 +113,10 @@ export function saveFinished(
   { traits, argumentsFor }: Saving,
   evidence: RunFiles = evidenceOf(run.recording, traits),
 ): RunResult {
+  const sources = sourcesOf(run);
   const result: RunResult = {
     ...run.result,
+    ...(sources.length > 0 && { sources }),
     ...saveNodeFiles(directory, run),
     replay: replayCommands(
       directory.path,
@@ -185,7 +189,7 @@ export function summarizeRun(
         .filter(({ isOwed, count }) => !isOwed && count > 0)
         .map(({ name, count }) => [name, count]),
     ),
-    needs: describeLikelihood(result),
+    needs: inWordsOf(run.plan, () => describeLikelihood(result)),
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {
       ...pathsOf(directory, { plan: 'plan.json', history: 'history.ndjson' }),

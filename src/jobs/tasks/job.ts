@@ -1,6 +1,7 @@
 /** A job is a request for one system in one world. The main job, `run`, `test` and `maelstrom test` do theirs here, whole or as a shard. */
 
 import { createHash } from 'node:crypto';
+import { inWordsOf } from '../../base/node-word.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import {
   ExitCode,
@@ -135,9 +136,8 @@ async function summarizeOne(
   const shrunk = await shrinkFailure(run, context.triage.shrinkMs ?? 0, context);
   if (shrunk === undefined) return summary;
   const folder = new RunDirectory(directory.file('shrunk'));
-  const needs = describeLikelihood(
-    saveFinished(folder, shrunk.run, { traits: context.testbed.traits }),
-  );
+  const saved = saveFinished(folder, shrunk.run, { traits: context.testbed.traits });
+  const needs = inWordsOf(run.plan, () => describeLikelihood(saved));
   return {
     ...summary,
     needs,

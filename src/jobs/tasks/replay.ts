@@ -18,11 +18,12 @@ import {
   type RunDirectory,
 } from '../../harness/doors/store.ts';
 import { Meter } from '../engine/meter.ts';
-import { describeWorld, type FinishedRun } from '../engine/run-context.ts';
+import { type DebugRequest, describeWorld, type FinishedRun } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import { carryOut } from '../runs/carry-out.ts';
 import { runAll } from '../runs/run-all.ts';
 import { summarizeRun } from '../stored/save-run.ts';
+import { UsageError } from '../summary/errors.ts';
 import { exitCodeOf } from '../summary/exit-code.ts';
 import type { Summary } from '../summary/summary.ts';
 import { unjudgedFinding } from '../summary/unjudged.ts';
@@ -51,6 +52,7 @@ export interface ReplayRequest {
   readonly world: WorldName | undefined;
   /** The number of runs on real servers. */
   readonly times: number | undefined;
+  readonly debug?: DebugRequest | undefined;
 }
 
 export async function replay(
@@ -61,7 +63,16 @@ export async function replay(
   const { path, plan, earlier, drawn } = stored;
   const asked = request.world ?? ((drawn ?? earlier)?.world as WorldName | undefined);
   stored.source.requireReplay?.(plan, asked);
-  const { context, world } = await prepareToRun(stored, asked, given);
+  const { world, ...prepared } = await prepareToRun(stored, asked, given);
+  const context = { ...prepared.context, debug: request.debug };
+  if (world !== 'simulation' && request.debug?.debugging.port !== undefined) {
+    throw new UsageError({
+      code: 'debugger-needs-simulation',
+      what: `A debugger cannot stop a run in ${describeWorld(world)}.`,
+      why: 'The other nodes and the faults would go on in real time.',
+      next: 'Find the failure with --world simulation, and replay that run. --logs works in every world.',
+    });
+  }
   const directory = createRunDirectory(
     context.out,
     `replay-${basename(resolve(path))}`,
@@ -97,6 +108,8 @@ async function replayInSimulation(
   const { traceHash } = run.result;
   if (earlier?.world !== 'simulation' || earlier.traceHash === null || signal.aborted)
     return summary;
+  // A run that broke off has no whole trace, and has not loaded all of its files.
+  if (run.result.verdict === 'harness-error' && earlier.verdict !== 'harness-error') return summary;
   const versions = changedVersions(earlier.environment, run.result.environment);
   for (const version of versions) progress.line(`not as in the stored run: ${version}`);
   if (traceHash === earlier.traceHash) {

@@ -17,7 +17,7 @@ import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 import { UsageError } from '../summary/errors.ts';
-import { importUserFile, workerModule } from './user-modules.ts';
+import { importUserFile, typeScriptLauncher, workerModule } from './user-modules.ts';
 
 export interface SystemFile {
   /** Relative to the working directory, with `/`, as plans name it. */
@@ -63,6 +63,7 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
       next: 'Remove one of them. To draw faults for one run, use --nemesis.',
     });
   }
+  for (const { system } of found) requireModule(system, path);
   return {
     path: relative(process.cwd(), absolute).split(sep).join('/'),
     workloads: new Map(
@@ -70,6 +71,17 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
     ),
     options: options as SystemFile['options'],
   };
+}
+
+function requireModule({ module }: System, path: string): void {
+  const file = resolve(dirname(path), module ?? '');
+  if (module === undefined || statSync(file, { throwIfNoEntry: false })?.isFile()) return;
+  throw new UsageError({
+    code: 'no-module',
+    what: `The module ${module} of ${path} is not a file.`,
+    why: `Its path starts at the test file, so it is ${file}.`,
+    next: 'Correct `module`, and write the ending of the file too.',
+  });
 }
 
 /** Only the Compose file of a system says which services it has. */
@@ -101,6 +113,7 @@ function isWorkload(value: unknown): value is Workload {
 
 export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'workloads'>): Testbed {
   const engine: Engine = makeEngine(workloads);
+  const folder = dirname(resolve(path));
   return {
     traits: {
       ...[...workloads.values()].find(({ system }) => system.traits)?.system.traits,
@@ -124,8 +137,8 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `Describe it with defineSystem, or use --world ${worldOfProcesses()}.`,
         );
       }
-      replacements(system.simulatedModules, dirname(path));
-      const world = new ProgramWorld({ plan, system, loadSystem: async () => system });
+      replacements(system.simulatedModules, folder);
+      const world = new ProgramWorld({ plan, system, folder, loadSystem: async () => system });
       world.checkCommands();
       return world;
     },
@@ -139,10 +152,17 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `it exports ${[...workloads.keys()].join(', ')}`,
         );
       }
-      const options = { cluster, seed, system: found.system, folder: dirname(resolve(path)) };
+      const options = {
+        cluster,
+        seed,
+        system: found.system,
+        folder,
+        nodeCommand: typeScriptLauncher(),
+      };
       if (name === 'container')
         return await (await import('./image-world.ts')).makeImageWorld(options, say);
-      if (name !== 'running') requireFit(path, found.system, name);
+      if (name !== 'running' || found.system.module !== undefined)
+        requireFit(path, found.system, name);
       if (name === 'process') return new ProcessWorld(options);
       if (name === 'namespace') return new NamespaceWorld(options);
       if (running !== undefined) {
@@ -174,7 +194,9 @@ export const fileSource: PlanSource = {
 
 const isInContainers = ({ image, compose }: System): boolean => (image ?? compose) !== undefined;
 
-function whyNotIn({ uses = {}, library }: System, world: WorldName): string | undefined {
+function whyNotIn({ uses = {}, library, module }: System, world: WorldName): string | undefined {
+  if (module !== undefined && (world === 'container' || world === 'running'))
+    return 'Its nodes are modules, which Umpire starts as processes of this host.';
   if (world === 'simulation' && library?.isCommand === true)
     return 'Its clients are programs of their own.';
   for (const [name, service] of Object.entries(uses)) {

@@ -1,5 +1,7 @@
 /** Describes the item under the pointer or the selected one. Uses text nodes only. */
+
 import { formatCount } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload } from '../payload.ts';
 import { roleAt } from './boxes.ts';
@@ -22,7 +24,7 @@ export function operationFacts(payload: Payload, operations: Operations, row: nu
     ['invoked', formatTime(start)],
     ['took', isPending ? 'never completed' : formatDuration(end - start)],
     ['client', clientText(payload, operations, row)],
-    ['server', node === 0 ? '' : String(node)],
+    [nodeWord(), node === 0 ? '' : String(node)],
     ['zxid', read('zxid')],
     ['session', read('session')],
     ['plan', read('op')],
@@ -65,7 +67,7 @@ function faultFacts(scene: Scene, index: number): { title: string; facts: Fact[]
   return {
     title: `${fault.kind} (${fault.id})`,
     facts: [
-      ['servers', fault.nodes.join(', ')],
+      [`${nodeWord()}s`, fault.nodes.join(', ')],
       ['requested', formatTime(fault.requested)],
       ['applied', moment(fault.applied)],
       ['verified', moment(fault.verified)],

@@ -1,4 +1,5 @@
 /** The upper panels: faults, the role of each server, and the operations of each client. */
+import { nodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
 import { formatTime } from '../format.ts';
 import type { PayloadFault, ServerSpan } from '../payload.ts';
@@ -145,11 +146,16 @@ export function drawServers(scene: Scene): void {
       ? []
       : [payload.marks.length > 0 ? reportedLegend : askedLegend]),
   ];
-  panelTitle(scene, layout.servers, 'Servers', legend.join(' · '));
+  panelTitle(
+    scene,
+    layout.servers,
+    nodeWord() === 'node' ? 'Nodes' : 'Servers',
+    legend.join(' · '),
+  );
   const nodes = serverNodes(scene);
   for (const [row, node] of nodes.entries()) {
     const y = layout.servers.top + TITLE_HEIGHT + row * SERVER_HEIGHT;
-    gutterText(scene, `server ${node}`, y + SERVER_HEIGHT / 2);
+    gutterText(scene, `${nodeWord()} ${node}`, y + SERVER_HEIGHT / 2);
     for (const span of payload.spans) {
       if (span.node === node) drawServerSpan(scene, span, y);
     }

@@ -1,6 +1,7 @@
 /** One list of what all nodes logged around a moment. The lines are the user's text, so they never become markup. */
 
 import { counted } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
 import { formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
@@ -65,7 +66,7 @@ export class Logs {
   }
 }
 
-const nameOf = (node: number): string => (node === 0 ? 'test' : `server ${node}`);
+const nameOf = (node: number): string => (node === 0 ? 'test' : `${nodeWord()} ${node}`);
 
 function landmarks({ faults, anomalies, main, certainty }: Payload): Row[] {
   const row = (kind: 'fault' | 'out', time: number | null, text: string): Row[] =>

@@ -2,6 +2,7 @@
  * Draws one moment of a message trace: nodes with their roles and faults, clients with their operations, the machines of
  * services, and the last message of each link.
  */
+import { nodeWord } from '../../base/node-word.ts';
 import {
   clientNumber,
   type Endpoint,
@@ -76,7 +77,7 @@ export function drawMoment(canvas: HTMLCanvasElement, moment: Moment): string {
     else drawClient(pen, moment, client, place);
   }
   const names = sides.map((nodes) => nodes.map((node) => shortName(moment, node)).join(', '));
-  return hasWall ? `servers ${names.join(' and ')} cannot reach each other` : '';
+  return hasWall ? `${nodeWord()}s ${names.join(' and ')} cannot reach each other` : '';
 }
 
 function shortName({ trace }: Moment, node: number): string {

@@ -27,9 +27,9 @@ async function nodeEngine(source: SimulatedNode): Promise<object> {
   const engine = await testbed.importEngine([]);
   return {
     ...engine,
-    simulate(task: SimulationTask, report: Say): SimulationRun {
+    simulate(task: SimulationTask, report: (said: unknown) => void): SimulationRun {
       say = report;
-      const run = engine.simulate(task);
+      const run = engine.simulate(task, report);
       return { ...run, result: { ...run.result, environment } };
     },
   };

@@ -61,7 +61,7 @@ test('a pause lasts until the lease of its victim has expired', async () => {
 test.each([
   [
     'cured',
-    /^Unavailable: node 1 stopped answering at .*, after db-reset of server 1 .* no fault was open for the last 60 s/,
+    /^Unavailable: node 1 stopped answering at .*, after db-reset of node 1 .* no fault was open after \d/,
   ],
   [
     'hanging',

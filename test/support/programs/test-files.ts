@@ -16,7 +16,8 @@ import { applications, fileOf } from '../harness/zookeeper-applications.ts';
 export type Simulator = (seed: string, options?: Partial<PlanOptions>) => Promise<SimulationRun>;
 
 const examples = join(import.meta.dirname, '../../../examples');
-const aliases = new Map<string, object>([
+const aliases = new Map<string, string | object>([
+  ['umpire/assert', join(examples, '../src/assertions/index.ts')],
   ['umpire/harness', harness],
   ['umpire/checker', checker],
   ['umpire/services', services],

@@ -25,6 +25,20 @@ export function declareReplay(program: Command, act: Act): void {
       '--times <count>',
       'how many times on real servers; default: 10 after a violation, up to 10 for a seed, else 1',
     )
+    .option('--logs', 'print the lines of all nodes, each with its time and node')
+    .option(
+      '--inspect',
+      "in simulation: wait for Chrome's or VS Code's debugger, and drop all time limits",
+    )
+    .option(
+      '--inspect-port <port>',
+      'the port for the debugger, or 0 for a free one; default: 9229',
+    )
+    .option(
+      '--break-at <time>',
+      'stop the debugger in your code at this simulated time, such as 13.4s',
+    )
+    .option('--node <id>', 'with --break-at: stop only in this node')
     .option(...trustOption)
     .action((run: string, words: string[], options: ReplayOptions & OutputOptions) =>
       act(

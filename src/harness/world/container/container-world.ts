@@ -41,6 +41,8 @@ export interface Launched {
   readonly network: PeerNetwork;
   /** Present if client libraries dial the containers directly. */
   readonly nodes?: readonly NodeAddress[];
+  /** Present for a Compose file: the file of each service's assertions, with its node or its name. */
+  readonly assertionFiles?: ReadonlyMap<string, number | string> | undefined;
   /** Removes all objects of the run from the engine. */
   release(): Promise<void>;
 }

@@ -258,6 +258,7 @@ class Run {
               isForwarded,
             }))
           : nodes,
+        assertionFiles: this.#project?.assertionFiles(),
         network: new ContainerNetwork(agents, HEARING_PORT, undefined),
         release: () => this.release(),
       };

@@ -2,15 +2,18 @@
  * One server in a container, over all its lives. Its network namespace is its agent's; its directory is one
  * of this host's, mounted: configuration goes in there, data, events and the offset of its clock.
  */
+
 import { chmodSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { MakeNodeProgram } from '../../interfaces/system-capabilities.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
+import { ASSERTIONS } from '../real/assertion-files.ts';
 import type { ClockSetting, FakeClock } from '../real/clock-fault.ts';
 import { nodeClock } from '../real/node-clock.ts';
 import type { KernelClocks } from '../real/probes.ts';
@@ -268,7 +271,10 @@ export class ServerContainer implements RealServer {
 
   async #create(program: NodeProgram): Promise<void> {
     const { docker, access, server, name, labels, directory, agent } = this.#options;
-    const environment = this.#clock?.environment(program.environment) ?? program.environment ?? {};
+    const environment = {
+      ...(this.#clock?.environment(program.environment) ?? program.environment),
+      [ASSERTION_FILE]: `${MOUNT}/${ASSERTIONS}`,
+    };
     const { image = server.image, user = '', dataPath } = program;
     const shipped = server.isOfUser === true ? await requireImage(docker, image) : undefined;
     await startPod(image, {

@@ -2,9 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { initSync, parse } from 'es-module-lexer';
 import { transform } from 'sucrase';
+import { isInspected } from '../../support/inspector.ts';
 import { EsModule, type ModuleShape } from './es-module.ts';
 import type { AnyFunction } from './patches.ts';
 import { manifestOf } from './versions.ts';
@@ -48,7 +50,8 @@ function compile(file: string, source: string): Omit<Compiled, 'digest'> {
       file,
       `try { module.exports = JSON.parse(${JSON.stringify(source)}) } catch (error) { error.message = __filename + ': ' + error.message; throw error }`,
     );
-  const code = withOwnImport(file, /\.[cm]?ts$/.test(file) ? withoutTypes(file, source) : source);
+  const plain = /\.[cm]?ts$/.test(file) ? withoutTypes(file, source) : source;
+  const code = withOwnImport(file, plain) + (isInspected() ? sourceMapOf(file, source) : '');
   if (/\.c[jt]s$/.test(file)) return commonJs(file, code);
   const isModule =
     /\.m[jt]s$/.test(file) || manifestOf(file).type === 'module' || code.includes('$mport_meta');
@@ -77,8 +80,26 @@ function withoutTypes(filePath: string, source: string): string {
 function wrap(filename: string, head: string, body: string): Compiled['instantiate'] {
   // Packages hide `import()` from compilers in the text of a function.
   const hidesImport = /\bFunction\([^()]*\bimport\s*\(/.test(body);
-  const code = `${hidesImport ? 'const { Function } = $mport; ' : ''}${head}\n${body}\n}`;
-  return compileFunction(code, SCOPE, { filename, lineOffset: -1 }) as Compiled['instantiate'];
+  const start = `${hidesImport ? 'const { Function } = $mport; ' : ''}${head}`;
+  // Debuggers do not agree on what an offset means for a source map. Without one, only the columns of the first line are wrong.
+  const [gap, lineOffset] = isInspected() ? [' ', 0] : ['\n', -1];
+  const code = `${start}${gap}${body}\n}`;
+  return compileFunction(code, SCOPE, { filename, lineOffset }) as Compiled['instantiate'];
+}
+
+/** A debugger shows the file as it was written. The map is that of equal lines, and a file that has one keeps its own. */
+function sourceMapOf(file: string, source: string): string {
+  if (/^\/\/# sourceMappingURL=/m.test(source)) return '';
+  const mappings = `AAAA${';AACA'.repeat(source.split('\n').length - 1)}`;
+  const sources = [pathToFileURL(file).href];
+  const map = JSON.stringify({
+    version: 3,
+    sources,
+    sourcesContent: [source],
+    names: [],
+    mappings,
+  });
+  return `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
 export function commonJs(file: string, code: string): Omit<Compiled, 'digest'> {
@@ -104,6 +125,7 @@ function esModule(file: string, source: string): Omit<Compiled, 'digest'> {
   // Node.js 20 also has the earlier keyword of import attributes.
   const { shape, head, body } = new EsModule(
     source.replace(/(?<=\.json['"] *)assert(?= *\{)/g, 'with'),
+    isInspected(),
   );
   return { shape, instantiate: wrap(file, head, body) };
 }

@@ -86,11 +86,13 @@ export class Computer {
     }
   }
 
-  start(launch: Launch): void {
-    this.#boot(launch, false).post(() => {
+  start(launch: Launch, main = (): void => runMain(launch.argv[0] as string)): Guest {
+    const started = this.#boot(launch, false);
+    started.post(() => {
       setTimeZone(`${launch.environment.TZ ?? ''}`);
-      runMain(launch.argv[0] as string);
+      main();
     });
+    return started;
   }
 
   /** Starts a process for code of the test, which sees the real environment variables. */

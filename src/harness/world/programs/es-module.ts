@@ -56,9 +56,11 @@ export class EsModule {
   /** The places at which a call cannot simply stand for a name. */
   readonly #forms = new Map<number, 'shorthand' | 'constructor'>();
   #naming = '';
-  #hasEval = false;
+  #hasEval: boolean;
 
-  constructor(source: string) {
+  /** `isInspected`: a debugger evaluates texts in the module, as `eval` does. */
+  constructor(source: string, isInspected = false) {
+    this.#hasEval = isInspected;
     const program = parse(source, OPTIONS);
     this.#source = source;
     this.#scopes = analyze(program as never, {

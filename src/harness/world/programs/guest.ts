@@ -147,6 +147,7 @@ export class Guest {
   /** Drawn when it first looks at `process`. */
   pid: number | undefined;
   readonly extensions = new Extensions();
+  onEnd: Action | undefined;
   hasStarted = false;
   /** True until its main ES module has been evaluated. */
   awaitsMain = false;
@@ -318,8 +319,10 @@ export class Guest {
   }
 
   end(): void {
-    if (!this.isDead && this.#openLine !== '') this.options.print(this.#openLine);
+    if (this.isDead) return;
+    if (this.#openLine !== '') this.options.print(this.#openLine);
     this.isDead = true;
+    this.onEnd?.();
   }
 
   #spin(): number {
@@ -378,6 +381,7 @@ export class Guest {
     this.site.hash.name(this.options.name);
     this.site.hash.number(this.site.queue.nowUs);
     this.#clockReads = 0;
+    this.site.onTurn?.(this.options.machine);
     running = this;
     http.globalAgent = this.#agent;
     this.hasStarted = true;

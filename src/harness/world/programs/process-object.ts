@@ -7,6 +7,7 @@ import { constants } from 'node:os';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { types } from 'node:util';
+import { SINK, type Sink } from '../../../assertions/sink.ts';
 import { settings } from './file-paths.ts';
 import { ENDED, guest, perGuest, refuse } from './guest.ts';
 import { PLATFORM, processFigures } from './machine-figures.ts';
@@ -150,6 +151,12 @@ export const processObject = perGuest((owner) => {
       throw ENDED;
     },
   });
+  // An assertion is no system call, so that adding one changes no trace.
+  const sink: Sink = {
+    seen: new Set(),
+    write: (line) => owner.isDead || owner.options.print(line),
+  };
+  Object.defineProperty(owner.events, SINK, { value: sink });
   return Object.assign(owner.events, refused, own);
 });
 

@@ -1,5 +1,7 @@
 /** The simulation world for a test file whose nodes are ordinary Node programs. */
 
+import { realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { RandomStreams } from '../../../base/prng.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
@@ -28,6 +30,7 @@ import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
+import { SimulatedModule } from './simulated-module.ts';
 import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
 import { ask, TestProcess } from './test-process.ts';
@@ -37,6 +40,8 @@ export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audi
   readonly recorder?: MessageRecorder | undefined;
   readonly plan: Plan;
   readonly system: System;
+  /** The folder of the test file. Default: the working directory. */
+  readonly folder?: string;
   /** Evaluates the test file in the running guest. */
   readonly loadSystem: () => Promise<System>;
 }
@@ -53,6 +58,8 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   readonly #options: ProgramWorldOptions;
   readonly #site: Site;
   readonly #computers: readonly Computer[];
+  /** Empty unless the nodes are modules. */
+  readonly #modules: readonly SimulatedModule[] = [];
   readonly #starts = new Map<number, NodeStarts>();
   readonly #test: TestProcess;
   readonly #exits: ServerExit[] = [];
@@ -82,7 +89,15 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     tracer?.follow(clients.machine, TEST_ENDPOINT);
     for (const [index, { machine }] of this.#computers.entries())
       tracer?.follow(machine, index + 1, `node ${index + 1}`);
-    this.#test = new TestProcess(clients.startResident(), system, () => this.#addresses);
+    const test = clients.startResident();
+    this.#test = new TestProcess(test, system, () => this.#addresses);
+    if (system.module === undefined) return;
+    const file = realpathSync(resolve(options.folder ?? '.', system.module));
+    this.#modules = this.#computers.map((computer) => new SimulatedModule(file, computer, test));
+    this.#addresses = this.#addresses.map((address, index) => ({
+      ...address,
+      call: this.#modules[index]?.channel.call,
+    }));
   }
 
   get streams(): RandomStreams {
@@ -94,6 +109,11 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     // The checkers run here, with the real globals and without the limit for one callback.
     if (failure === undefined) this.#afterStop?.();
     return failure?.replace(/\.$/, '');
+  }
+
+  onTurn(listener: (node: number) => void): void {
+    this.#site.onTurn = (own) =>
+      listener(this.#computers.findIndex(({ machine }) => machine === own) + 1);
   }
 
   nowNs(): number {
@@ -158,7 +178,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     const signal = ({ action, node }: { action: string; node: number }, done: Done): void => {
       const { guest } = this.#computer(node);
       guest?.setPaused(action === 'pause');
-      done(guest === undefined ? `server ${node} does not run` : undefined);
+      done(guest === undefined ? `node ${node} does not run` : undefined);
     };
     const ofProcess: Pick<Steps<'kill'>, 'undo' | 'probe'> = {
       undo: ({ node, variant }, done) => done(this.#startNode(node, variant)),
@@ -194,9 +214,12 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
         ...ofProcess,
         apply: ({ node, graceMs, isForced }, done) => {
           const computer = this.#computer(node);
-          if (computer.guest === undefined) done(`server ${node} does not run`);
+          if (computer.guest === undefined) done(`node ${node} does not run`);
           else if (graceMs === undefined) computer.kill(done);
-          else computer.stop(graceMs, done, isForced);
+          else {
+            this.#modules[node - 1]?.drain();
+            computer.stop(graceMs, done, isForced);
+          }
         },
       },
       'power-loss': {
@@ -341,13 +364,14 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
 
   #computer(node: number): Computer {
     const computer = this.#computers[node - 1];
-    if (computer === undefined) throw new Error(`there is no server ${node}`);
+    if (computer === undefined) throw new Error(`there is no node ${node}`);
     return computer;
   }
 
   /** Throws if a command is not that of a Node program. With `uses` the commands are known only in the run. */
   checkCommands(): void {
-    if (this.#options.system.uses !== undefined) return;
+    const { uses, module } = this.#options.system;
+    if ((uses ?? module) !== undefined) return;
     for (const { node } of this.#addresses) launchOf(this.#startsOf(node).first);
   }
 
@@ -367,12 +391,14 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   /** Returns why it failed. */
   #startNode(node: number, variant?: string): string | undefined {
     const computer = this.#computer(node);
-    if (computer.guest !== undefined) return `server ${node} runs already`;
+    if (computer.guest !== undefined) return `node ${node} runs already`;
     try {
       const starts = this.#startsOf(node);
       const program = starts.next(variant);
       computer.install(program.files);
-      computer.start(launchOf({ ...program, files: starts.texts }));
+      const module = this.#modules[node - 1];
+      if (module === undefined) computer.start(launchOf({ ...program, files: starts.texts }));
+      else module.start(program.environment ?? {});
       return undefined;
     } catch (error) {
       return messageOf(error);

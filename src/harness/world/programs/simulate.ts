@@ -11,6 +11,7 @@ import {
   type SimulatedService,
   UsedServices,
 } from '../../interfaces/used-services.ts';
+import { ASSERTION_MARK, assertionIn, describeBroken } from '../../output/assertion-line.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
@@ -181,6 +182,9 @@ function runScript<T>(
   const lines: string[] = [];
   const reporter: Reporter = {
     print(host, line) {
+      const assertion = assertionIn(line);
+      if (assertion?.state === 'broken') reporter.fail(describeBroken(assertion, ` on ${host}`));
+      if (assertion !== undefined) return;
       if (lines.push(`  ${(queue.nowUs / 1e6).toFixed(3)} s ${host}: ${line}`) > LAST_LINES)
         lines.shift();
     },
@@ -191,7 +195,7 @@ function runScript<T>(
     isScript: true,
     hostname: 'test',
     print(line) {
-      printed.push(line);
+      if (!line.includes(ASSERTION_MARK)) printed.push(line);
       reporter.print('test', line);
     },
     onExit: ({ reason }) => reporter.fail(`the script ended: ${reason}`),

@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { formatCount } from '../../../base/counted.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { SimulationKnobs } from '../../plan/plan.ts';
+import { isInspected } from '../../support/inspector.ts';
 import { endsWithin, STEP_LIMIT_MS } from '../shared/watchdog.ts';
 import { EventQueue } from '../simulation/event-queue.ts';
 import { Network, type WatchSegment } from '../simulation/network.ts';
@@ -58,6 +59,7 @@ export class Site implements Surroundings {
   readonly sources = new Map<string, string>();
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
+  onTurn: Surroundings['onTurn'];
   readonly #options: SiteOptions;
   /** Several processes may meet one refusal. It is listed for the first. */
   readonly #refusals = new Map<string, string>();
@@ -112,7 +114,7 @@ export class Site implements Surroundings {
     try {
       patchGlobals(patches);
       while (!isOver()) {
-        this.hooks.deadlineMs = performance.now() + limitMs;
+        this.hooks.deadlineMs = isInspected() ? Infinity : performance.now() + limitMs;
         if (endsWithin(limitMs + GRACE_MS, () => this.#slice(isOver))) continue;
         const culprit = runningGuest();
         leaveGuest();

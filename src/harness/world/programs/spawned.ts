@@ -1,4 +1,5 @@
 /** A program that a script of `simulate` has started, with its faults. */
+import { ASSERTION_MARK } from '../../output/assertion-line.ts';
 import { Computer, type ComputerOptions, type Launch } from './computer.ts';
 import type { Guest, ProgramExit } from './guest.ts';
 import { checkArgument, forbidArguments, RULES } from './script-arguments.ts';
@@ -48,7 +49,7 @@ export function spawnProgram(
   const computer = new Computer(site, {
     ...options,
     print(line) {
-      output.push(line);
+      if (!line.includes(ASSERTION_MARK)) output.push(line);
       options.print(line);
     },
     onExit(ended) {

@@ -72,10 +72,10 @@ export class TestProcess {
   }
 
   askMode(node: number, done: (result: ProbeResult) => void): void {
-    const { questions, failover } = this.#system;
+    const { questions, failover, module } = this.#system;
     const nodes = this.#nodes();
     const question =
-      typeof questions === 'function' && failover?.hasRoles !== false
+      typeof questions === 'function' && (failover?.hasRoles !== false || module !== undefined)
         ? questions
         : acceptsConnections;
     ask(

@@ -1,12 +1,14 @@
 /** What the worlds have in common whose nodes are child processes of the harness. */
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
 import { UsedServices } from '../../interfaces/used-services.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { whyNoMount } from '../fuse/mount.ts';
+import { ModuleChannel } from '../module/channel.ts';
+import { moduleCommand } from '../module/module-command.ts';
 import { NodeStarts } from '../shared/node-starts.ts';
 import { faketimeLibrary } from './clock-fault.ts';
 import { diskSupport } from './real-disks.ts';
@@ -63,8 +65,8 @@ export abstract class ChildWorld extends RealWorld {
 
   /** Makes the directories and files of all nodes. They do not run yet. */
   protected makeServers(placements: readonly Placement[]): readonly ServerProcess[] {
-    const { cluster, system } = this.options;
-    const { program } = system;
+    const { cluster, system, folder = '.', nodeCommand = [process.execPath] } = this.options;
+    const { program, module } = system;
     if (program === undefined) {
       throw new HarnessError(
         'no-program',
@@ -73,10 +75,18 @@ export abstract class ChildWorld extends RealWorld {
       );
     }
     const [clientPort = ''] = Object.keys(system.ports);
-    this.nodes = placements.map(({ seen }, index) => this.used.addTo(seen[index] as NodeAddress));
+    const channels = placements.map(() => (module === undefined ? undefined : new ModuleChannel()));
+    const command = module && { command: moduleCommand(resolve(folder, module), nodeCommand) };
+    this.nodes = placements.map(({ seen }, index) => ({
+      ...this.used.addTo(seen[index] as NodeAddress),
+      ...(module && { call: channels[index]?.call }),
+    }));
     for (const [index, { seen, ...surroundings }] of placements.entries()) {
       const self = this.nodes[index] as NodeAddress;
-      const starts = new NodeStarts((start) => program(self, seen, cluster, start));
+      const starts = new NodeStarts((start) => {
+        const given = program(self, seen, cluster, start);
+        return command ? { ...given, ...command } : given;
+      });
       const server = new ServerProcess({
         ...surroundings,
         sid: self.node,
@@ -87,6 +97,7 @@ export abstract class ChildWorld extends RealWorld {
         system,
         program: starts.first,
         starts,
+        channel: channels[index],
         onExit: (exit) => this.serverEnded(exit),
       });
       this.#servers.push(server);

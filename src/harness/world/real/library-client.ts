@@ -14,7 +14,7 @@ import type { ClientSpec, WorldClient } from '../../interfaces/world.ts';
  * A client whose node refuses connections waits so long before its operation fails. Otherwise the clients of one dead
  * node would fail more operations than all others complete.
  */
-const RECONNECT_MS = 200;
+export const RECONNECT_MS = 200;
 
 export interface LibraryClientOptions {
   readonly spec: ClientSpec;

@@ -15,7 +15,8 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { SINK, type Sink } from '../../../assertions/sink.ts';
 import { RandomStreams } from '../../../base/prng.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
 import { messageOf } from '../../../base/thrown.ts';
@@ -54,6 +55,7 @@ import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { ListingWorld, unanswered } from '../shared/listing-world.ts';
 import { linksOf } from '../shared/released-world.ts';
+import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
 import { EventTail } from './event-tail.ts';
@@ -76,6 +78,8 @@ export interface RealWorldOptions {
   readonly directory?: string;
   /** The folder of the test file. Default: the working directory. */
   readonly folder?: string;
+  /** Node.js with its options, for nodes that are modules. Default: that of this process, without options. */
+  readonly nodeCommand?: readonly string[];
   /** For a world in a bundle, which cannot find its package: the arguments with which `node` serves a disk. */
   readonly diskProgram?: readonly string[];
   /** The same for the proxies in the namespace of a node. */
@@ -115,6 +119,8 @@ interface Ensemble {
   readonly servers: readonly RealServer[];
   /** Absent if the harness does not own the links. */
   readonly network?: PeerNetwork;
+  /** Files of assertions outside of the nodes' directories, each with its node or with the name of its service. */
+  readonly assertionFiles?: ReadonlyMap<string, number | string> | undefined;
 }
 
 const UNHANDLED = ['uncaughtException', 'unhandledRejection'] as const;
@@ -147,6 +153,10 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #startedNs = process.hrtime.bigint();
   readonly #startedWallNs = steadyWallNs();
   readonly #lag = new LagMeter();
+  readonly #assertions = new AssertionFiles();
+  /** It takes the assertions of the test file, whose clients run in this process. */
+  readonly #sink: Sink = { seen: new Set(), write: (line) => this.#print(CLIENTS, line) };
+  #clientPrograms = 0;
   readonly #peers = new Map<number, Peer>();
   readonly #clients = new Set<WorldClient>();
   readonly #clientFaults = new ClientFaults(this);
@@ -297,11 +307,16 @@ export abstract class RealWorld extends ListingWorld implements World {
       .then((ensemble) => this.#prepareGates(ensemble))
       .then((ensemble) => this.#prepareDisks(ensemble));
     this.#preparing.then(
-      ({ servers, network }) => {
+      ({ servers, network, assertionFiles = [] }) => {
         if (this.#isStopped) return;
         this.#network = network;
         for (const server of servers) this.#watch(server);
-        this.#tailTimer = setInterval(() => this.#readTails(), TAIL_INTERVAL_MS);
+        for (const [path, source] of assertionFiles)
+          this.#assertions.follow(path, (line) => this.#print(source, line));
+        this.#tailTimer = setInterval(() => {
+          this.#readTails();
+          this.#assertions.poll();
+        }, TAIL_INTERVAL_MS);
         let open = servers.length;
         let failure: string | undefined;
         for (const server of servers) {
@@ -322,16 +337,16 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { library } = system;
     const monotonicMs = (): number => this.nowNs() / 1e6;
     const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
+    if (library !== undefined) Reflect.set(process, SINK, this.#sink);
     const site: ClientSite = {
       isOfSetup: spec.id < 0,
       folder: this.#options.folder,
       watchdog: () => this.watchdog(),
-      print: (line) =>
-        this.output.add(
-          CLIENTS,
-          this.nowNs(),
-          `${spec.id < 0 ? 'setup' : `client ${spec.id}`}: ${line}`,
-        ),
+      print: (line) => this.#print(spec.id < 0 ? 'setup' : `client ${spec.id}`, line),
+      followAssertions: () => {
+        const path = resolve(this.directory, `client-${++this.#clientPrograms}-${ASSERTIONS}`);
+        return { path, end: this.#assertions.follow(path, site.print) };
+      },
       problem: (text) => {
         for (const listener of this.#problemListeners) listener(text);
       },
@@ -342,6 +357,12 @@ export abstract class RealWorld extends ListingWorld implements World {
         : new LibraryClient({ spec, system, library, nodes, monotonicMs, site });
     this.#clients.add(client);
     return client;
+  }
+
+  /** `source` is a node, or the name of another program. */
+  #print(source: number | string, line: string): void {
+    if (typeof source === 'number') this.output.add(source, this.nowNs(), line);
+    else this.output.add(CLIENTS, this.nowNs(), `${source}: ${line}`);
   }
 
   #clientWithCore(spec: ClientSpec, monotonicMs: () => number): WorldClient {
@@ -634,6 +655,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       await this.#collect(files);
     } finally {
       for (const event of UNHANDLED) process.off(event, this.#unhandled);
+      if (Reflect.get(process, SINK) === this.#sink) Reflect.deleteProperty(process, SINK);
       this.#gates?.close();
       this.#watchdog?.close();
       await this.release();
@@ -673,6 +695,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     errors.push(...(await this.#disks.close()));
     clearInterval(this.#tailTimer);
     this.#readTails();
+    this.#assertions.readAll();
     this.#lag.close();
     for (const { tail } of this.#peers.values()) tail.close();
     for (const { sid, dataDir, log } of servers) {
@@ -692,6 +715,8 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { sid } = server;
     const tail = new EventTail(server.tracePath, (event) => this.#eventRead(sid, event));
     this.#peers.set(sid, { server, tail, firstEvent: undefined, lastEvent: undefined });
+    const assertions = join(dirname(server.dataDir), ASSERTIONS);
+    this.#assertions.follow(assertions, (line) => this.#print(sid, line));
     const steps = Object.entries(this.#options.system.loggedSteps ?? {});
     server.log.onLine = (line) => {
       this.output.add(sid, this.nowNs(), line);
@@ -709,6 +734,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       return;
     }
     tail.read();
+    this.#assertions.readAll();
     server.start(done, injection.variant);
   }
 

@@ -2,15 +2,20 @@
  * One node as a child process: its directory, its lives, its signals, its output, its events. A node may consist of
  * several processes. Signals reach all of them.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Duplex } from 'node:stream';
+import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
+import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
+import { ASSERTIONS } from './assertion-files.ts';
 import { type ClockSetting, type FakeClock, faketimeClock } from './clock-fault.ts';
 import { nodeClock } from './node-clock.ts';
 import { prepareUser } from './node-user.ts';
@@ -31,6 +36,8 @@ export interface ServerProcessOptions {
   readonly program: NodeProgram;
   /** Gives each start its program. Default: always `program`. */
   readonly starts?: NodeStarts;
+  /** Present if the node is a module. The channel gets the descriptor 3 of each life. */
+  readonly channel?: ModuleChannel | undefined;
   /** Ends the processes when the harness dies; absent if the kernel does that. */
   readonly watchdog?: Watchdog;
   /** A command that replaces itself by the program that follows it, so that the pid stays the same. */
@@ -54,6 +61,19 @@ function isInstalled(program: string, directory: string): boolean {
   if (program.includes('/')) return existsSync(resolve(directory, program));
   const folders = (process.env.PATH ?? '').split(delimiter);
   return folders.some((folder) => existsSync(join(folder, program)));
+}
+
+function connect(channel: ModuleChannel, pipe: Duplex): void {
+  // A kill may tear the last line, which then has no end.
+  let open = '';
+  channel.open((line) => pipe.write(`${line}\n`));
+  pipe.setEncoding('utf8').on('data', (text: string) => {
+    const lines = text.split('\n');
+    lines[0] = open + lines[0];
+    open = lines.pop() as string;
+    for (const line of lines) channel.receive(line);
+  });
+  pipe.on('error', () => {}).on('close', () => channel.close());
 }
 
 function clockFor(system: System, directory: string): FakeClock | undefined {
@@ -97,7 +117,7 @@ export class ServerProcess implements RealServer {
       done(`server ${this.sid} runs already`);
       return;
     }
-    const { directory, starts, launcher = [], watchdog } = this.#options;
+    const { directory, starts, launcher = [], watchdog, channel } = this.#options;
     let { program } = this.#options;
     try {
       if (starts !== undefined) {
@@ -126,7 +146,7 @@ export class ServerProcess implements RealServer {
     const [command = '', ...args] = [...launcher, ...asUser, ...program.command];
     const child = spawn(command, args, {
       cwd: directory,
-      stdio: 'pipe',
+      stdio: ['pipe', 'pipe', 'pipe', ...(channel ? ['pipe' as const] : [])],
       // In a group of its own: an interrupt from the terminal is for the harness alone.
       detached: true,
       env: {
@@ -136,9 +156,11 @@ export class ServerProcess implements RealServer {
         TMPDIR: directory,
         ...(program.user === undefined ? {} : { HOME: directory }),
         ...(this.#clock?.environment(program.environment) ?? program.environment),
+        [ASSERTION_FILE]: resolve(directory, ASSERTIONS),
       },
-    });
+    }) as ChildProcessWithoutNullStreams;
     this.#child = child;
+    if (channel !== undefined) connect(channel, child.stdio[3] as Duplex);
     child.stdin.on('error', () => {});
     child.once('spawn', () => {
       watchdog?.add(child.pid as number);
@@ -183,6 +205,8 @@ export class ServerProcess implements RealServer {
     }
     this.#terminated.add(child);
     child.once('close', () => done());
+    this.#options.channel?.drain();
+    (child.stdio[3] as Duplex | undefined)?.end();
     child.kill('SIGTERM');
   }
 

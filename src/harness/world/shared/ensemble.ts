@@ -1,4 +1,5 @@
 /** Looks at the whole ensemble from outside: which servers serve, and in which mode. */
+import type { NodeWord } from '../../../base/node-word.ts';
 import type { Mode, ProbeResult, World } from '../../interfaces/world.ts';
 
 export type Modes = ReadonlyMap<number, Mode>;
@@ -48,9 +49,13 @@ export function isWholeAndServing(modes: Modes): boolean {
 }
 
 /** `whys`: the reasons of nodes that do not serve, as far as they are known. */
-export function describeModes(modes: Modes, whys: ReadonlyMap<number, string> = new Map()): string {
+export function describeModes(
+  modes: Modes,
+  whys: ReadonlyMap<number, string> = new Map(),
+  word: NodeWord = 'server',
+): string {
   const reason = (sid: number): string => (whys.has(sid) ? ` (${whys.get(sid)})` : '');
-  return [...modes].map(([sid, mode]) => `server ${sid} ${mode}${reason(sid)}`).join(', ');
+  return [...modes].map(([sid, mode]) => `${word} ${sid} ${mode}${reason(sid)}`).join(', ');
 }
 
 const POLL_MS = 200;
@@ -65,6 +70,7 @@ export function awaitServing(
   timeoutMs: number,
   done: (isServing: boolean, modes: Modes, seen: string) => void,
   isHopeless: () => boolean = () => false,
+  word?: NodeWord,
 ): void {
   const deadlineNs = world.nowNs() + timeoutMs * 1e6;
   const goOn = (modes: Modes, seen: string): void => {
@@ -77,7 +83,7 @@ export function awaitServing(
       const whys = [...answers].flatMap(([sid, { why }]) =>
         why === undefined ? [] : [[sid, why] as const],
       );
-      const seen = describeModes(modes, new Map(whys));
+      const seen = describeModes(modes, new Map(whys), word);
       if (!isWholeAndServing(modes)) goOn(modes, seen);
       else if (world.agreement === undefined) done(true, modes, seen);
       else {

@@ -1,6 +1,8 @@
 /** Ends synchronous work that does not return, such as an endless loop in a simulated node. */
+
 import { createContext, Script } from 'node:vm';
 import type { DrivenWorld } from '../../interfaces/world.ts';
+import { isInspected } from '../../support/inspector.ts';
 
 /** One step of a simulation counts as an endless loop after so much real time. */
 export const STEP_LIMIT_MS = 30_000;
@@ -9,6 +11,10 @@ let watchdog: { readonly script: Script; readonly context: object } | undefined;
 
 /** False if V8 had to terminate the work. */
 export function endsWithin(timeout: number, work: () => void): boolean {
+  if (isInspected()) {
+    work();
+    return true;
+  }
   watchdog ??= { script: new Script('work()'), context: createContext() };
   try {
     watchdog.script.runInContext(Object.assign(watchdog.context, { work }), {

@@ -21,6 +21,8 @@ export interface Stage {
   readonly streams: RandomStreams;
   /** Wall milliseconds at simulated time 0. */
   readonly epochMs: number;
+  /** Called before code runs on a machine. A core passes its function. */
+  onTurn?: ((machine: Machine, step?: unknown) => void) | undefined;
 }
 
 interface Timer {
@@ -231,6 +233,7 @@ export abstract class CoreHost<
     hash.number(queue.nowUs);
     hash.value(input);
     const effects: Effect[] = [];
+    this.stage.onTurn?.(this.machine, this.core.step);
     try {
       this.core.step(input, effects);
     } catch (error) {

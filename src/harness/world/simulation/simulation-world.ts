@@ -292,6 +292,12 @@ export class SimulationWorld extends ListingWorld implements DrivenWorld {
     return this.#failure;
   }
 
+  onTurn(listener: (node: number, step?: unknown) => void): void {
+    const nodes = [...this.#nodes.values()];
+    this.#stage.onTurn = (own, step) =>
+      listener(nodes.findIndex(({ machine }) => machine === own) + 1, step);
+  }
+
   nowNs(): number {
     return this.#stage.queue.nowUs * 1000;
   }

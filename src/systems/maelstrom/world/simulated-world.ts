@@ -3,7 +3,7 @@
 import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
-import type { DrivenWorld, ServerFiles } from '../../../harness/doors/basics.ts';
+import { type DrivenWorld, type ServerFiles, TimedOutput } from '../../../harness/doors/basics.ts';
 import { EventQueue, TraceHash } from '../../../harness/doors/simulation.ts';
 import type { Message } from '../node/message.ts';
 import { Node, type NodeDefinition } from '../node/node.ts';
@@ -27,10 +27,12 @@ const MAX_EVENTS = 10_000_000;
 export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
   readonly isResumable = true;
   readonly name = 'simulation';
+  readonly output = new TimedOutput();
   readonly #options: SimulatedNodesOptions;
   readonly #queue = new EventQueue();
   readonly #hash = new TraceHash();
   #events = 0;
+  #onTurn: ((node: number) => void) | undefined;
 
   constructor(options: SimulatedNodesOptions) {
     super(options);
@@ -46,6 +48,10 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
       action();
     }
     return undefined;
+  }
+
+  onTurn(listener: (node: number) => void): void {
+    this.#onTurn = listener;
   }
 
   nowNs(): number {
@@ -64,7 +70,7 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
     return this.#hash.hex();
   }
 
-  protected override makeNode(_node: number, name: string, reports: NodeReports): NodeHost {
+  protected override makeNode(node: number, name: string, reports: NodeReports): NodeHost {
     const { definition } = this.#options;
     const observed: NodeReports = {
       ...reports,
@@ -78,6 +84,8 @@ export class SimulatedNodesWorld extends MaelstromWorld implements DrivenWorld {
       timeline: this,
       reports: observed,
       received: (message) => this.#note(message),
+      onTurn: () => this.#onTurn?.(node),
+      print: (line) => this.output.add(node, this.nowNs(), line),
       prngOf: (life) => this.streams.stream(`node/${name}/${life}`),
     });
   }
@@ -99,6 +107,8 @@ interface SimulatedNodeOptions {
   readonly timeline: Timeline;
   readonly reports: NodeReports;
   readonly received: (message: Message) => void;
+  readonly onTurn: () => void;
+  readonly print: (line: string) => void;
   /** The random numbers of one life. */
   readonly prngOf: (life: number) => Prng;
 }
@@ -136,6 +146,7 @@ class SimulatedNode implements NodeHost {
         timeline.schedule(delayMs, () => this.#act(() => life === this.#life && action())),
       random: () => prng.int(0, RANDOM_STEPS - 1) / RANDOM_STEPS,
       log: (text) => {
+        this.#options.print(text);
         this.lastWords.push(text);
         if (this.lastWords.length > LOG_LINES) this.lastWords.shift();
       },
@@ -161,6 +172,7 @@ class SimulatedNode implements NodeHost {
       this.#waiting.push(action);
       return;
     }
+    this.#options.onTurn();
     try {
       action();
     } catch (error) {

@@ -32,6 +32,7 @@ export interface ComposeService {
   command?: string | readonly string[] | null;
   container_name?: string;
   depends_on?: Readonly<Record<string, { readonly condition?: string }>>;
+  environment?: Readonly<Record<string, unknown>>;
   labels?: object;
   links?: readonly string[];
   networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;

@@ -1,6 +1,6 @@
 /** The Compose project of one run. Compose creates its containers, and starts them in the order of `depends_on`. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import type { UsedServices } from '../../../interfaces/used-services.ts';
@@ -11,7 +11,14 @@ import { composeText, isJob, refusalOf, runCompose } from './compose-file.ts';
 import type { ComposeNode, ComposeSystem } from './compose-system.ts';
 import { foreignMount, kindOf } from './host-paths.ts';
 import type { OtherService } from './other-service.ts';
-import { agentOf, buildsOf, dockerfileOf, type Project, projectFile } from './project-file.ts';
+import {
+  agentOf,
+  assertionsFolder,
+  buildsOf,
+  dockerfileOf,
+  type Project,
+  projectFile,
+} from './project-file.ts';
 import { ComposeTarget } from './service-target.ts';
 
 const LABEL = 'com.docker.compose';
@@ -43,7 +50,8 @@ export class ComposeProject {
   /** `copy` puts paths of this host into a folder, under their whole paths. */
   async createAgents(copy: (paths: string[], folder: string) => Promise<void>): Promise<void> {
     const [system, project] = [this.#system, this.#project];
-    mkdirSync(project.copies, { recursive: true });
+    mkdirSync(assertionsFolder(project), { recursive: true });
+    chmodSync(assertionsFolder(project), 0o777);
     const existing = system.copied.filter((path) => kindOf(path) !== 'missing');
     if (existing.length > 0) await copy(existing, project.copies);
     // Compose 1 would wait for the conditions of `depends_on` also if it starts nothing.
@@ -81,6 +89,16 @@ export class ComposeProject {
       if (this.#isNode(service) && policyOf(info).Name !== 'no')
         await this.#docker.getContainer(info.Id).update({ RestartPolicy: { Name: 'no' } });
     }
+  }
+
+  assertionFiles(): ReadonlyMap<string, number | string> {
+    const { file, nodes } = this.#system;
+    return new Map(
+      Object.keys(file.services).map((key) => [
+        join(assertionsFolder(this.#project), key),
+        nodes.findIndex(({ service }) => service === key) + 1 || key,
+      ]),
+    );
   }
 
   #isNode(key: string): boolean {

@@ -2,7 +2,9 @@
  * Turns a user's Compose file into that of one run. The run shares no name, port or data with the user's own project. Each node
  * gets an agent, which takes its place on the networks and lends it its network namespace.
  */
+
 import { join } from 'node:path';
+import { ASSERTION_FILE } from '../../../../assertions/sink.ts';
 import { AGENT_RIGHTS } from '../container-agent.ts';
 import { builderOf, buildOf, type RunBuild } from './built-images.ts';
 import type { ComposeService, Mount, Resources } from './compose-file.ts';
@@ -32,6 +34,11 @@ const OF_NETWORK = [
   'mac_address',
   'expose',
 ];
+
+const ASSERTIONS_MOUNT = '/umpire-assertions';
+
+/** Each service has a file in this folder. It lies among the copies, because a container may write only there. */
+export const assertionsFolder = ({ copies }: Project): string => join(copies, '.umpire-assertions');
 
 export const agentOf = (service: string): string => `${service}-umpire-agent`;
 export const dockerfileOf = (service: string, { directory }: Project): string =>
@@ -153,7 +160,11 @@ function isolated(
     labels: { ...service.labels, ...labels },
     logging: { driver: 'json-file' },
     depends_on: { ...Object.fromEntries(earlier), ...service.depends_on },
-    volumes: (service.volumes ?? []).map(redirected),
+    environment: { ...service.environment, [ASSERTION_FILE]: `${ASSERTIONS_MOUNT}/${key}` },
+    volumes: [
+      ...(service.volumes ?? []).map(redirected),
+      `${assertionsFolder(project)}:${ASSERTIONS_MOUNT}:z`,
+    ],
     ...(service.network_mode === undefined && { networks: Object.fromEntries(networks) }),
     ...(joined && { network_mode: `service:${agentOf(joined.service)}` }),
     ...(builder && { image: imageOf(builder, system, project), pull_policy: undefined }),

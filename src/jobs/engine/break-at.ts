@@ -1,0 +1,134 @@
+/**
+ * Stops the attached debugger once, in the first code of a node that runs from a simulated time on. It sets conditional
+ * breakpoints through a session of its own, so the program is not changed, and the debugger sees an ordinary pause.
+ */
+import type { Debugger, Session } from 'node:inspector';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { bundleFolder, projectRoot } from '../../build/installation.ts';
+import { CLIENTS } from '../../harness/doors/basics.ts';
+import { inspector } from '../../harness/doors/running.ts';
+import type { Place } from '../../harness/doors/store.ts';
+
+export interface Moment {
+  /** Nanoseconds on the world's clock. */
+  readonly time: number;
+  /** Default: any node. */
+  readonly node?: number | undefined;
+  /** The line of the finding at this very time. It may be in a package. */
+  readonly place?: Place | undefined;
+}
+
+/** The conditions of the breakpoints use this global. */
+const GLOBAL = '$$umpireBreak';
+const OWN = `${pathToFileURL(bundleFolder ?? join(projectRoot, 'src')).href}/`;
+
+export class BreakAt {
+  hasStopped = false;
+  readonly #moment: Moment;
+  readonly #announce: (node: number, time: number) => void;
+  #session: Session | undefined;
+  /** The turn that is under way, if the stop may come in it. */
+  #turn: { readonly node: number; readonly time: number; readonly step: unknown } | undefined;
+
+  constructor(moment: Moment, announce: (node: number, time: number) => void) {
+    this.#moment = moment;
+    this.#announce = announce;
+    const value = {
+      isDue: (isPlace: boolean) => this.#isDue(isPlace),
+      step: () => this.#turn?.step,
+    };
+    Object.defineProperty(globalThis, GLOBAL, { value, configurable: true });
+  }
+
+  /** See `World.onTurn`. */
+  turn(node: number, time: number, step: unknown): void {
+    const { time: from, node: wanted = node } = this.#moment;
+    const isDue = !this.hasStopped && time >= from && node === wanted && node !== CLIENTS;
+    this.#turn = isDue ? { node, time, step } : undefined;
+    if (this.hasStopped) this.close();
+    else if (isDue) this.#session ??= this.#arm(step !== undefined);
+  }
+
+  close(): void {
+    this.#session?.disconnect();
+    this.#session = undefined;
+  }
+
+  #isDue(isPlace: boolean): boolean {
+    const turn = this.#turn;
+    // At the time of a finding only its own line counts. If that does not run then, any later line does.
+    const { place, time } = this.#moment;
+    if (turn === undefined || (place !== undefined && turn.time === time && !isPlace)) return false;
+    this.hasStopped = true;
+    this.#turn = undefined;
+    this.#announce(turn.node, turn.time);
+    return true;
+  }
+
+  #arm(isCore: boolean): Session {
+    const session = new (inspector() as { Session: typeof Session }).Session();
+    session.connect();
+    if (!isCore) session.on('Debugger.scriptParsed', ({ params }) => this.#cover(session, params));
+    ask(session, 'Debugger.enable');
+    // Otherwise a pause would also wait for this session, after the debugger has gone.
+    ask(session, 'Debugger.setSkipAllPauses', { skip: true });
+    if (isCore) {
+      const { result } = ask<{ result: { objectId: string } }>(session, 'Runtime.evaluate', {
+        expression: `${GLOBAL}.step()`,
+      });
+      const condition = `${GLOBAL}.isDue(true)`;
+      ask(session, 'Debugger.setBreakpointOnFunctionCall', {
+        objectId: result.objectId,
+        condition,
+      });
+    }
+    return session;
+  }
+
+  /** Puts a breakpoint on each statement of a file of the user, and on those in the line of the finding. */
+  #cover(session: Session, { scriptId, url }: Debugger.ScriptParsedEventDataType): void {
+    const { place } = this.#moment;
+    const line = place && url === pathToFileURL(place.file).href ? place.line - 1 : undefined;
+    const isOfUser =
+      url.startsWith('file:') && !url.includes('/node_modules/') && !url.startsWith(OWN);
+    if (!isOfUser && line === undefined) return;
+    const end = isOfUser ? undefined : { scriptId, lineNumber: (line as number) + 1 };
+    let start = { scriptId, lineNumber: isOfUser ? 0 : (line as number), columnNumber: 0 };
+    // One answer has at most 1,000 locations.
+    for (;;) {
+      const { locations } = ask<Debugger.GetPossibleBreakpointsReturnType>(
+        session,
+        'Debugger.getPossibleBreakpoints',
+        { start, end },
+      );
+      for (const { lineNumber, columnNumber } of locations) {
+        const condition = `${GLOBAL}.isDue(${lineNumber === line})`;
+        // V8 refuses a second breakpoint at one location, which does no harm.
+        session.post('Debugger.setBreakpoint', {
+          location: { scriptId, lineNumber, columnNumber },
+          condition,
+        });
+      }
+      const last = locations.at(-1);
+      if (last === undefined || last.lineNumber < start.lineNumber) return;
+      const next = {
+        scriptId,
+        lineNumber: last.lineNumber,
+        columnNumber: (last.columnNumber ?? 0) + 1,
+      };
+      if (next.lineNumber === start.lineNumber && next.columnNumber <= start.columnNumber) return;
+      start = next;
+    }
+  }
+}
+
+/** A session in its own thread gets each answer before `post` returns. */
+function ask<Answer>(session: Session, method: string, params: object = {}): Answer {
+  let outcome: [Error | null, unknown?] = [new Error(`The inspector did not answer ${method}.`)];
+  session.post(method, params, (...given) => {
+    outcome = given;
+  });
+  if (outcome[0] !== null) throw outcome[0];
+  return outcome[1] as Answer;
+}

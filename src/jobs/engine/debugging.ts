@@ -1,0 +1,88 @@
+/** Runs one simulation under a debugger, or with its logs on the terminal. Neither changes the trace. */
+import { format } from 'node:util';
+import { formatTime } from '../../checker/doors/results.ts';
+import { CLIENTS, toJson, type World } from '../../harness/doors/basics.ts';
+import { inspector } from '../../harness/doors/running.ts';
+import { BreakAt, type Moment } from './break-at.ts';
+
+/** A line that a node has printed. `time` is in nanoseconds on the world's clock. */
+export interface PrintedLine {
+  readonly node: number;
+  readonly time: number;
+  readonly text: string;
+}
+
+export interface Debugging {
+  /** The simulation waits for a debugger at this port of loopback. With 0 it takes a free one. */
+  readonly port?: number | undefined;
+  readonly breakAt?: Moment | undefined;
+  readonly showsLogs?: boolean | undefined;
+}
+
+/** A text is a remark for the user. */
+export type Say = (said: string | PrintedLine) => void;
+
+const CONSOLE = ['log', 'info', 'debug', 'warn', 'error'] as const;
+
+/** `run` has to pass its world through the function that it gets. */
+export function debugged<Outcome>(
+  { port, breakAt, showsLogs = false }: Debugging,
+  say: Say,
+  run: (watch: (world: World) => World) => Outcome,
+): Outcome {
+  const stop =
+    breakAt &&
+    new BreakAt(breakAt, (node, time) => say(`stopped in node ${node} at ${formatTime(time)}`));
+  const before = CONSOLE.map((name) => [name, console[name]]);
+  let flush = (): void => {};
+  const watch = (world: World): World => {
+    let [running, shown] = [CLIENTS, 0];
+    const print = (node: number, time: number, text: string): void => say({ node, time, text });
+    if (showsLogs) {
+      if (world.output !== undefined)
+        world.output.onLine = (text, node, time) => print(node, time, text);
+      flush = () => {
+        for (const { node, time, level, message, fields } of world.logRecords?.slice(shown) ?? [])
+          print(node, time, `${level}: ${message} ${toJson(fields)}`);
+        shown = world.logRecords?.length ?? 0;
+      };
+      // A simulated program has a console of its own. A core gets this one.
+      for (const name of CONSOLE)
+        console[name] = (...words: unknown[]) => print(running, world.nowNs(), format(...words));
+    }
+    if (world.onTurn === undefined)
+      say('a run that a model drives has no logs, and cannot stop at a time');
+    world.onTurn?.((node, step) => {
+      flush();
+      running = node;
+      stop?.turn(node, world.nowNs(), step);
+    });
+    return world;
+  };
+  try {
+    if (port !== undefined) awaitDebugger(port, say);
+    return run(watch);
+  } finally {
+    flush();
+    Object.assign(console, Object.fromEntries(before));
+    stop?.close();
+    if (port !== undefined) inspector()?.close();
+    if (breakAt !== undefined && stop?.hasStopped === false) {
+      const who = breakAt.node === undefined ? 'a node' : `node ${breakAt.node}`;
+      say(
+        `--break-at did not stop: no code of ${who} ran from ${formatTime(breakAt.time)} on, apart from packages`,
+      );
+    }
+  }
+}
+
+function awaitDebugger(port: number, say: Say): void {
+  const { open, url, waitForDebugger } = inspector() ?? {};
+  open?.(port, '127.0.0.1');
+  const address = url?.();
+  if (address === undefined) throw new Error(`no inspector can listen at port ${port}`);
+  say(
+    `waiting for a debugger at ${new URL(address).host}: open chrome://inspect, or attach VS Code to that port`,
+  );
+  waitForDebugger?.();
+}

@@ -1,0 +1,33 @@
+/** The parts of a report that lead from a finding to the program: its source lines, and the command for a debugger. */
+import { printable } from '../base/plain-text.ts';
+import type { RunResult } from '../harness/doors/basics.ts';
+import type { Failure } from './failure.ts';
+import { type Html, html } from './html.ts';
+
+export function sourceLines({ sources = [] }: RunResult): Html[] {
+  return sources.map(({ file, line, first, lines }) => {
+    const rows = lines.map((text, index) => {
+      const row = `${String(first + index).padStart(5)}  ${printable(text.replaceAll('\t', '  '))}\n`;
+      return first + index === line ? html`<mark>${row}</mark>` : html`${row}`;
+    });
+    return html`<figure class="source"><figcaption>${file}:${line}</figcaption><pre>${rows}</pre></figure>`;
+  });
+}
+
+/**
+ * Empty for a real run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
+ * stops where the node gets that request.
+ */
+export function debugCommands({ world, replay }: RunResult, failure: Failure): string[] {
+  const { anomaly, check, operations, to } = failure;
+  // The last one names the stored run, which knows the line of the finding.
+  const command = replay.findLast((one) => / replay /.test(one) && !one.includes(' --times '));
+  if (world !== 'simulation' || command === undefined) return [];
+  const operation = check.layer === 'protocol' ? undefined : operations.at(-1);
+  const time = operation?.invoke.time ?? anomaly.time ?? to;
+  const node = operation?.completion?.node ?? anomaly.nodes?.[0];
+  const seconds = Math.floor(time / 1000) / 1e6;
+  return [
+    `${command} --inspect --break-at ${seconds}s${node === undefined ? '' : ` --node ${node}`}`,
+  ];
+}
