@@ -4,6 +4,7 @@
  */
 
 import { initialStates, type Params, type Spec } from './model.ts';
+import { type Read, readsOf } from './reads.ts';
 import { Attempts, type Refusal, type SeenStep } from './seen-step.ts';
 import { actionNamed } from './step.ts';
 import { StateTable } from './store.ts';
@@ -26,19 +27,27 @@ export interface Interleaving<S, Seen> {
   readonly state: S;
   /** The next steps of the nodes that this state does not allow, the earliest first. */
   readonly refused: readonly (Refusal & { readonly step: Seen })[];
+  /** The parts of the state that led to the first of them, with the steps that last changed them. */
+  readonly reads: readonly Read<Seen>[];
   /** For each node, the most steps that any order took. */
   readonly reached: readonly number[];
   /** For each `sometimes` of the model, the number of states of the followed behaviour in which it holds. */
   readonly witnessed: Readonly<Record<string, number>>;
 }
 
+/** The last step of a behaviour, with all of its parameters. */
+interface Trail<Seen> {
+  readonly step: Seen;
+  readonly params: Params;
+  readonly before: Trail<Seen> | undefined;
+}
+
 /** A state of the current behaviour, and how far its successors have been tried. */
-interface Frame<S> {
+interface Frame<S, Seen> {
   /** Most old states are dropped, and computed again if the search comes back. */
   state: S | undefined;
-  /** The step that led here. */
-  readonly action: string;
-  readonly params: Params;
+  /** Undefined for an initial state. */
+  readonly trail: Trail<Seen> | undefined;
   /** For each node, the number of steps that are taken. */
   readonly places: readonly number[];
   readonly witnesses: readonly string[];
@@ -62,9 +71,16 @@ export function interleave<S extends object, Seen extends SeenStep>(
   const deadEnds = new DeadEnds(at(starts, 0));
   const witnesses = Object.entries(spec.sometimes ?? {});
   const reached = streams.map(() => 0);
-  const path: Frame<S>[] = [];
+  const path: Frame<S, Seen>[] = [];
   const origin: readonly number[] = [...reached];
-  let longest = { taken: 0, state: at(starts, 0), places: origin };
+  const first = at(starts, 0);
+  let longest = {
+    taken: 0,
+    start: first,
+    state: first,
+    places: origin,
+    trail: undefined as Trail<Seen> | undefined,
+  };
   let triesLeft = budget + total * streams.length;
 
   const nextOf = (places: readonly number[], node: number): Seen =>
@@ -83,24 +99,46 @@ export function interleave<S extends object, Seen extends SeenStep>(
     return nodes.length < 2 ? nodes : nodes.sort((a, b) => timeOf(a) - timeOf(b));
   }
 
-  function enter(state: S, places: readonly number[], action: string, params: Params): void {
+  function enter(state: S, places: readonly number[], trail?: Trail<Seen>): void {
     const untried = candidates(places);
     const rankOf = (node: number): number => (isEager(nextOf(places, node)) ? 0 : 1);
     if (untried.length > 1) untried.sort((a, b) => rankOf(a) - rankOf(b));
     const held = witnesses.filter(([, holds]) => holds(state)).map(([name]) => name);
-    if (path.length > longest.taken) longest = { taken: path.length, state, places };
-    path.push({ state, action, params, places, witnesses: held, untried, choice: 0 });
+    if (path.length > longest.taken)
+      longest = { taken: path.length, start: stateAt(0), state, places, trail };
+    path.push({ state, trail, places, witnesses: held, untried, choice: 0 });
     const old = path.length - KEPT_STATES;
     if (old % KEPT_STATES > 0) at(path, old).state = undefined;
   }
 
   function stateAt(depth: number): S {
     const frame = at(path, depth);
-    frame.state ??= actionNamed(spec, frame.action).next(stateAt(depth - 1), frame.params);
+    frame.state ??= after(stateAt(depth - 1), frame.trail as Trail<Seen>);
     return frame.state;
   }
 
-  function tryNext(frame: Frame<S>, state: S, node: number): void {
+  const after = (state: S, { step, params }: Trail<Seen>): S =>
+    actionNamed(spec, step.action).next(state, params);
+
+  /** The states of the longest behaviour, and the one to which a step leads that breaks an invariant. */
+  function* behaviourTo(last: S, refused: Seen): Generator<readonly [S, Seen | undefined]> {
+    const trails: Trail<Seen>[] = [];
+    for (let one = longest.trail; one !== undefined; one = one.before) trails.push(one);
+    let state = longest.start;
+    yield [state, undefined];
+    for (const trail of trails.reverse()) {
+      state = after(state, trail);
+      yield [state, trail.step];
+    }
+    yield [last, refused];
+  }
+
+  function explain({ step, ...refusal }: Refusal & { readonly step: Seen }): Read<Seen>[] {
+    const [use, state] = attempts.refuser(longest.state, step, refusal);
+    return readsOf(use, state, behaviourTo(state, step));
+  }
+
+  function tryNext(frame: Frame<S, Seen>, state: S, node: number): void {
     const step = nextOf(frame.places, node);
     const tried = attempts.make(state, step, frame.choice++);
     if (tried.isLast) {
@@ -111,7 +149,8 @@ export function interleave<S extends object, Seen extends SeenStep>(
     if (isEager(step)) frame.untried.length = 0;
     const places = putAt(frame.places, node, at(frame.places, node) + 1);
     reached[node] = Math.max(at(reached, node), at(places, node));
-    if (!deadEnds.has(places, tried.after)) enter(tried.after, places, step.action, tried.params);
+    if (!deadEnds.has(places, tried.after))
+      enter(tried.after, places, { step, params: tried.params, before: frame.trail });
   }
 
   function end(outcome: Interleaving<S, Seen>['outcome']): Interleaving<S, Seen> {
@@ -125,11 +164,20 @@ export function interleave<S extends object, Seen extends SeenStep>(
     const counts = witnesses.map(
       ([name]) => [name, frames.filter((frame) => frame.witnesses.includes(name)).length] as const,
     );
-    return { outcome, taken, state, refused, reached, witnessed: Object.fromEntries(counts) };
+    const reads = refused[0] === undefined ? [] : explain(refused[0]);
+    return {
+      outcome,
+      taken,
+      state,
+      refused,
+      reads,
+      reached,
+      witnessed: Object.fromEntries(counts),
+    };
   }
 
   for (const start of starts) {
-    enter(start, origin, '', {});
+    enter(start, origin);
     for (let frame = path.at(-1); frame !== undefined; frame = path.at(-1)) {
       if (path.length > total) return end('followed');
       const state = stateAt(path.length - 1);

@@ -96,6 +96,27 @@ export class Attempts<S> {
     return undefined;
   }
 
+  /** Returns the function that has refused the step, and the state that it got. */
+  refuser(
+    before: S,
+    step: SeenStep,
+    { kind, label, params }: Refusal,
+  ): readonly [(state: S) => unknown, S] {
+    const { action } = this.#actions.get(step.action) as Compiled<S>;
+    if (kind === 'guard') return [(state) => action.when?.[label]?.(state, params), before];
+    if (kind === 'impossible') return [(state) => action.next(state, params), before];
+    if (kind === 'parameter') {
+      const domain = action.for?.[label];
+      return [(state) => typeof domain === 'function' && domain(state), before];
+    }
+    const holds = new Map(this.#always).get(label);
+    const onStep = new Map(this.#onStep).get(label);
+    return [
+      holds ?? ((after) => onStep?.({ before, action: step.action, params, after })),
+      action.next(before, params),
+    ];
+  }
+
   #make(before: S, step: SeenStep, choice: number): Attempt<S> {
     const { action, domains, guards } = this.#actions.get(step.action) as Compiled<S>;
     let { params } = step;

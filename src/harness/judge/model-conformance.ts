@@ -5,6 +5,7 @@ import { type Interleaving, interleave } from '../../../spec/kernel/interleave.t
 import type { Spec } from '../../../spec/kernel/model.ts';
 import type { Refusal, SeenStep } from '../../../spec/kernel/seen-step.ts';
 import { counted, formatCount } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { CheckResult } from '../../checker/doors/results.ts';
 import type { Goal } from '../interfaces/result.ts';
@@ -50,6 +51,9 @@ export interface Conformed {
 }
 
 const DEFAULT_BUDGET = 1_000_000;
+/** So many of the values that a refusal has read are shown. */
+const READS_MAX = 8;
+const VALUE_LENGTH = 200;
 
 /** Throws ModelFailure if a function of the model throws. */
 export function conform(given: Conformance): Conformed {
@@ -81,7 +85,7 @@ export function conform(given: Conformance): Conformed {
 
 function verdictOf(
   { model, streams, sourceOf }: Conformance,
-  { outcome, taken, state, refused }: Interleaving<object, NodeStep>,
+  { outcome, taken, refused, reads }: Interleaving<object, NodeStep>,
   unused: readonly string[],
 ): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
   const total = streams.reduce((sum, { length }) => sum + length, 0);
@@ -104,7 +108,7 @@ function verdictOf(
     const taking = showStep(step.action, step.params);
     const nearest = showStep(step.action, refusal.params);
     const choice = nearest === taking ? '' : ` for the nearest choice, ${nearest}`;
-    return `server ${step.node} took the step ${taking}, but ${reasonOf(refusal)}${choice} (${sourceOf(step)})`;
+    return `${nodeWord()} ${step.node} took the step ${taking}, but ${reasonOf(refusal)}${choice} (${sourceOf(step)})`;
   });
   const progress = `The best order has ${formatCount(taken)} of ${counted(total, 'step')}`;
   const step = refused[0]?.step;
@@ -116,14 +120,34 @@ function verdictOf(
       anomalies: [],
     };
   }
+  const values = reads.slice(0, READS_MAX).map(({ name, value, changedBy: by }) => {
+    const since =
+      by === undefined
+        ? 'as at the start'
+        : by === step
+          ? 'after this step'
+          : `since the step ${showStep(by.action, by.params)} of ${nodeWord()} ${by.node} (${sourceOf(by)})`;
+    return `${name} is ${shortened(show(value), VALUE_LENGTH)}, ${since}`;
+  });
   const story = [
     `The model ${model} allows the steps of the nodes in no order. ${progress}.`,
+    ...values.slice(1).map((value) => `It read that ${value}`),
+    ...(reads.length > READS_MAX
+      ? [`It also read ${counted(reads.length - READS_MAX, 'older value')}.`]
+      : []),
     ...others.map((other) => `The next step of another node does not help: ${other}`),
-    `The state of the model: ${show(state)}`,
   ];
   const { node, time } = step;
-  const anomaly = { kind: 'step-not-allowed', message, entries: [], nodes: [node], time, story };
-  return { verdict: 'violation', summary: message, anomalies: [anomaly] };
+  const summary = values[0] === undefined ? message : `${message}. It read that ${values[0]}`;
+  const anomaly = {
+    kind: 'step-not-allowed',
+    message: summary,
+    entries: [],
+    nodes: [node],
+    time,
+    story,
+  };
+  return { verdict: 'violation', summary, anomalies: [anomaly] };
 }
 
 function reasonOf({ kind, label, values }: Refusal): string {

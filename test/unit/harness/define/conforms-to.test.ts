@@ -132,6 +132,13 @@ test.for([
   expect(verdict).toBe('violation');
 });
 
+test.for([
+  ['take', 'holders is [1], since the step take(by=1) of server 1 (line 1 of its output: '],
+  ['force', 'holders is [1, 2], after this step'],
+])('the refusal of %s names the value that it read, and its origin', ([line, words]) => {
+  expect(judged(['1 take', `2 ${line}`]).sentence).toContain(`. It read that ${words}`);
+});
+
 test('a run is not exercised if it never takes an action that is not optional', () => {
   const { reasons } = judged(['1 take'], { optional: ['force', 'melt', 'fail'] });
   expect(reasons.filter((reason) => reason.startsWith('never reached'))).toEqual([
