@@ -4,6 +4,7 @@ import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
 import { ExitCode, HarnessError } from '../harness/doors/basics.ts';
 import { CommandError, describeError, EnvironmentError } from '../jobs/doors/summary.ts';
+import { isTypedAtTerminal } from './bare-call.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 
@@ -20,7 +21,8 @@ function commandErrorOf(thrown: unknown): CommandError | undefined {
 if (process.stdout.isTTY || process.stderr.isTTY) await loadTerminalLibraries();
 let exitCode: number;
 try {
-  exitCode = await runProgram(process.argv.slice(2));
+  const argv = process.argv.slice(2);
+  exitCode = await runProgram(argv.length === 0 && isTypedAtTerminal() ? ['--help'] : argv);
 } catch (thrown) {
   const known = commandErrorOf(thrown);
   exitCode = known?.exitCode ?? ExitCode['harness-error'];

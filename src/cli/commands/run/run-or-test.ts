@@ -20,20 +20,41 @@ const builtInOptions = Object.entries({ ...runFlags, ...runOptions }).filter(
   ([name]) => !(name in testOptions),
 );
 
+/** The help of `test` for the options that mean more to `run`. */
+const FOR_TEST_FILES: Readonly<Record<string, string>> = {
+  world:
+    'simulation, process, namespace or container; default: container if the nodes need Docker, else namespace where possible, else process',
+  workload: 'workloads of the file, with commas; default: all',
+  without: 'faults or families that are not drawn, such as kill-all,db-kill',
+  nodes: 'nodes of the cluster; default: 3, or random with many simulated runs',
+  timeLimit:
+    'length of one run, without waits for the system; default: 90s with the default faults, else 10s, or random with many simulated runs',
+  failoverTime:
+    'longest time until another node leads, or never; some faults wait up to twice as long; default: 45s',
+};
+
 const ONLY_FOR_FILES = [
   ['failoverTime', '--failover-time', '--fault-length'],
   ['without', '--without', '--nemesis'],
 ] as const;
 
+/** `test` accepts the options of the built-in server as released, but its help has only those of a test file. */
 export function addSharedOptions(command: Command): void {
+  const isTest = command.name() === 'test';
   const groups = {
-    'For every system:': Object.entries(testOptions).filter(([name]) => !(name in connectOptions)),
+    [isTest ? 'For the runs:' : 'For every system:']: Object.entries(testOptions).filter(
+      ([name]) => !(name in connectOptions),
+    ),
     'For ZooKeeper servers that Umpire starts:': builtInOptions,
     'For a cluster that runs already:': Object.entries(connectOptions),
   };
   for (const [heading, options] of Object.entries(groups)) {
     command.optionsGroup(heading);
-    for (const [, { flags, about }] of options) command.option(flags, about);
+    const isHidden = isTest && options === builtInOptions;
+    for (const [name, { flags, about }] of options) {
+      const text = (isTest ? FOR_TEST_FILES[name] : undefined) ?? about;
+      command.addOption(command.createOption(flags, text).hideHelp(isHidden));
+    }
   }
 }
 
