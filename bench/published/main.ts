@@ -91,7 +91,7 @@ const chosen = bugs.filter(
 );
 if (chosen.length === 0) giveUp(`The set ${values.set} has no such bugs.`);
 
-/** Installs package.json outside of `bench`, whose files other tools read. programs/serve.mjs knows the place too. */
+/** Installs package.json outside of `bench`, whose files other tools read. programs/library.mjs knows the place too. */
 function install(): void {
   const manifest = readFileSync(join(here, 'package.json'), 'utf8');
   const { dependencies } = JSON.parse(manifest) as { dependencies: Record<string, string> };

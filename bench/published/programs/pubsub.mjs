@@ -1,8 +1,10 @@
 /** Publishes a message to the node's own channel, and answers when its subscriber has heard it. */
 import { EventEmitter, once } from 'node:events';
-import { alias, load, loadDefault, log, nodeId, ofLibrary, serve, url } from './serve.mjs';
+import { alias, load, loadDefault, log, ofLibrary } from './library.mjs';
 
-const channel = `node${nodeId}`;
+let url;
+let channel;
+let publish;
 const heard = new EventEmitter();
 
 async function withRedis() {
@@ -61,12 +63,14 @@ async function withPgListen() {
 }
 
 const clients = { mqtt: withMqtt, nats: withNats, 'pg-listen': withPgListen };
-const publish = await (ofLibrary(clients) ?? withRedis)();
 
-serve({
-  async hear(id) {
-    // A message may be lost, so the wait for it has an end.
-    const arrival = once(heard, `${id}`, { signal: AbortSignal.timeout(2000) });
-    await Promise.all([arrival, publish(`${id}`)]);
-  },
-});
+export async function start({ id, db }) {
+  [url, channel] = [db.url, `node${id}`];
+  publish = await (ofLibrary(clients) ?? withRedis)();
+}
+
+export async function hear(id) {
+  // A message may be lost, so the wait for it has an end.
+  const arrival = once(heard, `${id}`, { signal: AbortSignal.timeout(2000) });
+  await Promise.all([arrival, publish(`${id}`)]);
+}

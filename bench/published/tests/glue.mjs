@@ -1,17 +1,9 @@
 /** The tests' half of the glue: nodes that run a file of `programs`, and operations that call its functions over HTTP. */
 import { fileURLToPath } from 'node:url';
 import { defineSystem, Refused } from 'umpire/harness';
+import { alias as PUBLISHED_LIBRARY } from '../programs/library.mjs';
 
-const { PUBLISHED_LIBRARY } = process.env;
-if (!PUBLISHED_LIBRARY) {
-  throw new Error('Set PUBLISHED_LIBRARY to an alias of bench/published/package.json.');
-}
-
-/** Whether the version under test belongs to this package. */
-export const isLibrary = (name) => PUBLISHED_LIBRARY.startsWith(`${name}-`);
-
-/** The entry of a table for the package of the version under test. */
-export const ofLibrary = (table) => Object.entries(table).find(([name]) => isLibrary(name))?.[1];
+export { isLibrary, ofLibrary } from '../programs/library.mjs';
 
 /** The command that runs a file of `programs`. */
 export const commandOf = (name) => [
