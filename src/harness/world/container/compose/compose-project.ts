@@ -13,6 +13,7 @@ import { foreignMount, kindOf } from './host-paths.ts';
 import type { OtherService } from './other-service.ts';
 import {
   agentOf,
+  assertionMembers,
   assertionsFolder,
   buildsOf,
   dockerfileOf,
@@ -123,7 +124,10 @@ export class ComposeProject {
 
   #write(replaced: object = {}): void {
     const file = projectFile(this.#system, this.#project);
-    for (const service of Object.values(file.services)) Object.assign(service, replaced);
+    for (const [key, service] of Object.entries(file.services)) {
+      const isOfUser = Object.hasOwn(this.#system.file.services, key);
+      Object.assign(service, replaced, isOfUser && assertionMembers(key, service, this.#project));
+    }
     writeFileSync(this.#file, composeText(file));
   }
 

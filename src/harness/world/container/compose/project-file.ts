@@ -40,6 +40,16 @@ const ASSERTIONS_MOUNT = '/umpire-assertions';
 /** Each service has a file in this folder. It lies among the copies, because a container may write only there. */
 export const assertionsFolder = ({ copies }: Project): string => join(copies, '.umpire-assertions');
 
+/** The members that lead the assertions of a service to its file. */
+export const assertionMembers = (
+  key: string,
+  service: ComposeService,
+  project: Project,
+): ComposeService => ({
+  environment: { ...service.environment, [ASSERTION_FILE]: `${ASSERTIONS_MOUNT}/${key}` },
+  volumes: [...(service.volumes ?? []), `${assertionsFolder(project)}:${ASSERTIONS_MOUNT}:z`],
+});
+
 export const agentOf = (service: string): string => `${service}-umpire-agent`;
 export const dockerfileOf = (service: string, { directory }: Project): string =>
   join(directory, `${service}.Dockerfile`);
@@ -160,11 +170,7 @@ function isolated(
     labels: { ...service.labels, ...labels },
     logging: { driver: 'json-file' },
     depends_on: { ...Object.fromEntries(earlier), ...service.depends_on },
-    environment: { ...service.environment, [ASSERTION_FILE]: `${ASSERTIONS_MOUNT}/${key}` },
-    volumes: [
-      ...(service.volumes ?? []).map(redirected),
-      `${assertionsFolder(project)}:${ASSERTIONS_MOUNT}:z`,
-    ],
+    volumes: (service.volumes ?? []).map(redirected),
     ...(service.network_mode === undefined && { networks: Object.fromEntries(networks) }),
     ...(joined && { network_mode: `service:${agentOf(joined.service)}` }),
     ...(builder && { image: imageOf(builder, system, project), pull_policy: undefined }),
