@@ -4,7 +4,6 @@ import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
 import { ExitCode, HarnessError } from '../harness/doors/basics.ts';
 import { CommandError, describeError, EnvironmentError } from '../jobs/doors/summary.ts';
-import { isTypedAtTerminal } from './bare-call.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 
@@ -22,7 +21,8 @@ if (process.stdout.isTTY || process.stderr.isTTY) await loadTerminalLibraries();
 let exitCode: number;
 try {
   const argv = process.argv.slice(2);
-  exitCode = await runProgram(argv.length === 0 && isTypedAtTerminal() ? ['--help'] : argv);
+  const wantsHelp = argv.length === 0 && (await import('./bare-call.ts')).isTypedAtTerminal();
+  exitCode = await runProgram(wantsHelp ? ['--help'] : argv);
 } catch (thrown) {
   const known = commandErrorOf(thrown);
   exitCode = known?.exitCode ?? ExitCode['harness-error'];

@@ -6,9 +6,8 @@ import type { Debugger, Session } from 'node:inspector';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
-import { CLIENTS } from '../../harness/doors/basics.ts';
+import { CLIENTS, type SourceLines } from '../../harness/doors/basics.ts';
 import { inspector } from '../../harness/doors/running.ts';
-import type { Place } from '../../harness/doors/store.ts';
 
 export interface Moment {
   /** Nanoseconds on the world's clock. */
@@ -16,7 +15,7 @@ export interface Moment {
   /** Default: any node. */
   readonly node?: number | undefined;
   /** The line of the finding at this very time. It may be in a package. */
-  readonly place?: Place | undefined;
+  readonly place?: Pick<SourceLines, 'file' | 'line'> | undefined;
 }
 
 /** The conditions of the breakpoints use this global. */

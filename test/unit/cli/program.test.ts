@@ -49,7 +49,8 @@ describe('command line', () => {
   it('gives run and test the same options, and ignores none of them', async () => {
     const flags = async (name: string) =>
       (await printed(name, '--help')).text.match(/^ {2}--[\w-]+/gm);
-    expect(await flags('test')).toEqual(await flags('run'));
+    const ofServers = /--(job|full|from-model|observers|settings|system|jars|zoo)$/;
+    expect(await flags('test')).toEqual((await flags('run')).filter((one) => !ofServers.test(one)));
     for (const name of ['run', 'test']) {
       const codeOf = async (line: string) => (await failure(name, ...line.split(' '))).code;
       expect(await codeOf('--system apache --world simulation')).toBe('system-not-here');
