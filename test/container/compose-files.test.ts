@@ -68,6 +68,23 @@ test('clients in Python reach a leader that is cut off, and get a stale read', a
   expect(output).toContain('Not linearizable');
 });
 
+test('the broken assertion of another service is a violation', async () => {
+  const { file } = project({
+    'umpire.mjs': TEST_FILE,
+    'assert.cjs': `require('fs').writeFileSync(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT, JSON.stringify({
+      antithesis_assert: { hit: true, assert_type: 'always', condition: false, message: 'it holds' } }));`,
+    'compose.yaml': `services:
+      job: { image: ${image}, user: '999', command: [node, /assert.cjs], volumes: ['./assert.cjs:/assert.cjs:ro'] }
+      n1:
+        image: ${image}
+        command: [node, -e, '${SERVE}']
+        expose: [8000]
+        depends_on: { job: { condition: service_completed_successfully } }`,
+  });
+  const { output } = await runStack(file, QUIET, SECOND);
+  expect(verdictIn(output)).toContain('always("it holds") is false in job');
+});
+
 test('the file that init writes runs a project, which leaves nothing behind', async () => {
   const { folder } = project({
     'state/given': '',

@@ -2,8 +2,10 @@
  * Follows the files to which programs write their assertions. An SDK empties its file at each start, and several processes may
  * write to one file at their own offsets. So a changed file is read whole, and each line is passed on once.
  */
+
 import { readFileSync, statSync } from 'node:fs';
 import { ASSERTION_MARK } from '../../output/assertion-line.ts';
+import { fieldsOfLine } from '../../output/json-line.ts';
 
 /** In the directory of a node. */
 export const ASSERTIONS = 'assertions.jsonl';
@@ -57,8 +59,10 @@ function read(file: Followed): void {
     // This line is reported as unreadable, so the run cannot pass.
     text = `${ASSERTION_MARK}: ${error}\n`;
   }
-  // The last piece is incomplete.
-  for (const piece of text.split('\n').slice(0, -1)) {
+  const pieces = text.split(/[\r\n]/);
+  // The last line may still grow. But a kill may also come just before its line break.
+  if (fieldsOfLine(pieces.at(-1) ?? '') === undefined) pieces.pop();
+  for (const piece of pieces) {
     // Another process may have written into the middle of an older line.
     const start = piece.lastIndexOf(ASSERTION_MARK);
     const line = piece.slice(start);

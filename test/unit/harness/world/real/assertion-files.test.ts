@@ -17,6 +17,7 @@ test('each whole line is passed on once, also after the file was emptied or over
   writeFileSync(path, `{"antithesis_sdk":{}}\n${lineOf('c')}\n${lineOf('a')}\n`);
   files.readAll();
   writeFileSync(path, `\0\0${lineOf('a').slice(0, -2)}${lineOf('d')}\n`);
+  appendFileSync(path, lineOf('e'));
   end();
-  expect(seen).toEqual(['a', 'b', 'c', 'd'].map(lineOf));
+  expect(seen).toEqual(['a', 'b', 'c', 'd', 'e'].map(lineOf));
 });
