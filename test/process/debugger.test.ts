@@ -44,13 +44,15 @@ async function debugged(folder, words, atStop) {
     const read = async (expression) =>
       (await ask('Debugger.evaluateOnCallFrame', { callFrameId: frame.callFrameId, expression }))
         .result.value;
-    stops.push(await atStop({ ask, read, frame, script: maps.get(frame.location.scriptId) }));
+    stops.push(
+      await atStop({ child, ask, read, frame, script: maps.get(frame.location.scriptId) }),
+    );
     await ask('Debugger.resume');
   });
   await ask('Debugger.enable');
   await ask('Runtime.runIfWaitingForDebugger');
-  await closed;
-  return { output, stops };
+  const [, signal] = await closed;
+  return { output, stops, signal };
 }
 
 test('the command of the report stops at the broken assertion, and the trace stays the same', async () => {
@@ -85,6 +87,12 @@ test('--break-at stops once in one node, a breakpoint follows, and --logs prints
   for (const node of [1, 2])
     expect(output).toMatch(new RegExp(`^ +[\\d.]+ s  node ${node}  node ${node} has three$`, 'm'));
   expect(output).toContain('REPLAYED bit by bit');
+});
+
+test('Ctrl-C ends a run that the debugger holds', async () => {
+  const { folder } = await stored('test umpire.mjs --workload slow');
+  const hold = ({ child }) => new Promise(() => child.kill('SIGINT'));
+  expect((await debugged(folder, ['--break-at', '0s'], hold)).signal).toBe('SIGINT');
 });
 
 test("Umpire's server stops in its step, and prints its log", async () => {

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { printable } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatTime } from '../../../checker/doors/results.ts';
-import { CLIENTS } from '../../../harness/doors/basics.ts';
+import { CLIENTS, ExitCode } from '../../../harness/doors/basics.ts';
 import { inspector } from '../../../harness/doors/running.ts';
 import type { DebugRequest, Moment } from '../../../jobs/doors/runs.ts';
 import { UsageError } from '../../../jobs/doors/summary.ts';
@@ -29,13 +29,14 @@ const UNIT_NS: Readonly<Record<string, number>> = { ms: 1e6, s: 1e9, m: 60e9 };
 export async function debugRequestOf(
   options: DebugOptions,
   stored: StoredPlan,
-  { progress }: Shell,
+  shell: Shell,
 ): Promise<DebugRequest | undefined> {
   const { inspect, inspectPort, logs } = options;
   const breakAt = momentOf(options, stored);
   const isInspected = (inspect ?? inspectPort ?? breakAt) !== undefined;
   if (!isInspected && logs === undefined) return undefined;
   const port = isInspected ? await freePort(inspectPort ?? DEFAULT_PORT) : undefined;
+  if (isInspected) shell.signal.addEventListener('abort', () => endBySignal(shell));
   // At a terminal the lines have to avoid the progress bar.
   const isPiped = !process.stdout.isTTY && options.json !== true;
   return {
@@ -44,10 +45,17 @@ export async function debugRequestOf(
       const start = `${formatTime(time).padStart(9)}  ${node === CLIENTS ? 'test  ' : `node ${node}`}  `;
       for (const line of text.split('\n').map((one) => start + printable(one))) {
         if (isPiped) process.stdout.write(`${line}\n`);
-        else progress.line(line);
+        else shell.progress.line(line);
       }
     },
   };
+}
+
+/** `process.exit` would wait for the worker, which cannot end while a debugger holds it. */
+function endBySignal(shell: Shell): void {
+  shell.close();
+  process.emit('exit', ExitCode.interrupted);
+  process.removeAllListeners('SIGINT').kill(process.pid, 'SIGINT');
 }
 
 function momentOf(
