@@ -8,6 +8,7 @@ import { jsonText } from '../../checker/doors/results.ts';
 import type { ClientSite } from '../interfaces/system-capabilities.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';
+import { readJsonLines } from '../support/json-lines.ts';
 import { Refused } from './refused.ts';
 
 /** The member `client` of `defineSystem`. */
@@ -95,7 +96,8 @@ export class ClientProcess implements CommandClient {
         new Error(`the client ended (${signal ?? `code ${code}`}): ${lastWordOf(this.#lastLines)}`),
       ),
     );
-    createInterface({ input: child.stdout }).on('line', (line) => this.#read(line));
+    const rest = readJsonLines(child.stdout, (line) => this.#read(line.replace(/\r$/, '')));
+    child.stdout.on('end', () => rest() !== '' && this.#read(rest()));
     createInterface({ input: child.stderr }).on('line', (line) => this.#print(line));
   }
 

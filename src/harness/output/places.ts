@@ -1,5 +1,7 @@
 /** Finds the lines of source that a stack trace names. */
+import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bundleFolder, projectRoot } from '../../build/installation.ts';
 
 export interface Place {
   readonly file: string;
@@ -7,16 +9,17 @@ export interface Place {
   readonly line: number;
 }
 
-/** A frame of JavaScript or of an assertion, and one of Go. */
-const FRAME = /^\s*at (?:async )?(?:.*? \()?(.+?):(\d+)(?::\d+)?\)?(?: \{)?$|^\t(\S+\.go):(\d+)/;
+/** A frame of JavaScript, or the place of an assertion. */
+const FRAME = /^\s*at (?:async )?(?:.*? \()?(.+?):(\d+)(?::\d+)?\)?(?: \{)?$/;
+const OWN = (bundleFolder ?? join(projectRoot, 'src')) + sep;
 const PYTHON_FRAME = /^\s+File "(.+)", line (\d+)/;
 
-/** The innermost place comes first. Those inside Node.js are left out. */
+/** The innermost place comes first. Those inside Node.js and Umpire are left out. */
 export function placesIn(lines: readonly string[]): Place[] {
   const matching = (pattern: RegExp): Place[] =>
     lines.flatMap((text) => {
-      const [file = '', line] = pattern.exec(text)?.slice(1).filter(Boolean) ?? [];
-      if (line === undefined || file.startsWith('node:')) return [];
+      const [, file = '', line] = pattern.exec(text) ?? [];
+      if (line === undefined || file.startsWith('node:') || pathOf(file).startsWith(OWN)) return [];
       return { file: pathOf(file), line: Number(line) };
     });
   return [...matching(FRAME), ...matching(PYTHON_FRAME).reverse()];

@@ -1,7 +1,8 @@
 /** The program of a real node that is a module. Its argument is the module's file, and its descriptor 3 leads to the harness. */
+
 import { Socket } from 'node:net';
-import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
+import { readJsonLines } from '../../support/json-lines.ts';
 import { hostModule } from './host.ts';
 
 const harness = new Socket({ fd: 3, allowHalfOpen: true });
@@ -11,6 +12,4 @@ harness.on('end', () => harness.unref());
 
 const namespace = await import(pathToFileURL(process.argv[2] as string).href);
 const receive = await hostModule(namespace, (line) => harness.write(`${line}\n`));
-createInterface({ input: harness })
-  .on('line', receive)
-  .on('error', () => {});
+readJsonLines(harness, receive);

@@ -13,6 +13,7 @@ import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
+import { readJsonLines } from '../../support/json-lines.ts';
 import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
@@ -64,15 +65,8 @@ function isInstalled(program: string, directory: string): boolean {
 }
 
 function connect(channel: ModuleChannel, pipe: Duplex): void {
-  // A kill may tear the last line, which then has no end.
-  let open = '';
   channel.open((line) => pipe.write(`${line}\n`));
-  pipe.setEncoding('utf8').on('data', (text: string) => {
-    const lines = text.split('\n');
-    lines[0] = open + lines[0];
-    open = lines.pop() as string;
-    for (const line of lines) channel.receive(line);
-  });
+  readJsonLines(pipe, (line) => channel.receive(line));
   pipe.on('error', () => {}).on('close', () => channel.close());
 }
 

@@ -21,7 +21,7 @@ async function calls(node) {
   assert.deepEqual([error.constructor.name, error.message, error.code], ['Overdrawn', 'too much', 'E_OVERDRAWN']);
   assert.match(error.stack, /counter\.ts:40/);
   assert((await thrownBy(node, 'refuse')) instanceof Refused);
-  assert.deepStrictEqual(await node.invoke({ f: 'who', key: 'k' }), { k: [node.id, 1, 2n ** 70n] });
+  assert.deepStrictEqual(await node.invoke({ f: 'who', key: 'a\u2028b' }), { 'a\u2028b': [node.id, 1, 2n ** 70n] });
 }
 
 export const workloads = [
