@@ -380,7 +380,10 @@ export class ZooKeeper extends EventEmitter<ClientEvents> {
     const outcome = await new Promise<ProgramOutcome>((resolve) => {
       const answered = (value: T): void =>
         after(this.#dueEvent, () => resolve({ ok: true, value }));
-      const fired = (event: WatchFired): void => this.#deliver(() => watch(event));
+      const fired = (event: WatchFired): void =>
+        this.#deliver(() => {
+          if (options.signal?.aborted !== true) watch(event);
+        });
       // After the answer, the end of the program no longer changes the promise.
       this.#start(answerThenWatch(request, answered, fired, isLast), options, resolve);
     });

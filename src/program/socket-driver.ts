@@ -171,7 +171,7 @@ export class SocketDriver {
 
   #send(connection: ConnectionId, bytes: Uint8Array): void {
     this.#sockets.get(connection)?.write(bytes, (error) => {
-      if (error !== undefined && error !== null) return;
+      if (error || !this.#sockets.has(connection)) return;
       this.dispatch({ type: 'bytes-drained', connection, sizeBytes: bytes.length });
     });
   }

@@ -3,9 +3,20 @@
  * where servers see `/app/a`, in requests, replies and watches.
  * Upstream: ZooKeeper.prependChroot, ClientCnxn.stripChroot.
  */
-import type { MultiOperation, MultiResult, WatcherEvent } from '../../wire/client.ts';
+import {
+  CreateMode,
+  type MultiOperation,
+  type MultiResult,
+  type WatcherEvent,
+} from '../../wire/client.ts';
 import { ZkError, type ZkReply, type ZkRequest } from './program.ts';
 import type { WatchBatch } from './watch-table.ts';
+
+const SEQUENTIAL: readonly number[] = [
+  CreateMode.persistentSequential,
+  CreateMode.ephemeralSequential,
+  CreateMode.persistentSequentialTtl,
+];
 
 export class Chroot {
   /** Empty for the root itself. */
@@ -19,12 +30,16 @@ export class Chroot {
     if (request.op === 'multi') {
       return { ...request, operations: request.operations.map((one) => this.#operation(one)) };
     }
-    return 'path' in request ? { ...request, path: this.#full(request.path) } : request;
+    const isSequential = request.op === 'create' && request.mode.endsWith('Sequential');
+    return 'path' in request
+      ? { ...request, path: this.#full(request.path, isSequential) }
+      : request;
   }
 
   #operation(operation: MultiOperation): MultiOperation {
     const { request } = operation;
-    const path = request.path === null ? null : this.#full(request.path);
+    const isSequential = 'flags' in request && SEQUENTIAL.includes(request.flags);
+    const path = request.path === null ? null : this.#full(request.path, isSequential);
     return { ...operation, request: { ...request, path } } as MultiOperation;
   }
 
@@ -66,8 +81,10 @@ export class Chroot {
     };
   }
 
-  #full(path: string): string {
-    return path === '/' ? this.#path : this.#path + path;
+  /** No path may name a node beside the chroot. One without its first `/` stays as it is, so that servers refuse it. */
+  #full(path: string, isSequential = false): string {
+    if (path.startsWith('/') && (path !== '/' || isSequential)) return this.#path + path;
+    return (path === '' || path === '/') && !isSequential ? this.#path : path;
   }
 
   #short(path: string): string {

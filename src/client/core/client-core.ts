@@ -26,8 +26,8 @@ export class ClientCore implements Core<ClientEvent, ClientEffect> {
     this.#session = new SessionMachine(options, {
       answered: (token, request, answer) => this.#programs.answered(token, request, answer),
       watchEventReceived: (event) => {
-        this.#programs.watchEventReceived(event);
         if (runsAtEachEvent) this.#programs.run(this.#context as StepContext, this.#session);
+        this.#programs.watchEventReceived(event);
       },
       watchBatches: () => this.#programs.watches.batches(options.watchBatchCharacters),
       stateChanged: (view) => {

@@ -25,7 +25,7 @@ import { endedError, localError } from './request-codec.ts';
 import type { SessionMachine } from './session-machine.ts';
 import type { SessionObserver } from './session-observation.ts';
 import type { StepContext } from './step-context.ts';
-import { type AwaitedWatch, WatchTable } from './watch-table.ts';
+import { type AwaitedWatch, WatchTable, watchedPath } from './watch-table.ts';
 
 type Resume =
   | { readonly how: 'next'; readonly value: unknown }
@@ -87,13 +87,16 @@ export class ProgramHost {
       if (call.call === 'pipeline') this.#abandon(token, call.requests.length, session);
       this.#stopWaiting(context, token);
       for (const request of requestsOf(call)) {
-        if (request.op === 'addWatch') this.#unwatch(context, session, request.path);
+        if (request.op === 'addWatch') this.#unwatch(context, session, watchedPath(request.path));
       }
     }
     this.#ready.push({ hosted, resume: { how: 'throw', error: new CancelledError() } });
   }
 
   answered(token: number, request: ZkRequest, answer: ZkReply | ZkError): void {
+    // The server has removed the watches also if the program no longer waits for the answer.
+    if (request.op === 'removeWatches' && !(answer instanceof ZkError))
+      this.#resumeWatchers(this.watches.removed(request.path, request.type));
     const pipeline = this.#pipelines.get(token);
     const hosted = this.#waiting.get(pipeline?.token ?? token);
     if (hosted === undefined) return;
@@ -105,9 +108,6 @@ export class ProgramHost {
 
   #withWatch(hosted: Hosted, request: ZkRequest, answer: ZkReply | ZkError): ZkReply | ZkError {
     if (answer instanceof ZkError) return answer;
-    if (request.op === 'removeWatches') {
-      this.#resumeWatchers(this.watches.removed(request.path, request.type));
-    }
     const watch = this.#leaveWatch(request, answer);
     if (watch === undefined) return answer;
     hosted.watches.add(watch);
@@ -384,8 +384,8 @@ function requestsOf(call: ClientCall): readonly ZkRequest[] {
 
 /** The path on which a request leaves a watch. */
 function watchedBy(request: ZkRequest): string | undefined {
-  if (request.op === 'addWatch') return request.path;
-  return 'watch' in request && request.watch === true ? request.path : undefined;
+  const isWatching = request.op === 'addWatch' || ('watch' in request && request.watch === true);
+  return isWatching ? watchedPath(request.path) : undefined;
 }
 
 type BodyStep =

@@ -53,7 +53,7 @@ const CONFIG_PATH = '/zookeeper/config';
 export interface CreateOptions {
   readonly mode?: CreateModeName;
   readonly acl?: readonly Acl[];
-  /** A persistent node without children is deleted this long after its last change. Servers must allow it. */
+  /** A persistent node without children is deleted this long after its last change. Servers must allow it. Other modes have no TTL. */
   readonly ttlMs?: number;
 }
 

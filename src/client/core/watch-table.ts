@@ -100,7 +100,8 @@ export class WatchTable {
     return kinds.some((kind) => this.#byPath[kind].has(path));
   }
 
-  add(kind: WatchKind, path: string): WatchHandle {
+  add(kind: WatchKind, asked: string): WatchHandle {
+    const path = watchedPath(asked);
     const handle = this.#nextHandle++ as WatchHandle;
     const watch: Watch = { handle, kind, path, events: [], waiter: undefined };
     this.#watches.set(handle, watch);
@@ -174,7 +175,8 @@ export class WatchTable {
   }
 
   /** A server has removed watches of this client. */
-  removed(path: string, type: WatchType): readonly AwaitedWatch[] {
+  removed(asked: string, type: WatchType): readonly AwaitedWatch[] {
+    const path = watchedPath(asked);
     const ended = removedBy[type].flatMap((kind) => this.#at(kind, path));
     return this.#fireAll(ended, () => ({ type: 'watchRemoved', path }));
   }
@@ -237,6 +239,9 @@ export class WatchTable {
     return batches;
   }
 }
+
+/** Servers take the empty path for the root, and report its changes under `/`. */
+export const watchedPath = (path: string): string => (path === '' ? '/' : path);
 
 function isPersistent({ kind }: Watch): boolean {
   return kind === 'persistent' || kind === 'persistentRecursive';

@@ -246,8 +246,11 @@ function* pipeline(requests: readonly ZkRequest[]): Program<readonly (ZkReply | 
 /** Parts of a multi. Version -1 stands for any. */
 export const part = {
   create(path: string, data: Bytes = null, options: CreateOptions = {}): MultiOperation {
-    requireMode(options.mode ?? 'persistent', createModes);
-    return createOperation(path, toBytes(data), options);
+    const { mode = 'persistent', acl } = options;
+    requireMode(mode, createModes);
+    // In a multi, servers ignore the TTL of an ephemeral node, and then answer without its stat.
+    const used = mode.startsWith('ephemeral') ? { mode, ...(acl && { acl }) } : options;
+    return createOperation(path, toBytes(data), used);
   },
   delete(path: string, version = -1): MultiOperation {
     return { type: OpCode.delete, request: { path, version } };

@@ -5,13 +5,14 @@ import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type ServerConfig, withoutSecrets } from '../core/context/config.ts';
-import { HeartbeatTimer, Listener } from '../core/context/seam.ts';
+import { Listener } from '../core/context/seam.ts';
 import type { ServerStatus } from '../core/monitoring/server-status.ts';
 import { Server } from '../core/server.ts';
 import type { AskServer } from './admin/admin-data-commands.ts';
 import { openHttpServers } from './admin/http-servers.ts';
 import { systemClock } from './clock.ts';
 import type { HttpSettings } from './config/http-settings.ts';
+import { URGENT } from './deliver.ts';
 import { flushFoundDirectory } from './disk/found-directory.ts';
 import { Driver } from './driver.ts';
 import { systemHost } from './host.ts';
@@ -52,13 +53,6 @@ export interface RunningServer {
   abandon(): Promise<void>;
 }
 
-/** Clients that ask for much at once must not delay what keeps the ensemble together. */
-const urgent: ReadonlySet<string> = new Set([
-  Listener.quorum,
-  Listener.election,
-  ...Object.values(HeartbeatTimer),
-]);
-
 export function runServer(options: RunOptions): RunningServer {
   const { tracePath } = options;
   const config = {
@@ -89,7 +83,7 @@ export function runServer(options: RunOptions): RunningServer {
     clock: systemClock,
     log,
     lateTimerMs: config.tickTimeMs,
-    urgent,
+    urgent: URGENT,
     ...(options.dialMap === undefined ? {} : { dialMap: options.dialMap }),
     ...(encryption === undefined ? {} : { encryption }),
     ...(peerAuth === undefined ? {} : { peerAuth }),

@@ -117,13 +117,15 @@ export class Files {
       }
       for (const path of this.#flushable) this.#queues.delete(path);
       this.#flushable = [];
-      for (const path of this.#open.keys()) if (!this.#queues.has(path)) this.#closeLast(path);
     }
-    while (this.#underWay.size > 0) await Promise.all(this.#underWay);
+    while (this.#underWay.size + this.#open.size > 0) {
+      // Windows removes a directory only if all of its files are closed.
+      if (this.#underWay.size === 0) for (const path of this.#open.keys()) this.#close(path);
+      await Promise.all(this.#underWay);
+    }
   }
 
-  /** The server ends. Windows removes a directory only if all of its files are closed. */
-  #closeLast(path: string): void {
+  #close(path: string): void {
     const closing = this.#forget(path).then(() => void this.#underWay.delete(closing));
     this.#underWay.add(closing);
   }
@@ -186,10 +188,6 @@ export class Files {
       this.#complete(head.operation, { ok: true });
     }
     this.#queues.delete(path);
-    if (this.#stopped) {
-      this.#closeLast(path);
-      return;
-    }
     this.#closeIdle();
   }
 
@@ -268,9 +266,11 @@ export class Files {
         return { ok: true, bytes: await file.read(request.offset, request.sizeBytes) };
       }
       case 'create': {
-        await this.#forget(path);
         const flags = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
-        this.#open.set(path, new FileOverlay(await open(path, flags, 0o644), 0));
+        this.#open.set(
+          path,
+          new FileOverlay(await this.#replace(path, () => open(path, flags, 0o644)), 0),
+        );
         return { ok: true };
       }
       case 'append':
@@ -287,9 +287,8 @@ export class Files {
         return { ok: true };
       }
       case 'rename': {
-        // Windows does not replace a file that is open.
-        if (request.to !== path) await this.#forget(request.to);
-        await rename(path, request.to);
+        const move = (): Promise<void> => rename(path, request.to);
+        await (request.to === path ? move() : this.#replace(request.to, move));
         const file = this.#open.get(path);
         this.#open.delete(path);
         if (file !== undefined) this.#open.set(request.to, file);
@@ -315,9 +314,28 @@ export class Files {
       return known;
     }
     const handle = await open(path, constants.O_RDWR);
-    const file = new FileOverlay(handle, (await handle.stat()).size);
-    this.#open.set(path, file);
-    return file;
+    try {
+      const file = new FileOverlay(handle, (await handle.stat()).size);
+      this.#open.set(path, file);
+      return file;
+    } catch (error) {
+      await handle.close().catch(() => {});
+      throw error;
+    }
+  }
+
+  /** Windows does not replace a file that is open. If `work` fails, the old file keeps its changes, or its failure. */
+  async #replace<T>(path: string, work: () => Promise<T>): Promise<T> {
+    const old = this.#open.get(path);
+    if (old?.isClean === false && old.failure === undefined)
+      await this.#guard(old, () => old.writeOut()).catch(() => {});
+    await this.#forget(path);
+    try {
+      return await work();
+    } catch (error) {
+      if (old?.failure !== undefined) this.#open.set(path, old);
+      throw error;
+    }
   }
 
   async #guard(file: FileOverlay, write: () => Promise<void>): Promise<void> {
@@ -341,7 +359,7 @@ export class Files {
     if (this.#open.size <= MAX_IDLE_FILES) return;
     for (const [path, file] of this.#open) {
       if (!file.isClean || this.#queues.has(path)) continue;
-      void this.#forget(path);
+      this.#close(path);
       if (this.#open.size <= MAX_IDLE_FILES) return;
     }
   }

@@ -145,6 +145,8 @@ export class Sockets {
       this.#deliver(() => (isCurrent() ? { type: 'listening', listener } : undefined), isUrgent);
     });
     server.on('error', (error: NodeJS.ErrnoException) => {
+      // The port stays open if one connection could not be accepted, as when descriptors are short. Its client tries again.
+      if (error.syscall === 'accept') return;
       const reason = `${host}:${port}: ${error.code ?? error.message}`;
       this.#deliver(() => {
         if (!isCurrent()) return undefined;

@@ -1,0 +1,77 @@
+/** Programs that have shown bugs of the client. The plain tree judges them, as it does the generated ones. */
+import { expect, test } from 'vitest';
+import { runProgram } from '../../../../../src/systems/zookeeper/program-search/run-program.ts';
+import { outsidePromises } from '../../../../support/setup/outside-promises.ts';
+
+const sent = (method, args, options = {}, client = 0) => ({
+  client,
+  call: { method, args, options },
+  isAwaited: false,
+});
+const awaited = (...call) => ({ ...sent(...call), isAwaited: true });
+const abort = { abort: 'stop', isRenewed: true };
+const create = awaited('create', ['/a', null]);
+
+test.each([
+  [
+    'an answer comes before a later event that arrives with it',
+    '',
+    [
+      create,
+      { slow: 'leader', forMs: 30 },
+      sent('multi', [], {}, 1),
+      { sleepMs: 5 },
+      sent('multi', []),
+      sent('getData', ['/a'], { watch: true }),
+      sent('getData', ['/a']),
+      awaited('setData', ['/a', null]),
+    ],
+  ],
+  [
+    'a watch gets no event after its abort',
+    '',
+    [awaited('exists', ['/a'], { watch: true, signal: 'stop' }), awaited('close', []), abort],
+  ],
+  [
+    'an aborted removal that was sent ends the watch',
+    '',
+    [
+      awaited('exists', ['/a'], { watch: true }),
+      sent('removeWatches', ['/a'], { signal: 'stop' }),
+      abort,
+    ],
+  ],
+  [
+    'a watch of the empty path gets the events of the root',
+    '',
+    [awaited('addWatch', ['', 'persistentRecursive']), create],
+  ],
+  [
+    'a part of a multi has its stat in spite of an ignored TTL',
+    '',
+    [awaited('transaction', [['create', '/a', null, { mode: 'ephemeral', ttlMs: 300 }]])],
+  ],
+  [
+    'a path without a slash names no node beside the chroot',
+    '/a',
+    [create, awaited('create', ['b', null], {}, 1)],
+  ],
+  [
+    'a sequential child of the root stays in the chroot',
+    '/a',
+    [
+      create,
+      awaited('create', ['/', null], { mode: 'persistentSequential' }, 1),
+      awaited('transaction', [['create', '/', null, { mode: 'ephemeralSequential' }]], {}, 1),
+    ],
+  ],
+])('%s', async (_, chroot, steps) => {
+  const clients = ['', chroot].map((own) => ({
+    chroot: own,
+    to: 'leader',
+    options: { seed: '1' },
+  }));
+  await expect(
+    outsidePromises(() => runProgram({ clients, steps }, { isStandalone: true }, '1')),
+  ).resolves.toBeUndefined();
+});
