@@ -53,6 +53,7 @@ export const properties = {
   'Mutual exclusion broken': { checkers: ['permits'] },
   'Recipe broken': { checkers: ['queue'] },
   'Client broken': { checkers: ['search'] },
+  'Runtime broken': {},
   'Setting ignored': {},
   'Assertion broken': {},
   Crash: { checkers: ['servers-lived'] },

@@ -9,6 +9,8 @@ export interface Choices {
   pick<const T>(options: readonly T[]): T;
   /** A complete search takes both answers. A sample answers true with this chance. */
   chance(perMille: number): boolean;
+  /** Returns a seed for all that has too many options to list. */
+  seed(): number;
   /** Ends the case if a complete search has reached this state in another way. The key must determine the rest of the case. */
   visit(key: () => string): void;
   /** Adds a sentence to the story of the case. */
@@ -31,6 +33,8 @@ export interface Search {
   readonly property: string;
   /** One run of a job tries so many cases. Default: all. */
   readonly sample?: number;
+  /** True if its cases run in a `CaseSite`. They watch for endless loops themselves, and are too many to try all. */
+  readonly isOnSite?: boolean;
 }
 
 /** The choices do not fit the subject. That says nothing about the tested code. */
@@ -53,7 +57,8 @@ export interface Searched extends Case, Pick<Search, 'property'> {
   readonly cases: number;
 }
 
-type Choose = (depth: number, count: number, perMille?: number) => number;
+/** Returns the index of an option, or why none fits. */
+type Choose = (depth: number, count: number, perMille?: number) => number | string;
 
 /** One instance serves all cases, because a stack trace is slow to make. */
 const MERGED = new Error('Another case has continued this state.');
@@ -63,16 +68,22 @@ function runCase(subject: Subject, choose: Choose, seen?: Map<string, string>): 
   const path: number[] = [];
   const story: string[] = [];
   const faults: string[] = [];
+  /** The tested code may catch the error of a choice that it has caused. */
+  let mistake: ChoiceError | undefined;
+  let failure: string | undefined;
   const next = (count: number, perMille?: number): number => {
     if (count === 0) throw new Error('A choice has no options.');
     const index = choose(path.length, count, perMille);
-    path.push(index);
-    return index;
+    if (typeof index === 'string') mistake ??= new ChoiceError(index);
+    if (mistake !== undefined) throw mistake;
+    path.push(index as number);
+    return index as number;
   };
   try {
     subject({
       pick: <T>(options: readonly T[]): T => options[next(options.length)] as T,
       chance: (perMille) => next(2, perMille) === 1,
+      seed: () => next(2 ** 31),
       note: (sentence) => void story.push(sentence),
       noteFault(sentence) {
         story.push(sentence);
@@ -86,11 +97,12 @@ function runCase(subject: Subject, choose: Choose, seen?: Map<string, string>): 
       },
     });
   } catch (error) {
-    if (error instanceof ChoiceError) throw error;
     if (error === MERGED) return { path, story, faults, isMerged: true };
-    return { path, story, faults, isMerged: false, failure: messageOf(error) };
+    if (error instanceof ChoiceError) throw error;
+    failure = messageOf(error);
   }
-  return { path, story, faults, isMerged: false };
+  if (mistake !== undefined) throw mistake;
+  return { path, story, faults, isMerged: false, ...(failure !== undefined && { failure }) };
 }
 
 export function* everyCase(subject: Subject): Generator<Case, void> {
@@ -98,8 +110,7 @@ export function* everyCase(subject: Subject): Generator<Case, void> {
   const stack: { index: number; readonly count: number }[] = [];
   const choose: Choose = (depth, count) => {
     stack[depth] ??= { index: 0, count };
-    if (stack[depth].count !== count)
-      throw new ChoiceError('The same choices led to other options.');
+    if (stack[depth].count !== count) return 'The same choices led to other options.';
     return stack[depth].index;
   };
   for (;;) {
@@ -123,8 +134,6 @@ export function replayCase(subject: Subject, path: readonly number[]): Case {
   return runCase(subject, (depth, count) => {
     const index = path[depth] ?? 0;
     if (index < count) return index;
-    throw new ChoiceError(
-      `Choice ${depth + 1} has no option ${index}: the path belongs to other code.`,
-    );
+    return `Choice ${depth + 1} has no option ${index}: the path belongs to other code.`;
   });
 }

@@ -13,7 +13,12 @@ import type { Workload } from '../interfaces/workload.ts';
 import type { Plan, PlanSearch } from '../plan/plan.ts';
 import { TraceHash } from '../world/simulation/trace-hash.ts';
 
-function* casesOf(subject: Subject, { cases, path }: PlanSearch, seed: string): Generator<Case> {
+function* casesOf(
+  subject: Subject,
+  path: PlanSearch['path'],
+  cases: number | undefined,
+  seed: string,
+): Generator<Case> {
   if (path !== undefined) yield replayCase(subject, path);
   else yield* cases === undefined ? everyCase(subject) : sampleCases(subject, seed, cases);
 }
@@ -21,7 +26,7 @@ function* casesOf(subject: Subject, { cases, path }: PlanSearch, seed: string): 
 /** It stands in for the world of the run. Each step is one case, and the first failure is the last step. */
 export class SearchRun {
   readonly name = 'simulation';
-  readonly isResumable = true;
+  readonly isResumable?: true;
   readonly missing = new Map<never, string>();
   isDone = false;
   searched: Searched;
@@ -32,8 +37,10 @@ export class SearchRun {
     const named = search && searches?.get(search.name);
     if (search === undefined || named === undefined)
       throw new Error(`No search is called ${search?.name}.`);
-    const { subject, property } = named;
-    this.#cases = casesOf(subject, search, seed);
+    const { subject, property, sample, isOnSite = false } = named;
+    if (!isOnSite) this.isResumable = true;
+    const cases = search.cases ?? (isOnSite ? sample : undefined);
+    this.#cases = casesOf(subject, search.path, cases, seed);
     this.searched = { property, cases: 0, path: [], story: [], faults: [], isMerged: false };
   }
 

@@ -143,6 +143,16 @@ export class FileData {
     return copy;
   }
 
+  /** A flushed file with the bytes that are durable now. */
+  durableCopy(): FileData {
+    const copy = new FileData();
+    copy.#pages = new Map(this.#durablePages);
+    copy.#durablePages = new Map(this.#durablePages);
+    copy.#sizeBytes = this.#durableBytes;
+    copy.#durableBytes = this.#durableBytes;
+    return copy;
+  }
+
   /** An offset at which the two files differ; undefined if they are equal. */
   differenceFrom(other: FileData): number | undefined {
     if (this.#sizeBytes !== other.#sizeBytes) return Math.min(this.#sizeBytes, other.#sizeBytes);

@@ -1,4 +1,5 @@
 /** The open files of a guest. */
+
 import real from 'node:fs';
 import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import type { Inode, RegularFile } from '../disk/inode.ts';
@@ -12,6 +13,7 @@ import {
   syscall,
 } from './file-paths.ts';
 import { guest, outside, perGuest, refuse } from './guest.ts';
+import { movedBytes, type OddResult } from './odd-results.ts';
 import { fileError } from './system-error.ts';
 
 export type Position = number | bigint | null | undefined;
@@ -125,7 +127,19 @@ export function open(path: Path, flags: number, mode = 0o666): number {
 
 export function close(fd: number): void {
   if (!descriptors().delete(fd)) throw fileError('close', 'EBADF');
+  // The descriptor is gone also if the call fails.
+  failOddly('close');
 }
+
+/** For a call that is no effect of its guest. */
+export function failOddly(name: 'close' | 'fstat'): void {
+  const odd = guest().site.odd?.(name);
+  if (odd !== undefined) throw fileError(name, odd);
+}
+
+/** The number of files that the running guest has opened and not closed. */
+export const countOpenFiles = (): number =>
+  [...descriptors().keys()].filter((fd) => fd >= FIRST_DESCRIPTOR).length;
 
 const isGiven = (position: Position): boolean =>
   (typeof position === 'bigint' || Number.isSafeInteger(position)) && Number(position) >= 0;
@@ -137,7 +151,7 @@ export function readBytes(fd: number, sizeBytes: number, position?: Position): U
   if (inode.kind === 'directory') throw fileError('read', 'EISDIR');
   if (inode.kind !== 'file') return new Uint8Array(0);
   const offset = isGiven(position) ? Number(position) : own.position;
-  const read = (): Uint8Array => inode.data.read(offset, sizeBytes);
+  const read = (odd?: OddResult): Uint8Array => inode.data.read(offset, movedBytes(odd, sizeBytes));
   const bytes = source === 'host' ? read() : syscall('read', offset, read);
   if (!isGiven(position)) own.position += bytes.length;
   return bytes;
@@ -151,10 +165,14 @@ export function writeBytes(fd: number, bytes: Uint8Array, position?: Position): 
   if (inode.kind !== 'file' || bytes.length === 0) return bytes.length;
   const asked = isGiven(position) ? Number(position) : own.position;
   const offset = flags & O_APPEND ? inode.data.sizeBytes : asked;
-  syscall('write', bytes, () => disk().write(inode, offset, bytes));
-  if (!isGiven(position)) own.position = offset + bytes.length;
+  const sizeBytes = syscall('write', bytes, (odd) => {
+    const taken = bytes.subarray(0, movedBytes(odd, bytes.length));
+    disk().write(inode, offset, taken);
+    return taken.length;
+  });
+  if (!isGiven(position)) own.position = offset + sizeBytes;
   if (flags & (O_SYNC | O_DSYNC)) flush('fsync', fd);
-  return bytes.length;
+  return sizeBytes;
 }
 
 export function flush(name: string, fd: number): void {

@@ -1,13 +1,16 @@
 /** `node:dns` for the host names of the simulated machines. No other name exists. */
+
 import real, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { guest } from './guest.ts';
+import { isError } from './odd-results.ts';
 import type { AnyFunction } from './patches.ts';
-import { errnoOf } from './system-error.ts';
+import { errnoOf, fileError } from './system-error.ts';
 import { withCallback } from './timers.ts';
 
 const { lookup: realLookup } = real;
+const DEAD_ADDRESS: LookupAddress = { address: '127.99.0.1', family: 4 };
 
 function addressOf(host: string, wantsV6: boolean): string | undefined {
   if (isIP(host) !== 0) return host;
@@ -29,7 +32,12 @@ function find(hostname: string, family?: LookupOptions['family']): LookupAddress
 
 const lookupObject = withCallback((host: string, options?: LookupOptions | number) => {
   if (typeof options === 'number') return find(host, options);
-  return options?.all === true ? [find(host, options.family)] : find(host, options?.family);
+  if (options?.all !== true) return find(host, options?.family);
+  const odd = isIP(host) === 0 ? guest().site.odd?.('getaddrinfo') : undefined;
+  if (isError(odd)) throw fileError('getaddrinfo', odd);
+  const found = [find(host, options.family)];
+  if (odd === undefined) return found;
+  return odd === 'a dead address first' ? [DEAD_ADDRESS, ...found] : [...found, DEAD_ADDRESS];
 });
 const resolve4 = withCallback((host: string) => [find(host).address]);
 

@@ -1,4 +1,5 @@
 /** The functions of Node's native layer of `fs`, on the simulated disk. Node has checked most of their arguments. */
+
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { type FileSystem, FileSystemError } from '../disk/file-system.ts';
@@ -7,6 +8,7 @@ import { binding } from './bindings.ts';
 import {
   close,
   descriptorOf,
+  failOddly,
   flush,
   ftruncate,
   onHost,
@@ -31,6 +33,7 @@ import {
   syscall,
 } from './file-paths.ts';
 import { guest } from './guest.ts';
+import type { OddResult } from './odd-results.ts';
 import type { AnyFunction } from './patches.ts';
 import { errnoOf, fileError } from './system-error.ts';
 
@@ -143,9 +146,11 @@ export const readdir = orHost(
   'readdir',
   true,
   (path: Path, encoding: Encoding, hasTypes: boolean) => {
-    const inode = inodeAt('scandir', path);
+    const find = (odd?: OddResult) => [disk().get(placeOf(path, true)), odd] as const;
+    const [inode, odd] = syscall('scandir', path, find, path);
     if (inode.kind !== 'directory') throw fileError('scandir', 'ENOTDIR', `${path}`);
     const entries = [...inode.entries].sort(([one], [other]) => (one < other ? -1 : 1));
+    if (odd !== undefined) entries.reverse();
     const names = entries.map(([name]) => decoded(name, encoding));
     return hasTypes ? [names, entries.map(([, { kind }]) => ENTRY_TYPES[kind])] : names;
   },
@@ -321,7 +326,10 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
   },
   rmSync: remove,
   lstat: statter('lstat', false),
-  fstat: (fd: number, isBig: boolean) => statsOf(descriptorOf('fstat', fd).inode, isBig),
+  fstat(fd: number, isBig: boolean): Figures {
+    failOddly('fstat');
+    return statsOf(descriptorOf('fstat', fd).inode, isBig);
+  },
   statfs(path: Path, isBig: boolean): Figures {
     stat(path, false);
     const counts = Array.from({ length: 6 }, () => 2 ** 24);

@@ -2,11 +2,13 @@
  * The paths of a guest. The simulated disk holds its first working directory. Other paths are real files, such as the assets of a
  * package, and can only be read.
  */
+
 import { posix, win32 } from 'node:path';
 import process from 'node:process';
 import { type FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import { type Inode, walk } from '../disk/inode.ts';
 import { ENDED, guest, perGuest, refuse } from './guest.ts';
+import { isError, isOddCall, type OddResult } from './odd-results.ts';
 import { errnoOf, fileError } from './system-error.ts';
 
 export const HOME = '/simulated';
@@ -89,19 +91,22 @@ export function pathOf({ directory, name }: Place): string {
   return posix.join('/', parent, name);
 }
 
-/** One system call. A kill may come before it. */
+/** One system call. A kill may come before it. `work` gets the odd result that a search has chosen, unless that is an error. */
 export function syscall<T>(
   name: string,
   detail: unknown,
-  work: () => T,
+  work: (odd?: OddResult) => T,
   ...paths: readonly Path[]
 ): T {
   if (!guest().effect(name, detail)) throw ENDED;
+  const failed = (code: string): Error =>
+    fileError(name, code, ...paths.map((path) => Buffer.from(path).toString()));
+  const odd = isOddCall(name) ? guest().site.odd?.(name) : undefined;
+  if (isError(odd)) throw failed(odd);
   try {
-    return work();
+    return work(odd);
   } catch (error) {
-    if (!(error instanceof FileSystemError)) throw error;
-    throw fileError(name, error.code, ...paths.map((path) => Buffer.from(path).toString()));
+    throw error instanceof FileSystemError ? failed(error.code) : error;
   }
 }
 

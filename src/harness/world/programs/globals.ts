@@ -246,6 +246,20 @@ function patchDefinitions(patches: Patches): void {
   }
 }
 
+/** Uncaught errors and warnings go to the guest that has caused them. */
+export function patchErrors(patches: Patches): void {
+  const nextTick = patches.method(process, 'nextTick', (action: AnyFunction, ...args): unknown =>
+    nextTick(guarded(action, args)),
+  );
+  patches.method(process, 'emit', (event: string, error: unknown, promise: unknown): true => {
+    if (event === 'unhandledRejection' || event === 'uncaughtException')
+      guest().uncaught(error, event, promise);
+    else if (event === 'warning' || event === 'rejectionHandled')
+      guest().guard(() => processObject().emit(event, error));
+    return true;
+  });
+}
+
 export function patchGlobals(patches: Patches): void {
   pinTimeZone(patches);
   patchVariables(patches);
@@ -268,16 +282,7 @@ export function patchGlobals(patches: Patches): void {
   }
   // Node's own modules use the real `process`.
   patches.method(process, 'cwd', () => settings().cwd);
-  const nextTick = patches.method(process, 'nextTick', (action: AnyFunction, ...args): unknown =>
-    nextTick(guarded(action, args)),
-  );
-  patches.method(process, 'emit', (event: string, error: unknown, promise: unknown): true => {
-    if (event === 'unhandledRejection' || event === 'uncaughtException')
-      guest().uncaught(error, event, promise);
-    else if (event === 'warning' || event === 'rejectionHandled')
-      guest().guard(() => processObject().emit(event, error));
-    return true;
-  });
+  patchErrors(patches);
   // Node gives most of its warnings once in a real process, so they would depend on earlier runs.
   const warn = patches.method(process, 'emitWarning', (warning, type): void => {
     if (/MaxListenersExceeded|TimeoutOverflow/.test(`${type ?? warning}`)) warn(warning, type);

@@ -14,6 +14,7 @@ import type { Held, Machine } from '../simulation/network.ts';
 import { Extensions } from './extensions.ts';
 import type { HookGuard } from './hook-guard.ts';
 import { drainTicks } from './internals.ts';
+import type { ChooseResult } from './odd-results.ts';
 import type { AnyFunction } from './patches.ts';
 import { isOwnError } from './place.ts';
 
@@ -38,6 +39,7 @@ export interface Surroundings extends Stage {
   /** They run after the simulation. */
   readonly cleanups: Set<Action>;
   readonly hooks: HookGuard;
+  readonly odd?: ChooseResult | undefined;
   /** Ends the run without a verdict. The place in the running program is added. */
   fail(what: string, next: string): void;
   /** The same, but the run goes on for a while to find other refusals. */

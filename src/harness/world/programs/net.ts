@@ -1,4 +1,5 @@
 /** Gives Node's own sockets and servers simulated handles. Each real handle is closed before it has a socket of the system. */
+
 import dns from 'node:dns';
 import { isIPv6, type Server, type Socket } from 'node:net';
 import type { Accept } from '../simulation/network.ts';
@@ -7,6 +8,7 @@ import { binding } from './bindings.ts';
 import { lookup } from './dns.ts';
 import { socketFileAt } from './file-paths.ts';
 import { guest, refuse, runningGuest } from './guest.ts';
+import { isError } from './odd-results.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { errnoOf } from './system-error.ts';
@@ -37,12 +39,16 @@ class ListenerHandle {
   listen(): number {
     const owner = this.#owner;
     if (!owner.effect('listen', this.#bound) || this.#keys.length > 0) return 0;
-    const error = this.#bind();
+    const odd = owner.site.odd?.('listen');
+    const error = odd === undefined ? this.#bind() : errnoOf(odd);
     if (error < 0) return error;
     const report = owner.bind((handle: SocketHandle) => {
       handle.asyncReset();
-      if (this.#keys.length === 0) handle.reset(() => {});
-      else this.onconnection?.(0, handle);
+      const result = owner.site.odd?.('accept');
+      // The other end has reset the connection before the program asks for its address.
+      if (result !== undefined) handle.getpeername = () => errnoOf('ENOTCONN');
+      if (this.#keys.length === 0 || isError(result)) handle.reset(() => {});
+      if (this.#keys.length > 0) this.onconnection?.(isError(result) ? errnoOf(result) : 0, handle);
     });
     // The kernel accepts at once, also for a paused process. The program learns of it in its next turn.
     const accept: Accept = (wire) => {

@@ -59,7 +59,7 @@ const clearer =
     for (const entry of entries(type, name)) timeline().delete(entry);
   };
 
-function eventLoopUtilization(first?: Usage, second?: Usage): object {
+export function eventLoopUtilization(first?: Usage, second?: Usage): object {
   const [later, earlier] = second === undefined ? [undefined, first] : [first, second];
   return {
     idle: (later?.idle ?? guest().uptimeMs()) - (earlier?.idle ?? 0),

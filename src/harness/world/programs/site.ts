@@ -22,17 +22,22 @@ import {
 } from './guest.ts';
 import { HookGuard } from './hook-guard.ts';
 import { checkInternals, closeAsyncContexts } from './internals.ts';
+import type { ChooseResult } from './odd-results.ts';
 import { Patches } from './patches.ts';
 import { placeInProgram } from './place.ts';
 
 export interface SiteOptions {
   readonly seed: string;
   readonly knobs: Pick<SimulationKnobs, 'networkLatencyMs' | 'splitPerMille'>;
+  readonly windowBytes?: number | undefined;
   readonly aliases?: Aliases | undefined;
   readonly watch?: WatchSegment | undefined;
   readonly audit?: Audit | undefined;
   /** Real time after which a callback counts as an endless loop. */
   readonly callbackLimitMs?: number | undefined;
+  readonly odd?: ChooseResult | undefined;
+  /** Default: all that a program of a user needs. */
+  readonly patch?: (patches: Patches) => void;
 }
 
 /** Real time between two starts of the watchdog. */
@@ -59,6 +64,7 @@ export class Site implements Surroundings {
   readonly sources = new Map<string, string>();
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
+  readonly odd: ChooseResult | undefined;
   onTurn: Surroundings['onTurn'];
   readonly #options: SiteOptions;
   /** Several processes may meet one refusal. It is listed for the first. */
@@ -72,12 +78,14 @@ export class Site implements Surroundings {
     this.#failure = audit?.failure;
     this.streams = new RandomStreams(seed);
     this.aliases = aliases;
+    this.odd = options.odd;
     const { networkLatencyMs, splitPerMille } = knobs;
     this.network = new Network({
       queue: this.queue,
       streams: this.streams,
       latencyUs: rangeUs(networkLatencyMs),
       splitPerMille,
+      windowBytes: options.windowBytes,
       watch: options.watch,
     });
   }
@@ -105,14 +113,14 @@ export class Site implements Surroundings {
   /** Runs until `isDone`, or returns why it cannot. It must not be called in a promise reaction, and only once. */
   drive(isDone: () => boolean): string | undefined {
     checkInternals();
-    const { audit, callbackLimitMs = STEP_LIMIT_MS } = this.#options;
+    const { audit, callbackLimitMs = STEP_LIMIT_MS, patch = patchGlobals } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
     const patches = new Patches(runningGuest);
     const hook = audit?.watchResources();
     if (hook !== undefined) this.hooks.add(hook);
     const limitMs = Math.ceil(callbackLimitMs) + SLICE_MS;
     try {
-      patchGlobals(patches);
+      patch(patches);
       while (!isOver()) {
         this.hooks.deadlineMs = isInspected() ? Infinity : performance.now() + limitMs;
         if (endsWithin(limitMs + GRACE_MS, () => this.#slice(isOver))) continue;

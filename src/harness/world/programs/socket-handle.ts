@@ -1,4 +1,5 @@
 /** Takes the place of libuv's handle below a `net.Socket`, and of the kernel's end of its connection. Methods return 0 or an error. */
+
 import { isIPv6 } from 'node:net';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { CloseCode, SocketOwner, Socket as Wire } from '../simulation/network.ts';
@@ -16,6 +17,7 @@ import {
 import { type NativeRequest, reportRead, reportWrite } from './bindings.ts';
 import { socketFileAt } from './file-paths.ts';
 import type { Guest } from './guest.ts';
+import { isError, movedBytes, type OddResult } from './odd-results.ts';
 import type { AnyFunction } from './patches.ts';
 import { errnoOf } from './system-error.ts';
 
@@ -51,7 +53,7 @@ export class SocketHandle {
   #onConnected: Complete | undefined;
   #onWritten: Complete | undefined;
   /** The result of a read after all bytes. */
-  #ending: CloseCode | undefined;
+  #ending: string | undefined;
   #userBuffer: Uint8Array | undefined;
   #probe: Scheduled | undefined;
   #isReading = false;
@@ -96,6 +98,8 @@ export class SocketHandle {
     const { machine } = this.#owner.options;
     if (this.#wire !== undefined) return errnoOf(this.#onConnected ? 'EALREADY' : 'EISCONN');
     if (!this.#owner.effect('connect', `${target}:${port}`)) return 0;
+    const odd = this.#owner.site.odd?.('connect');
+    if (odd !== undefined) return errnoOf(odd);
     if (port === undefined) {
       const id = socketFileAt(target, 'connect');
       if (id >= 0) this.#dial(request, machine.address, keyOfFile(id));
@@ -190,7 +194,9 @@ export class SocketHandle {
   #readUnread(): void {
     this.#isReadDue = false;
     if (!this.#isReading) return;
-    const bytes = this.#take();
+    const odd = this.#owner.site.odd?.('recv');
+    if (isError(odd)) this.#break(odd);
+    const bytes = this.#take(odd);
     this.#isReading = bytes.length > 0;
     this.#update();
     this.#userBuffer?.set(bytes);
@@ -198,8 +204,16 @@ export class SocketHandle {
     if (next instanceof Uint8Array) this.#userBuffer = next;
   }
 
+  /** The kernel gives the connection up. */
+  #break(code: string): void {
+    this.#unread.length = 0;
+    this.#ending = code;
+    this.#wire?.reset();
+    if (this.#onWritten) this.#owner.post(() => this.#onWritten?.(errnoOf(code)));
+  }
+
   /** All waiting bytes come as one chunk. The seed may split a single write from another machine. */
-  #take(): Uint8Array {
+  #take(odd: OddResult | undefined): Uint8Array {
     const wire = this.#wire as Wire;
     const { network, machine, remote } = wire;
     const unread = this.#unread;
@@ -210,7 +224,8 @@ export class SocketHandle {
       network.queue.nowUs - this.#arrivedUs < FRESH_US
     )
       sizeBytes = network.splitAt(remote, machine, sizeBytes);
-    const bytes = new Uint8Array(Math.min(sizeBytes, this.#userBuffer?.length ?? READ_BYTES));
+    sizeBytes = Math.min(sizeBytes, this.#userBuffer?.length ?? READ_BYTES);
+    const bytes = new Uint8Array(movedBytes(odd, sizeBytes));
     for (let offset = 0; offset < bytes.length; ) {
       const next = unread.shift() as Uint8Array;
       const room = bytes.length - offset;
@@ -249,18 +264,22 @@ export class SocketHandle {
     reportWrite(0, false);
     if (!this.#owner.effect('send', bytes)) return 0;
     if (this.#isClosed) return errnoOf('EBADF');
+    const odd = this.#owner.site.odd?.('send');
+    if (isError(odd)) this.#break(odd);
     if (wire === undefined || wire.isEnded) return this.#writeError();
     this.bytesWritten += bytes.length;
     this.writeQueueSize += bytes.length;
     wire.send(bytes);
     wire.pump();
-    reportWrite(bytes.length, this.writeQueueSize > 0);
+    const isLate = odd !== undefined && this.writeQueueSize === 0;
+    reportWrite(bytes.length, isLate || this.writeQueueSize > 0);
     // On the loopback, the reset of a closed end is back before the call returns.
     const isRefused =
       this.#ending === 'EOF' && wire.machine === wire.remote && wire.peer?.isAbandoned;
     if (isRefused && bytes.length > 0 && this.writeQueueSize === 0)
       wire.fail('reset by the other end');
-    if (this.writeQueueSize === 0) return 0;
+    if (isLate) this.#owner.later(() => this.#onWritten?.(0));
+    else if (this.writeQueueSize === 0) return 0;
     this.#onWritten = this.#owner.bind((status: number) => {
       this.#onWritten = undefined;
       this.#update();

@@ -22,6 +22,8 @@ export const timers = {
 const ALARM = Symbol('alarm');
 /** The numbers of the harness's own timers stay below this one. */
 const FIRST_NUMBER = 2 ** 40;
+/** Node counts whole milliseconds from the beginning of the turn. */
+const ODD_US = { 'an early end': -900, 'a late end': 40_000 } as const;
 
 interface Timeout extends Omit<NodeJS.Timeout, '_onTimeout'> {
   [ALARM]?: Alarm;
@@ -62,7 +64,8 @@ class Alarm {
     this.#entry?.cancel();
     owner.timers.add(this);
     owner.site.cleanups.add(this.#retire);
-    const entry = owner.site.queue.after(ms * 1000, () => {
+    const odd = owner.site.odd?.('timer');
+    const entry = owner.site.queue.after(ms * 1000 + (odd ? ODD_US[odd] : 0), () => {
       if (this.#timer._destroyed || owner.isDead) this.#retire();
       else owner.post(() => this.#entry === entry && this.#fire(), 'timers');
     });

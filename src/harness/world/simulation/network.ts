@@ -39,7 +39,8 @@ export interface SocketOwner {
   readonly kernel?: { hasUnread(): boolean; ended(): void };
 }
 
-export type Accept = (socket: Socket, remote: string) => SocketOwner;
+/** Returns undefined to reset the connection. */
+export type Accept = (socket: Socket, remote: string) => SocketOwner | undefined;
 
 /** The sockets and listeners of one process. */
 export type Held = WeakSet<Socket | Accept>;

@@ -128,6 +128,8 @@ export interface WriteContext {
   readonly caller?: Caller;
   /** Without it, a write may exceed the hard limits of a quota. */
   readonly enforcesQuotas?: boolean;
+  /** The tree whose quotas and nodes count. Default: the one that is written. */
+  readonly quotasOf?: PlainTree;
 }
 type Stamp = Pick<WriteContext, 'zxid' | 'timeMs'>;
 
@@ -414,11 +416,12 @@ export class PlainTree {
 
   /** Counts the subtree anew, while a server keeps sums. Only hard limits refuse, and only if the write changes their sum. */
   #exceedsQuota(path: string, count: number, bytes: number, context: WriteContext): boolean {
-    const subject = context.enforcesQuotas === true ? this.quotaOf(path) : undefined;
-    if (subject === undefined || !this.#nodes.has(statsPath(subject))) return false;
-    const limits = bytesOfText(this.#nodes.get(limitsPath(subject))?.data ?? '');
+    const { enforcesQuotas, quotasOf: tree = this } = context;
+    const subject = enforcesQuotas === true ? tree.quotaOf(path) : undefined;
+    if (subject === undefined || !tree.#nodes.has(statsPath(subject))) return false;
+    const limits = bytesOfText(tree.#nodes.get(limitsPath(subject))?.data ?? '');
     const { countHardLimit = -1, byteHardLimit = -1 } = parseQuota(limits);
-    const nodes = this.subtree(subject);
+    const nodes = tree.subtree(subject);
     const usedBytes = nodes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
     return (
       (count !== 0 && countHardLimit > -1 && nodes.length + count > countHardLimit) ||

@@ -1,0 +1,123 @@
+/**
+ * Runs one case of a search whose subject is code of this project that uses promises, sockets, files and timers. That code is not loaded
+ * anew, so only the parts of Node.js below it are simulated.
+ */
+
+import { performance } from 'node:perf_hooks';
+import process from 'node:process';
+import { messageOf } from '../../../base/thrown.ts';
+import { type Choices, demand } from '../../interfaces/search.ts';
+import { HarnessError } from '../../support/harness-error.ts';
+import type { WatchSegment } from '../simulation/network.ts';
+import { Computer } from './computer.ts';
+import { patchFiles } from './fs.ts';
+import { patchErrors } from './globals.ts';
+import { guest } from './guest.ts';
+import { checkInternals } from './internals.ts';
+import { patchSockets } from './net.ts';
+import { type ChooseResult, ODD_RESULTS, type OddCall, type OddResult } from './odd-results.ts';
+import type { Patches } from './patches.ts';
+import { eventLoopUtilization } from './performance.ts';
+import { Site } from './site.ts';
+import { patchTimers } from './timers.ts';
+
+export interface CaseOptions {
+  readonly seed: string;
+  readonly odd?: ChooseResult | undefined;
+  readonly watch?: WatchSegment;
+  readonly windowBytes?: number | undefined;
+}
+
+const CALLBACK_LIMIT_MS = 10_000;
+
+/** Returns undefined if this version of Node.js can run such cases. */
+export function whyNoCaseSite(): string | undefined {
+  try {
+    checkInternals();
+  } catch (error) {
+    if (error instanceof HarnessError) return error.message;
+  }
+  return undefined;
+}
+
+/** The search gives each call one of its odd results with the chance that `perMille` returns for it. */
+export function oddResults(
+  choices: Choices,
+  perMille: (call: OddCall) => number,
+  chosen: (call: OddCall, result: OddResult) => void,
+): ChooseResult {
+  return <Call extends OddCall>(call: Call) => {
+    const chance = perMille(call);
+    if (chance === 0 || !choices.chance(chance)) return undefined;
+    const result = choices.pick<OddResult<Call>>(ODD_RESULTS[call]);
+    choices.noteFault(`The result of ${call} is ${result}.`);
+    chosen(call, result);
+    return result;
+  };
+}
+
+function patchBelowOwnCode(patches: Patches): void {
+  for (const patch of [patchTimers, patchSockets, patchFiles, patchErrors]) patch(patches);
+  patches.method(Date, 'now', () => guest().dateMs());
+  patches.method(performance, 'now', () => guest().uptimeMs());
+  patches.method(performance, 'eventLoopUtilization', eventLoopUtilization);
+  patches.method(process, 'cpuUsage', (before) => {
+    const isBusy = before !== undefined && guest().site.odd?.('cpu time') !== undefined;
+    return { user: isBusy ? 1000 * guest().uptimeMs() : 0, system: 0 };
+  });
+}
+
+export class CaseSite extends Site {
+  #failure: string | undefined;
+
+  constructor(options: CaseOptions) {
+    super({
+      ...options,
+      knobs: { networkLatencyMs: [0.1, 1], splitPerMille: 100 },
+      callbackLimitMs: CALLBACK_LIMIT_MS,
+      patch: patchBelowOwnCode,
+    });
+  }
+
+  get nowMs(): number {
+    return this.queue.nowUs / 1000;
+  }
+
+  /** Adds a machine with a process. An uncaught error there fails the case. */
+  addComputer(name: string): Computer {
+    const computer = new Computer(this, {
+      name,
+      hostname: name,
+      disk: 'strict',
+      print: (line) => this.failCase(`The process of ${name} printed: ${line.split('\n')[0]}`),
+      onExit: ({ reason }) => this.failCase(`The process of ${name} crashed: ${reason}`),
+    });
+    computer.startResident();
+    return computer;
+  }
+
+  failCase(sentence: string): void {
+    this.#failure ??= sentence;
+  }
+
+  /** Runs `main` in a process until it has ended. Throws if the case fails. `late` says what has not happened within the limit. */
+  run(
+    { guest: own }: Computer,
+    main: () => Promise<void>,
+    limitMs: number,
+    late: () => string,
+  ): void {
+    let isDone = false;
+    own?.post(() => {
+      main().then(
+        () => {
+          isDone = true;
+        },
+        (error: unknown) => this.failCase(messageOf(error)),
+      );
+    });
+    this.queue.after(1000 * limitMs, () => this.failCase(late()));
+    const failure = this.drive(() => isDone || this.#failure !== undefined) ?? this.#failure;
+    demand(failure === undefined, failure ?? '');
+  }
+}

@@ -1,0 +1,65 @@
+/** The search of generated programs. Each case is one program, which fast-check shrinks if it fails. */
+
+import { check, property } from 'fast-check';
+import { messageOf } from '../../../base/thrown.ts';
+import type { Choices, Subject } from '../../../harness/doors/basics.ts';
+import { programs } from './draw.ts';
+import type { Program } from './program.ts';
+import { programText } from './program-text.ts';
+import { runProgram } from './run-program.ts';
+import { hostsOf, type Layout } from './servers.ts';
+
+/** Shrinking stops after so many runs. A limit of time would give one seed several results. */
+const SHRINK_RUNS_MAX = 400;
+
+function layoutText({
+  isStandalone,
+  hasObserverMaster,
+  hasLowThresholds,
+  hasRuntime,
+}: Layout): string {
+  const observer = hasObserverMaster ? 'an observer of that follower' : 'an observer';
+  return [
+    isStandalone
+      ? 'The leader is a standalone server.'
+      : `The ensemble has a leader, a follower and ${observer}.`,
+    ...(hasLowThresholds ? ['The thresholds of the servers are low.'] : []),
+    ...(hasRuntime ? ['The shipped runtime drives the servers.'] : []),
+  ].join(' ');
+}
+
+function tryProgram(...args: Parameters<typeof runProgram>): string | undefined {
+  try {
+    runProgram(...args);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+export function programSearch(hasRuntime: boolean): Subject {
+  return (choices: Choices): void => {
+    const isStandalone = !choices.chance(600);
+    const layout: Layout = {
+      isStandalone,
+      hasObserverMaster: !isStandalone && choices.chance(300),
+      hasLowThresholds: choices.chance(300),
+      hasRuntime,
+    };
+    const seed = choices.seed();
+    // Shrinking offers many programs more than once.
+    const failures = new Map<string, string | undefined>();
+    const failureOf = (program: Program): string | undefined => {
+      const key = JSON.stringify(program);
+      if (!failures.has(key) && failures.size < SHRINK_RUNS_MAX)
+        failures.set(key, tryProgram(program, layout, `${seed}`));
+      return failures.get(key);
+    };
+    const drawn = property(programs(choices), (program) => failureOf(program) === undefined);
+    const { counterexample } = check(drawn, { seed, numRuns: 1, unbiased: true });
+    if (counterexample === null) return;
+    choices.note(`// ${layoutText(layout)}`);
+    for (const line of programText(counterexample[0], hostsOf(layout))) choices.note(line);
+    throw new Error(failureOf(counterexample[0]));
+  };
+}
