@@ -1,4 +1,4 @@
-/** The end of a client's connection to a ZooKeeper server, as the client saw it. */
+/** The end of a client's connection to a ZooKeeper server, as each side saw it. */
 
 /** Programs branch on this code. The texts beside it are for people, and may be reworded. */
 export type DisconnectionCause =
@@ -24,3 +24,17 @@ export interface Disconnection {
   /** The oldest request without an answer: `setData /a`. */
   readonly awaited?: string;
 }
+
+/** Why a server has closed a connection that its client still wanted. Its log has this code beside a sentence. */
+export type DropCode =
+  /** Another connection to this server has asked for the session. */
+  | 'replaced'
+  /** The session belongs to another server. */
+  | 'moved'
+  | 'session-ended'
+  | 'client-silent'
+  | 'stale-requests'
+  | 'unread-replies'
+  | 'bad-identity'
+  /** A request is malformed, too large or not implemented. */
+  | 'bad-request';

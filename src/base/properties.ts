@@ -55,6 +55,8 @@ export const properties = {
   'Client broken': { checkers: ['search'] },
   'Runtime broken': {},
   'Setting ignored': {},
+  'Limit exceeded': {},
+  'Refused without a reason': {},
   'Assertion broken': {},
   Crash: { checkers: ['servers-lived'] },
   'Resource leak': {},

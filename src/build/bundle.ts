@@ -116,7 +116,7 @@ function readBuiltProgram(entryPoint: string, patches: readonly SourcePatch[]): 
   const text = readFileSync(join(projectRoot, file), 'utf8');
   if (patches.length === 0) return text;
   const known = JSON.parse(readFileSync(join(projectRoot, BUILT_PATCHES), 'utf8')) as BuiltPatch[];
-  const translated = patches.map((patch) => {
+  const translated = patches.flatMap((patch) => {
     const found = known.find(
       ({ source, built }) =>
         built.file === file &&
@@ -124,7 +124,7 @@ function readBuiltProgram(entryPoint: string, patches: readonly SourcePatch[]): 
         source.find === patch.find &&
         source.replacement === patch.replacement,
     );
-    if (found !== undefined) return found.built;
+    if (found !== undefined || patch.isOptional === true) return found?.built ?? [];
     throw new Error(`the patched file ${patch.file} is not in the bundle`);
   });
   return applyPatches(text, translated);

@@ -217,7 +217,13 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
   const { history, plan } = input;
   if (plan.search !== undefined) {
-    const { story = [], faults = [], failure } = factsOf(input).notes('search')[0]?.value ?? {};
+    const {
+      story = [],
+      faults = [],
+      failure,
+      isCode,
+    } = factsOf(input).notes('search')[0]?.value ?? {};
+    if (isCode === true) return html``;
     return html`<section id="case"><h2>The ${failure === undefined ? 'last' : 'failed'} case of ${plan.search.name}</h2>${caption}
 <ol>${story.map((line) => html`<li>${faults.includes(line) ? html`<b>${line}</b>` : line}</li>`)}
 ${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></section>`;

@@ -41,8 +41,8 @@ import {
 import { saveFinished } from '../../src/jobs/doors/stored.ts';
 import { shownPath } from '../../src/jobs/doors/summary.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/main-job/list/default-plans.ts';
-import { realPlans, searchForReal } from '../../src/main-job/list/real-search.ts';
-import { patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
+import { realPlans, runtimePlans, searchForReal } from '../../src/main-job/list/real-search.ts';
+import { isInRuntime, patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../workloads/index.ts';
 import { isNoticed, withGoals } from './goals.ts';
 import { describeSearch } from './search-text.ts';
@@ -94,7 +94,11 @@ export async function killMatrixCommand(
   const rows: Record<string, MatrixRow> = Object.fromEntries(kept);
   const isDone = (id: string): boolean => {
     const row = rows[id];
-    return isResumed && row !== undefined && (row.outcome === 'violation' || row.runs >= maxRuns);
+    return (
+      isResumed &&
+      row !== undefined &&
+      (row.outcome === 'violation' || (row.runs >= maxRuns && row.outcome !== 'undecided'))
+    );
   };
   const waiting = (ids.length > 0 ? ids : known).filter((id) => !isDone(id));
   if (waiting.some(isReal)) requireWorld('process');
@@ -120,7 +124,8 @@ export async function killMatrixCommand(
   const measure = async (id: string): Promise<readonly string[]> => {
     meter.context.progress.update(`${done} of ${count} bugs done · ${id}`);
     // A campaign has other plans, which do not continue the earlier ones.
-    const earlier = isResumed && !isCampaign ? rows[id] : undefined;
+    const earlier =
+      isResumed && !isCampaign && rows[id]?.outcome !== 'undecided' ? rows[id] : undefined;
     const bug = id === CONTROL ? undefined : id;
     const plans = isCampaign ? undefined : endlessPlans(defaultRequest(seed), engine.workloads);
     const results: RunResult[] = [];
@@ -128,9 +133,18 @@ export async function killMatrixCommand(
       ...meter.context,
       onResult: (result: RunResult) => void results.push(result),
     };
-    const { plan, ...found }: FoundBug = isReal(id)
+    const isOfRuntime = bug !== undefined && zooEntries([bug]).some(isInRuntime);
+    const simulated = await searchBug(
+      bug,
+      request,
+      context,
+      earlier,
+      isOfRuntime ? runtimePlans(request, engine.workloads) : plans,
+    );
+    const isForReal = isOfRuntime && simulated.outcome !== 'violation';
+    const { plan, ...found }: FoundBug = isForReal
       ? await searchForReal([id], await realPlans(request, meter.context), meter.context)
-      : await searchBug(bug, request, context, earlier, plans);
+      : simulated;
     const isWhole = !isCampaign && earlier === undefined && results.length >= jobRuns;
     const search = isWhole ? withGoals(found, results.slice(0, jobRuns), request.workloads) : found;
     const isNews = !isCampaign || search.outcome === 'violation';
@@ -150,7 +164,7 @@ export async function killMatrixCommand(
     if (done === 1) keepEarlier(file);
     const text = `${JSON.stringify({ v: FORMAT.version, cost, rows }, null, 1)}\n`;
     new RunDirectory(dirname(file)).write(basename(file), text);
-    const ofJob = isCampaign || isReal(id) ? undefined : jobRuns;
+    const ofJob = isCampaign || isOfRuntime ? undefined : jobRuns;
     shell.progress.line(describeSearch(id, search, ofJob));
     if (ids.length > 0 && search.outcome !== 'missed') shell.progress.line(`  ${search.sentence}`);
     const isShown = ids.length > 0 && bug !== undefined && plan !== undefined;
@@ -167,7 +181,10 @@ export async function killMatrixCommand(
   for (const line of next) shell.print(line);
   // Of all bugs some are known to survive, and the table says why.
   const missed = ids.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
-  return missed.length > 0 && exitCode === ExitCode.pass ? ExitCode['harness-error'] : exitCode;
+  if (missed.length === 0 || exitCode !== ExitCode.pass) return exitCode;
+  return missed.every((id) => rows[id]?.outcome === 'undecided')
+    ? ExitCode.unknown
+    : ExitCode['harness-error'];
 }
 
 /** Changes when the entry plants something else. */
@@ -226,5 +243,5 @@ function report({ rows }: Stored, { known, ids, shortRuns }: Asked, shell: Shell
   });
   if (control === undefined || control.outcome === 'missed') return ExitCode.pass;
   shell.print(`Without any bug a run ended as ${control.outcome}: ${control.sentence}`);
-  return ExitCode[control.outcome];
+  return ExitCode[control.outcome === 'undecided' ? 'unknown' : control.outcome];
 }

@@ -15,6 +15,8 @@ export function describeSearch(id: string, search: BugSearch, jobRuns?: number):
     return `${id === CONTROL ? '✕' : `${FOUND} `} ${id}: a goal is never reached (${after})`;
   if (outcome === 'harness-error')
     return `${id === CONTROL ? '○' : `${MISSED} `} ${id}: only harness errors (${after})`;
+  if (outcome === 'undecided')
+    return `? ${id}: undecided, because a run gave no verdict twice (${after})`;
   const line = `${id === CONTROL ? '✓' : `${MISSED} `} ${id}: nothing found (${after})`;
   if (jobRuns === undefined || runs >= jobRuns) return line;
   return `${line}. The search was cut short: the job has ${jobRuns} plans. Leave out --runs and --budget to try all.`;

@@ -47,7 +47,7 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
     throw new UsageError({
       code: 'no-mutants',
       what: `--path ${JSON.stringify(options.path)} has no code that can be mutated.`,
-      why: `Mutants are drawn from ${[...CORES, RUNTIME].join(', ')}.`,
+      why: `Mutants are drawn from ${[...CORES, RUNTIME].join(', ')}, the files directly in src/client/, and the client's sockets in src/program/.`,
       next: 'Name a file or folder there, by its path from the root of the repository.',
     });
   }

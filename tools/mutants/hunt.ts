@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { describeMutation, type MutationText, mutantId } from '../../src/build/mutation.ts';
 import { HarnessError, type Plan, type RunResult } from '../../src/harness/doors/basics.ts';
 import { bundleOnce } from '../../src/harness/doors/store.ts';
-import type { RunContext } from '../../src/jobs/doors/runs.ts';
+import type { BugSearch, RunContext } from '../../src/jobs/doors/runs.ts';
 import { searchForReal } from '../../src/main-job/list/real-search.ts';
 import type { ProbedRun } from './reach.ts';
 import type { Site } from './sites.ts';
@@ -46,6 +46,9 @@ export interface HuntTask {
 }
 
 const HUNT = 'tools/mutants/hunt-main.ts';
+
+export const isNoticedBy = ({ outcome }: BugSearch): boolean =>
+  outcome !== 'missed' && outcome !== 'undecided';
 
 export function withoutFaults(plan: Plan): Plan {
   const { missing: _, crashes: __, ...final } = plan.final;
@@ -105,11 +108,11 @@ export async function huntForReal(
   const row = { id, ...describeMutation(site), isObvious: false };
   try {
     const { outcome, runs, sentence, seed } = await searchForReal([id], plans, context);
-    if (outcome === 'missed' && sentence === '') return { ...row, fate: 'passed-for-real', runs };
-    if (outcome === 'missed') return { ...row, fate: 'undecided', runs, sentence };
+    if (outcome === 'missed') return { ...row, fate: 'passed-for-real', runs };
+    if (outcome === 'undecided') return { ...row, fate: 'undecided', runs, sentence };
     const calmPlans = plans.filter(({ workload }) => workload === 'mixed').map(withoutFaults);
     const calm = await searchForReal([id], calmPlans, context);
-    return { ...row, fate: 'found', runs, sentence, seed, isObvious: calm.outcome !== 'missed' };
+    return { ...row, fate: 'found', runs, sentence, seed, isObvious: isNoticedBy(calm) };
   } catch (error) {
     // Some files of the runtime serve only the embedded server.
     if (!(error instanceof HarnessError && error.why?.endsWith('is not in the bundle')))

@@ -4,7 +4,6 @@ export { defineSystem } from '../define/define-system.ts';
 export {
   lostRun,
   type RunOutcome,
-  recordingOf,
   runPlan,
   runSimulated,
   type SimulatedSettings,

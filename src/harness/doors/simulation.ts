@@ -8,7 +8,6 @@ export { ClientRunner, CRASHED, type RunContext } from '../run/client-runner.ts'
 export { STEP_POLL_MS } from '../run/follow-steps.ts';
 export type { RunStatus } from '../run/interpreter.ts';
 export { checkRunnable, planMistake } from '../run/plan-mistakes.ts';
-export { branchRounds, type PairsOf, pointsOf } from '../search/branches.ts';
 export {
   chooseFates,
   damageFile,

@@ -107,7 +107,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     const short = drawFaults(mixed, {
       timeLimitMs: lengthMs,
       intervalMs: scenario?.nemesisIntervalMs ?? options.nemesisIntervalMs,
-      lengthMs: options.faultLengthMs,
+      lengthMs: options.faultLengthMs ?? scenario?.faultLengthMs,
       triggers: isSimulated ? system.triggers : loggedTriggers(options),
       draw: drawing,
       stream: own,

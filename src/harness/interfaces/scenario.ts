@@ -31,6 +31,8 @@ export interface Scenario {
   readonly observers?: number;
   readonly concurrency?: number;
   readonly nemesisIntervalMs?: number;
+  /** The length of each drawn fault, unless the request has one. */
+  readonly faultLengthMs?: number;
   readonly timeLimitMs?: number | ((draw: ScenarioDraw) => number);
   /** Counts only with `timeLimitMs`. Default: 1. */
   readonly calm?: number;

@@ -35,6 +35,10 @@ export interface Search {
   readonly sample?: number;
   /** True if its cases run in a `CaseSite`. They watch for endless loops themselves, and are too many to try all. */
   readonly isOnSite?: boolean;
+  /** The full job has so many runs of such a search. */
+  readonly runs?: number;
+  /** True if the story of a failed case is source code. */
+  readonly isCode?: true;
 }
 
 /** The choices do not fit the subject. That says nothing about the tested code. */
@@ -53,7 +57,7 @@ export interface Case {
 }
 
 /** The last case of a run, and the number of all. */
-export interface Searched extends Case, Pick<Search, 'property'> {
+export interface Searched extends Case, Pick<Search, 'property' | 'isCode'> {
   readonly cases: number;
 }
 

@@ -145,6 +145,8 @@ export interface OwnEvidence {
   readonly hasTrialStarts?: true;
   /** Adds evidence from the files of the nodes. */
   examine?(evidence: Evidence, files: ReadonlyMap<number, ServerFiles>): Evidence;
+  /** Returns the likely causes for which these nodes do not serve, as the end of a sentence. */
+  explainOutage?(events: Evidence['events'], nodes: readonly number[]): string;
   /** Counts what a run has shown, by name. The counts of many runs can be added. */
   measure?(
     evidence: Evidence,

@@ -312,10 +312,12 @@ class Interpreter {
           : ['the ensemble', 'its'];
       const when = phase === 'start' ? `${whose} start` : `${healed} was healed`;
       const [ended] = phase === 'start' ? world.exits() : [];
+      const down = nodes.filter((node) => !isServingMode(modes.get(node)));
+      const causes = this.#workload.system.explainOutage?.(this.#events, down) ?? '';
       this.#unavailableIn(
         phase,
         ended === undefined
-          ? `${who} did not serve within ${timeoutMs} ms after ${when}: ${seen}`
+          ? `${who} did not serve within ${timeoutMs} ms after ${when}: ${seen}${causes}`
           : `${nodeWordOf(this.#plan)} ${ended.node} ended while ${who} started: ${describeExit(ended)}`,
       );
       if (phase === 'final') this.#readFromTheRest(modes);
@@ -327,9 +329,7 @@ class Interpreter {
 
   /** The nodes of a test file that serve get the final reads, so that a node that stays down hides no loss. */
   #readFromTheRest(modes: Modes): void {
-    this.#clientNodes = this.#clientNodes.filter(
-      (node) => !['not-serving', 'unreachable'].includes(`${modes.get(node)}`),
-    );
+    this.#clientNodes = this.#clientNodes.filter((node) => isServingMode(modes.get(node)));
     if (this.#workload.system.library === undefined || this.#clientNodes.length === 0) {
       this.#stop();
       return;
@@ -752,3 +752,6 @@ class Interpreter {
     });
   }
 }
+
+const isServingMode = (mode: string | undefined): boolean =>
+  mode !== 'not-serving' && mode !== 'unreachable';

@@ -113,12 +113,6 @@ export function traceHashOf(
   return typeof end === 'string' ? null : end.traceHash;
 }
 
-/** Runs a plan without judging it. Returns undefined if the run does not end. */
-export function recordingOf(plan: Plan, workload: Workload): Recording | undefined {
-  const { end } = simulate(plan, workload, { now: () => 0, commit: null });
-  return typeof end === 'string' ? undefined : end.recording;
-}
-
 interface Simulated {
   readonly world: RunFacts;
   /** A text says why the run did not end. */

@@ -37,11 +37,19 @@ export class SearchRun {
     const named = search && searches?.get(search.name);
     if (search === undefined || named === undefined)
       throw new Error(`No search is called ${search?.name}.`);
-    const { subject, property, sample, isOnSite = false } = named;
+    const { subject, property, sample, isCode, isOnSite = false } = named;
     if (!isOnSite) this.isResumable = true;
     const cases = search.cases ?? (isOnSite ? sample : undefined);
     this.#cases = casesOf(subject, search.path, cases, seed);
-    this.searched = { property, cases: 0, path: [], story: [], faults: [], isMerged: false };
+    this.searched = {
+      property,
+      ...(isCode && { isCode }),
+      cases: 0,
+      path: [],
+      story: [],
+      faults: [],
+      isMerged: false,
+    };
   }
 
   drive(isDone: () => boolean): string | undefined {

@@ -16,9 +16,10 @@ export interface BugSearch {
    * - `violation`: a run reported one.
    * - `harness-error`: runs ended as harness errors. The default job would be red, but no promise is named as broken.
    * - `not-exercised`: all plans of the default job left one of its goals unreached. The job would be red too.
+   * - `undecided`: no run noticed the bug, and one gave no verdict, also when it was repeated.
    * - `missed`: all runs passed.
    */
-  readonly outcome: 'violation' | 'harness-error' | 'not-exercised' | 'missed';
+  readonly outcome: 'violation' | 'harness-error' | 'not-exercised' | 'undecided' | 'missed';
   /** Up to the first run that noticed the bug, or all; with those of earlier searches that this one continues. */
   readonly runs: number;
   /** Of wall time. */
@@ -93,8 +94,8 @@ export async function searchBug(
 }
 
 /**
- * Runs the plans until one reports a violation. On real servers a harness error ends the search too. A miss has a sentence only
- * if such a run did not pass. Rejects when the context's signal aborts.
+ * Runs the plans until one reports a violation. On real servers a harness error ends the search too. A run without a verdict
+ * is done once more at the end, as in the main job. Rejects when the context's signal aborts.
  */
 export async function searchPlans(
   plans: Iterable<Plan>,
@@ -107,23 +108,37 @@ export async function searchPlans(
     Math.round((earlier?.seconds ?? 0) + (performance.now() - startedMs) / 1000);
   const isReal = options.world !== 'simulation';
   let noticed = earlier?.outcome === 'harness-error' ? earlier : undefined;
-  let undecided = '';
+  const undecided = new Map<Plan, Finding>();
   let runs = earlier?.runs ?? 0;
-  function* tasks(): Generator<RunTask> {
-    for (const plan of plans) yield { plan, keep: 'never' };
+  async function search(some: Iterable<Plan>, isRepeated: boolean): Promise<FoundBug | undefined> {
+    function* tasks(): Generator<RunTask> {
+      for (const plan of some) yield { plan, keep: 'never' };
+    }
+    for await (const { plan, result } of runAll(tasks(), options, context)) {
+      const { verdict, sentence } = result;
+      if (!isRepeated) {
+        runs++;
+        context.onResult?.(result);
+      }
+      // Simulated plans reach their goals only by chance.
+      if (verdict === 'unknown' || (isReal && verdict === 'not-exercised'))
+        undecided.set(plan, { ...about(plan), outcome: 'undecided', checkers: [], sentence });
+      else undecided.delete(plan);
+      const finding = findingOf(plan, result);
+      if (finding === undefined) continue;
+      const found = { ...finding, runs, seconds: seconds() };
+      if (found.outcome === 'violation') return { ...found, plan };
+      noticed ??= found;
+      // Later runs would probably throw or loop as well, and each would take its whole time limit.
+      if (isReal || result.traceHash === null || result.durationMs >= STEP_LIMIT_MS) break;
+    }
+    return undefined;
   }
-  for await (const { plan, result } of runAll(tasks(), options, context)) {
-    runs++;
-    context.onResult?.(result);
-    if (isReal && result.verdict !== 'pass') undecided ||= result.sentence;
-    const finding = findingOf(plan, result);
-    if (finding === undefined) continue;
-    const found = { ...finding, runs, seconds: seconds() };
-    if (found.outcome === 'violation') return { ...found, plan };
-    noticed ??= found;
-    // Later runs would probably throw or loop as well, and each would take its whole time limit.
-    if (isReal || result.traceHash === null || result.durationMs >= STEP_LIMIT_MS) break;
-  }
+  const found =
+    (await search(plans, false)) ??
+    (noticed ? undefined : await search([...undecided.keys()], true));
+  if (found !== undefined) return found;
   context.signal.throwIfAborted();
-  return { ...(noticed ?? { ...NOTHING_FOUND, sentence: undecided }), runs, seconds: seconds() };
+  const [open = NOTHING_FOUND] = undecided.values();
+  return { ...(noticed ?? open), runs, seconds: seconds() };
 }

@@ -21,7 +21,7 @@ import {
 } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 import { familiesOf, missingModelFaults } from '../list/job-list.ts';
-import { judgeSearches, type Slice } from '../list/searched.ts';
+import { judgeSearches, missingSearches } from '../list/searched.ts';
 import { type CheckedModels, describeModels, judgeLockstep } from './models.ts';
 import type { RealPart } from './real-part.ts';
 import type { SimulatedPart } from './simulated-part.ts';
@@ -30,8 +30,6 @@ export interface JobParts {
   readonly models: CheckedModels;
   readonly simulated: SimulatedPart | undefined;
   readonly real: RealPart | undefined;
-  /** Undefined if the job does not have to run branches. */
-  readonly branches: Slice | undefined;
   readonly times: readonly PartTime[];
   readonly leftOut: readonly string[];
   readonly isInterrupted: boolean;
@@ -49,8 +47,8 @@ const REAL_WORKLOADS = ['lock', 'counter', 'registration'];
 const REAL_FAMILIES = ['partition', 'crash', 'clock'];
 const GAPS_NAMED_MAX = 6;
 const FULL_ADDS =
-  'This was the short job. --full adds more random plans, all searches, scenarios and behaviours, quorum patterns of 5 and 6 ' +
-  'servers, each workload under each family of faults, branches, a test file, and real servers as in production. It requires every goal.';
+  'This was the short job. --full adds more random plans and programs, all searches, scenarios and behaviours, quorum patterns of 5 and 6 ' +
+  'servers, each workload under each family of faults, a test file, and real servers as in production. It requires every goal.';
 
 export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
   const { simulated, real, models, isInterrupted, leftOut } = parts;
@@ -107,11 +105,15 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     job: {
       tolerance: tolerance.tables,
       lockstep: judgeLockstep(results),
-      searches: simulated && judgeSearches(results, parts.branches),
+      searches: simulated && judgeSearches(results),
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,
-      notes: [...(real?.notes ?? []), ...missingModelFaults(request)],
+      notes: [
+        ...(real?.notes ?? []),
+        ...missingModelFaults(request),
+        ...(simulated ? missingSearches() : []),
+      ],
       whyNoContainers: real?.whyNoContainers,
       ...(isShort && { fullAdds: FULL_ADDS }),
     },

@@ -13,7 +13,7 @@ import type { ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import type { Draw, JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { SimulatedList } from '../list/default-plans.ts';
 import { realList } from '../list/job-list.ts';
-import { type JobParts, type JudgedJob, judgeJob } from './judge-job.ts';
+import { type JudgedJob, judgeJob } from './judge-job.ts';
 import { Lane } from './lane.ts';
 import { checkModels } from './models.ts';
 import { runRealPart } from './real-part.ts';
@@ -55,7 +55,7 @@ export async function runLanes(
     ]);
     lanes.throwIfFailed();
     return judgeJob(request, {
-      ...{ models, simulated, real, branches: forSimulation?.branches },
+      ...{ models, simulated, real },
       times: [
         { lane: 'start', part: 'bundling, checking models, drawing plans', durationMs },
         ...lanes.all.flatMap(({ times }) => times),
@@ -74,7 +74,7 @@ function simulatedWork(
   request: JobRequest,
   workloads: Draw['workloads'],
   checks: SelfCheckRuns,
-): Omit<SimulatedWork, 'pool'> & Pick<JobParts, 'branches'> {
+): Omit<SimulatedWork, 'pool'> {
   const { seed, zoo = [], isFromModel = false, isShort = false, budgetMs } = request;
   const list = new SimulatedList(request, workloads);
   const goesOn = budgetMs !== undefined && !isFromModel;
@@ -83,9 +83,9 @@ function simulatedWork(
   return {
     request,
     listed: isShort ? list.short : [...list.short, ...rest],
+    completing: (results) => (isShort ? [] : list.completing(results)),
     more: goesOn ? list.more(isShort ? rest : []) : [],
     checks: isFromModel || zoo.length > 0 ? undefined : { ...checks, bugs },
-    branches: isShort ? undefined : list.branches(),
   };
 }
 

@@ -30,6 +30,8 @@ export interface SimulatedWork {
   readonly request: JobRequest;
   /** The job has to do these runs. */
   readonly listed: readonly ListedRun[];
+  /** It also has to do those that the results of the listed ones make necessary. */
+  readonly completing: (results: readonly RunResult[]) => readonly ListedRun[];
   /** These follow while a budget lasts. */
   readonly more: Iterable<ListedRun>;
   /** Undefined if the job has no self-check. */
@@ -57,7 +59,9 @@ const COLD_RUNS = 20;
 const SELF_CHECK_AFTER = 18;
 
 export async function runSimulatedPart(work: SimulatedWork, lane: Lane): Promise<SimulatedPart> {
-  const { request, listed, more, checks, pool } = work;
+  const { request, completing, more, checks, pool } = work;
+  const listed = [...work.listed];
+  const results: RunResult[] = [];
   const checksWeight = CANARY_WEIGHT * (checks?.bugs.length ?? 0);
   const weightOf = ({ part }: ListedRun, index: number): number =>
     index < COLD_RUNS ? 2 * part.weight : part.weight;
@@ -114,6 +118,7 @@ export async function runSimulatedPart(work: SimulatedWork, lane: Lane): Promise
       }
       if (part.isByChance) byChance.add(result.seed);
       tally.add(portfolioRun(index, run));
+      results.push(result);
       context.onResult?.(result);
       if (recording === undefined) continue;
       if (scenario && task.keep === 'always') shown.push([scenario, { ...run, recording }]);
@@ -136,6 +141,9 @@ export async function runSimulatedPart(work: SimulatedWork, lane: Lane): Promise
     await simulate(listed.slice(0, first));
     if (checks !== undefined && !lane.isOver) await check(checks);
     await simulate(listed.slice(first));
+    const last = lane.isOver ? [] : completing(results);
+    listed.push(...last);
+    await simulate(last);
     await simulate(more);
   } catch (error) {
     if (!context.signal.aborted) throw error;

@@ -4,8 +4,8 @@
  */
 
 import { prngStream } from '../../base/prng.ts';
-import type { Plan, Workload } from '../../harness/doors/basics.ts';
-import type { Pattern } from '../../harness/doors/judging.ts';
+import type { Plan, RunResult, Workload } from '../../harness/doors/basics.ts';
+import { coverageOf, type Pattern } from '../../harness/doors/judging.ts';
 import { portfolioPlans } from '../../jobs/doors/runs.ts';
 import { REAL_SIZES } from '../../systems/zookeeper/claims.ts';
 import { mixedScenario } from '../../systems/zookeeper/scenarios/aimed.ts';
@@ -15,8 +15,8 @@ import type {
   JobScenario,
 } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { tolerancePlan } from '../tolerance/ensembles.ts';
-import { aimedRuns, gridPlans, jobEnsembles, lockstepRuns } from './job-list.ts';
-import { branchSlice, type Slice, searchSlice } from './searched.ts';
+import { aimedRuns, type GridCell, gridCells, jobEnsembles, lockstepRuns } from './job-list.ts';
+import { generatedSlice, type Slice, searchSlice } from './searched.ts';
 
 export interface DrawnRun {
   readonly plan: Plan;
@@ -45,6 +45,7 @@ export interface ListedRun {
 type Share = readonly [part: Part, runs: readonly ListedRun['draw'][], short: number];
 
 const RANDOM_PLANS = 100;
+const GRID: Part = { name: 'workloads × faults', weight: 1, isByChance: true };
 const MORE: Part = { name: 'more plans', weight: 1, isByChance: true };
 
 export class SimulatedList {
@@ -54,7 +55,7 @@ export class SimulatedList {
   readonly #shares: readonly Share[];
   readonly #random: Generator<Plan, never>;
   readonly #searches: Slice;
-  #branches: Slice | undefined;
+  readonly #generated: ReturnType<typeof generatedSlice>;
 
   constructor(request: JobRequest, workloads: Draw['workloads']) {
     const { seed, zoo = [] } = request;
@@ -63,32 +64,39 @@ export class SimulatedList {
     this.#draw = draw;
     this.#random = randomPlans(request, workloads);
     this.#searches = searchSlice(request, draw);
-    this.#shares = sharesOf(request, draw, this.#random, this.#searches);
+    this.#generated = generatedSlice(request, draw);
+    this.#shares = sharesOf(request, draw, this.#random, this.#searches, this.#generated);
     this.short = inTurns(this.#shares.map(([part, runs, short]) => [part, runs.slice(0, short)]));
-  }
-
-  /** The first call simulates the trunks, which holds up the thread for a second or two. */
-  branches(): Slice {
-    this.#branches ??= branchSlice(this.#request, this.#draw);
-    return this.#branches;
   }
 
   /** The runs that the full job has after those of the short one. */
   rest(): readonly ListedRun[] {
-    return inTurns([
-      ...this.#shares.map(([part, runs, short]) => [part, runs.slice(short)] as const),
-      [{ name: 'branches', weight: 0.3 }, runsOf(this.branches())],
-    ]);
+    return inTurns(this.#shares.map(([part, runs, short]) => [part, runs.slice(short)] as const));
+  }
+
+  /** The full job ends with a run for each pair of workload and family of faults that its other runs have not verified. */
+  completing(results: readonly RunResult[]): readonly ListedRun[] {
+    const { isFromModel, isNemesisChosen, workloads } = this.#request;
+    if (isFromModel === true || isNemesisChosen === true) return [];
+    const met = coverageOf(results).filter(({ verified }) => verified > 0);
+    const isNeeded = ({ workload, families }: GridCell): boolean =>
+      workloads.includes(workload) &&
+      families.some(
+        (family) => !met.some((cell) => cell.workload === workload && cell.family === family),
+      );
+    return gridCells(this.#request, this.#draw)
+      .filter(isNeeded)
+      .map((cell) => ({ part: GRID, draw: runOf(cell) }));
   }
 
   /** Yields `first`, and then the runs after the full job, without end. Their three kinds get about the same time. */
   *more(first: readonly ListedRun[]): Generator<ListedRun, never> {
     yield* first;
-    const [searches, branches] = [this.#searches, this.branches()];
+    const [searches, generated] = [this.#searches, this.#generated];
     for (let turn = 0; ; turn++) {
       const plans = [
-        this.#random.next().value,
-        ...[0, 1, 2].map((place) => branches.planAt(branches.count + 3 * turn + place)),
+        ...[0, 1].map(() => this.#random.next().value),
+        generated.planAt(generated.count + turn),
         searches.planAt(searches.count + turn),
       ];
       for (const plan of plans) if (plan) yield { part: MORE, draw: () => ({ plan }) };
@@ -102,6 +110,7 @@ function sharesOf(
   draw: Draw,
   random: Generator<Plan, never>,
   searches: Slice,
+  generated: ReturnType<typeof generatedSlice>,
 ): Share[] {
   const { isFromModel = false, isNemesisChosen = false } = request;
   const prng = prngStream(draw.seed, 'job/shares');
@@ -116,20 +125,21 @@ function sharesOf(
   const drawn = (runs: readonly DrawnRun[]): Share[1] => runs.map((run) => () => run);
   const countSmall = (runs: readonly DrawnRun[]): number =>
     runs.filter(({ plan }) => REAL_SIZES.some((size) => size === plan.cluster.nodes)).length;
-  const grid = isFromModel ? [] : gridPlans(request, draw).map((at) => () => ({ plan: at() }));
+  const grid = isFromModel || !isNemesisChosen ? [] : gridCells(request, draw).map(runOf);
   const length = isFromModel ? 0 : RANDOM_PLANS;
   const randoms = Array.from({ length }, () => () => ({ plan: random.next().value }));
   // Only the last two parts are certain to have each fault that the user has named.
   const ifChosen = isNemesisChosen ? Infinity : 0;
   return [
-    [{ name: 'random plans', weight: 1, perTurn: 4, isByChance: true }, randoms, 54],
-    [{ name: 'searches', weight: 3 }, prng.shuffle(runsOf(searches)), 6],
+    [{ name: 'random plans', weight: 1, perTurn: 4, isByChance: true }, randoms, 50],
+    [{ name: 'programs and runtime', weight: 1.5 }, runsOf(generated), generated.firstTurn + 1],
+    [{ name: 'searches', weight: 3 }, prng.shuffle(runsOf(searches)), 3],
     [{ name: 'model plans', weight: 1 }, drawn(ofCap), countSmall(ofCap)],
     [{ name: 'behaviours in lockstep', weight: 0.2 }, lockstepRuns(request, draw), 16],
     [{ name: 'tolerance', weight: 0.7 }, drawn(tolerance), countSmall(tolerance)],
     [{ name: 'scenarios', weight: 1, isByChance: true }, drawn(prng.shuffle(others)), 3],
     [{ name: 'mixed workloads', weight: 8 }, drawn(mixed), ifChosen],
-    [{ name: 'workloads × faults', weight: 1, isByChance: true }, grid, ifChosen],
+    [GRID, grid, ifChosen],
   ];
 }
 
@@ -140,6 +150,8 @@ function inTurns(parts: readonly (readonly [Part, Share[1]])[]): ListedRun[] {
     )
     .sort((a, b) => a.turn - b.turn);
 }
+
+const runOf = (cell: GridCell) => (): DrawnRun => ({ plan: cell.draw() });
 
 function runsOf({ count, planAt }: Slice): ListedRun['draw'][] {
   return Array.from({ length: count }, (_, index) => () => ({ plan: planAt(index) as Plan }));

@@ -35,9 +35,8 @@ import {
   restartsScenario,
 } from '../../systems/zookeeper/scenarios/production.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
-import { trunkScenarios } from '../../systems/zookeeper/scenarios/trunks.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from '../tolerance/ensembles.ts';
-import { branchSlice, hasSearches, searchSlice } from './searched.ts';
+import { generatedSlice, searchSlice } from './searched.ts';
 
 const MODEL_FAULTS = ['partition-datacenters', 'kill', 'pause'];
 const MS_PER_KIND = 5000;
@@ -58,8 +57,7 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   const own = isSimulated
     ? planned(...aimedScenarios).filter(isAsked)
     : planned(restartsScenario(request), ensembleScenario(request));
-  const trunks = hasSearches(request, draw) ? planned(...trunkScenarios(draw.seed)) : [];
-  return [...planned(mixedScenario), ...fromModels, ...own, ...trunks];
+  return [...planned(mixedScenario), ...fromModels, ...own];
 }
 
 /** The behaviours have crashes, cuts and timeouts, so they run only if the request allows such faults. */
@@ -108,11 +106,17 @@ export function familiesOf(nemesis: readonly string[]): string[] {
   return [...new Set(nemesis.map(familyOf))].filter((family) => family !== 'none');
 }
 
+export interface GridCell {
+  readonly workload: string;
+  readonly families: readonly string[];
+  readonly draw: () => Plan;
+}
+
 /**
  * Plans in which each workload meets each family of faults. A plan has one family that strikes the servers' processes and one
  * other. The kinds of a family take turns, and so do the features. A plan is drawn when it is called for.
  */
-export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
+export function gridCells(request: JobRequest, draw: Draw): GridCell[] {
   const prng = prngStream(draw.seed, 'grid/turns');
   const families = familiesOf(request.nemesis).map((family) =>
     prng.shuffle(request.nemesis.filter((kind) => familyOf(kind) === family)),
@@ -136,7 +140,7 @@ export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
       pair: [kindsAt(turn, ofProcesses[place]), kindsAt(turn, others[(place + turn) % length])],
     })),
   );
-  return cells.map(({ workload, pair }, index) => () => {
+  const planAt = ({ workload, pair }: (typeof cells)[0], index: number): Plan => {
     const seed = seedOf(draw, idOf('grid', index));
     const nemesis = pair.flat();
     const longest = Math.max(...pair.map((kinds) => kinds.length));
@@ -151,7 +155,12 @@ export function gridPlans(request: JobRequest, draw: Draw): (() => Plan)[] {
     const features = index % FEATURE_EVERY === 0 ? scenariosOf(request, system) : [];
     const fitting = features.filter((scenario) => fitsPlan(scenario, nodes, nemesis, system));
     return generatePlan(options, scenarioAt(fitting, draw.seed, index / FEATURE_EVERY));
-  });
+  };
+  return cells.map((cell, index) => ({
+    workload: cell.workload.name,
+    families: familiesOf(cell.pair.flat()),
+    draw: () => planAt(cell, index),
+  }));
 }
 
 /** Every subset of crashed servers, and every cut into two sides with the leader on either. */
@@ -191,7 +200,8 @@ export function jobEnsembles(request: JobRequest, world: WorldName): Ensemble[] 
 export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan | undefined {
   const index = Number.parseInt(seed.slice(seedOf(draw, '000').length), 16);
   if (seed === seedOf(draw, idOf('search', index))) return searchSlice(request, draw).planAt(index);
-  if (seed === seedOf(draw, idOf('branch', index))) return branchSlice(request, draw).planAt(index);
+  if (seed === seedOf(draw, idOf('generated', index)))
+    return generatedSlice(request, draw).planAt(index);
   const behaviour = behavioursOf(request, draw).find(({ id }) => seedOf(draw, id) === seed);
   if (behaviour !== undefined) return planOf(behaviour.draw(), draw, request);
   const plans = [
@@ -200,7 +210,7 @@ export function listedPlan(request: JobRequest, draw: Draw, seed: string): Plan 
       .map((ensemble) => tolerancePlan(ensemble, draw)),
     ...aimedRuns(request, draw).map(({ plan }) => plan),
   ];
-  const grid = draw.world === 'simulation' && !request.isFromModel ? gridPlans(request, draw) : [];
-  const drawCell = grid.find((_, index) => seedOf(draw, idOf('grid', index)) === seed);
-  return drawCell?.() ?? plans.find((plan) => plan.seed === seed);
+  const grid = draw.world === 'simulation' && !request.isFromModel ? gridCells(request, draw) : [];
+  const cell = grid.find((_, index) => seedOf(draw, idOf('grid', index)) === seed);
+  return cell?.draw() ?? plans.find((plan) => plan.seed === seed);
 }

@@ -1,8 +1,20 @@
-/** Looks for a bug of the runtime with the main job's plans for real servers. No simulated run executes the runtime. */
+/** Looks for a bug of the runtime with the plans of the main job that execute it: some searches, and those for real servers. */
+
 import type { Plan } from '../../harness/doors/basics.ts';
 import { type BugSearch, type RunContext, searchPlans } from '../../jobs/doors/runs.ts';
-import type { JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
+import type { Draw, JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { aimedRuns } from './job-list.ts';
+import { generatedSlice } from './searched.ts';
+
+export function runtimePlans(request: JobRequest, workloads: Draw['workloads']): Plan[] {
+  const { count, planAt } = generatedSlice(request, {
+    seed: request.seed,
+    workloads,
+    world: 'simulation',
+  });
+  const plans = Array.from({ length: count }, (_, index) => planAt(index) as Plan);
+  return plans.filter(({ search }) => search?.name.startsWith('runtime/'));
+}
 
 /**
  * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The shortest plan

@@ -1,48 +1,53 @@
-/** The job's plans of searches and branches, and what they reached. */
+/** The job's plans of searches, and what they reached. */
 import { counted } from '../../base/counted.ts';
-import { prngStream } from '../../base/prng.ts';
 import { mergeVerdicts } from '../../checker/doors/results.ts';
 import {
   type Plan,
   type RunResult,
+  type Search,
   usualFaults,
   type Workload,
 } from '../../harness/doors/basics.ts';
+import { whyNoCaseSite } from '../../harness/doors/cases.ts';
 import { isFailure, type JobDetails } from '../../harness/doors/judging.ts';
-import { recordingOf } from '../../harness/doors/running.ts';
-import { branchRounds, pointsOf } from '../../harness/doors/simulation.ts';
 import {
   type Draw,
   idOf,
   type JobRequest,
   planOf,
-  seedOf,
 } from '../../systems/zookeeper/scenarios/job-scenario.ts';
-import { pairsOf, trunkScenarios } from '../../systems/zookeeper/scenarios/trunks.ts';
 
 /** The job takes the first `count` plans, and more while its budget lasts. */
 export interface Slice {
   readonly count: number;
-  /** Returns undefined after the last plan. */
+  /** Returns undefined if the job has no searches. */
   planAt(index: number): Plan | undefined;
 }
+
+type Named = readonly [name: string, search: Search];
 
 const NONE: Slice = { count: 0, planAt: () => undefined };
 
 /** The searches choose their own faults, so they run only if the request leaves out none. */
-export const hasSearches = ({ nemesis, isFromModel }: JobRequest, { world }: Draw): boolean =>
-  world === 'simulation' && !isFromModel && usualFaults.every((kind) => nemesis.includes(kind));
+function searchesOf({ nemesis, isFromModel }: JobRequest, { world, workloads }: Draw): Named[] {
+  const hasAny =
+    world === 'simulation' && !isFromModel && usualFaults.every((kind) => nemesis.includes(kind));
+  return hasAny ? [...((workloads.get('search') as Workload).searches ?? [])] : [];
+}
 
-/** Each search runs once. After that, those that were only sampled take turns. */
-export function searchSlice(request: JobRequest, draw: Draw): Slice {
-  if (!hasSearches(request, draw)) return NONE;
-  const all = [...((draw.workloads.get('search') as Workload).searches ?? [])];
-  const sampled = all.filter(([, { sample }]) => sample !== undefined);
+/** After `listed`, the searches of `more` take turns. */
+function sliceOf(
+  group: 'search' | 'generated',
+  listed: readonly Named[],
+  more: readonly Named[],
+  draw: Draw,
+): Slice {
+  if (listed.length === 0) return NONE;
   const planAt = (index: number): Plan => {
-    const [name, { sample }] = all[index] ?? (sampled[index % sampled.length] as (typeof all)[0]);
+    const [name, { sample }] = listed[index] ?? (more[index % more.length] as Named);
     return planOf(
       {
-        id: idOf('search', index),
+        id: idOf(group, index),
         name,
         why: 'Random faults seldom come between two file operations or two frames.',
         workloads: ['search'],
@@ -56,57 +61,59 @@ export function searchSlice(request: JobRequest, draw: Draw): Slice {
       draw,
     );
   };
-  return { count: all.length, planAt };
+  return { count: listed.length, planAt };
 }
 
-/** Simulates the trunks, which takes a second or two. The first `count` branches have each pair once. */
-export function branchSlice(request: JobRequest, draw: Draw): Slice {
-  if (!hasSearches(request, draw)) return NONE;
-  const points = trunkScenarios(draw.seed).flatMap((scenario) => {
-    const trunk = planOf(scenario, draw);
-    // A trunk is also a run of the job, which fails if it does not end.
-    const recording = recordingOf(trunk, draw.workloads.get(trunk.workload) as Workload);
-    return recording === undefined ? [] : [...pointsOf(trunk, recording, pairsOf)];
-  });
-  const rounds = branchRounds(points, prngStream(draw.seed, 'branches'));
-  const plans = rounds.flat();
-  const planAt = (index: number): Plan | undefined =>
-    plans[index] && { ...plans[index], seed: seedOf(draw, idOf('branch', index)) };
-  return { count: rounds[0]?.length ?? 0, planAt };
-}
-
-export function plansIn({ count, planAt }: Slice): Plan[] {
-  return Array.from({ length: count }, (_, index) => planAt(index) as Plan);
-}
-
-/** Returns undefined if the job has neither searches nor branches. `branches` are those that it had to run. */
-export function judgeSearches(
-  results: readonly RunResult[],
-  branches = NONE,
-): JobDetails['searches'] {
-  const searched = results.filter(({ workload }) => workload === 'search');
-  const branched = results.filter(({ faults }) =>
-    faults.some(({ branch }) => branch !== undefined),
+/** Each search of the storage and the recipes runs once. After that, those that were only sampled take turns. */
+export function searchSlice(request: JobRequest, draw: Draw): Slice {
+  const all = searchesOf(request, draw).filter(([, { isOnSite }]) => isOnSite !== true);
+  return sliceOf(
+    'search',
+    all,
+    all.filter(([, { sample }]) => sample !== undefined),
+    draw,
   );
-  if (searched.length + branched.length === 0) return undefined;
-  const pairs = plansIn(branches).flatMap(({ faults }) => faults.at(-1)?.branch ?? []);
-  const met = branched
-    .flatMap(({ faults }) => faults)
-    .filter(({ verified }) => verified !== undefined);
-  const unreached = pairs.filter((pair) => !met.some(({ branch }) => branch === pair)).sort();
+}
+
+/** The searches of generated programs and of the runtime take turns, until each has had its runs. `firstTurn` counts the searches. */
+export function generatedSlice(
+  request: JobRequest,
+  draw: Draw,
+): Slice & { readonly firstTurn: number } {
+  const all = searchesOf(request, draw).filter(
+    ([, { runs = 0 }]) => runs > 0 && whyNoCaseSite() === undefined,
+  );
+  const listed = all
+    .flatMap((named) =>
+      Array.from({ length: named[1].runs ?? 0 }, (_, run) => ({
+        named,
+        due: run / (named[1].runs ?? 1),
+      })),
+    )
+    .sort((one, other) => one.due - other.due)
+    .map(({ named }) => named);
+  return { ...sliceOf('generated', listed, listed, draw), firstTurn: all.length };
+}
+
+/** Returns a note if this version of Node.js cannot run some of the searches. */
+export function missingSearches(): string[] {
+  const why = whyNoCaseSite();
+  return why === undefined
+    ? []
+    : [`The searches of generated programs and of the runtime did not run. ${why}`];
+}
+
+/** Returns undefined if the job has no searches. */
+export function judgeSearches(results: readonly RunResult[]): JobDetails['searches'] {
+  const searched = results.filter(({ workload }) => workload === 'search');
+  if (searched.length === 0) return undefined;
   const cases = searched.reduce((sum, { measures }) => sum + (measures?.cases ?? 0), 0);
-  const places =
-    pairs.length === 0
-      ? 'one event each'
-      : `${pairs.length - unreached.length} of ${counted(pairs.length, 'pair')} of event and role`;
-  const failed = [...searched, ...branched].filter(isFailure);
+  const names = new Set(searched.map(({ nemesis }) => nemesis.join()));
   return {
     id: 'searches',
     title: 'Searches',
-    verdict: mergeVerdicts([...failed.map(({ verdict }) => verdict), 'pass']),
-    sentence:
-      `${counted(cases, 'case')} in ${counted(searched.length, 'search', 'searches')} of the storage and the client` +
-      `${branched.length === 0 ? '' : `; ${counted(branched.length, 'branch', 'branches')} put a fault at ${places}`}.`,
-    unreached,
+    verdict: mergeVerdicts([...searched.filter(isFailure).map(({ verdict }) => verdict), 'pass']),
+    sentence: `${counted(cases, 'case')} in ${counted(names.size, 'search', 'searches')} of programs, the runtime, the storage and the client.`,
+    unreached: [],
   };
 }

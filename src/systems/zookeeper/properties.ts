@@ -42,6 +42,8 @@ const checkers: Readonly<Partial<Record<Property, readonly string[]>>> = {
     ...['production-settings', 'production-files', 'production-peers', 'silent-partners'],
     ...['passing-nodes'],
   ],
+  'Limit exceeded': ['kept-limits'],
+  'Refused without a reason': ['true-reasons'],
   Crash: ['exceptions'],
   'Resource leak': ['idle-servers'],
   Unavailable: [

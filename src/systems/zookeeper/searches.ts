@@ -1,4 +1,4 @@
-/** The workload of plans that search the storage or the client. */
+/** The workload of plans that search: generated programs, the runtime, the storage or the client. */
 
 import type { Property } from '../../base/properties.ts';
 import {
@@ -28,17 +28,21 @@ function named(
   ]);
 }
 
-const onSite = (
-  name: string,
-  subject: Subject,
-  property: Property,
-  sample: number,
-): [string, Search] => [name, { subject, property, sample, isOnSite: true }];
+/** Each row has the cases of one run, and the runs of the full job. */
+const onSite: readonly (readonly [string, Subject, Property, sample: number, runs: number])[] = [
+  ['programs', programSearch(false), 'Wrong answer', 50, 30],
+  ['runtime/programs', programSearch(true), 'Wrong answer', 15, 6],
+  ['runtime/files', filesCase, 'Runtime broken', 80, 8],
+  ['runtime/sockets', socketsCase('server'), 'Runtime broken', 200, 8],
+  ['runtime/timers', timersCase('server'), 'Runtime broken', 150, 2],
+  ['client/sockets', socketsCase('client'), 'Client broken', 100, 4],
+  ['client/timers', timersCase('client'), 'Client broken', 100, 1],
+];
 
 export const search: Workload = {
   ...withoutClients,
   name: 'search',
-  title: 'The storage or the client runs alone, and meets each fault at each step',
+  title: 'Generated programs run, or one part runs alone and meets each fault at each step',
   system: {
     ...zookeeperNodes,
     causes: [searchChecker],
@@ -47,13 +51,17 @@ export const search: Workload = {
     measure: (_, [check]) => ({ cases: check?.looked ?? 0 }),
   },
   searches: new Map<string, Search>([
-    onSite('programs', programSearch(false), 'Wrong answer', 100),
-    onSite('runtime/programs', programSearch(true), 'Wrong answer', 40),
-    onSite('runtime/files', filesCase, 'Runtime broken', 400),
-    onSite('runtime/sockets', socketsCase('server'), 'Runtime broken', 400),
-    onSite('runtime/timers', timersCase('server'), 'Runtime broken', 400),
-    onSite('client/sockets', socketsCase('client'), 'Client broken', 400),
-    onSite('client/timers', timersCase('client'), 'Client broken', 200),
+    ...onSite.map(([name, subject, property, sample, runs]): [string, Search] => [
+      name,
+      {
+        subject,
+        property,
+        sample,
+        runs,
+        isOnSite: true,
+        ...(name.endsWith('programs') && { isCode: true }),
+      },
+    ]),
     ...named('client', clientSearches(1), 'Client broken'),
     ...named('client-pairs', clientSearches(2), 'Client broken', () => 60),
     ...named('storage', storageSearches, 'Recovery from disk broken', (name) =>

@@ -9,15 +9,9 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { SourcePatch } from '../../build/bundle.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
-import {
-  describeMutation,
-  MUTANT_PREFIX,
-  mutationOf,
-  patchOf,
-  readSources,
-} from '../../build/mutation.ts';
+import { describeMutation, MUTANT_PREFIX, mutationOf, patchOf } from '../../build/mutation.ts';
 import { HarnessError } from '../../harness/doors/basics.ts';
-import { CORES, RUNTIME } from './source-folders.ts';
+import { RUNTIME, readTestedSources } from './source-folders.ts';
 
 /** A long text is an array of lines. */
 const text = z
@@ -149,7 +143,7 @@ export function zooEntries(
 }
 
 function mutantEntry(id: string): ZooEntry {
-  const mutation = isBuilt ? undefined : mutationOf(id, readSources([...CORES, RUNTIME]));
+  const mutation = isBuilt ? undefined : mutationOf(id, readTestedSources());
   if (mutation === undefined) {
     throw new HarnessError(
       'zoo-unknown',
@@ -172,8 +166,12 @@ function mutantEntry(id: string): ZooEntry {
   };
 }
 
-/** True if the bug is in the runtime, which only real servers execute. */
+/** True if the bug is in the runtime, and no search is known to show it. */
 export function needsRealServers(entry: ZooEntry): boolean {
+  return !entry.seenBy.includes('search') && isInRuntime(entry);
+}
+
+export function isInRuntime(entry: ZooEntry): boolean {
   return patchesOf([entry]).some(({ file }) => file.startsWith(RUNTIME));
 }
 

@@ -7,13 +7,12 @@ import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { messageOf } from '../../../base/thrown.ts';
 import { type Choices, demand } from '../../interfaces/search.ts';
-import { HarnessError } from '../../support/harness-error.ts';
 import type { WatchSegment } from '../simulation/network.ts';
 import { Computer } from './computer.ts';
+import { patchErrors } from './errors.ts';
 import { patchFiles } from './fs.ts';
-import { patchErrors } from './globals.ts';
 import { guest } from './guest.ts';
-import { checkInternals } from './internals.ts';
+import { lackingInternals } from './internals.ts';
 import { patchSockets } from './net.ts';
 import { type ChooseResult, ODD_RESULTS, type OddCall, type OddResult } from './odd-results.ts';
 import type { Patches } from './patches.ts';
@@ -32,12 +31,10 @@ const CALLBACK_LIMIT_MS = 10_000;
 
 /** Returns undefined if this version of Node.js can run such cases. */
 export function whyNoCaseSite(): string | undefined {
-  try {
-    checkInternals();
-  } catch (error) {
-    if (error instanceof HarnessError) return error.message;
-  }
-  return undefined;
+  const lacking = lackingInternals();
+  return lacking.length === 0
+    ? undefined
+    : `Node.js ${process.version} lacks ${lacking.join(', ')}.`;
 }
 
 /** The search gives each call one of its odd results with the chance that `perMille` returns for it. */

@@ -6,7 +6,6 @@ import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
 import { HOME, nameOf } from './file-paths.ts';
 import { Guest, type GuestOptions, type Surroundings } from './guest.ts';
-import { runMain } from './loader.ts';
 import { raise } from './process-object.ts';
 import { setTimeZone } from './time-zone.ts';
 
@@ -86,11 +85,11 @@ export class Computer {
     }
   }
 
-  start(launch: Launch, main = (): void => runMain(launch.argv[0] as string)): Guest {
+  start(launch: Launch, main: (file: string) => void): Guest {
     const started = this.#boot(launch, false);
     started.post(() => {
       setTimeZone(`${launch.environment.TZ ?? ''}`);
-      main();
+      main(launch.argv[0] as string);
     });
     return started;
   }

@@ -4,6 +4,7 @@ import process from 'node:process';
 import { HarnessError } from '../../support/harness-error.ts';
 import { BroadcastChannel } from './broadcast-channel.ts';
 import { randomFraction, webcrypto } from './crypto.ts';
+import { guarded, patchErrors } from './errors.ts';
 import { isShared, shareClasses } from './extensions.ts';
 import { settings } from './file-paths.ts';
 import { patchFiles } from './fs.ts';
@@ -19,7 +20,7 @@ import { consoleObject, environment, processObject } from './process-object.ts';
 import { refusal, watching } from './refusals.ts';
 import { trackShared } from './shared-state.ts';
 import { fromLocal, parseLocal } from './time-zone.ts';
-import { patchTimers, requireCallback, timers } from './timers.ts';
+import { patchTimers, timers } from './timers.ts';
 
 const RealDate = Date;
 const nowMs = (): number => runningGuest()?.dateMs() ?? RealDate.now();
@@ -76,12 +77,6 @@ for (const [value, Class] of Object.entries({
   Object.defineProperty(Class.prototype, Symbol.toStringTag, { value });
 }
 shareClasses(GuestDate, StrongRef, IdleRegistry);
-
-function guarded(action: AnyFunction, args: unknown[] = []): () => void {
-  const owner = guest();
-  requireCallback(action);
-  return () => owner.guard(() => action(...args));
-}
 
 const sharedValues: Readonly<Record<string, unknown>> = {
   ...timers,
@@ -244,20 +239,6 @@ function patchDefinitions(patches: Patches): void {
         : lock(object),
     );
   }
-}
-
-/** Uncaught errors and warnings go to the guest that has caused them. */
-export function patchErrors(patches: Patches): void {
-  const nextTick = patches.method(process, 'nextTick', (action: AnyFunction, ...args): unknown =>
-    nextTick(guarded(action, args)),
-  );
-  patches.method(process, 'emit', (event: string, error: unknown, promise: unknown): true => {
-    if (event === 'unhandledRejection' || event === 'uncaughtException')
-      guest().uncaught(error, event, promise);
-    else if (event === 'warning' || event === 'rejectionHandled')
-      guest().guard(() => processObject().emit(event, error));
-    return true;
-  });
 }
 
 export function patchGlobals(patches: Patches): void {

@@ -95,6 +95,17 @@ const needs: Readonly<Record<string, () => boolean>> = {
 };
 let lacking: readonly string[] | undefined;
 
+export function lackingInternals(): readonly string[] {
+  lacking ??= Object.entries(needs).flatMap(([name, has]) => {
+    try {
+      return has() ? [] : name;
+    } catch {
+      return name;
+    }
+  });
+  return lacking;
+}
+
 /** Throws if a simulation cannot begin here and now. It leaves no tick of the caller behind. */
 export function checkInternals(): void {
   if (!(http.globalAgent instanceof Object)) {
@@ -107,19 +118,12 @@ export function checkInternals(): void {
   }
   // Node makes these streams at their first use, which must not be that of a guest.
   void [process.stdout, process.stderr];
-  lacking ??= Object.entries(needs).flatMap(([name, has]) => {
-    try {
-      return has() ? [] : name;
-    } catch {
-      return name;
-    }
-  });
-  if (lacking.length > 0) {
+  if (lackingInternals().length > 0) {
     throw new HarnessError(
       'not-simulated',
       `Node.js ${process.version} cannot simulate programs.`,
       'Use Node.js 20, 22 or 24, or --world process.',
-      `It lacks ${lacking.join(', ')}.`,
+      `It lacks ${lackingInternals().join(', ')}.`,
     );
   }
   let isDrained = false;

@@ -30,6 +30,8 @@ import { breakSteps } from '../simulation/break-steps.ts';
 import { SocketTracer } from '../simulation/socket-tracer.ts';
 import { launchOf } from './command.ts';
 import { Computer, type ComputerOptions } from './computer.ts';
+import { patchGlobals } from './globals.ts';
+import { runMain } from './loader.ts';
 import { SimulatedModule } from './simulated-module.ts';
 import { ProgramServiceSite } from './simulated-service.ts';
 import { Site, type SiteOptions } from './site.ts';
@@ -74,7 +76,14 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     const watch = tracer?.watch;
     const { ports } = system;
     this.#options = options;
-    this.#site = new Site({ seed: plan.seed, knobs: plan.knobs.simulation, aliases, audit, watch });
+    this.#site = new Site({
+      seed: plan.seed,
+      knobs: plan.knobs.simulation,
+      aliases,
+      audit,
+      watch,
+      patch: patchGlobals,
+    });
     this.#computers = Array.from({ length: plan.cluster.nodes }, (_, index) =>
       this.#addComputer(index + 1, { name: `node ${index + 1}`, hostname: hostnameOf(index + 1) }),
     );
@@ -397,7 +406,8 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       const program = starts.next(variant);
       computer.install(program.files);
       const module = this.#modules[node - 1];
-      if (module === undefined) computer.start(launchOf({ ...program, files: starts.texts }));
+      if (module === undefined)
+        computer.start(launchOf({ ...program, files: starts.texts }), runMain);
       else module.start(program.environment ?? {});
       return undefined;
     } catch (error) {

@@ -16,6 +16,7 @@ import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
+import { patchGlobals } from './globals.ts';
 import { type Guest, outside } from './guest.ts';
 import { replacements } from './resolve.ts';
 import { CheckedPrng, checkArgument, checkOptions, RULES } from './script-arguments.ts';
@@ -160,6 +161,7 @@ export function tryScript<T>(
       new Site({
         ...options,
         knobs: KNOBS,
+        patch: patchGlobals,
         audit,
         aliases: new Map(replacements(options.simulatedModules, process.cwd())),
       }),

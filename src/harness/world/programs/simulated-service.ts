@@ -6,6 +6,7 @@ import type { Machine } from '../simulation/network.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
+import { runMain } from './loader.ts';
 import type { Site } from './site.ts';
 import { ask } from './test-process.ts';
 
@@ -39,7 +40,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     const program = programAt(machine.address);
     const launch = launchOf(program);
     computer.install(program.files);
-    computer.start(launch);
+    computer.start(launch, runMain);
     return {
       host: machine.address,
       port,
@@ -56,7 +57,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
           return graceMs === undefined ? computer.kill(done) : computer.stop(graceMs, done, true);
         }
         if (action !== 'start') computer.guest?.setPaused(action === 'pause');
-        else if (computer.guest === undefined) computer.start(launch);
+        else if (computer.guest === undefined) computer.start(launch, runMain);
         this.schedule(0, done);
       },
       isPaused(done): void {

@@ -11,7 +11,6 @@ import { Network, type WatchSegment } from '../simulation/network.ts';
 import { EPOCH_MS, MAX_EVENTS, rangeUs } from '../simulation/simulation-world.ts';
 import { TraceHash } from '../simulation/trace-hash.ts';
 import type { Audit } from './audit.ts';
-import { patchGlobals } from './globals.ts';
 import {
   type Aliases,
   type Guest,
@@ -36,8 +35,8 @@ export interface SiteOptions {
   /** Real time after which a callback counts as an endless loop. */
   readonly callbackLimitMs?: number | undefined;
   readonly odd?: ChooseResult | undefined;
-  /** Default: all that a program of a user needs. */
-  readonly patch?: (patches: Patches) => void;
+  /** Replaces the parts of Node.js that the guests use. */
+  readonly patch: (patches: Patches) => void;
 }
 
 /** Real time between two starts of the watchdog. */
@@ -113,7 +112,7 @@ export class Site implements Surroundings {
   /** Runs until `isDone`, or returns why it cannot. It must not be called in a promise reaction, and only once. */
   drive(isDone: () => boolean): string | undefined {
     checkInternals();
-    const { audit, callbackLimitMs = STEP_LIMIT_MS, patch = patchGlobals } = this.#options;
+    const { audit, callbackLimitMs = STEP_LIMIT_MS, patch } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
     const patches = new Patches(runningGuest);
     const hook = audit?.watchResources();

@@ -1,7 +1,9 @@
 /** A program that a script of `simulate` has started, with its faults. */
+
 import { ASSERTION_MARK } from '../../output/assertion-line.ts';
 import { Computer, type ComputerOptions, type Launch } from './computer.ts';
 import type { Guest, ProgramExit } from './guest.ts';
+import { runMain } from './loader.ts';
 import { checkArgument, forbidArguments, RULES } from './script-arguments.ts';
 
 /** A program on a simulated machine. A power loss, a cut and a skew affect all programs of that machine. */
@@ -64,7 +66,7 @@ export function spawnProgram(
   const strike = (fault: 'kill' | 'losePower'): Promise<void> =>
     new Promise((done) => computer[fault](() => script.post(done)));
   computer.install(launch.files);
-  computer.start(launch);
+  computer.start(launch, runMain);
   const program: SimulatedProgram = {
     host,
     address: computer.machine.address,
@@ -80,7 +82,7 @@ export function spawnProgram(
     start() {
       if (computer.guest !== undefined) throw new Error(`${host} runs already: await kill() first`);
       exit = undefined;
-      computer.start(launch);
+      computer.start(launch, runMain);
     },
     pause: () => running().setPaused(true),
     resume: () => running().setPaused(false),

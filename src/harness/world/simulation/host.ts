@@ -25,6 +25,11 @@ export interface Stage {
   onTurn?: ((machine: Machine, step?: unknown) => void) | undefined;
 }
 
+/** A system may add `stepped` to its core, to look at the effects of each step before they are carried out. */
+type WatchedCore<Event, Effect> = Core<Event, Effect> & {
+  readonly stepped?: (event: Event, effects: Effect[]) => void;
+};
+
 interface Timer {
   readonly atMs: number;
   readonly scheduled: Scheduled;
@@ -63,7 +68,7 @@ export abstract class CoreHost<
 > {
   protected readonly stage: Stage;
   readonly machine: Machine;
-  protected readonly core: Core<Timed<Input>, Effect>;
+  protected readonly core: WatchedCore<Timed<Input>, Effect>;
   readonly #turns: Prng;
   readonly #id: number;
   #inbox: Waiting<Input>[] = [];
@@ -236,6 +241,7 @@ export abstract class CoreHost<
     this.stage.onTurn?.(this.machine, this.core.step);
     try {
       this.core.step(input, effects);
+      this.core.stepped?.(input, effects);
     } catch (error) {
       this.crashed(error);
       return;

@@ -264,12 +264,17 @@ export class ClientPort {
         // The server does not read the pings of a throttled client, so the client must not count as silent.
         if (this.#table.throttled.isStale(connection)) {
           this.#metrics.counts.staleRequestsDropped++;
-          this.#table.drop(connection, 'its requests had waited longer than the session timeout');
+          this.#table.drop(
+            connection,
+            'stale-requests',
+            'its requests had waited longer than the session timeout',
+          );
         } else if (this.#table.throttled.has(connection)) this.#sessions.keepAlive(connection);
         if (connection.isPaused || now <= connection.deadlineMs) continue;
         if (connection.phase === 'fresh') this.#metrics.counts.sessionlessConnectionsExpired++;
         this.#table.drop(
           connection,
+          'client-silent',
           `the client was silent for ${now - connection.lastHeardMs} ms`,
         );
       }

@@ -81,7 +81,7 @@ export class ClientReplies {
     if (this.#hasMoved(local, applied.err)) {
       // The client gets no error. The server only closes its old connection.
       this.#context.trace('SessionMoved', { session: local.request.sessionId });
-      this.#table.drop(connection, MOVED);
+      this.#table.drop(connection, 'moved', MOVED);
       return;
     }
     if (this.#context.config.isAudited === true) {
@@ -128,13 +128,13 @@ export class ClientReplies {
     const connection = this.#table.connections.get(local.connection);
     if (connection === undefined) return;
     if (err === ErrorCode.SessionMoved) {
-      this.#table.drop(connection, MOVED);
+      this.#table.drop(connection, 'moved', MOVED);
       return;
     }
     const isRefused = requestKind(local.request.type) === 'refused';
     const zxid = isRefused ? -1n : this.#replica.lastProcessed;
     this.#sendReply(local, this.#metrics.readlatency, err, zxid);
-    if (isRefused) this.#table.drop(connection, 'it does not implement the request');
+    if (isRefused) this.#table.drop(connection, 'bad-request', 'it does not implement the request');
   }
 
   #sendReply(

@@ -45,13 +45,13 @@ export class ClientRequests {
     if (isAuthRequest(header)) {
       const { frame: answer, isRefused } = answerAuth(this.#context, connection, header, reader);
       this.#table.send(connection, answer);
-      if (isRefused) this.#table.drop(connection, 'the authentication had failed');
+      if (isRefused) this.#table.drop(connection, 'bad-identity', 'the authentication had failed');
       return;
     }
     const { requiredSchemes } = this.#context.config;
     if (requiredSchemes !== undefined && !hasIdentity(connection, requiredSchemes)) {
       this.#table.send(connection, refuseStranger(this.#context, connection, xid));
-      this.#table.drop(connection, 'the client had not authenticated');
+      this.#table.drop(connection, 'bad-identity', 'the client had not authenticated');
       return;
     }
     if (!this.#sessions.touch(role, connection)) return;

@@ -142,7 +142,7 @@ export class ClientSessions {
     const { sessionId } = request;
     const existing = this.#table.bySession.get(sessionId);
     if (existing !== undefined)
-      this.#table.drop(existing, 'another connection asked for the session');
+      this.#table.drop(existing, 'replaced', 'another connection asked for the session');
     connection.sessionId = sessionId;
     if (!isCorrectPassword(sessionId, request.password)) {
       this.confirm(connection, false);

@@ -4,6 +4,7 @@
  */
 
 import type { ConnectionId } from '../../../base/core.ts';
+import type { DropCode } from '../../../base/disconnection.ts';
 import { TransientMap } from '../../../base/transient-map.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
@@ -57,7 +58,7 @@ export class ClientTable {
       if (problem === undefined) throw error;
       const { remote } = connection;
       this.#context.log('warn', problem, { remote, why: (error as Error).message });
-      this.drop(connection, `of a request (${problem})`);
+      this.drop(connection, 'bad-request', `of a request (${problem})`);
     }
   }
 
@@ -75,21 +76,22 @@ export class ClientTable {
     this.#metrics.counts.packetsSent++;
     if (connection.send(frame)) return;
     this.#context.log('warn', 'a client does not read its replies', { remote: connection.remote });
-    this.drop(connection, 'the client did not read its replies');
+    this.drop(connection, 'unread-replies', 'the client did not read its replies');
   }
 
   sessionClosed(sessionId: bigint): void {
     const connection = this.bySession.get(sessionId);
-    if (connection !== undefined) this.drop(connection, 'the session had ended');
+    if (connection !== undefined) this.drop(connection, 'session-ended', 'the session had ended');
   }
 
   /** Closes a connection that its client still wants, and logs why. `reason` follows the word "because". */
-  drop(connection: ClientConnection, reason: string): void {
+  drop(connection: ClientConnection, code: DropCode, reason: string): void {
     if (!this.connections.has(connection.id)) return;
     const { remote, sessionId } = connection;
     this.#context.log('debug', 'closed the connection of a client', {
       remote,
       session: formatHex(sessionId),
+      code,
       reason,
     });
     this.close(connection);

@@ -101,7 +101,7 @@ export function* readCatalog(directories: Directories): Sequence<Catalog> {
       ...matches(
         data,
         dataNames,
-        /^(?:snapshot\.([0-9a-f]+)|(?:accepted|current)Epoch|witness)\.tmp$/,
+        /^(?:snapshot\.([0-9a-f]+)|(?:accepted|current)Epoch|witness|committed)\.tmp$/,
       ),
       ...matches(log, logNames, /^log-([0-9a-f]+)\.tmp$/),
     ],

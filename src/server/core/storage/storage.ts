@@ -415,7 +415,15 @@ export class Storage {
     const { snapshotSizeFactor } = this.#context.config;
     this.#disk.run(
       readHistory(this.#directories, zxid, snapshotSizeFactor, this.lastFlushed),
-      done,
+      (txns) => {
+        const sizeBytes = txns.slice(1).reduce((sum, { bytes }) => sum + bytes.length, 0);
+        const { historyBytes } = this.#directories.thresholds;
+        assert(sizeBytes <= historyBytes, 'the history for a learner fits its limit', {
+          sizeBytes,
+          historyBytes,
+        });
+        done(txns);
+      },
       () => done([]),
     );
   }

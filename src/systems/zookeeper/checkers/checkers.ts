@@ -16,6 +16,7 @@ import { keptConnections, lonelyLeaders } from './exact-time.ts';
 import { exceptions } from './exceptions.ts';
 import { grantedTimeouts } from './granted-timeouts.ts';
 import { idleServers } from './idle-servers.ts';
+import { keptLimits } from './kept-limits.ts';
 import { namingKnownAnswers } from './known-bugs.ts';
 import { minorityWrites } from './minority-writes.ts';
 import { checkModelledEvents } from './modelled-events.ts';
@@ -27,6 +28,7 @@ import { sessionWrites } from './session-writes.ts';
 import { silentPartners } from './silent-partners.ts';
 import { checkTapClients } from './tap-clients.ts';
 import { timelyService } from './timely.ts';
+import { trueReasons } from './true-reasons.ts';
 import { joinedLearners } from './turned-away.ts';
 import { undamagedFiles } from './undamaged-files.ts';
 
@@ -109,6 +111,14 @@ export const zookeeperCheckers: readonly Checker<Evidence>[] = [
   ...contractCheckers,
   ...[sessionWrites, resumedSessions, endedSessions, refusedSessions, grantedTimeouts],
   ...[minorityWrites, lonelyLeaders, silentPartners, timelyService, joinedLearners],
-  ...[keptConnections, idleServers, complaints, exceptions, undamagedFiles],
+  ...[
+    keptConnections,
+    trueReasons,
+    keptLimits,
+    idleServers,
+    complaints,
+    exceptions,
+    undamagedFiles,
+  ],
   ...[purge, whoServed(wordOf()), ...conformance, ...ofWires, paxos],
 ];

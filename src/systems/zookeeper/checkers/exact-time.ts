@@ -19,7 +19,7 @@ import { quorumsOf } from '../facts/quorums.ts';
 import { roleEndsDuring, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
-import { describeLoss, hasOutrunWrite } from './lost-connection.ts';
+import { describeLoss, hasMovedAway, hasOutrunWrite } from './lost-connection.ts';
 
 /**
  * When a leader must have given up that lost its quorum at `lostNs`. It looks for its quorum in every tick, and gives up when
@@ -165,26 +165,4 @@ function hasEndedInBackoff(evidence: Evidence, timeNs: number): boolean {
       const span = { from: Math.max(from, timeNs - NOTICED_NS), until: Math.min(until, timeNs) };
       return roleEndsDuring(evidence, span).length > 0;
     });
-}
-
-/**
- * A handshake that the client gave up may arrive after the handshake of its newest connection. It moves the session to a
- * server that the client has left, and the client notices at its next write, perhaps much later.
- */
-function hasMovedAway(
-  { events, sessions = [] }: Evidence,
-  session: string,
-  timeNs: number,
-): boolean {
-  const newest = sessions
-    .filter((record) => record.type === 'connecting')
-    .findLast((record) => record.session === session && record.time <= timeNs);
-  const handshakes = [...events.values()].flat().filter(({ act, args, time = 0 }) => {
-    const isOfSession = act === 'SessionRevalidated' && args.session === session;
-    return isOfSession && time >= (newest?.time ?? 0) && time <= timeNs;
-  });
-  return (
-    handshakes.length > 1 ||
-    handshakes.some(({ args }) => 'via' in args && args.via !== newest?.node)
-  );
 }

@@ -75,3 +75,25 @@ function reasonOfServer(evidence: Evidence, { node, session, begunTime, end }: L
     .findLast(({ fields }) => fields.session === session.id && 'reason' in fields);
   return logged === undefined ? 'and reported no reason' : `because ${logged.fields.reason}`;
 }
+
+/**
+ * A handshake that the client gave up may arrive after the handshake of its newest connection. It moves the session to a
+ * server that the client has left, and the client notices at its next write, perhaps much later.
+ */
+export function hasMovedAway(
+  { events, sessions = [] }: Evidence,
+  session: string,
+  timeNs: number,
+): boolean {
+  const newest = sessions
+    .filter((record) => record.type === 'connecting')
+    .findLast((record) => record.session === session && record.time <= timeNs);
+  const handshakes = [...events.values()].flat().filter(({ act, args, time = 0 }) => {
+    const isOfSession = act === 'SessionRevalidated' && args.session === session;
+    return isOfSession && time >= (newest?.time ?? 0) && time <= timeNs;
+  });
+  return (
+    handshakes.length > 1 ||
+    handshakes.some(({ args }) => 'via' in args && args.via !== newest?.node)
+  );
+}

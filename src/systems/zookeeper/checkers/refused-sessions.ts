@@ -8,6 +8,7 @@ import { SIMULATION } from '../../../harness/doors/judging.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { sessionsOf } from '../facts/sessions.ts';
+import { sessionEndsOf } from '../facts/terms.ts';
 import { defineChecker } from './define.ts';
 
 /** Other servers rightly refuse a local session. */
@@ -28,16 +29,12 @@ export const refusedSessions = defineChecker(
     good: 'Each refused session had ended',
   },
   (evidence, findings) => {
-    const created = new Set<string>();
-    // A recovery applies transactions without reporting them, so only the proposal of an end is always known.
-    const ends = new Map<string, number>();
-    for (const own of evidence.events.values()) {
-      for (const { act, args, time = 0 } of own) {
-        if (act === 'SessionCreated') created.add(args.session);
-        if (act !== 'ProposalSent' || args.op !== 'closeSession') continue;
-        ends.set(args.session, Math.min(time, ends.get(args.session) ?? time));
-      }
-    }
+    const ends = sessionEndsOf(evidence);
+    const created = new Set(
+      [...evidence.events.values()]
+        .flat()
+        .flatMap(({ act, args }) => (act === 'SessionCreated' ? args.session : [])),
+    );
     for (const { client, session, node, time } of sessionsOf(evidence).refusals) {
       // A session that began without a leader is never reported as created.
       if (!created.has(session)) continue;

@@ -4,16 +4,16 @@
  */
 
 import { formatTime } from '../../../checker/doors/results.ts';
-import type { Plan } from '../../../harness/doors/basics.ts';
 import { factsOf, SIMULATION, type Span } from '../../../harness/doors/judging.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import { explainOutage } from '../facts/outages.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { roleEndsDuring } from '../facts/terms.ts';
-import { ensembleOf } from '../nodes/cluster.ts';
+import { ensembleOf, progressBoundMs } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 
 /** Work was due at these servers all the time, and none of it was done. */
@@ -21,12 +21,6 @@ interface Wait extends Span {
   readonly nodes: readonly number[];
   /** It completes "… from T to T". */
   readonly text: string;
-}
-
-/** A server may first have to give up a leader that was lost in silence (`syncLimit`), and one that found no quorum (`initLimit`). */
-function boundMs({ cluster }: Plan): number {
-  const { initLimit, syncLimit, tickTimeMs } = ensembleOf(cluster);
-  return (initLimit + 2 * syncLimit) * tickTimeMs + 2000;
 }
 
 export const timelyService = defineChecker(
@@ -40,7 +34,7 @@ export const timelyService = defineChecker(
     good: 'It always made progress',
   },
   (evidence, findings) => {
-    const boundNs = 1e6 * boundMs(evidence.plan);
+    const boundNs = 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster));
     const { timeline } = factsOf(evidence);
     const ofServers = [...evidence.events.values()].flatMap((own) => [...waitsOfServer(own)]);
     const ofClients = [...waitsOfClients(evidence, boundNs / 2)].filter(
@@ -59,7 +53,7 @@ export const timelyService = defineChecker(
         if (until - from <= boundNs || nodes.some((node) => calm.touched.has(node))) continue;
         findings.add({
           kind: 'server-does-not-serve',
-          message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time`,
+          message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
           entries: [],
           time: from + boundNs,
           nodes,
@@ -73,7 +67,7 @@ export const timelyService = defineChecker(
 function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
   // An epoch that ends early in the wait does not explain its rest.
   return roleEndsDuring(evidence, {
-    from: Math.max(from, until - 1e6 * boundMs(evidence.plan)),
+    from: Math.max(from, until - 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster))),
     until,
   }).some((end) => causeOf(end)?.code === 'zxids-used-up');
 }

@@ -71,3 +71,36 @@ export function roleEndsDuring(
 ): readonly EventOf<'RoleEnded'>[] {
   return roleEnds(evidence).filter(({ time = Number.NaN }) => from <= time && time <= until);
 }
+
+/** The spans in which each server served clients with a leader, or alone. One that a crash ends lasts until the server's last event. */
+export const servingOf = derived(({ events }: Pick<ServerEvidence, 'events'>) => {
+  const spans: Open<Span & { readonly node: number }>[] = [];
+  for (const [node, own] of events) {
+    let span: (typeof spans)[0] | undefined;
+    for (const [at, { act, post, incarnation, time = 0 }] of own.entries()) {
+      if (incarnation !== own[at - 1]?.incarnation) span = undefined;
+      const begins =
+        act === 'LeaderEstablished' || act === 'LearnerActivated' || post.role === 'standalone';
+      if (begins && span === undefined) {
+        span = { node, from: time, until: time };
+        spans.push(span);
+      }
+      if (span !== undefined) span.until = time;
+      if (act === 'RoleEnded' || post.role === 'stopped') span = undefined;
+    }
+  }
+  return spans;
+});
+
+/** The time at which a leader first proposed the end of each session. A recovery applies ends without reporting them. */
+export const sessionEndsOf = derived(
+  ({ events }: Pick<ServerEvidence, 'events'>): ReadonlyMap<string, number> => {
+    const ends = new Map<string, number>();
+    for (const own of events.values()) {
+      for (const { act, args, time = 0 } of own)
+        if (act === 'ProposalSent' && args.op === 'closeSession')
+          ends.set(args.session, Math.min(time, ends.get(args.session) ?? time));
+    }
+    return ends;
+  },
+);

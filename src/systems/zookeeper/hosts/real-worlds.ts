@@ -43,7 +43,7 @@ import { serverStage, umpireServer } from './image.ts';
 
 type Say = (text: string) => void;
 
-/** A file that workers or `node` run. It may contain bugs of the zoo, other than those of the server's runtime. */
+/** A file that workers or `node` run. It may contain bugs of the zoo, and has only a part of the server's runtime. */
 export function programFile(
   name: string,
   entryPoint: string,
@@ -53,10 +53,14 @@ export function programFile(
 }
 
 function serverFile(zoo: readonly string[]): Promise<string> {
-  return bundleWith('server', 'src/server/main.ts', zoo, ['src/client/', 'workloads/']);
+  return bundleWith('server', 'src/server/main.ts', zoo, [
+    'src/client/',
+    'src/program/',
+    'workloads/',
+  ]);
 }
 
-/** Leaves out patches of the `foreign` folders, because the bundler refuses a patch whose file is not in the bundle. */
+/** The bundler refuses a patch whose file is not in the bundle, unless it is of the `foreign` folders. */
 function bundleWith(
   name: string,
   entryPoint: string,
@@ -64,11 +68,10 @@ function bundleWith(
   foreign: readonly string[],
 ): Promise<string> {
   const patchesFor = (ids: readonly string[]): SourcePatch[] =>
-    patchesOf(zooEntries(ids)).filter(
-      ({ file }) => !foreign.some((folder) => file.startsWith(folder)),
+    patchesOf(zooEntries(ids)).map((patch) =>
+      Object.assign(patch, { isOptional: foreign.some((folder) => patch.file.startsWith(folder)) }),
     );
-  const bugs = zoo.filter((id) => patchesFor([id]).length > 0);
-  return bundleOnce({ name, entryPoint, bugs, patches: () => patchesFor(bugs) });
+  return bundleOnce({ name, entryPoint, bugs: zoo, patches: () => patchesFor(zoo) });
 }
 
 interface UnderTest {

@@ -75,6 +75,18 @@ export function drawEnsemble(nodes: number, prng?: Prng): EnsembleSpec {
   };
 }
 
+/**
+ * A connected quorum without a fault commits within this time. A server may first have to give up a leader that was lost in silence
+ * (`syncLimit`), and one that found no quorum (`initLimit`).
+ */
+export function progressBoundMs({
+  initLimit,
+  syncLimit,
+  tickTimeMs,
+}: Pick<EnsembleSpec, 'initLimit' | 'syncLimit' | 'tickTimeMs'>): number {
+  return (initLimit + 2 * syncLimit) * tickTimeMs + 2000;
+}
+
 export const OBSERVER_MASTER_PORT = 2889;
 
 /** Clients may have this chroot without any preparation, because the node is in every ensemble. */

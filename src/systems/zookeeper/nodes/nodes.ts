@@ -7,7 +7,9 @@ import { ClientCore } from '../../../client/core/client-core.ts';
 import { ZkError } from '../../../client/core/program.ts';
 import { zk } from '../../../client/core/zk.ts';
 import type { AnsweringSystem, Mode } from '../../../harness/doors/basics.ts';
+import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
+import { explainOutage } from '../facts/outages.ts';
 import { checkerProperties } from '../properties.ts';
 import {
   CHROOT,
@@ -18,6 +20,7 @@ import {
   simulatedConfig,
 } from './cluster.ts';
 import { damageRules } from './damage-rules.ts';
+import { LimitWatch } from './limit-watch.ts';
 import { makeUmpireServer } from './umpire.ts';
 import { decodeZooKeeper } from './wire-tap/decode.ts';
 
@@ -34,7 +37,11 @@ export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goal
   settings: drawSettings,
   configure: simulatedConfig,
   damageRules,
-  makeServer: makeUmpireServer,
+  explainOutage,
+  makeServer(config: ServerConfig) {
+    const watch = new LimitWatch(config);
+    return Object.assign(makeUmpireServer(config), { stepped: watch.stepped.bind(watch) });
+  },
   questions: {
     alive: 'ruok',
     mode: 'srvr',

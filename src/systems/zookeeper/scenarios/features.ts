@@ -8,7 +8,7 @@ import {
   type Scenario,
   type ScriptStep,
 } from '../../../harness/doors/basics.ts';
-import { OBSERVER_MASTER_PORT } from '../nodes/cluster.ts';
+import { OBSERVER_MASTER_PORT, progressBoundMs } from '../nodes/cluster.ts';
 import { drawWeights } from '../nodes/weights.ts';
 
 /** Settings that go with any feature, so that features also meet each other. */
@@ -25,6 +25,9 @@ const sparesVoters = ({ family, needs }: FaultKind): boolean =>
 
 /** The scripts count on these timeouts. */
 export const brisk = { tickTimeMs: 200, initLimit: 5, syncLimit: 3 };
+
+/** A fault of this length leaves the rule of progress the time to judge the others, also after the fault's own probes. */
+const BEYOND_BOUND_MS = 1.5 * progressBoundMs(brisk);
 
 /** All victims come back at once. */
 export const powerLoss: ScriptStep = { fault: 'power-loss', params: { staggerMs: 0 } };
@@ -173,26 +176,28 @@ export const features: readonly Scenario[] = [
     name: 'long faults',
     why: 'Each fault outlasts the bound within which the other servers have to commit.',
     nodes: [3, 3, 5],
-    timeLimitMs: 30_000,
+    timeLimitMs: 5 * BEYOND_BOUND_MS,
     calm: 10,
-    nemesisIntervalMs: 10_000,
+    nemesisIntervalMs: BEYOND_BOUND_MS,
+    faultLengthMs: BEYOND_BOUND_MS,
     settings: (prng) => ({ ...companions(prng), ...brisk }),
   },
   {
     name: 'a stalled disk',
-    why: "The leader's disk takes longer than `syncLimit` for a flush, while writes wait for it.",
+    why: "The leader's disk takes longer for a flush than the others have to commit without it, while writes wait for it.",
     workloads: ['register', 'counter', 'unique-ids'],
     nodes: [3],
-    timeLimitMs: 4000,
+    timeLimitMs: BEYOND_BOUND_MS + 2000,
+    calm: 2,
     simulation: fastDisks,
     settings: { ...brisk, backlogBytes: 0 },
     script: ({ prng }) => [
       {
         fault: 'slow-disk',
         target: 'leader',
-        params: { delayMs: 1500 },
+        params: { delayMs: BEYOND_BOUND_MS },
         atMs: prng.int(500, 1000),
-        forMs: 1500,
+        forMs: BEYOND_BOUND_MS,
       },
     ],
     goals: ['leader gave up because of its disk'],

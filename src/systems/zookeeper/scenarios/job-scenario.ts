@@ -48,8 +48,7 @@ export interface ScenarioPlan {
 
 const groups = {
   file: '000',
-  trunk: '001',
-  branch: '002',
+  generated: '002',
   search: '003',
   duel: '004',
   mutant: '005',

@@ -177,7 +177,8 @@ export function demandRefusal({ machine, process }: SearchedServer, files: Serve
   const before = machine.hash();
   const { storage, database } = process;
   const result = process.complete<RecoveryResult>((done) => storage.recover(database, done));
-  demand(!result.ok && !result.isLoss, 'The server accepted the files, or took them for damage.');
+  demand(!result.ok, 'The server accepted the files of a newer format.');
+  demand(!result.isLoss, `The server took a newer format for damage: ${result.reason}.`);
   demand(before === machine.hash(), 'The server changed the files that it refused.');
   machine.replaceFiles(original);
 }

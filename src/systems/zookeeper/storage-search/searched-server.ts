@@ -113,7 +113,7 @@ export class SearchedServer {
     demand(result.replayed.length === afterSnapshot.length, 'The window for DIFF is incomplete.');
     const { files } = this.machine;
     demandWholeLogs(files, oracle);
-    const left = [...files.keys()].find((name) => name.endsWith('.tmp'));
+    const left = [...files.keys()].find((name) => /version-2\/.*\.tmp$/.test(name));
     demand(left === undefined, `The recovery left ${left} behind.`);
   }
 
@@ -123,7 +123,8 @@ export class SearchedServer {
     const result = this.#keepingFiles<RecoveryResult>((done) => storage.recover(database, done));
     demand(!tree.isViewOpen, 'An abandoned snapshot keeps its view of the tree.');
     if (!this.machine.hasFailedRead) return result;
-    demand(!result.ok && !result.isLoss, 'The server ignored a read error, or took it for damage.');
+    demand(!result.ok, 'The server ignored a read error.');
+    demand(!result.isLoss, `The server took a read error for damage: ${result.reason}.`);
     return this.machine.exit(result.reason);
   }
 
@@ -215,14 +216,12 @@ export class SearchedServer {
     const { storage, database } = this.process;
     this.choices.note('It takes a snapshot.');
     const zxid = database.lastProcessedZxid;
-    const { ok } = this.process.complete<StorageResult>((done) => {
+    const result = this.process.complete<StorageResult>((done) => {
       storage.takeSnapshot(database, this.#afterFlush(zxid, done));
       meanwhile?.();
     });
-    demand(
-      ok && this.machine.isDurable(storage.snapshotPath(zxid)),
-      'The snapshot is not durable.',
-    );
+    demand(result.ok, `The snapshot failed: ${!result.ok && result.reason}.`);
+    demand(this.machine.isDurable(storage.snapshotPath(zxid)), 'The snapshot is not durable.');
   }
 
   purge(): void {

@@ -29,6 +29,7 @@ import {
 } from './histories.ts';
 import { interfere } from './other-programs.ts';
 import { SearchedServer } from './searched-server.ts';
+import { sideFiles } from './side-files.ts';
 
 /** `isLast` is false if another fault follows. */
 function crash(server: SearchedServer, work: Procedure, loss: Loss, isLast = true): void {
@@ -186,6 +187,7 @@ const faults = {
       damageNewestOne(server);
     }
   },
+  'side-files': sideFiles,
 } satisfies Record<string, Procedure>;
 
 export const storageSearches: ReadonlyMap<string, Subject> = new Map(

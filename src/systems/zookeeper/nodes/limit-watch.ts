@@ -1,0 +1,143 @@
+/**
+ * Plans lower limits, so that little data reaches the code at them. A server that passes a low limit comes to no harm, while it would at
+ * the real one. So this code measures the effects of each step against the limits, and adds a line to the log for the checker `kept-limits`.
+ */
+import type { ConnectionId } from '../../../base/core.ts';
+import type { FileRequest } from '../../../base/file.ts';
+import type { ServerConfig } from '../../../server/core/context/config.ts';
+import {
+  Listener,
+  type ServerEffect,
+  type ServerEvent,
+} from '../../../server/core/context/seam.ts';
+import { type Thresholds, thresholdsOf } from '../../../server/core/context/thresholds.ts';
+import { intAt } from '../../../wire/jute.ts';
+import { PacketType } from '../../../wire/quorum.ts';
+import { LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+
+export const LIMIT_EXCEEDED = 'a limit is exceeded';
+
+/** These packets overtake the others, and need no credit. */
+const OVERTAKING: readonly number[] = [PacketType.ping, PacketType.ack];
+
+interface Flow {
+  readonly kind: 'client' | 'election' | 'quorum';
+  inFlightBytes: number;
+  sendCount: number;
+  isPaused: boolean;
+}
+
+export class LimitWatch {
+  readonly #config: ServerConfig;
+  readonly #limits: Thresholds;
+  readonly #flows = new Map<ConnectionId, Flow>();
+  /** By the path of a snapshot that is being written. */
+  readonly #unflushedBytes = new Map<string, number>();
+  readonly #exceeded = new Set<keyof Thresholds>();
+  #effects: ServerEffect[] = [];
+
+  constructor(config: ServerConfig) {
+    this.#config = config;
+    this.#limits = thresholdsOf(config);
+  }
+
+  /** Takes an event with the effects of its step. */
+  stepped(event: ServerEvent, effects: ServerEffect[]): void {
+    this.#effects = effects;
+    if (event.type === 'connection-accepted') {
+      const { listener } = event;
+      this.#open(
+        event.connection,
+        listener === Listener.quorum || listener === Listener.election ? listener : 'client',
+      );
+    } else if (event.type === 'connection-closed') this.#flows.delete(event.connection);
+    else if (event.type === 'bytes-drained') {
+      const flow = this.#flows.get(event.connection);
+      if (flow !== undefined) flow.inFlightBytes -= event.sizeBytes;
+    }
+    let expiredCount = 0;
+    let isOverCredit = false;
+    for (const effect of effects) {
+      if (effect.type === 'file') this.#request(effect.request);
+      else if (effect.type === 'trace' && effect.event.act === 'SessionExpired') expiredCount++;
+      else if ('connection' in effect) isOverCredit = this.#use(effect) || isOverCredit;
+    }
+    this.#measure('expiryBatch', expiredCount, 'sessions expired in one step');
+    if (!isOverCredit) return;
+    for (const { kind, inFlightBytes, isPaused } of this.#flows.values())
+      if (kind === 'client' && !isPaused)
+        this.#measure(
+          'clientCreditBytes',
+          inFlightBytes,
+          'bytes were in flight to a client that it went on reading',
+        );
+  }
+
+  #open(connection: ConnectionId, kind: Flow['kind']): void {
+    this.#flows.set(connection, { kind, inFlightBytes: 0, sendCount: 0, isPaused: false });
+  }
+
+  /** Returns true if a client's connection has more in flight than its credit. */
+  #use(effect: ServerEffect & { readonly connection: ConnectionId }): boolean {
+    if (effect.type === 'dial') {
+      // After a change of the members, the ports may be others than the configured ones.
+      const { servers } = this.#config;
+      if (servers.some(({ electionPort }) => electionPort === effect.port))
+        this.#open(effect.connection, 'election');
+      if (servers.some(({ quorumPort }) => quorumPort === effect.port))
+        this.#open(effect.connection, 'quorum');
+    }
+    const flow = this.#flows.get(effect.connection);
+    if (flow === undefined) return false;
+    if (effect.type === 'close') this.#flows.delete(effect.connection);
+    else if (effect.type === 'send') this.#send(flow, effect.bytes);
+    else flow.isPaused = effect.type === 'pause-reading';
+    return flow.kind === 'client' && flow.inFlightBytes > this.#limits.clientCreditBytes;
+  }
+
+  /** A message needs credit for its first byte. The first one of an election link introduces the server, and needs none. */
+  #send(flow: Flow, bytes: Uint8Array): void {
+    const what = 'bytes were in flight to another server when it sent more';
+    if (flow.kind === 'election' && flow.sendCount++ > 1)
+      this.#measure('electionCreditBytes', flow.inFlightBytes, what);
+    if (flow.kind === 'quorum' && bytes.length >= 4 && !OVERTAKING.includes(intAt(bytes, 0)))
+      this.#measure('peerCreditBytes', flow.inFlightBytes, what);
+    flow.inFlightBytes += bytes.length;
+  }
+
+  #request(request: FileRequest): void {
+    const { kind, path } = request;
+    const isSnapshot = path.includes('/snapshot.');
+    if (kind === 'flush' || kind === 'create') this.#unflushedBytes.delete(path);
+    if (!('bytes' in request)) return;
+    const { length } = request.bytes;
+    if (path.includes('/aside.')) this.#measure('copyBytes', length, 'bytes were copied at once');
+    else if (path.includes('/log.'))
+      this.#measure(
+        'groupBytes',
+        length - LOG_SEAL_SIZE_BYTES,
+        'bytes of the log were written for one flush',
+      );
+    else if (isSnapshot) {
+      const unflushedBytes = this.#unflushedBytes.get(path) ?? 0;
+      this.#measure(
+        'snapshotFlushBytes',
+        unflushedBytes,
+        'bytes of a snapshot were not flushed when it wrote more',
+      );
+      this.#unflushedBytes.set(path, unflushedBytes + length);
+    }
+  }
+
+  #measure(name: keyof Thresholds, value: number, what: string): void {
+    const limit = this.#limits[name];
+    if (value <= limit || this.#exceeded.has(name)) return;
+    this.#exceeded.add(name);
+    this.#effects.push({
+      type: 'log',
+      level: 'warn',
+      message: LIMIT_EXCEEDED,
+      fields: { name, value, limit, what },
+    });
+  }
+}
