@@ -3,7 +3,7 @@
  * run depends on anything else but the plan (in simulation) and the world (elsewhere).
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Behaviour, BehaviourStep } from './behaviour.ts';
 
 export const PLAN_VERSION = 1;

@@ -1,6 +1,6 @@
 /** Writes plans as files and reads them back: checked completely, refused with one clear sentence. */
 import { readFileSync, statSync } from 'node:fs';
-import { z } from 'zod';
+import * as z from 'zod';
 import { decodeText, EncodingError } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { isThisVersion } from '../../build/umpire-version.ts';

@@ -1,5 +1,5 @@
 /** The format of `runs.ndjson`, in which shards and campaigns store one run in each line. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { verdicts } from '../../checker/doors/results.ts';
 import type { StoredFormat } from '../support/stored-format.ts';
 

@@ -1,6 +1,6 @@
 /** Reads what a job, a comparison or `tolerance` has stored, as the input of its reports. */
 import { existsSync } from 'node:fs';
-import { z } from 'zod';
+import * as z from 'zod';
 import { counted } from '../../base/counted.ts';
 import type { DiscoveryNumbers, Strip } from '../../checker/doors/checks.ts';
 import { verdicts } from '../../checker/doors/results.ts';

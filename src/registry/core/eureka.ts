@@ -1,5 +1,5 @@
 /** Eureka's API: its paths below `/eureka/v2` or `/eureka`, and its JSON. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { unreachable } from '../../base/assert.ts';
 import type { HttpRequest, HttpResponse } from './http.ts';
 import {

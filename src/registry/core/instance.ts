@@ -1,5 +1,5 @@
 /** An instance of a service, in Eureka's JSON. Fields that the registry does not need are kept as they came. */
-import { z } from 'zod';
+import * as z from 'zod';
 
 const instanceSchema = z.looseObject({
   app: z.string().min(1),

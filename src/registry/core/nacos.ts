@@ -2,7 +2,7 @@
  * The part of Nacos' v1 API that clients need, below `/nacos/v1/ns`. Its default namespace and Eureka's
  * API show one list. Instances with `ephemeral=false` are kept by ZooKeeper.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { HttpRequest, HttpResponse } from './http.ts';
 import {
   DEFAULT_CLUSTER,

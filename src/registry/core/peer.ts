@@ -2,7 +2,7 @@
  * The changes that one peer has to learn of. They wait in a queue, leave in batches, and are sent again while the peer
  * cannot be reached: this is hinted handoff. A change that has waited too long is dropped.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { RegistryConfig } from './config.ts';
 import type { HttpResponse } from './http.ts';
 import type { HttpBase, HttpCalls } from './http-calls.ts';

@@ -2,7 +2,7 @@
  * Read repair, as Cassandra does it; Eureka has none. A look-up of one application compares the copies of all servers
  * that answer, and brings each up to date. So it repairs only what is looked up.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { HttpResponse } from './http.ts';
 import type { HttpCalls } from './http-calls.ts';
 import { parseJson, readInstance } from './instance.ts';

@@ -5,7 +5,7 @@
  * It opens no port. Requests come from server.ts in a simulation, and from node:http in a process.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Core, Effects } from '../../base/core.ts';
 import { hostPort } from '../../base/host-port.ts';
 import type { ServerEffect, ServerEvent } from '../../base/server-core.ts';

@@ -1,5 +1,5 @@
 /** Checks the parameters in a stored plan, which may have been edited. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Plan } from '../../harness/doors/basics.ts';
 import { planMistake } from '../../harness/doors/simulation.ts';
 import { namesProblem, type TestParams } from './params.ts';

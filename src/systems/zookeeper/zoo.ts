@@ -6,7 +6,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { SourcePatch } from '../../build/bundle.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import { describeMutation, MUTANT_PREFIX, mutationOf, patchOf } from '../../build/mutation.ts';

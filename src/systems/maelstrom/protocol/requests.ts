@@ -2,7 +2,7 @@
  * The requests of each workload, with the fields of the request and of its reply. Replies are validated against this
  * table. `umpire maelstrom workloads` prints it, and `docs/reference/workloads.md` has a copy.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { isSameValue } from '../../../checker/doors/results.ts';
 import type { Body } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
