@@ -223,7 +223,9 @@ export function timelineSection(input: ReportInput, failure?: Failure, caption =
       failure,
       isCode,
     } = factsOf(input).notes('search')[0]?.value ?? {};
-    if (isCode === true) return html``;
+    if (isCode === true && failure === undefined) return html``;
+    if (isCode === true)
+      return html`<section id="case"><h2>The smallest program that fails</h2><pre class="story">${story.join('\n')}</pre></section>`;
     return html`<section id="case"><h2>The ${failure === undefined ? 'last' : 'failed'} case of ${plan.search.name}</h2>${caption}
 <ol>${story.map((line) => html`<li>${faults.includes(line) ? html`<b>${line}</b>` : line}</li>`)}
 ${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></section>`;

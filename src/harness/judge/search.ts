@@ -12,7 +12,7 @@ export const searchChecker: Checker<Evidence> = {
   check: (evidence) =>
     factsOf(evidence)
       .notes('search')
-      .map(({ value: { property, cases, failure, story, isCode }, index }) => {
+      .map(({ value: { property, cases, failure }, index }) => {
         const asked = evidence.plan.search as PlanSearch;
         const result = { checker: 'search', property, looked: cases, items: 'cases' };
         if (failure === undefined) {
@@ -21,9 +21,7 @@ export const searchChecker: Checker<Evidence> = {
           return { ...result, verdict: 'pass', summary, anomalies: [] };
         }
         const message = `${failure.replace(/\.$/, '')} (search ${asked.name})`;
-        const anomalies = [
-          { kind: 'case-failed', message, entries: [index], ...(isCode && { story }) },
-        ];
+        const anomalies = [{ kind: 'case-failed', message, entries: [index] }];
         return { ...result, verdict: 'violation', summary: message, anomalies };
       }),
 };

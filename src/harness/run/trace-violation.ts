@@ -28,7 +28,7 @@ export function withMessageTrace(
   workload: Workload,
   settings: SimulatedSettings,
 ): Recording {
-  if (result.verdict !== 'violation') return recording;
+  if (result.verdict !== 'violation' || plan.search !== undefined) return recording;
   const recorder = new MessageRecorder();
   const isSameRun = traceHashOf(plan, workload, { ...settings, recorder }) === result.traceHash;
   if (!isSameRun || recorder.messages.length === 0) return recording;

@@ -69,7 +69,7 @@ export function saveFailures(
     isMinimal,
     needs: isTimed(plan)
       ? inWordsOf(plan, () => describeLikelihood(run.result))
-      : [`shrunk to ${sizeOf(plan)}; ${run.result.reasons[1]}`],
+      : [[`shrunk to ${sizeOf(plan)}`, ...run.result.reasons.slice(1, 2)].join('; ')],
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;

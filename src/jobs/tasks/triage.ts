@@ -4,6 +4,7 @@ import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import type { ArgumentsFor, RunResult } from '../../harness/doors/basics.ts';
 import {
+  factsOf,
   groupByProperty,
   INTERRUPTED,
   isFailure,
@@ -54,7 +55,10 @@ export class Triage {
       const run = many.kept.find(
         ({ result }) => result.world === 'simulation' && isSameRun(result, results[0]),
       );
-      const shrunk = run && (await shrinkFailure(run, shrinkMs, this.#given));
+      // A search of programs has shrunk its failure by itself.
+      const isShrunk =
+        run === undefined || factsOf(run.recording).notes('search')[0]?.value.isCode === true;
+      const shrunk = isShrunk ? undefined : await shrinkFailure(run, shrinkMs, this.#given);
       return { property, results: results as [RunResult], shrunk };
     };
     const groups: TriagedGroup[] = [];

@@ -57,7 +57,7 @@ function demandOrder({ sent }: Session, history: PlainHistory, answered: Readonl
   let last: { readonly call: Made; readonly zxid: number } | undefined;
   for (const call of sent) {
     const decided = history.decided.get(call);
-    const isWrite = typeof decided?.replies === 'object';
+    const isWrite = decided?.hasEffect === true;
     const zxid = isWrite ? decided.zxid : answered.has(call) ? call.reply?.zxid : undefined;
     if (zxid === undefined) continue;
     demand(

@@ -37,6 +37,8 @@ export interface Change {
 /** The replies to the parts of a write. */
 export interface Decided {
   readonly zxid: number;
+  /** A refused write has none. It may come after later calls, if its connection has ended. */
+  readonly hasEffect?: boolean;
   readonly replies: readonly PlainReply[] | 'SessionExpired' | 'SessionMoved';
 }
 
@@ -195,7 +197,7 @@ export class PlainHistory {
     demand(!this.decided.has(call), `The log has ${call.text()} twice.`);
     const later = session.sent
       .slice(session.sent.indexOf(call))
-      .find((one) => this.#hasWritten(one));
+      .find((one) => this.decided.get(one)?.hasEffect);
     const isLate =
       session.seen.findLast((one) => one.type === 'connected')?.link !== call.sent?.link;
     const isRefused = isRefusal(txn);
@@ -208,7 +210,7 @@ export class PlainHistory {
       return false;
     }
     demand(
-      later === undefined,
+      isRefused || later === undefined,
       `${call.text()} was decided after the later call ${later?.text()}.`,
     );
     const context = {
@@ -224,7 +226,7 @@ export class PlainHistory {
       isRefused === (error !== undefined),
       `The servers ${isRefused ? 'refused' : 'accepted'} ${call.text()}, but the plain tree ${error === undefined ? 'accepts it' : `answers ${error}`}.`,
     );
-    this.decided.set(call, { zxid, replies });
+    this.decided.set(call, { zxid, replies, hasEffect: !isRefused });
     return !isRefused;
   }
 
@@ -250,10 +252,6 @@ export class PlainHistory {
         )) ||
       this.#tree;
     return this.#tree.multi(writes, { ...context, quotasOf });
-  }
-
-  #hasWritten(call: Made): boolean {
-    return typeof this.decided.get(call)?.replies === 'object';
   }
 
   /** The servers may delete the node after this time. */
