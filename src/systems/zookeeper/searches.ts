@@ -37,6 +37,12 @@ const onSite: readonly (readonly [string, Subject, Property, sample: number, run
   ['runtime/timers', timersCase('server'), 'Runtime broken', 150, 2],
   ['client/sockets', socketsCase('client'), 'Client broken', 100, 4],
   ['client/timers', timersCase('client'), 'Client broken', 100, 1],
+  // No job runs these. Stored plans name them, and generated programs cover their subjects.
+  ...['client', 'client-pairs'].flatMap((part) =>
+    ['requests', 'persistent-watch'].map(
+      (name) => [`${part}/${name}`, programSearch(false), 'Wrong answer', 50, 0] as const,
+    ),
+  ),
 ];
 
 export const search: Workload = {
@@ -59,7 +65,7 @@ export const search: Workload = {
         sample,
         runs,
         isOnSite: true,
-        ...(name.endsWith('programs') && { isCode: true }),
+        ...(property === 'Wrong answer' && { isCode: true }),
       },
     ]),
     ...named('client', clientSearches(1), 'Client broken'),

@@ -22,6 +22,7 @@ import { readServerDisk, seenThrough } from './facts/disk-evidence.ts';
 import { readsDurableStates } from './facts/durable-state.ts';
 import type { Evidence } from './facts/evidence.ts';
 import { readSetups } from './facts/given-configuration.ts';
+import { explainOutage } from './facts/outages.ts';
 import { keptFiles } from './facts/purged-logs.ts';
 import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
@@ -54,6 +55,7 @@ export function serversOf({ system = 'umpire' }: Pick<Plan, 'system'>): SystemNa
 /** A ZooKeeper ensemble as a system under test. */
 export const zookeeper: AnsweringSystem = {
   ...zookeeperNodes,
+  explainOutage,
   tune,
   client(options, observed, cluster) {
     const core = zookeeperNodes.client(options, observed, cluster);

@@ -6,9 +6,7 @@ import * as values from './values.ts';
 import * as views from './views.ts';
 
 const plays: Readonly<Record<string, Play>> = {
-  requests: values.requests,
   'one-shot-watch': views.oneShotWatch,
-  'persistent-watch': views.persistentWatch,
   'watched-node': views.watchedNode,
   providers: views.providers,
   group: views.group,

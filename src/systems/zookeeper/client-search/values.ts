@@ -1,18 +1,18 @@
-/** The cases of requests and recipes whose effect must happen at most once: counters, queues and ids. */
-import { type Program, ZkError, type ZkRequest } from '../../../client/core/program.ts';
+/** The cases of recipes whose effect must happen at most once: counters, queues and ids. */
+import { type Program, ZkError } from '../../../client/core/program.ts';
 import {
   counterValue,
   increment,
   NotAttemptedError,
 } from '../../../client/core/recipes/counter.ts';
 import { put, take } from '../../../client/core/recipes/queue.ts';
-import { hasCode, retried } from '../../../client/core/recipes/retry.ts';
+import { hasCode } from '../../../client/core/recipes/retry.ts';
 import { takeSegment } from '../../../client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../../client/core/recipes/snowflake.ts';
 import { nextId } from '../../../client/core/recipes/unique-id.ts';
 import { toText, zk } from '../../../client/core/zk.ts';
 import { demand } from '../../../harness/doors/basics.ts';
-import { type Actor, abortable, type Bench, beats, codeOf, DIR, type Play } from './bench.ts';
+import { type Actor, type Bench, beats, codeOf, DIR, type Play } from './bench.ts';
 import { BEAT_MS, SESSION_MS } from './frame-faults.ts';
 import { WALL_MS } from './searched-client.ts';
 
@@ -20,47 +20,6 @@ function demandGrowing(values: readonly (bigint | number | string)[], subject: s
   const isGrowing = values.every((value, at) => at === 0 || (values[at - 1] ?? value) < value);
   demand(isGrowing, `${subject} do not grow: ${values.join(', ')}.`);
 }
-
-export const requests: Play = (bench) => {
-  const known = new Map<string, boolean>();
-  const createOf = (name: string): ZkRequest => ({
-    op: 'create',
-    path: `${DIR}/${name}`,
-    data: null,
-    mode: 'persistentSequential',
-  });
-  bench.test('a');
-  bench.start({ name: 'a' }, function* (self) {
-    yield* retried(zk, () => zk.addAuth('digest', 'ann:secret'));
-    for (const names of ['abc', 'de']) {
-      const answers = yield* abortable(self, zk.pipeline([...names].map(createOf)));
-      for (const [at, answer] of (answers ?? []).entries()) {
-        const name = names.charAt(at);
-        if (answer instanceof ZkError) {
-          if (answer.definite) known.set(name, false);
-        } else {
-          demand(answer.path?.startsWith(`${DIR}/${name}`) === true, `${name} got ${answer.path}.`);
-          known.set(name, true);
-        }
-      }
-    }
-    const identities = yield* retried(zk, zk.whoAmI);
-    demand(
-      identities.some(({ user }) => user === 'ann'),
-      'It has lost its identity.',
-    );
-    const code = yield* codeOf(zk.close());
-    demand(code !== undefined || !bench.isAlive(self), 'Its session outlived a successful close.');
-  });
-  bench.run();
-  const { children } = bench.ask(zk.getChildren(DIR));
-  const created = children
-    .toSorted((one, other) => Number(one.slice(1)) - Number(other.slice(1)))
-    .map((name) => name.charAt(0));
-  demandGrowing(created, 'The requests that took effect');
-  for (const [name, isCreated] of known)
-    demand(created.includes(name) === isCreated, `The answer to the creation of ${name} is wrong.`);
-};
 
 export const counter: Play = (bench) => {
   const values: number[] = [];

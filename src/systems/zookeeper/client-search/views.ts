@@ -1,6 +1,6 @@
 /** The cases of watches, and of the recipes that keep a view or a registration up to date. */
 
-import type { Program, WatchFired, WatchMode } from '../../../client/core/program.ts';
+import type { Program, WatchFired } from '../../../client/core/program.ts';
 import { observeMembers } from '../../../client/core/recipes/group.ts';
 import { type Observer, observe, readIfThere } from '../../../client/core/recipes/observe.ts';
 import * as service from '../../../client/core/recipes/registration.ts';
@@ -100,34 +100,6 @@ export const largeWatches: Play = (bench) => {
     for (const { watch } of watches) yield* zk.awaitWatch(watch);
   });
   bench.run();
-};
-
-export const persistentWatch: Play = (bench) => {
-  const mode = bench.choices.pick<WatchMode>(['persistent', 'persistentRecursive']);
-  const path = mode === 'persistent' ? NODE : DIR;
-  const made = write(bench, LIFE);
-  /** The client has got the events of so many changes, or knows that it has missed them. */
-  let known: number | undefined;
-  let hasEnded = false;
-  bench.test('watcher');
-  const watcher = bench.start({ name: 'watcher', isEndless: true }, function* (self) {
-    const { watch, zxid } = yield* retried(zk, () => zk.addWatch(path, mode));
-    known = made.filter((change) => (change.zxid ?? zxid + 1n) <= zxid).length;
-    // The end of another program with the same watch must not end this one.
-    self.client.submit(zk.addWatch(path, mode));
-    while (!hasEnded) {
-      const fired = yield* zk.awaitWatch(watch);
-      bench.note(self, `gets ${fired.type} from its ${mode} watch`);
-      if (fired.type === 'session') hasEnded = true;
-      else if (fired.type === 'eventsMissed') known = made.length;
-      else
-        demand(fired.type === made[known++]?.type && fired.path === NODE, 'That event is wrong.');
-    }
-  });
-  bench.run();
-  if (known === undefined) return;
-  demand(hasEnded || known === made.length, `The watch never gave ${made[known]?.type}.`);
-  demand(hasEnded || bench.isAlive(watcher), 'The watch never gave the end of its session.');
 };
 
 type Report = (data: Uint8Array | null | undefined) => void;

@@ -9,7 +9,6 @@ import { zk } from '../../../client/core/zk.ts';
 import type { AnsweringSystem, Mode } from '../../../harness/doors/basics.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
-import { explainOutage } from '../facts/outages.ts';
 import { checkerProperties } from '../properties.ts';
 import {
   CHROOT,
@@ -37,7 +36,6 @@ export const zookeeperNodes: Omit<AnsweringSystem, 'causes' | 'checkers' | 'goal
   settings: drawSettings,
   configure: simulatedConfig,
   damageRules,
-  explainOutage,
   makeServer(config: ServerConfig) {
     const watch = new LimitWatch(config);
     return Object.assign(makeUmpireServer(config), { stepped: watch.stepped.bind(watch) });

@@ -161,20 +161,21 @@ function callsAt(path: Arbitrary<string>, signalOneIn: number): Weighted<Call> {
 }
 
 const role = constantFrom(...ROLES);
-const setup: Arbitrary<ClientSetup> = record({
-  chroot: constantFrom('', '', '', '', '/a'),
-  to: role,
-  options: some<ClientSetup['options']>({
-    sessionTimeoutMs: [2, constant(3000)],
-    connectTimeoutMs: [4, constantFrom(5000, Infinity)],
-    signal: [6, controller],
-    maxRequestBytes: [6, constant(SIZE_LIMIT_BYTES)],
-    maxReplyBytes: [6, constant(SIZE_LIMIT_BYTES)],
-    sasl: [8, constant(SASL_USER)],
-    canBeReadOnly: [6, constant(true)],
-    externals: [2, constant(true)],
-  }).map((options) => ({ seed: '1', ...options })),
-});
+const setupWith = (chroots: readonly string[]): Arbitrary<ClientSetup> =>
+  record({
+    chroot: constantFrom(...chroots),
+    to: role,
+    options: some<ClientSetup['options']>({
+      sessionTimeoutMs: [2, constant(3000)],
+      connectTimeoutMs: [4, constantFrom(5000, Infinity)],
+      signal: [6, controller],
+      maxRequestBytes: [6, constant(SIZE_LIMIT_BYTES)],
+      maxReplyBytes: [6, constant(SIZE_LIMIT_BYTES)],
+      sasl: [8, constant(SASL_USER)],
+      canBeReadOnly: [6, constant(true)],
+      externals: [2, constant(true)],
+    }).map((options) => ({ seed: '1', ...options })),
+  });
 
 /** An operator sets a quota with these calls. */
 function quotaSteps(quota: string): Step[] {
@@ -199,6 +200,34 @@ const firstNode = (path: string): Arbitrary<Step[]> =>
     { client: 0, call: { method: 'create', args: [path, null], options }, isAwaited: true },
   ]);
 
+/** The changes that fire each kind of watch on a node. */
+const CHANGES: readonly ((path: string) => readonly [method: string, ...args: unknown[]])[] = [
+  (path) => ['create', path, null],
+  (path) => ['setData', path, 'z'],
+  (path) => ['create', childOf(path), null],
+  (path) => ['setData', path, null],
+  (path) => ['delete', childOf(path)],
+  (path) => ['delete', path],
+];
+const childOf = (path: string): string => `${path === '/' ? '' : path}/z`;
+
+/** A watch that was lost shows only when its node changes. So most programs end with changes of each node that they watch. */
+function changesAfter(steps: readonly Step[], changes: typeof CHANGES): Step[] {
+  const watched = new Map(
+    steps.flatMap((step) =>
+      'call' in step && (step.call.options.watch || step.call.method === 'addWatch')
+        ? [[step.call.args[0] as string, step.client] as const]
+        : [],
+    ),
+  );
+  return [...watched].flatMap(([path, client]) =>
+    changes.map((change) => {
+      const [method, ...args] = change(path);
+      return { client, call: { method, args, options: {} }, isAwaited: true };
+    }),
+  );
+}
+
 export function programs(choices: Choices): Arbitrary<Program> {
   const boundaries = Array.from({ length: choices.pick([0, 1, 1, 2]) }, () =>
     choices.pick(BOUNDARY_PATHS),
@@ -207,6 +236,8 @@ export function programs(choices: Choices): Arbitrary<Program> {
   const often = <T>(entries: Weighted<T>): Weighted<T> =>
     entries.map(([weight, arbitrary]) => [choices.chance(200) ? 5 * weight : weight, arbitrary]);
   const client = nat(2);
+  // If all clients share a chroot, the first call creates its node.
+  const isRooted = choices.chance(200);
   const abortsOften = choices.chance(200);
   const call = weighted(...often(callsAt(path, abortsOften ? 2 : 12)));
   const step = weighted<Step>(
@@ -241,17 +272,29 @@ export function programs(choices: Choices): Arbitrary<Program> {
     .map(formatQuota)
     .map(quotaSteps);
   const first = tuple<Step[][]>(
-    weighted<Step[]>([7, constant([])], [1, quota]),
+    isRooted
+      ? constant([
+          {
+            client: 0,
+            call: { method: 'create', args: ['/', null], options: {} },
+            isAwaited: true,
+          },
+        ])
+      : weighted<Step[]>([6, constant([])], [1, quota]),
     ...['/a', '/a/b'].map((node) => weighted<Step[]>([1, constant([])], [2, firstNode(node)])),
   );
   // fast-check shrinks the members in their order. So it leaves out steps before it makes the others simpler.
   return record({
     kept: subarray(Array.from({ length: STEPS_MAX }, (_, index) => index)),
+    changes: weighted([1, subarray([...CHANGES])], [3, constant([...CHANGES])]),
     first,
-    clients: array(setup, { minLength: 2, maxLength: 3 }),
+    clients: array(setupWith(isRooted ? ['/r'] : ['', '', '', '', '', '/a']), {
+      minLength: 2,
+      maxLength: 3,
+    }),
     all: tuple(...Array.from({ length: STEPS_MAX }, () => step)),
-  }).map(({ kept, first, clients, all }) => ({
-    clients,
-    steps: [...first.flat(), ...kept.map((index) => all[index] as Step)],
-  }));
+  }).map(({ kept, changes, first, clients, all }) => {
+    const steps = kept.map((index) => all[index] as Step);
+    return { clients, steps: [...first.flat(), ...steps, ...changesAfter(steps, changes)] };
+  });
 }

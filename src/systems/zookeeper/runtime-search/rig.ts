@@ -1,3 +1,4 @@
+/** What the searches of the runtime share: a computer whose system calls have chosen results, and a core that follows a script. */
 import { messageOf } from '../../../base/thrown.ts';
 import { type Choices, demand } from '../../../harness/doors/basics.ts';
 import {

@@ -32,6 +32,7 @@ describe('the rule of progress', () => {
     const events = Array.from({ length: ticks }, (_, tick) =>
       [act, 'ClockTicked'].map((one) => ({
         act: one,
+        args: { role: 'following', reason: 'the leader is silent' },
         node: 1,
         time: (2 + tick) * 5e8,
         post: { ...idle, ...postAt(tick) },
