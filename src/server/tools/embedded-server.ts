@@ -110,9 +110,9 @@ export interface EmbeddedServer extends AsyncDisposable {
  */
 export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
   const { host = '127.0.0.1' } = options;
-  const [freePort = 0] = options.port === undefined ? await findFreePorts(host, 1) : [];
+  const [port = 0] = options.port ? [options.port] : await findFreePorts(host, 1);
   const directory = openDirectory(options.dataDir);
-  const config = embeddedConfig(options, 1, directory.path, host, options.port ?? freePort, []);
+  const config = embeddedConfig(options, 1, directory.path, host, port, []);
   // The default tick is short so that tests are quick. It must not cut the sessions that a usual server grants.
   const maxSessionTimeoutMs = 20 * (options.tickTimeMs ?? defaultConfig.tickTimeMs);
   const server = new ServerInProcess({ ...config, maxSessionTimeoutMs }, options, {
