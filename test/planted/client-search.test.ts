@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { shrinkPlan } from '../../src/harness/shrink/shrink.ts';
-import { plansIn, searchSlice } from '../../src/main-job/list/searched.ts';
+import { searchSlice } from '../../src/main-job/list/searched.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
+import { plansIn } from '../support/harness/job-plans.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
 
 const plans = plansIn(
@@ -15,9 +16,7 @@ const inRecipe = (name, find, replacement) => [
 ];
 
 const bugs = {
-  requests: ofZoo('accepted-identity-forgotten'),
   'one-shot-watch': ofZoo('watches-not-set-again'),
-  'persistent-watch': ofZoo('gap-hidden-from-recursive-watch'),
   'watched-node': ofZoo('watch-left-after-read'),
   providers: ofZoo('state-confirmed-before-event-is-seen'),
   group: ofZoo('member-data-not-watched'),
@@ -55,7 +54,7 @@ test('a failed search is shrunk to one case with the fault that it needs', () =>
   const simulate = simulatorWith(bugs.counter);
   const fails = (plan) =>
     [simulate(plan, true)].find(({ result }) => result.verdict === 'violation');
-  const pairs = plans.find(({ search }) => search.name === 'client-pairs/counter');
+  const pairs = { ...plans[0], search: { name: 'client-pairs/counter', cases: 1000 } };
   const { plan } = shrinkPlan(pairs, fails(pairs), fails, () => true);
   expect(fails(plan).history[0].value).toMatchObject({
     cases: 1,

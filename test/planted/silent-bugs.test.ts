@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import { testbed } from '../../src/main-job/testbeds/built-in.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
-import { trunkScenarios } from '../../src/systems/zookeeper/scenarios/trunks.ts';
 import { workloads } from '../../workloads/index.ts';
+import { briefScenario } from '../support/harness/job-plans.ts';
 
-const plan = planOf(trunkScenarios('1')[0], { seed: '1', workloads, world: 'simulation' });
+const plan = planOf(briefScenario([]), { seed: '1', workloads, world: 'simulation' });
 
 test.each([
   [[], []],

@@ -8,7 +8,7 @@ import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/main-job/list/default-plans.ts';
-import { familiesOf, gridPlans } from '../../src/main-job/list/job-list.ts';
+import { familiesOf, gridCells } from '../../src/main-job/list/job-list.ts';
 import { lockstep } from '../../src/systems/zookeeper/lockstep/workload.ts';
 import { aimedScenarios, mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';
 import { capScenario } from '../../src/systems/zookeeper/scenarios/cap.ts';
@@ -84,7 +84,7 @@ test('each goal of a scenario is a goal of the system', () => {
 });
 
 test('the grid plans every kind of fault, and every family for each workload', () => {
-  const plans = gridPlans(request, draw).map((drawPlan) => drawPlan());
+  const plans = gridCells(request, draw).map((cell) => cell.draw());
   for (const name of request.workloads) {
     const own = plans.filter(({ workload }) => workload === name).flatMap(({ faults }) => faults);
     expect(familiesOf(own.map(({ kind }) => kind)).sort()).toEqual(familiesOf(usualFaults).sort());
@@ -94,12 +94,12 @@ test('the grid plans every kind of fault, and every family for each workload', (
 });
 
 test('the search for a planted bug gets all plans of the job, and then more', () => {
-  const asked = { ...request, seed: draw.seed, maxRuns: 2 };
+  const asked = { ...request, seed: draw.seed, maxRuns: 2, isNemesisChosen: true };
   const count = defaultPlanCount(asked, draw.workloads);
   const plans = endlessPlans(asked, draw.workloads);
   const seeds = Array.from({ length: count + 3 }, () => plans.next().value.seed);
   const listed = [
-    ...gridPlans(asked, draw).map((drawPlan) => drawPlan()),
+    ...gridCells(asked, draw).map((cell) => cell.draw()),
     planOf(mixedScenario, draw, asked),
   ];
   expect(seeds.slice(0, count)).toEqual(expect.arrayContaining(listed.map(({ seed }) => seed)));

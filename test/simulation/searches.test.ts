@@ -1,16 +1,14 @@
-/** The searches and the branches of the main job. The job runs a slice of them, and `npm run long` runs all. */
-import { describe, expect, test } from 'vitest';
+/** The searches of the main job. The job runs a slice of them, and `npm run long` runs all. */
+import { expect, test } from 'vitest';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkRunnable } from '../../src/harness/run/plan-mistakes.ts';
 import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
 import { listedPlan } from '../../src/main-job/list/job-list.ts';
-import {
-  branchSlice,
-  judgeSearches,
-  plansIn,
-  searchSlice,
-} from '../../src/main-job/list/searched.ts';
+import { generatedSlice, searchSlice } from '../../src/main-job/list/searched.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
+import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
+import { briefScenario, plansIn } from '../support/harness/job-plans.ts';
+import { outsidePromises } from '../support/setup/outside-promises.ts';
 import { sized } from '../support/setup/size.ts';
 
 const request = { nemesis: usualFaults };
@@ -18,6 +16,7 @@ const draw = { seed: '5eed', world: 'simulation', workloads: engine.workloads };
 const run = (plan) =>
   engine.simulate({ plan: parsePlan(formatPlan(plan, null), 'plan'), keep: 'always' });
 const searches = plansIn(searchSlice(request, draw));
+const generated = plansIn(generatedSlice(request, draw));
 const withSearch = (search) => ({ ...searches[0], search });
 
 test.each(searches.map(({ search }) => search.name))(
@@ -52,75 +51,41 @@ test('a path of other code is not a violation', () => {
   });
 });
 
-describe('the branches', () => {
-  const slice = branchSlice(request, draw);
-  const all = [];
-  while (slice.planAt(all.length) !== undefined) all.push(slice.planAt(all.length));
-  const at = (pair, kind, item) =>
-    all.find(({ faults }) => {
-      const { branch, params, target, ...fault } = faults.at(-1);
-      return (
-        branch === pair && fault.kind === kind && params.item === item && target.pick === 'reporter'
-      );
-    });
+test('the searches are drawn again from their seeds', () => {
+  for (const plan of [searches.at(-1), generated.at(-1)])
+    expect(listedPlan(request, draw, plan.seed)).toEqual(plan);
+});
 
-  test('begin with each pair once, also those of healing and reconfiguring servers', () => {
-    const pairs = plansIn(slice).map(({ faults }) => faults.at(-1).branch);
-    expect(pairs.toSorted()).toEqual(
-      [...new Set(all.map(({ faults }) => faults.at(-1).branch))].sort(),
-    );
-    expect(pairs).toContain('SnapshotInstalled while observing and healing');
-    expect(pairs).toContain('MembersActivated while leading and reconfiguring');
-    expect(pairs).toContain('Truncated while following and synchronizing');
-  });
+test.each([...new Set(generated.map(({ search }) => search.name))])(
+  'the search %s passes, and one seed gives one trace',
+  async (name) => {
+    const plan = withSearch({ name, cases: sized(10, 2000) });
+    const [first, second] = await outsidePromises(() => [run(plan).result, run(plan).result]);
+    expect(first.sentence).toMatch(/^[\d,]+ cases .* passed/);
+    expect(second.traceHash).toBe(first.traceHash);
+  },
+  3_600_000,
+);
 
-  test('and the searches are drawn again from their seeds', () => {
-    for (const plan of [all.at(-1), searches.at(-1)])
-      expect(listedPlan(request, draw, plan.seed)).toEqual(plan);
-  });
+test('a stored plan that names a retired search runs generated programs', async () => {
+  const plan = withSearch({ name: 'client-pairs/requests', cases: 2 });
+  expect((await outsidePromises(() => run(plan))).result.verdict).toBe('pass');
+});
 
-  test('repeat their trunk up to the event, and the victim takes no further step', () => {
-    const plan = at('SnapshotInstalled while observing and healing', 'power-loss');
-    const { result, recording } = run(plan);
-    const { requested, healed, nodes } = result.faults.at(1);
-    const prefixOf = ({ events }) =>
-      [...events.values()].flat().filter(({ time }) => time <= requested);
-    const { trunkSeed, ...trunk } = { ...plan, faults: plan.faults.slice(0, -1) };
-    expect(prefixOf(recording)).toEqual(prefixOf(run({ ...trunk, seed: trunkSeed }).recording));
-    const own = recording.events.get(nodes[0]).filter(({ time }) => time < healed);
-    expect(own.find(({ act }) => act === 'SnapshotInstalled').time).toBe(requested);
-    expect(own.at(-1).time).toBe(requested);
-
-    const { unreached } = judgeSearches([result], slice);
-    expect(unreached).toHaveLength(slice.count - 1);
-    expect(unreached).not.toContain(plan.faults.at(-1).branch);
-  });
-
-  test.each([
-    ['flush', 'TxnFlushed', 'ProposalReceived'],
-    ['received', 'ProposalReceived', 'ClockTicked'],
-  ])('can hold back the item %s, which stops %s and not %s', (item, stopped, going) => {
-    const plan = at('ProposalReceived while following', 'hold-back', item);
-    const when = { act: 'ProposalReceived', nth: 1 };
-    const { result, recording } = run({
-      ...plan,
-      faults: [{ ...plan.faults.at(-1), when, heal: { after: 550 } }],
-    });
-    const [{ verified, healRequested, nodes }] = result.faults;
-    const actsIn = (from, until) =>
-      recording.events
-        .get(nodes[0])
-        .filter(({ time }) => from < time && time < until)
-        .map(({ act }) => act);
-    expect(actsIn(verified, healRequested)).toContain(going);
-    expect(actsIn(verified, healRequested)).not.toContain(stopped);
-    expect(actsIn(healRequested, healRequested + 5e7)).toContain(stopped);
-  });
-
-  test('pass', () => {
-    for (const plan of sized(all.slice(-8), all)) {
-      const { verdict, sentence } = run(plan).result;
-      expect(['pass', 'not-exercised'], `${plan.seed}: ${sentence}`).toContain(verdict);
-    }
-  }, 3_600_000);
+test.each([
+  ['flush', 'TxnFlushed', 'ProposalReceived'],
+  ['received', 'ProposalReceived', 'ClockTicked'],
+])('a plan can hold back the item %s, which stops %s and not %s', (item, stopped, going) => {
+  const when = { act: 'ProposalReceived', nth: 1 };
+  const step = { fault: 'hold-back', target: 'reporter', atMs: 200, forMs: 550, when };
+  const { result, recording } = run(planOf(briefScenario([{ ...step, params: { item } }]), draw));
+  const [{ verified, healRequested, nodes }] = result.faults;
+  const actsIn = (from, until) =>
+    recording.events
+      .get(nodes[0])
+      .filter(({ time }) => from < time && time < until)
+      .map(({ act }) => act);
+  expect(actsIn(verified, healRequested)).toContain(going);
+  expect(actsIn(verified, healRequested)).not.toContain(stopped);
+  expect(actsIn(healRequested, healRequested + 5e7)).toContain(stopped);
 });

@@ -15,9 +15,10 @@ const shortOf = (seed, more = {}) =>
 test('the parts take turns, and the random plans begin', () => {
   const turn = [
     ...Array(4).fill('random plans'),
-    ...['searches', 'model plans', 'behaviours in lockstep', 'tolerance', 'scenarios'],
+    ...['programs and runtime', 'searches', 'model plans', 'behaviours in lockstep'],
+    ...['tolerance', 'scenarios'],
   ];
-  expect(namesOf(shortOf('1')).slice(0, 18)).toEqual([...turn, ...turn]);
+  expect(namesOf(shortOf('1')).slice(0, 20)).toEqual([...turn, ...turn]);
 });
 
 test('every short job has both models, and 3 against 4 servers', () => {
@@ -45,18 +46,39 @@ test('every short job has both models, and 3 against 4 servers', () => {
 
 test('successive short jobs cover the searches', () => {
   const seen = new Set();
-  for (let seed = 1; seed <= 6; seed++)
+  for (let seed = 1; seed <= 12; seed++)
     for (const { search } of drawn(shortOf(`${seed}`), 'searches')) seen.add(search.name);
   expect(seen.size).toBeGreaterThan(20);
 });
 
-test('the full job has every search once, and only it has the grid and the branches', () => {
+test('every short job has generated programs, and each search of the runtime', () => {
+  const names = drawn(shortOf('1'), 'programs and runtime').map(({ search }) => search.name);
+  expect(new Set(names)).toEqual(
+    new Set([
+      ...['programs', 'runtime/programs', 'runtime/files', 'runtime/sockets', 'runtime/timers'],
+      ...['client/sockets', 'client/timers'],
+    ]),
+  );
+});
+
+test('the full job has every other search once', () => {
   const list = new SimulatedList(defaultRequest('1'), workloads);
   const rest = list.rest();
   const searches = drawn([...list.short, ...rest], 'searches').map(({ search }) => search.name);
-  expect(searches.sort()).toEqual([...workloads.get('search').searches.keys()].sort());
+  const others = [...workloads.get('search').searches].filter(([, { isOnSite }]) => !isOnSite);
+  expect(searches.sort()).toEqual(others.map(([name]) => name).sort());
   const added = new Set(namesOf(rest).filter((name) => !namesOf(list.short).includes(name)));
-  expect(added).toEqual(new Set(['mixed workloads', 'workloads × faults', 'branches']));
+  expect(added).toEqual(new Set(['mixed workloads']));
+});
+
+test('the full job ends with the pairs of workload and family that no other run has verified', () => {
+  const list = new SimulatedList(defaultRequest('1'), workloads);
+  const planned = (results) => list.completing(results).map(({ draw }) => draw().plan);
+  const all = planned([]);
+  const ofLock = all.filter(({ workload }) => workload === 'lock');
+  const verified = ofLock.map((plan) => engine.simulate({ plan, keep: 'never' }).result);
+  expect(ofLock).not.toEqual([]);
+  expect(planned(verified)).toEqual(all.filter((plan) => !ofLock.includes(plan)));
 });
 
 test('a short job has each fault that the user names', () => {

@@ -26,7 +26,9 @@ describe('the rule of progress', () => {
   const said = (faults, more) =>
     timelyService
       .check(simulated(cluster, faults, { events: new Map(), isSimulated: true, ...more }))
-      .flatMap(({ anomalies }) => anomalies.map(({ message }) => message.split(' from ')[0]));
+      .flatMap(({ anomalies }) =>
+        anomalies.map(({ message }) => message.replace(/ from [^;]*/, '')),
+      );
   /** Server 1 has this state at each tick from 1 s on, and reports `act` before it. */
   const ofServer = (ticks, act, postAt, faults = []) => {
     const events = Array.from({ length: ticks }, (_, tick) =>
@@ -44,13 +46,17 @@ describe('the rule of progress', () => {
 
   test('counts a series of failed elections as one wait', () => {
     expect(electing(8)).toEqual([]);
-    expect(electing(40)).toEqual(['server 1 did not serve']);
+    expect(electing(40)).toEqual([
+      'server 1 did not serve; server 1 last stopped following at 20.500 s (the leader is silent)',
+    ]);
   });
 
   test.each([kill(3), { action: 'cut', from: 3, to: 1 }, { action: 'slow-disk', node: 3 }])(
     'holds while a minority has the fault $action',
     (injection) => {
-      expect(electing(40, fault([3], injection))).toEqual(['server 1 did not serve']);
+      expect(electing(40, fault([3], injection))).toEqual([
+        expect.stringMatching(/^server 1 did not serve;/),
+      ]);
     },
   );
 

@@ -1,0 +1,110 @@
+/** The searches of generated programs and of the runtime find bugs, so none of them passes for nothing. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { projectRoot } from '../../src/build/installation.ts';
+import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { generatedSlice } from '../../src/main-job/list/searched.ts';
+import { createServer } from '../../src/server/index.ts';
+import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
+import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
+import { outsidePromises } from '../support/setup/outside-promises.ts';
+
+const draw = { seed: '1', world: 'simulation', workloads };
+const plan = generatedSlice({ nemesis: usualFaults }, draw).planAt(0);
+const ofZoo = (id) => patchesOf(zooEntries([id]));
+const inFile = (file) => (find, replacement) => [{ file: `src/${file}.ts`, find, replacement }];
+const inFiles = inFile('server/runtime/disk/files');
+const inSocketDriver = inFile('program/socket-driver');
+const searched = async (patches, search) =>
+  (await outsidePromises(() => simulatorWith(patches)({ ...plan, search }, true))).history[0].value;
+
+/** Each row has a bug, its search, its patch, and a part of the failure. */
+const planted = [
+  [
+    'a gap is hidden from a watch',
+    'programs',
+    ofZoo('gap-hidden-from-recursive-watch'),
+    'did not get eventsMissed',
+  ],
+  [
+    'an identity is forgotten',
+    'runtime/programs',
+    ofZoo('accepted-identity-forgotten'),
+    'Client a',
+  ],
+  [
+    'a cancelled timer stays',
+    'runtime/timers',
+    inFile('server/runtime/timers')(
+      'cancel(timer: string): void {',
+      'cancel() {}\nunused(timer) {',
+    ),
+    'although it was not set',
+  ],
+  [
+    'a moved timer stays',
+    'client/timers',
+    inSocketDriver('void {\n    clearTimeout(this.#timers.get(timer));', 'void {'),
+    'The timer',
+  ],
+];
+
+/** These bugs were not planted: the searches found them. */
+const regressions = [
+  [
+    'a failed rename drops the unflushed changes of its target',
+    'runtime/files',
+    inFiles('old?.isClean === false && old.failure === undefined', 'false'),
+    'a power loss would leave other bytes',
+  ],
+  [
+    'a file stays open at a stop',
+    'runtime/files',
+    inFiles('this.#underWay.size + this.#open.size > 0', 'this.#underWay.size > 0'),
+    'has left a file open',
+  ],
+  [
+    'a file stays open if its size cannot be read',
+    'runtime/files',
+    inFiles('await handle.close().catch(() => {});\n      throw error;', 'throw error;'),
+    'has left a file open',
+  ],
+  [
+    'a failed accept counts as a closed port',
+    'runtime/sockets',
+    inFile('server/runtime/net/sockets')("error.syscall === 'accept'", 'false'),
+    'listen-failed for a port that was open',
+  ],
+  [
+    'bytes drain after the close',
+    'client/sockets',
+    inSocketDriver('error || !this.#sockets.has(connection)', 'error'),
+    'bytes-drained for a connection that was closed',
+  ],
+];
+
+test.each([...planted, ...regressions])(
+  'if %s, a case of %s fails that passes otherwise',
+  async (_, name, patches, sentence) => {
+    const { failure, path } = await searched(patches, { name, cases: 2000 });
+    expect(failure).toContain(sentence);
+    expect((await searched([], { name, path })).failure).toBeUndefined();
+  },
+);
+
+test('a failing program is shrunk to a few calls, which Node.js can run', async () => {
+  const bug = ofZoo('fired-watch-takes-other-kind');
+  const { story, path } = await searched(bug, { name: 'programs', cases: 2000 });
+  expect((await searched(bug, { name: 'programs', path })).story).toEqual(story);
+  expect(story.filter((line) => line.includes('.then(')).length).toBeLessThanOrEqual(7);
+  const server = await createServer({ port: 0 });
+  onTestFinished(() => server.close());
+  const code = story
+    .join('\n')
+    .replaceAll(/connect\('[a-z,]+/g, `connect('${server.connectString}`)
+    .replace('umpire/client', `${projectRoot}/src/client/index.ts`);
+  const args = ['--import', 'tsx', '--input-type=module', '--eval', code];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: projectRoot });
+  expect(stdout).toContain('nodeChildrenChanged');
+});
