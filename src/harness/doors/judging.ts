@@ -5,7 +5,7 @@ export { availability, isAnswered } from '../facts/answered.ts';
 export { factsOf } from '../facts/facts.ts';
 export { effectOf, type FactSource, faultsIn } from '../facts/faults.ts';
 export { OWN_CLUSTER, SIMULATION } from '../facts/needs.ts';
-export { contains, overlaps, type Span } from '../facts/spans.ts';
+export { overlaps, type Span } from '../facts/spans.ts';
 export type { Partition, Timeline } from '../facts/timeline.ts';
 export { isAssertionGoal, unreachedAssertions } from '../judge/assertions.ts';
 export { type Coverage, coverageOf } from '../judge/coverage.ts';

@@ -32,7 +32,6 @@ export interface JobDetails {
   readonly tolerance: readonly ToleranceTable[];
   /** How far the servers followed the behaviours of the models. A difference refutes none of the claims. */
   readonly lockstep?: Claim | undefined;
-  /** The work of the searches, and the pairs of event and role at which no branch had its fault. */
   /** Only the jobs of release 0.2.0 have something `unreached`: pairs of an event and a role that got no fault. */
   readonly searches?: (Claim & { readonly unreached: readonly string[] }) | undefined;
   readonly models: readonly ModelContribution[];
