@@ -10,6 +10,7 @@ import { faultKinds } from '../harness/doors/basics.ts';
 import {
   circumstancesOf,
   describeLikelihood,
+  factsOf,
   headlineOf,
   type Scene,
   sceneOf,
@@ -54,5 +55,9 @@ export function reasonsOf({ result, history }: ReportInput): readonly string[] {
     history,
     faults: result.faults,
   });
-  return [...describeLikelihood(result), ...circumstances].map((one) => `${sentenceCase(one)}.`);
+  // The program of a search has a section of its own, which keeps its lines.
+  const hasProgram = factsOf({ history }).notes('search')[0]?.value.isCode === true;
+  return [...describeLikelihood(result), ...circumstances.slice(hasProgram ? 1 : 0)].map(
+    (one) => `${sentenceCase(one)}.`,
+  );
 }

@@ -47,19 +47,27 @@ function bounded(text: string): string {
   return `${text.slice(0, TEXT_MAX)}\n\n… cut here; the report has the rest.\n`;
 }
 
-function commands(replay: readonly string[]): string {
+function commands(replay: readonly string[], language = 'sh'): string {
   if (replay.length === 0) return '';
   const text = plainLines(replay.join('\n'));
   let fence = '```';
   while (text.includes(fence)) fence += '`';
-  return `\n${fence}sh\n${text}\n${fence}\n`;
+  return `\n${fence}${language}\n${text}\n${fence}\n`;
+}
+
+/** The lines after one that ends with a colon are code. */
+function bullet(text: string): string {
+  const [first = '', ...rest] = text.split('\n');
+  return first.endsWith(':') && rest.length > 0
+    ? `* ${escape(first)}\n${commands(rest, '')}`
+    : `* ${escape(text)}`;
 }
 
 export function renderMarkdown(result: RunResult): string {
   const parts = [title(result.verdict, result.sentence, verdictTitle(result))];
   const others = result.reasons.filter((reason) => !result.sentence.endsWith(reason));
   const reasons = [...others, ...describeLikelihood(result)];
-  if (reasons.length > 0) parts.push(reasons.map((reason) => `* ${escape(reason)}`).join('\n'), '');
+  if (reasons.length > 0) parts.push(reasons.map(bullet).join('\n'), '');
   parts.push(
     `${escape(result.workload)} in ${result.world}, ${counted(result.nodes, nodeWord())}, faults ` +
       `${escape(result.nemesis.join(', ')) || 'none'}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
@@ -118,10 +126,7 @@ function listed(items: readonly string[]): string[] {
   return [...items.slice(0, LISTED_MAX), ...more];
 }
 
-const bullets = (texts: readonly string[]): string =>
-  listed(texts)
-    .map((text) => `* ${escape(text)}`)
-    .join('\n');
+const bullets = (texts: readonly string[]): string => listed(texts).map(bullet).join('\n');
 
 function groupSection(group: FailureGroup): string {
   const { verdict, property, count, sentence, command, shrunk } = group;
