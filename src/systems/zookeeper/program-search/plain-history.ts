@@ -201,8 +201,10 @@ export class PlainHistory {
     const isLate =
       session.seen.findLast((one) => one.type === 'connected')?.link !== call.sent?.link;
     const isRefused = isRefusal(txn);
+    // An empty multi has no part that could show its refusal.
+    const hasEffect = !isRefused && writes.length > 0;
     if (this.closed.has(session) || (isRefused && isLate && isMoved(txn))) {
-      demand(isRefused, `${call.text()} took effect after the end of its session.`);
+      demand(!hasEffect, `${call.text()} took effect after the end of its session.`);
       this.decided.set(call, {
         zxid,
         replies: this.closed.has(session) ? 'SessionExpired' : 'SessionMoved',
@@ -210,7 +212,7 @@ export class PlainHistory {
       return false;
     }
     demand(
-      isRefused || later === undefined,
+      !hasEffect || later === undefined,
       `${call.text()} was decided after the later call ${later?.text()}.`,
     );
     const context = {
@@ -226,7 +228,7 @@ export class PlainHistory {
       isRefused === (error !== undefined),
       `The servers ${isRefused ? 'refused' : 'accepted'} ${call.text()}, but the plain tree ${error === undefined ? 'accepts it' : `answers ${error}`}.`,
     );
-    this.decided.set(call, { zxid, replies, hasEffect: !isRefused });
+    this.decided.set(call, { zxid, replies, hasEffect });
     return !isRefused;
   }
 

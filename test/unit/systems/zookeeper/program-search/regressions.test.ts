@@ -1,4 +1,4 @@
-/** Programs that have shown bugs of the client. The plain tree judges them, as it does the generated ones. */
+/** Programs that have shown bugs of the client, or false alarms. The plain tree judges them, as it does the generated ones. */
 import { expect, test } from 'vitest';
 import { runProgram } from '../../../../../src/systems/zookeeper/program-search/run-program.ts';
 import { outsidePromises } from '../../../../support/setup/outside-promises.ts';
@@ -13,6 +13,18 @@ const abort = { abort: 'stop', isRenewed: true };
 const create = awaited('create', ['/a', null]);
 
 test.each([
+  [
+    'an empty multi that arrives late is no write out of order',
+    '',
+    [
+      create,
+      sent('multi', []),
+      { client: 0, outageMs: 0, lateMs: 100, to: 'leader' },
+      awaited('getData', ['/a']),
+      awaited('setData', ['/a', null]),
+    ],
+    'follower',
+  ],
   [
     'an answer comes before a later event that arrives with it',
     '',
@@ -65,13 +77,13 @@ test.each([
       awaited('transaction', [['create', '/', null, { mode: 'ephemeralSequential' }]], {}, 1),
     ],
   ],
-])('%s', async (_, chroot, steps) => {
+])('%s', async (_, chroot, steps, to = 'leader') => {
   const clients = ['', chroot].map((own) => ({
     chroot: own,
-    to: 'leader',
+    to,
     options: { seed: '1' },
   }));
   await expect(
-    outsidePromises(() => runProgram({ clients, steps }, { isStandalone: true }, '1')),
+    outsidePromises(() => runProgram({ clients, steps }, { isStandalone: to === 'leader' }, '1')),
   ).resolves.toBeUndefined();
 });
