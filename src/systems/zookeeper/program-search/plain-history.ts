@@ -198,8 +198,7 @@ export class PlainHistory {
     const later = session.sent
       .slice(session.sent.indexOf(call))
       .find((one) => this.decided.get(one)?.hasEffect);
-    const isLate =
-      session.seen.findLast((one) => one.type === 'connected')?.link !== call.sent?.link;
+    const isLate = session.lastLink !== call.sent?.link;
     const isRefused = isRefusal(txn);
     // An empty multi has no part that could show its refusal.
     const hasEffect = !isRefused && writes.length > 0;

@@ -199,6 +199,7 @@ export class ProgramClient {
       counts: [0, 0],
       calls: [],
     };
+    if (!this.#wires.has(dialler)) wire.session.lastLink = wire.link;
     this.#wires.set(dialler, wire);
     const side = sender === dialler ? 0 : 1;
     wire.readers[side].push(bytes);

@@ -56,6 +56,8 @@ export interface Session {
   readonly seen: Seen[];
   /** True if its client was without a network for so long that it may have expired. */
   mayExpire: boolean;
+  /** The connection of its last handshake. That moves the session, also if the client never sees the answer. */
+  lastLink?: Link;
 }
 
 /** The path that servers see. A chroot changes only a path that names a node below it. */

@@ -14,6 +14,18 @@ const create = awaited('create', ['/a', null]);
 
 test.each([
   [
+    'a session moves also by a handshake of a client that is closing',
+    '',
+    [
+      { slow: 'follower', forMs: 30 },
+      sent('create', ['/b', null], {}, 1),
+      { client: 1, outageMs: 0, lateMs: 100, to: 'observer' },
+      create,
+      awaited('close', [], {}, 1),
+    ],
+    'follower',
+  ],
+  [
     'an empty multi that arrives late is no write out of order',
     '',
     [
@@ -84,6 +96,12 @@ test.each([
     options: { seed: '1' },
   }));
   await expect(
-    outsidePromises(() => runProgram({ clients, steps }, { isStandalone: to === 'leader' }, '1')),
+    outsidePromises(() =>
+      runProgram(
+        { clients, steps },
+        { isStandalone: to === 'leader', hasObserverMaster: to !== 'leader' },
+        '1',
+      ),
+    ),
   ).resolves.toBeUndefined();
 });
