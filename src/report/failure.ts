@@ -56,7 +56,7 @@ export function reasonsOf({ result, history }: ReportInput): readonly string[] {
     faults: result.faults,
   });
   // The program of a search has a section of its own, which keeps its lines.
-  const hasProgram = factsOf({ history }).notes('search')[0]?.value.isCode === true;
+  const hasProgram = factsOf({ history }).program !== undefined;
   return [...describeLikelihood(result), ...circumstances.slice(hasProgram ? 1 : 0)].map(
     (one) => `${sentenceCase(one)}.`,
   );

@@ -217,15 +217,11 @@ function nodesPart({ output = [], result: { nodeFiles } }: ReportInput): Html {
 export function timelineSection(input: ReportInput, failure?: Failure, caption = html``): Html {
   const { history, plan } = input;
   if (plan.search !== undefined) {
-    const {
-      story = [],
-      faults = [],
-      failure,
-      isCode,
-    } = factsOf(input).notes('search')[0]?.value ?? {};
-    if (isCode === true && failure === undefined) return html``;
-    if (isCode === true)
-      return html`<section id="case"><h2>The smallest program that fails</h2><pre class="story">${story.join('\n')}</pre></section>`;
+    const { story = [], faults = [], failure } = factsOf(input).notes('search')[0]?.value ?? {};
+    const { program } = factsOf(input);
+    if (program !== undefined && failure === undefined) return html``;
+    if (program !== undefined)
+      return html`<section id="case"><h2>The smallest program that fails</h2><pre class="story">${program.join('\n')}</pre></section>`;
     return html`<section id="case"><h2>The ${failure === undefined ? 'last' : 'failed'} case of ${plan.search.name}</h2>${caption}
 <ol>${story.map((line) => html`<li>${faults.includes(line) ? html`<b>${line}</b>` : line}</li>`)}
 ${failure === undefined ? '' : html`<li><b>✕ ${failure}</b></li>`}</ol></section>`;

@@ -74,6 +74,12 @@ export class Facts {
     );
   }
 
+  /** The lines of a generated program, if the run has searched such programs. The search has shrunk one that fails. */
+  get program(): readonly string[] | undefined {
+    const [searched] = this.notes('search');
+    return searched?.value.isCode === true ? searched.value.story : undefined;
+  }
+
   /** The time at which a phase of the run began, if it did. */
   startOf(phase: string): number | undefined {
     return this.notes('phase').find(({ value }) => value === phase)?.time;

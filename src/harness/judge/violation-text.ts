@@ -105,9 +105,10 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   const { checker, promise } = cause.check;
   const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
   const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
+  const { program } = factsOf(run);
+  if (program !== undefined)
+    return [['the smallest program that fails:', ...program].join('\n'), found];
   const [searched] = factsOf(run).notes('search');
-  if (searched?.value.isCode === true)
-    return [['the smallest program that fails:', ...searched.value.story].join('\n'), found];
   if (searched !== undefined)
     return [`its faults: ${searched.value.faults.join(' ').slice(0, -1) || 'none'}`, found];
   const steps = factsOf(run).notes('step');

@@ -123,7 +123,7 @@ function* simplifyChoices(smallest: Smallest): Search<void> {
   });
   yield* isStillFailing(smallest, planWith(taken()));
   // Such a case has shrunk its program by itself.
-  if (factsOf(smallest.run).notes('search')[0]?.value.isCode === true) return;
+  if (factsOf(smallest.run).program !== undefined) return;
   for (let place = 0; place < taken().length; place++) {
     if (taken()[place] === 0) continue;
     if (yield* isStillFailing(smallest, planWith(taken().slice(0, place)))) return;

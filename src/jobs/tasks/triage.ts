@@ -55,9 +55,7 @@ export class Triage {
       const run = many.kept.find(
         ({ result }) => result.world === 'simulation' && isSameRun(result, results[0]),
       );
-      // A search of programs has shrunk its failure by itself.
-      const isShrunk =
-        run === undefined || factsOf(run.recording).notes('search')[0]?.value.isCode === true;
+      const isShrunk = run === undefined || factsOf(run.recording).program !== undefined;
       const shrunk = isShrunk ? undefined : await shrinkFailure(run, shrinkMs, this.#given);
       return { property, results: results as [RunResult], shrunk };
     };

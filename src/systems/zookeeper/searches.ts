@@ -28,19 +28,27 @@ function named(
   ]);
 }
 
+const programs = (isOnRuntime: boolean): Search => ({
+  subject: programSearch(isOnRuntime),
+  property: 'Wrong answer',
+  isCode: true,
+});
+const ofRuntime = (subject: Subject): Search => ({ subject, property: 'Runtime broken' });
+const ofClient = (subject: Subject): Search => ({ subject, property: 'Client broken' });
+
 /** Each row has the cases of one run, and the runs of the full job. */
-const onSite: readonly (readonly [string, Subject, Property, sample: number, runs: number])[] = [
-  ['programs', programSearch(false), 'Wrong answer', 50, 30],
-  ['runtime/programs', programSearch(true), 'Wrong answer', 15, 6],
-  ['runtime/files', filesCase, 'Runtime broken', 80, 8],
-  ['runtime/sockets', socketsCase('server'), 'Runtime broken', 200, 8],
-  ['runtime/timers', timersCase('server'), 'Runtime broken', 150, 2],
-  ['client/sockets', socketsCase('client'), 'Client broken', 100, 4],
-  ['client/timers', timersCase('client'), 'Client broken', 100, 1],
+const onSite: readonly (readonly [string, Search, sample: number, runs: number])[] = [
+  ['programs', programs(false), 50, 30],
+  ['runtime/programs', programs(true), 15, 6],
+  ['runtime/files', ofRuntime(filesCase), 80, 8],
+  ['runtime/sockets', ofRuntime(socketsCase('server')), 200, 8],
+  ['runtime/timers', ofRuntime(timersCase('server')), 150, 2],
+  ['client/sockets', ofClient(socketsCase('client')), 100, 4],
+  ['client/timers', ofClient(timersCase('client')), 100, 1],
   // No job runs these. Stored plans name them, and generated programs cover their subjects.
   ...['client', 'client-pairs'].flatMap((part) =>
     ['requests', 'persistent-watch'].map(
-      (name) => [`${part}/${name}`, programSearch(false), 'Wrong answer', 50, 0] as const,
+      (name) => [`${part}/${name}`, programs(false), 50, 0] as const,
     ),
   ),
 ];
@@ -57,16 +65,9 @@ export const search: Workload = {
     measure: (_, [check]) => ({ cases: check?.looked ?? 0 }),
   },
   searches: new Map<string, Search>([
-    ...onSite.map(([name, subject, property, sample, runs]): [string, Search] => [
+    ...onSite.map(([name, one, sample, runs]): [string, Search] => [
       name,
-      {
-        subject,
-        property,
-        sample,
-        runs,
-        isOnSite: true,
-        ...(property === 'Wrong answer' && { isCode: true }),
-      },
+      { ...one, sample, runs, isOnSite: true },
     ]),
     ...named('client', clientSearches(1), 'Client broken'),
     ...named('client-pairs', clientSearches(2), 'Client broken', () => 60),
