@@ -77,10 +77,16 @@ export const servingOf = derived(({ events }: Pick<ServerEvidence, 'events'>) =>
   const spans: Open<Span & { readonly node: number }>[] = [];
   for (const [node, own] of events) {
     let span: (typeof spans)[0] | undefined;
+    let recoveries = 0;
     for (const [at, { act, post, incarnation, time = 0 }] of own.entries()) {
       if (incarnation !== own[at - 1]?.incarnation) span = undefined;
+      if (act === 'Recovered') recoveries++;
+      // A server that reads its files again may find that it has lost data. It then observes and serves nobody, until it is healed.
+      const mayHeal = post.role === 'observing' && recoveries > 1;
       const begins =
-        act === 'LeaderEstablished' || act === 'LearnerActivated' || post.role === 'standalone';
+        act === 'LeaderEstablished' ||
+        (act === 'LearnerActivated' && !mayHeal) ||
+        post.role === 'standalone';
       if (begins && span === undefined) {
         span = { node, from: time, until: time };
         spans.push(span);
