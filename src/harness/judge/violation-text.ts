@@ -20,6 +20,7 @@ import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps } from '../facts/spans.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
+import type { Case } from '../interfaces/search.ts';
 import {
   amountOfLoss,
   faultName,
@@ -31,6 +32,8 @@ import {
 } from './losses.ts';
 import { valueWords } from './value-words.ts';
 import { errorsIn } from './workload-mistakes.ts';
+
+const LAST_STEPS = 3;
 
 interface Run {
   readonly history: readonly HistoryEntry[];
@@ -98,6 +101,14 @@ export function violationReasons(findings: readonly Finding[], run: Run): readon
   ];
 }
 
+function describeCase({ faults, story }: Case): string {
+  const told =
+    faults.length > 0
+      ? `its faults: ${faults.join(' ')}`
+      : `it had no fault, and these last steps: ${story.slice(-LAST_STEPS).join(' ') || 'none'}`;
+  return told.replace(/\.$/, '');
+}
+
 /** Clauses about the cause, which comes first in `findings`: the faults of its time, what clients saw, and its checker. */
 export function circumstancesOf(findings: readonly Finding[], run: Run): readonly string[] {
   const [cause] = findings;
@@ -109,8 +120,7 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   if (program !== undefined)
     return [['the smallest program that fails:', ...program].join('\n'), found];
   const [searched] = factsOf(run).notes('search');
-  if (searched !== undefined)
-    return [`its faults: ${searched.value.faults.join(' ').slice(0, -1) || 'none'}`, found];
+  if (searched !== undefined) return [describeCase(searched.value), found];
   const steps = factsOf(run).notes('step');
   if (steps.length === 0)
     return [

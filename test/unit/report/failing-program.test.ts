@@ -19,3 +19,11 @@ test('the headline of the page leaves it to its own section', () => {
   const history = [{ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'search', value }];
   expect(reasonsOf({ ...sample, history })).toEqual([expect.stringMatching(/^Found by/)]);
 });
+
+test('a case of another search that failed without a fault is told by its last steps', () => {
+  const value = { story: ['One.', 'Two.', 'Three.', 'Four.'], faults: [], failure: 'Wrong.' };
+  const history = [{ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'search', value }];
+  expect(reasonsOf({ ...sample, history })[0]).toBe(
+    'It had no fault, and these last steps: Two. Three. Four.',
+  );
+});

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parsePrintedSeed } from '../../../harness/doors/basics.ts';
+import { HarnessError, parsePrintedSeed } from '../../../harness/doors/basics.ts';
 import { RunDirectory, readPlanFile } from '../../../harness/doors/store.ts';
 import { locateRun } from '../../../jobs/doors/stored.ts';
 import type { StoredPlan } from '../../../jobs/doors/tasks.ts';
@@ -25,6 +25,14 @@ export async function planNamed(
   const given = onlySeedOptions(options);
   if (seed !== undefined)
     return await (await import('./seeded-plan.ts')).seededPlan(seed, words, given, shell);
+  if (/^[\da-f]+-[\w@-]*$/i.test(name) && !existsSync(name)) {
+    throw new HarnessError(
+      'run-missing',
+      `${name} is neither a seed nor a stored run`,
+      'copy the whole command that the failure printed',
+      'A seed has only the digits 0 to 9 and a to f, as in 5eed-0020@0acddb.',
+    );
+  }
   refuseOthers(given, { world: runOptions.world }, words, 'a stored plan');
   return await readStoredPlan(name, options, shell);
 }

@@ -6,7 +6,7 @@ import { textOfBytes } from '../../../base/latin1.ts';
 import type { Bytes } from '../../../client/core/zk.ts';
 import { demand } from '../../../harness/doors/basics.ts';
 import { type Acl, OpCode, opName } from '../../../wire/client.ts';
-import { ErrorCode } from '../../../wire/error-code.ts';
+import { ErrorCode, errorName } from '../../../wire/error-code.ts';
 import type { Txn } from '../../../wire/txn.ts';
 import { aclOf, type Caller, digestId, type PlainAcl } from '../contract/acl.ts';
 import {
@@ -223,9 +223,10 @@ export class PlainHistory {
     };
     const replies = this.#decide(writes, context, call, txn);
     const error = replies.find((reply) => reply.error !== undefined)?.error;
+    const code = errorsOf(txn).find((err) => err !== 0);
     demand(
       isRefused === (error !== undefined),
-      `The servers ${isRefused ? 'refused' : 'accepted'} ${call.text()}, but the plain tree ${error === undefined ? 'accepts it' : `answers ${error}`}.`,
+      `The servers ${isRefused ? 'refused' : 'accepted'} ${call.text()}${code === undefined ? '' : ` with ${errorName(code)}`}, but the plain tree ${error === undefined ? 'accepts it' : `answers ${error}`}.`,
     );
     this.decided.set(call, { zxid, replies, hasEffect });
     return !isRefused;

@@ -74,7 +74,8 @@ export function programText({ clients, steps }: Program, hosts: readonly string[
     ...(steps.some((step) => 'sleepMs' in step || 'ownTransactionWithinMs' in step)
       ? ["import { setTimeout } from 'node:timers/promises';"]
       : []),
-    "import { ZooKeeper, zk } from 'umpire/client';",
+    `import { ZooKeeper${body.some((line) => line.includes('zk.')) ? ', zk' : ''} } from 'umpire/client';`,
+    '// To run this, put the address of each server in place of its role.',
     ...controllers.map((name) => `let ${name} = new AbortController();`),
     ...body,
     ...clients.map((_, index) => `await ${CLIENTS[index]}.close();`),

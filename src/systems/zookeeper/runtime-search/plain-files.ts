@@ -1,4 +1,5 @@
 /** What the seam promises about files, on plain copies of them. It takes each request when its completion comes. */
+import { counted } from '../../../base/counted.ts';
 import type { FileError, FileRequest, FileResult } from '../../../base/file.ts';
 import { demand } from '../../../harness/doors/basics.ts';
 import { type Directory, FileData, type OddResult } from '../../../harness/doors/cases.ts';
@@ -14,10 +15,11 @@ export function requestText(request: FileRequest): string {
   const { kind, path, ...rest } = request;
   const values = Object.entries(rest).map(([name, value]) =>
     value instanceof Uint8Array
-      ? `${value.length} bytes`
+      ? counted(value.length, 'byte')
       : `${name} ${typeof value === 'string' ? nameOf(value) : value}`,
   );
-  return [`${kind} of ${nameOf(path)}`, ...values].join(', ');
+  const subject = kind === 'list' || kind === 'flush-directory' ? 'directory' : 'file';
+  return [`${kind} of the ${subject} ${nameOf(path)}`, ...values].join(', ');
 }
 
 interface PlainFile {

@@ -105,6 +105,7 @@ test.each([
   ['5eed', 'unknown-seed'],
   ['5eed-00fff', 'unknown-seed'],
   ['5eed-1', 'unknown-seed'],
+  ['5eed-002o --zoo half-is-enough', 'run-missing'],
   ['5eed-00a0 --nodes 5', 'not-for-job'],
   ['5eed-00a0 --rate 5', 'options-apart'],
   ['5eed-00a0 umpire.ts --zoo half-is-enough', 'options-apart'],
