@@ -22,6 +22,12 @@ const searched = async (patches, search) =>
 /** Each row has a bug, its search, its patch, and a part of the failure. */
 const planted = [
   [
+    'setAcl compares the version of the data',
+    'programs',
+    ofZoo('setacl-compares-data-version'),
+    'with BadVersion, but the plain tree accepts it',
+  ],
+  [
     'a gap is hidden from a watch',
     'programs',
     ofZoo('gap-hidden-from-recursive-watch'),
