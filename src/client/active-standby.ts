@@ -149,9 +149,12 @@ class Member {
     const signal = AbortSignal.any([this.#signal, lost.signal]);
     try {
       const take = () => takeActiveLock(zk, this.#dir, this.#data);
-      const lock = await client.run(below(zk, this.#dir, take), { signal: this.#signal });
+      const lock = await client.run(below(zk, this.#dir, take), { signal });
       if (lock === undefined) await this.#becomeStandby();
-      else if (!(await this.#becomeActive(lock))) return;
+      else if (!(await this.#becomeActive(lock))) {
+        lost.signal.throwIfAborted();
+        return;
+      }
       await client.run(awaitChange(zk, activeLockPath(this.#dir), undefined), { signal });
     } catch (error) {
       if (error !== lost) throw error;

@@ -4,7 +4,6 @@ export { FileData } from '../world/disk/file-data.ts';
 export type { Directory } from '../world/disk/inode.ts';
 export { CaseSite, oddResults, whyNoCaseSite } from '../world/programs/case-site.ts';
 export type { Computer } from '../world/programs/computer.ts';
-export { countOpenFiles } from '../world/programs/descriptors.ts';
 export { HOME } from '../world/programs/file-paths.ts';
 export {
   type ChooseResult,

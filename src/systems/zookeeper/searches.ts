@@ -11,6 +11,7 @@ import { searchChecker } from '../../harness/doors/judging.ts';
 import { clientSearches } from './client-search/searches.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
 import { programSearch } from './program-search/search.ts';
+import { recipeSearch } from './recipe-search/search.ts';
 import { filesCase } from './runtime-search/files.ts';
 import { socketsCase } from './runtime-search/sockets.ts';
 import { timersCase } from './runtime-search/timers.ts';
@@ -45,6 +46,7 @@ const onSite: readonly (readonly [string, Search, sample: number, runs: number])
   ['runtime/timers', ofRuntime(timersCase('server')), 150, 2],
   ['client/sockets', ofClient(socketsCase('client')), 100, 4],
   ['client/timers', ofClient(timersCase('client')), 100, 1],
+  ['client/recipes', ofClient(recipeSearch), 100, 6],
   // No job runs these. Stored plans name them, and generated programs cover their subjects.
   ...['client', 'client-pairs'].flatMap((part) =>
     ['requests', 'persistent-watch'].map(

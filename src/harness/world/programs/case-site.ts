@@ -3,15 +3,20 @@
  * anew, so only the parts of Node.js below it are simulated.
  */
 
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { messageOf } from '../../../base/thrown.ts';
 import { type Choices, demand } from '../../interfaces/search.ts';
 import type { WatchSegment } from '../simulation/network.ts';
 import { Computer } from './computer.ts';
+import { randomBytes, randomUUID } from './crypto.ts';
+import { countOpenFiles } from './descriptors.ts';
 import { patchErrors } from './errors.ts';
 import { patchFiles } from './fs.ts';
-import { guest } from './guest.ts';
+import { guest, runningGuest } from './guest.ts';
 import { lackingInternals } from './internals.ts';
 import { patchSockets } from './net.ts';
 import { type ChooseResult, ODD_RESULTS, type OddCall, type OddResult } from './odd-results.ts';
@@ -28,6 +33,8 @@ export interface CaseOptions {
 }
 
 const CALLBACK_LIMIT_MS = 10_000;
+/** No driver keeps a closed connection for longer. */
+const LINGER_MS = 3000;
 
 /** Returns undefined if this version of Node.js can run such cases. */
 export function whyNoCaseSite(): string | undefined {
@@ -54,6 +61,13 @@ export function oddResults(
 }
 
 function patchBelowOwnCode(patches: Patches): void {
+  const { pid } = process;
+  patches.atEnd(syncBuiltinESMExports);
+  patches.method(crypto, 'randomUUID', randomUUID);
+  patches.method(crypto, 'randomBytes', randomBytes);
+  patches.method(os, 'hostname', () => guest().options.hostname);
+  patches.define(process, 'pid', { get: () => (runningGuest() === undefined ? pid : 1) });
+  syncBuiltinESMExports();
   for (const patch of [patchTimers, patchSockets, patchFiles, patchErrors]) patch(patches);
   patches.method(Date, 'now', () => guest().dateMs());
   patches.method(performance, 'now', () => guest().uptimeMs());
@@ -95,6 +109,24 @@ export class CaseSite extends Site {
 
   failCase(sentence: string): void {
     this.#failure ??= sentence;
+  }
+
+  /** The calling process waits. No odd result changes this time. */
+  pause(ms: number): Promise<void> {
+    const own = guest();
+    return new Promise((wake) => this.queue.after(1000 * ms, () => own.post(wake)));
+  }
+
+  /** Rejects if anything would keep the calling process from ending. `who` begins the sentence. */
+  async demandNothingOpen(who: string): Promise<void> {
+    await this.pause(LINGER_MS);
+    const { references, timers, options } = guest();
+    demand(countOpenFiles() === 0, `${who} has left a file open.`);
+    demand(
+      references.size + options.machine.listeners.size === 0,
+      `${who} has left a socket open.`,
+    );
+    demand(![...timers].some((timer) => timer.hasRef()), `${who} has left a timer running.`);
   }
 
   /** Runs `main` in a process until it has ended. Throws if the case fails. `late` says what has not happened within the limit. */

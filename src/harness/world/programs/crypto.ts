@@ -25,7 +25,7 @@ function fill<T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, si
   return target;
 }
 
-const randomUUID = (): string =>
+export const randomUUID = (): string =>
   fill(Buffer.alloc(16))
     .toString('hex')
     .replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
@@ -34,6 +34,8 @@ const withOptionalCallback =
   (work: AnyFunction): AnyFunction =>
   (...args) =>
     (typeof args.at(-1) === 'function' ? withCallback(work) : work)(...args);
+
+export const randomBytes = withOptionalCallback((size: number) => fill(Buffer.alloc(size)));
 
 export const webcrypto = (): object => ({
   getRandomValues: (view: ArrayBufferView) =>
@@ -54,7 +56,6 @@ export function crypto(): object {
     const synchronous: AnyFunction | undefined = Reflect.get(real, `${name}Sync`);
     return synchronous === undefined ? [] : [[name, withCallback(synchronous)]];
   });
-  const randomBytes = withOptionalCallback((size: number) => fill(Buffer.alloc(size)));
   return {
     ...Object.fromEntries(members),
     ...webcrypto(),

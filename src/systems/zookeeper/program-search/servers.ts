@@ -49,10 +49,10 @@ const low = {
 export interface Layout {
   readonly isStandalone: boolean;
   /** The observer follows the follower. */
-  readonly hasObserverMaster: boolean;
-  readonly hasLowThresholds: boolean;
+  readonly hasObserverMaster?: boolean;
+  readonly hasLowThresholds?: boolean;
   /** The shipped runtime drives the cores, and not the simulator. */
-  readonly hasRuntime: boolean;
+  readonly hasRuntime?: boolean;
 }
 
 export const hostsOf = ({ isStandalone }: Layout): readonly Role[] =>

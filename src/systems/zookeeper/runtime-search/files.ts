@@ -142,7 +142,7 @@ export function filesCase(choices: Choices): void {
       const pace = choices.pick(['waits', 'hurries', 'mixes']);
       for (const request of choices.pick(steps)(`${DIRECTORY}/${choices.pick(['a', 'a', 'b'])}`)) {
         await ask(request, pace === 'waits');
-        if (pace === 'mixes') await rig.sleep(choices.pick([0.2, 3]));
+        if (pace === 'mixes') await rig.site.pause(choices.pick([0.2, 3]));
       }
     }
     // Otherwise the driver stops while requests are under way.

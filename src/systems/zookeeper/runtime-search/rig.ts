@@ -4,7 +4,6 @@ import { type Choices, demand } from '../../../harness/doors/basics.ts';
 import {
   CaseSite,
   type Computer,
-  countOpenFiles,
   type OddCall,
   type OddResult,
   oddResults,
@@ -22,8 +21,6 @@ export const LATE_TIMER_MS = 500;
 /** The name of a listener or a timer whose events do not wait behind others. */
 export const URGENT = 'urgent';
 const LIMIT_MS = 600_000;
-/** No driver keeps a closed connection for longer. */
-const LINGER_MS = 3000;
 
 /** Returns bytes that differ at every offset of a stream, and between streams. */
 export function patternOf(stream: number, offset: number, sizeBytes: number): Uint8Array {
@@ -85,15 +82,8 @@ export class Rig {
     const endMs = this.site.nowMs + limitMs;
     for (let pauseMs = 1; !isDone(); pauseMs = Math.min(2 * pauseMs, 200)) {
       if (this.site.nowMs > endMs) throw new Error(late());
-      await this.sleep(pauseMs);
+      await this.site.pause(pauseMs);
     }
-  }
-
-  /** No odd result changes this time. */
-  sleep(ms: number): Promise<void> {
-    return new Promise((wake) =>
-      this.site.queue.after(1000 * ms, () => this.computer.guest?.post(wake)),
-    );
   }
 
   /** Runs a case, and then stops the driver, which must leave nothing open. */
@@ -105,17 +95,7 @@ export class Rig {
       this.calm();
       this.onEvent = ({ type }) => demand(false, `The core got ${type} after its end.`);
       await (driver instanceof Driver ? driver.abandon() : driver.stop());
-      await this.sleep(LINGER_MS);
-      const { references, timers } = this.computer.guest ?? {};
-      demand(countOpenFiles() === 0, 'The driver has left a file open.');
-      demand(
-        references?.size === 0 && this.computer.machine.listeners.size === 0,
-        'The driver has left a socket open.',
-      );
-      demand(
-        ![...(timers ?? [])].some((timer) => timer.hasRef()),
-        'The driver has left a timer running.',
-      );
+      await this.site.demandNothingOpen('The driver');
     };
     this.site.run(this.computer, whole, LIMIT_MS, () => 'The driver never stopped.');
   }

@@ -38,7 +38,7 @@ class SocketsCase {
         const stream = await this.#open();
         while (choices.chance(880)) {
           this.#step(choices.chance(200) ? choices.pick(this.#streams) : stream);
-          if (choices.chance(500)) await rig.sleep(choices.pick([0.1, 2, 30]));
+          if (choices.chance(500)) await rig.site.pause(choices.pick([0.1, 2, 30]));
         }
         // Each other end reads again long before a driver gives up its last bytes.
         for (const { peer } of this.#streams) peer?.resume();

@@ -63,7 +63,7 @@ export const timersCase =
       resumedMs = rig.site.nowMs + ms;
       rig.computer.guest?.setPaused(true);
       rig.site.queue.after(1000 * ms, () => rig.computer.guest?.setPaused(false));
-      await rig.sleep(ms);
+      await rig.site.pause(ms);
     }
 
     async function useServer(): Promise<void> {
@@ -95,7 +95,7 @@ export const timersCase =
         throw new Error('planted');
       });
       const answer = await rig.server.ask('echo');
-      await rig.sleep(SLACK_MS);
+      await rig.site.pause(SLACK_MS);
       demand(
         !answer.ok && rig.halts.length === 1 && rig.halts[0]?.[0] === CRASH_EXIT_CODE,
         'The driver did not report the crash of its core once.',
@@ -115,11 +115,11 @@ export const timersCase =
         );
         for (let moves = choices.chance(20) ? MANY_MOVES : 1; moves > 0; moves--)
           set(timer, delayMs);
-        if (choices.chance(500)) await rig.sleep(choices.pick([0.1, 1, 5, 200]));
+        if (choices.chance(500)) await rig.site.pause(choices.pick([0.1, 1, 5, 200]));
         if (choices.chance(100)) await pause(choices.pick([10, 2 * LATE_TIMER_MS]));
         if (side === 'server' && choices.chance(100)) await useServer();
       }
-      await rig.sleep(2000 + 2 * SLACK_MS);
+      await rig.site.pause(2000 + 2 * SLACK_MS);
       for (const [timer, atMs] of timers)
         demand(atMs > rig.site.nowMs, `The timer ${timer} never fired.`);
       if (side === 'server' && choices.chance(200)) await crash();
