@@ -21,6 +21,8 @@
  *   vote, and would otherwise hear of the better candidate only at the next repetition.
  * - A server never goes back to an older round. Upstream takes over the older round of an ensemble that it
  *   joins, so its next election repeats a number in which it has already decided.
+ * - A server that waits for a better vote still answers a worse one, and joins a newer round. Upstream decides in the old
+ *   round, which its quorum may have left.
  * - A server with restored data joins no leader with the replaced data. That leader steps down when it hears the vote.
  * - FINALIZE_MS runs from the moment of the quorum, not from the last message. Upstream always waits.
  * - From the configurations in notifications, a server adopts only the version, and only if the members are
@@ -39,7 +41,8 @@
  *   T ≤ L + C + 3B + 10d + FINALIZE_MS                                      (electionBoundMs)
  *
  * If only the leader is lost, all links are up. Then T ≤ 4d from the moment when the last server of Q began
- * to look, provided that Q has all other voters; otherwise T ≤ 4d + FINALIZE_MS.
+ * to look, provided that Q has all other voters; otherwise T ≤ 4d + FINALIZE_MS. Different rounds
+ * at the beginning cost further hops.
  *
  * Why no wait is needed then: only the lost leader could still bring a better vote. If it is down, it does
  * not. If it is back already, some servers may have decided before they hear of its vote, and the others
@@ -288,11 +291,12 @@ export class FastLeaderElection implements ElectionReceiver {
       return;
     }
     const vote: RecordedVote = { leader, zxid, peerEpoch, electionEpoch, version, state };
-    // Once a quorum is found, only a better vote still matters, or one more that agrees.
-    if (this.#isFinalizing && !this.#isBetter(vote, this.#proposal) && !this.#isAgreeing(vote))
-      return;
+    // Once a quorum is found, the decision of another server matters only if it is better or agrees.
+    const matters =
+      !this.#isFinalizing || this.#isBetter(vote, this.#proposal) || this.#isAgreeing(vote);
     if (state === 'looking') this.#handleLooking(sid, vote);
-    else if (state === 'leading' || state === 'following') this.#handleSettled(sid, vote);
+    else if (matters && (state === 'leading' || state === 'following'))
+      this.#handleSettled(sid, vote);
   }
 
   /**
@@ -452,8 +456,9 @@ export class FastLeaderElection implements ElectionReceiver {
     this.#repeatIn(this.#intervalMs);
   }
 
+  /** Its sender may have decided already. */
   #isAgreeing(vote: RecordedVote): boolean {
-    return vote.state === 'looking' && isSameVote(vote, this.#proposedVote());
+    return isSameVote(vote, this.#proposedVote());
   }
 
   #considerQuorum(): void {

@@ -220,11 +220,10 @@ describe('deciding', () => {
     expect(context.timers.has(FINALIZE)).toBe(false);
   });
 
-  test('meanwhile a better vote is listened to, and nothing else', () => {
+  test('meanwhile a better vote is listened to, and no worse decision', () => {
     const { receive, context, elected, election } = setUp();
     receive(3, 'looking 3/10/1@1');
     receive(1, 'looking 3/10/1@1');
-    receive(1, 'looking 1/10/1@5');
     receive(4, 'leading 3/10/0@1');
     expect(election.round).toBe(1n);
     expect(context.timers.has(FINALIZE)).toBe(true);
@@ -233,6 +232,29 @@ describe('deciding', () => {
     receive(1, 'looking 5/10/1@1');
     context.fire(FINALIZE);
     expect(elected.map(({ leader }) => leader)).toEqual([5]);
+  });
+
+  test('meanwhile a newer round is joined, because the quorum leaves the old one', () => {
+    const { receive, context, election } = setUp();
+    for (const from of [3, 1]) receive(from, 'looking 3/10/1@1');
+    receive(1, 'looking 1/10/1@5');
+    expect(election.round).toBe(5n);
+    expect(context.timers.has(FINALIZE)).toBe(false);
+  });
+
+  test('meanwhile a worse vote is answered', () => {
+    const { receive, take } = setUp();
+    for (const from of [3, 4]) receive(from, 'looking 4/10/1@1');
+    take();
+    receive(1, 'looking 1/10/1@1');
+    expect(take()).toEqual(['1: looking 4/10/1@1']);
+  });
+
+  test('a voter that has decided for the same candidate is not waited for', () => {
+    const { receive, context } = setUp({ voters: 4 });
+    receive(1, 'following 2/10/1@1');
+    for (const from of [3, 4]) receive(from, 'looking 2/10/1@1');
+    expect(context.delays.at(-1)).toEqual([FINALIZE, 0]);
   });
 
   test('without a wait when all voters agree', () => {
