@@ -1,4 +1,4 @@
-/** The searches of generated programs and of the runtime find bugs, so none of them passes for nothing. */
+/** The searches of generated programs, recipes, elections and the runtime find bugs, so none of them passes for nothing. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,6 +16,8 @@ const ofZoo = (id) => patchesOf(zooEntries([id]));
 const inFile = (file) => (find, replacement) => [{ file: `src/${file}.ts`, find, replacement }];
 const inFiles = inFile('server/runtime/disk/files');
 const inSocketDriver = inFile('program/socket-driver');
+const inElector = inFile('client/active-standby');
+const inElection = inFile('server/core/zab/election/fast-leader-election');
 const searched = async (patches, search) =>
   (await outsidePromises(() => simulatorWith(patches)({ ...plan, search }, true))).history[0].value;
 
@@ -53,6 +55,48 @@ const planted = [
     'client/timers',
     inSocketDriver('void {\n    clearTimeout(this.#timers.get(timer));', 'void {'),
     'The timer',
+  ],
+  [
+    'a counter of packets stands still',
+    'programs',
+    inFile('server/core/clients/client-table')('this.#metrics.counts.packetsSent++;', ''),
+    'as packets_sent',
+  ],
+  [
+    'a server that has ended keeps its timers',
+    'runtime/programs',
+    inFile('server/runtime/driver')('this.#timers.stop();', ''),
+    'has left a timer',
+  ],
+  [
+    'a proven caller loses its first message',
+    'runtime/programs',
+    inFile('server/runtime/net/peer-auth')('problem === undefined && isElection', 'false'),
+    'never ended',
+  ],
+  [
+    'a block of ids is one too long',
+    'client/recipes',
+    inFile('client/ids')('this.#last = last;', 'this.#last = last + 1;'),
+    'which was given before',
+  ],
+  [
+    'an elector fences nobody',
+    'client/recipes',
+    inElector('earlier !== undefined', 'false'),
+    'are not fenced',
+  ],
+  [
+    'a vote keeps its old epoch',
+    'election',
+    inElection('this.#committed = { ...this.#committed, peerEpoch: epoch };', ''),
+    'in epoch 0, but it is',
+  ],
+  [
+    'a lost leader is waited for',
+    'election',
+    inElection('sid !== this.#lostLeader ||', 'true ||'),
+    'should have taken 0 to',
   ],
 ];
 
@@ -98,6 +142,24 @@ test.each([...planted, ...regressions])(
     expect((await searched([], { name, path })).failure).toBeUndefined();
   },
 );
+
+/** The search found these bugs too. They change the messages, so a path does not fit the unchanged code. */
+test.each([
+  [
+    'while it takes the lock',
+    inElector('take), { signal });', 'take), { signal: this.#signal });'),
+  ],
+  ['during its attempt to become active', inElector('lost.signal.throwIfAborted();', '')],
+])('an elector must report a connection that is lost %s', async (_, bug) => {
+  const onlyFailover = inFile('systems/zookeeper/recipe-search/search')(
+    '...Object.entries(uses),',
+    '',
+  );
+  const name = 'client/recipes';
+  const { failure, cases } = await searched([...onlyFailover, ...bug], { name, cases: 2000 });
+  expect(failure).toContain('did not become neutral');
+  expect((await searched(onlyFailover, { name, cases })).failure).toBeUndefined();
+});
 
 test('a failing program is shrunk to a few calls, which Node.js can run', async () => {
   const bug = ofZoo('fired-watch-takes-other-kind');

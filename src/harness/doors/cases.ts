@@ -14,4 +14,4 @@ export {
 } from '../world/programs/odd-results.ts';
 export { sleep } from '../world/programs/timers.ts';
 export type { Accept, Machine, Socket, SocketOwner } from '../world/simulation/network.ts';
-export { ServerHost } from '../world/simulation/server-host.ts';
+export { ServerHost, type ServerHostOptions } from '../world/simulation/server-host.ts';

@@ -75,7 +75,7 @@ export function searchSlice(request: JobRequest, draw: Draw): Slice {
   );
 }
 
-/** The searches of generated programs and of the runtime take turns, until each has had its runs. `firstTurn` counts the searches. */
+/** The searches that need a `CaseSite` take turns, until each has had its runs. `firstTurn` counts the searches. */
 export function generatedSlice(
   request: JobRequest,
   draw: Draw,
@@ -100,7 +100,9 @@ export function missingSearches(): string[] {
   const why = whyNoCaseSite();
   return why === undefined
     ? []
-    : [`The searches of generated programs and of the runtime did not run. ${why}`];
+    : [
+        `The searches of generated programs, the runtime, elections and recipes with promises did not run. ${why}`,
+      ];
 }
 
 /** Returns undefined if the job has no searches. */
@@ -113,7 +115,7 @@ export function judgeSearches(results: readonly RunResult[]): JobDetails['search
     id: 'searches',
     title: 'Searches',
     verdict: mergeVerdicts([...searched.filter(isFailure).map(({ verdict }) => verdict), 'pass']),
-    sentence: `${counted(cases, 'case')} in ${counted(names.size, 'search', 'searches')} of programs, the runtime, the storage and the client.`,
+    sentence: `${counted(cases, 'case')} in ${counted(names.size, 'search', 'searches')} of programs, the runtime, elections, the storage and the client.`,
     unreached: [],
   };
 }

@@ -1,4 +1,4 @@
-/** The workload of plans that search: generated programs, the runtime, the storage or the client. */
+/** The workload of plans that search: generated programs, the runtime, elections, the storage or the client. */
 
 import type { Property } from '../../base/properties.ts';
 import {
@@ -9,6 +9,7 @@ import {
 } from '../../harness/doors/basics.ts';
 import { searchChecker } from '../../harness/doors/judging.ts';
 import { clientSearches } from './client-search/searches.ts';
+import { electionSearch } from './election-search/search.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
 import { programSearch } from './program-search/search.ts';
 import { recipeSearch } from './recipe-search/search.ts';
@@ -46,7 +47,8 @@ const onSite: readonly (readonly [string, Search, sample: number, runs: number])
   ['runtime/timers', ofRuntime(timersCase('server')), 150, 2],
   ['client/sockets', ofClient(socketsCase('client')), 100, 4],
   ['client/timers', ofClient(timersCase('client')), 100, 1],
-  ['client/recipes', ofClient(recipeSearch), 100, 6],
+  ['client/recipes', ofClient(recipeSearch), 60, 10],
+  ['election', { subject: electionSearch, property: 'Leader election broken' }, 25, 6],
   // No job runs these. Stored plans name them, and generated programs cover their subjects.
   ...['client', 'client-pairs'].flatMap((part) =>
     ['requests', 'persistent-watch'].map(

@@ -10,6 +10,7 @@ import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { messageOf } from '../../../base/thrown.ts';
 import { type Choices, demand } from '../../interfaces/search.ts';
+import type { Scheduled } from '../simulation/event-queue.ts';
 import type { WatchSegment } from '../simulation/network.ts';
 import { Computer } from './computer.ts';
 import { randomBytes, randomUUID } from './crypto.ts';
@@ -79,6 +80,8 @@ function patchBelowOwnCode(patches: Patches): void {
 }
 
 export class CaseSite extends Site {
+  /** The limit of `run` begins anew. */
+  renewLimit = (): void => {};
   #failure: string | undefined;
 
   constructor(options: CaseOptions) {
@@ -145,7 +148,12 @@ export class CaseSite extends Site {
         (error: unknown) => this.failCase(messageOf(error)),
       );
     });
-    this.queue.after(1000 * limitMs, () => this.failCase(late()));
+    let limit: Scheduled | undefined;
+    this.renewLimit = () => {
+      limit?.cancel();
+      limit = this.queue.after(1000 * limitMs, () => this.failCase(late()));
+    };
+    this.renewLimit();
     const failure = this.drive(() => isDone || this.#failure !== undefined) ?? this.#failure;
     demand(failure === undefined, failure ?? '');
   }

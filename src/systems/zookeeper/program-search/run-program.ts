@@ -1,4 +1,5 @@
 /** Runs one program with the shipped client against real server cores, and judges it. */
+
 import { prngStream } from '../../../base/prng.ts';
 import {
   CaseSite,
@@ -11,6 +12,7 @@ import {
 } from '../../../harness/doors/cases.ts';
 import { SUPER_PASSWORD } from '../nodes/cluster.ts';
 import { judgeSession } from './judge.ts';
+import { judgeReport, type Report } from './plain-figures.ts';
 import { PlainHistory } from './plain-history.ts';
 import {
   type Call,
@@ -23,7 +25,8 @@ import {
 import { ProgramClient, type Shared } from './program-client.ts';
 import { type Layout, Servers } from './servers.ts';
 
-const LIMIT_MS = 600_000;
+/** No step waits so long. A longer limit would slow down the shrinking of a program that hangs. */
+const LIMIT_MS = 45_000;
 /** The servers have deleted the nodes that are due after this time. */
 const SETTLE_MS = 1000;
 /** Each client dials a port of its own, by which the servers and the wire know it. */
@@ -73,6 +76,7 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
   });
   const all = [...clients, reader];
   const calls: Promise<unknown>[] = [];
+  const reports: Report[] = [];
   let settledMs = 0;
 
   const connect = (client: ProgramClient): Promise<void> =>
@@ -86,7 +90,7 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
     if ('ownTransactionWithinMs' in step)
       return new Promise<void>((resolve) => {
         servers.onOwnTransaction = () => computer.guest?.post(resolve);
-        setTimeout(resolve, step.ownTransactionWithinMs);
+        setTimeout(resolve, step.ownTransactionWithinMs).unref();
       });
     if ('abort' in step) {
       controllers.get(step.abort)?.abort();
@@ -119,6 +123,7 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
     for (const step of program.steps) {
       const awaited = take(step);
       if (awaited !== undefined) await awaited;
+      site.renewLimit();
     }
     await Promise.all(calls);
     // Each client is back, or has lost its session, before the servers get the time to end that session.
@@ -132,6 +137,13 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
     ]);
     await reader.call(callOf('addAuth', 'digest', `super:${SUPER_PASSWORD}`));
     await readBelow('');
+    reports.push(...servers.reports);
+    await Promise.all(all.map((client) => client.call(callOf('close'))));
+    await sleep(SETTLE_MS);
+    reports.push(...servers.reports);
+    servers.stop();
+    await site.demandNothingOpen('A closed client');
+    await sleep(10);
   }
 
   site.run(computer, main, LIMIT_MS, () => {
@@ -141,4 +153,5 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
   const sessions = all.flatMap((client) => client.sessions);
   const history = new PlainHistory(servers, sessions, settledMs);
   for (const session of sessions) judgeSession(session, history);
+  for (const report of reports) judgeReport(report, history.at(report.zxid), servers.log);
 }

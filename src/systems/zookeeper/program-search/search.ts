@@ -17,6 +17,7 @@ function layoutText({
   hasObserverMaster,
   hasLowThresholds,
   hasRuntime,
+  hasPeerAuth,
 }: Layout): string {
   const observer = hasObserverMaster ? 'an observer of that follower' : 'an observer';
   return [
@@ -25,6 +26,7 @@ function layoutText({
       : `The ensemble has a leader, a follower and ${observer}.`,
     ...(hasLowThresholds ? ['The thresholds of the servers are low.'] : []),
     ...(hasRuntime ? ['The shipped runtime drives the servers.'] : []),
+    ...(hasPeerAuth ? ['They authenticate to each other.'] : []),
   ].join(' ');
 }
 
@@ -45,6 +47,7 @@ export function programSearch(hasRuntime: boolean): Subject {
       hasObserverMaster: !isStandalone && choices.chance(300),
       hasLowThresholds: choices.chance(300),
       hasRuntime,
+      hasPeerAuth: hasRuntime && !isStandalone && choices.chance(500),
     };
     const seed = choices.seed();
     // Shrinking offers many programs more than once.

@@ -1,20 +1,24 @@
 /** The servers of a program: one standalone server, or a leader, a follower and an observer. Each write needs both voters. */
+
 import type { Core } from '../../../base/core.ts';
+import { messageOf } from '../../../base/thrown.ts';
 import {
   type Accept,
   type CaseSite,
+  type Computer,
   HOME,
   type Machine,
-  ServerHost,
 } from '../../../harness/doors/cases.ts';
-import { SimulatedDisk } from '../../../harness/doors/simulation.ts';
-import type { ServerConfig } from '../../../server/core/context/config.ts';
+import type { SimulatedDisk } from '../../../harness/doors/simulation.ts';
+import type { ServerAddress, ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect, ServerEvent } from '../../../server/core/context/seam.ts';
 import { defaultThresholds } from '../../../server/core/context/thresholds.ts';
+import { monitor } from '../../../server/core/monitoring/status-texts.ts';
 import { Server } from '../../../server/core/server.ts';
 import { URGENT } from '../../../server/runtime/deliver.ts';
 import { Driver } from '../../../server/runtime/driver.ts';
 import { silentLog } from '../../../server/runtime/logging/log.ts';
+import { PeerAuth } from '../../../server/runtime/net/peer-auth.ts';
 import { OpCode } from '../../../wire/client.ts';
 import { LogReader } from '../../../wire/storage.ts';
 import { decodeTxn, type Txn } from '../../../wire/txn.ts';
@@ -25,16 +29,15 @@ import {
   SUPER_DIGEST,
   simulatedConfig,
 } from '../nodes/cluster.ts';
+import { addressOf, cheap, diskOf, PORTS, startHost } from './hosting.ts';
+import { PlainFigures, type Report } from './plain-figures.ts';
 import { ROLES, type Role, SASL_USER, TICK_MS } from './program.ts';
 
-const CLIENT_PORT = 2181;
+const STOP_MS = 1000;
 const CHECK_INTERVAL_MS = 100;
 export const NEVER_USED_MS = 5 * CHECK_INTERVAL_MS;
-const PORTS = { client: CLIENT_PORT, quorum: 2888, election: 3888 } as const;
 const LOG_DIRECTORY = `${HOME}/data/log`;
 
-/** Small allocations keep a start cheap. */
-const cheap = { windowBlockBytes: 4096, valueChunkBytes: 4096, firstRows: 16 };
 const low = {
   appliedChanges: 0,
   closeListBytes: 0,
@@ -53,10 +56,35 @@ export interface Layout {
   readonly hasLowThresholds?: boolean;
   /** The shipped runtime drives the cores, and not the simulator. */
   readonly hasRuntime?: boolean;
+  /** The runtime makes the servers prove a password to each other. */
+  readonly hasPeerAuth?: boolean;
 }
 
 export const hostsOf = ({ isStandalone }: Layout): readonly Role[] =>
   isStandalone ? ['leader'] : ROLES;
+
+function watched(
+  server: Server,
+  see: (step: ServerEvent | ServerEffect) => void,
+): Core<ServerEvent, ServerEffect> {
+  return {
+    step(event, effects) {
+      see(event);
+      server.step(event, {
+        push(effect) {
+          see(effect);
+          effects.push(effect);
+        },
+      });
+    },
+  };
+}
+
+function peerAuthOf({ sid, servers }: ServerConfig): PeerAuth {
+  const own = servers.find((one) => one.sid === sid) as ServerAddress;
+  const users = new Map([[SASL_USER.user, SASL_USER.password]]);
+  return new PeerAuth({ users, isRequired: true, login: SASL_USER, own, servers }, silentLog);
+}
 
 export class Servers {
   /** The transactions that the leader has given to its log. */
@@ -66,20 +94,16 @@ export class Servers {
   onOwnTransaction: (() => void) | undefined;
   readonly #site: CaseSite;
   readonly #machines = new Map<Role, Machine>();
-  readonly #cores: Server[] = [];
+  readonly #cores = new Map<Role, readonly [Server, PlainFigures]>();
+  readonly #addedPorts: number[] = [];
+  readonly #stops: (() => void)[] = [];
   readonly #reader = new LogReader();
   #leadersDisk: SimulatedDisk | undefined;
 
   constructor(site: CaseSite, layout: Layout) {
     this.#site = site;
     const computers = hostsOf(layout).map((role) => [role, site.addComputer(role)] as const);
-    const all = computers.map(([, { machine }], index) => ({
-      node: index + 1,
-      host: machine.address,
-      clientHost: '0.0.0.0',
-      ports: PORTS,
-      dial: {},
-    }));
+    const all = computers.map(([, { machine }], index) => addressOf(machine, index));
     const cluster = {
       ...drawEnsemble(all.length),
       ...{
@@ -93,7 +117,7 @@ export class Servers {
     };
     const lines = all.map(
       ({ node, host, clientHost }) =>
-        `server.${node}=${host}:${PORTS.quorum}:${PORTS.election}:${roleOf(node, cluster)};${clientHost}:${CLIENT_PORT}\n`,
+        `server.${node}=${host}:${PORTS.quorum}:${PORTS.election}:${roleOf(node, cluster)};${clientHost}:${PORTS.client}\n`,
     );
     this.members = layout.isStandalone ? '' : `${lines.join('')}version=0`;
     for (const [index, [role, { machine, guest }]] of computers.entries()) {
@@ -109,24 +133,44 @@ export class Servers {
         thresholds: { ...defaultThresholds, ...cheap, ...(layout.hasLowThresholds && low) },
       };
       const server = new Server(config);
-      const core = role === 'leader' ? this.#logging(server) : server;
-      this.#cores.push(server);
+      const figures = new PlainFigures();
+      const core = watched(server, (step) => {
+        figures.see(step);
+        if (role === 'leader') this.#readLog(step);
+      });
+      this.#cores.set(role, [server, figures]);
       this.#machines.set(role, machine);
-      if (layout.hasRuntime) guest?.post(() => this.#drive(role, core));
+      if (layout.hasRuntime)
+        guest?.post(() => this.#drive(role, guest, core, layout.hasPeerAuth ? config : undefined));
       else this.#host(role, config.sid, machine, core);
     }
   }
 
   get areServing(): boolean {
-    return this.#cores.every((core) => core.status().isServing);
+    return [...this.#cores.values()].every(([core]) => core.status().isServing);
+  }
+
+  get reports(): Report[] {
+    return Array.from(this.#cores, ([server, [core, { due }]]) => {
+      const status = core.status();
+      return { server, due, text: monitor(status), zxid: Number(status.lastProcessedZxid) };
+    });
+  }
+
+  /** Asks each server to end, as SIGTERM does. The case fails unless it does so, and leaves nothing open. */
+  stop(): void {
+    for (const { listeners } of this.#machines.values())
+      for (const port of this.#addedPorts) listeners.delete(port);
+    for (const stop of this.#stops) stop();
   }
 
   /** Opens another port for clients on each server. It resets the connections that come while `reaches` is false. */
   addPort(port: number, reaches: (server: Role | undefined) => boolean): string[] {
+    this.#addedPorts.push(port);
     return Array.from(this.#machines, ([role, { listeners }]) => {
       const accept: Accept = (...args) =>
         reaches(this.#machines.size > 1 ? role : undefined)
-          ? listeners.get(CLIENT_PORT)?.(...args)
+          ? listeners.get(PORTS.client)?.(...args)
           : undefined;
       listeners.set(port, accept);
       return `${role}:${port}`;
@@ -143,58 +187,52 @@ export class Servers {
     this.#site.queue.after(1000 * forMs, () => set(0));
   }
 
-  #drive(role: Role, core: Core<ServerEvent, ServerEffect>): void {
-    const clock = { now: () => Math.trunc(performance.now()), wallMs: () => Date.now() };
-    const onHalt = (_: number, reason: string): void =>
-      this.#site.failCase(`The ${role} ended: ${reason}`);
-    new Driver({ core, clock, onHalt, log: silentLog, lateTimerMs: TICK_MS, urgent: URGENT }).start(
-      1,
-      role,
+  #drive(
+    role: Role,
+    guest: Computer['guest'],
+    core: Core<ServerEvent, ServerEffect>,
+    guarded: ServerConfig | undefined,
+  ): void {
+    const site = this.#site;
+    let isStopping = false;
+    const driver = new Driver({
+      ...{ core, log: silentLog, lateTimerMs: TICK_MS, urgent: URGENT },
+      ...(guarded && { peerAuth: peerAuthOf(guarded) }),
+      clock: { now: () => Math.trunc(performance.now()), wallMs: () => Date.now() },
+      onHalt(code, reason) {
+        if (code !== 0 || !isStopping) site.failCase(`The ${role} ended: ${reason}`);
+      },
+    });
+    driver.start(1, role);
+    this.#stops.push(() =>
+      guest?.post(() => {
+        isStopping = true;
+        driver.enqueue({ type: 'stop-requested' });
+        site.demandNothingOpen(`The ${role}`).catch((error) => site.failCase(messageOf(error)));
+      }),
     );
   }
 
   #host(role: Role, sid: number, machine: Machine, core: Core<ServerEvent, ServerEffect>): void {
-    const stage = this.#site;
-    const disk = new SimulatedDisk({
-      queue: stage.queue,
-      prng: stage.streams.stream(`disk/${sid}`),
-      flushLatencyUs: [200, 3000],
-      chances: { tornPerMille: 0, lostPerMille: 0 },
-    });
+    const disk = diskOf(this.#site, sid);
     if (role === 'leader') this.#leadersDisk = disk;
-    new ServerHost({
-      ...{ stage, machine, sid, core, disk, incarnation: 1, busyMs: 1, clientPort: CLIENT_PORT },
-      clock: { uptimeMs: 0, wall: { offsetMs: 0, ratePerMille: 1000, sinceUs: 0 } },
-      onTrace() {},
-      onLog() {},
-      onExit: (_, reason) => stage.failCase(`The ${role} ended: ${reason.split('\n')[0]}`),
-    });
+    const host = startHost(this.#site, { machine, sid, core, disk, busyMs: 1 });
+    this.#stops.push(() => host.stop(STOP_MS, () => {}));
   }
 
-  #logging(server: Server): Core<ServerEvent, ServerEffect> {
-    const read = (effect: ServerEffect): void => {
-      if (
-        effect.type !== 'file' ||
-        effect.request.kind !== 'append' ||
-        !effect.request.path.startsWith(LOG_DIRECTORY)
-      )
-        return;
-      this.#reader.push(effect.request.bytes);
-      for (let entry = this.#reader.next(); entry?.kind === 'entry'; entry = this.#reader.next()) {
-        const txn = decodeTxn(entry.payload);
-        this.log.push(txn);
-        if (txn.header.cxid === 0 && txn.header.type !== OpCode.createSession)
-          this.onOwnTransaction?.();
-      }
-    };
-    return {
-      step: (event, effects) =>
-        server.step(event, {
-          push(effect) {
-            read(effect);
-            effects.push(effect);
-          },
-        }),
-    };
+  #readLog(step: ServerEvent | ServerEffect): void {
+    if (
+      step.type !== 'file' ||
+      step.request.kind !== 'append' ||
+      !step.request.path.startsWith(LOG_DIRECTORY)
+    )
+      return;
+    this.#reader.push(step.request.bytes);
+    for (let entry = this.#reader.next(); entry?.kind === 'entry'; entry = this.#reader.next()) {
+      const txn = decodeTxn(entry.payload);
+      this.log.push(txn);
+      if (txn.header.cxid === 0 && txn.header.type !== OpCode.createSession)
+        this.onOwnTransaction?.();
+    }
   }
 }

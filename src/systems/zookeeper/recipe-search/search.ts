@@ -19,7 +19,7 @@ export const recipeSearch: Subject = (choices) => {
     ...Object.entries(uses),
     ...Array(3).fill(['failover', failover]),
   ]);
-  const perMille = choices.pick([0, 20, 100]);
+  const perMille = choices.pick([0, 20, 50, 100]);
   let outagesLeft = 0;
   const site: CaseSite = new CaseSite({
     seed: `${choices.seed()}`,
@@ -46,7 +46,7 @@ export const recipeSearch: Subject = (choices) => {
     while (!servers.areServing) await sleep(100);
     await Promise.all(users.map((user, index) => user.connect(FIRST_PORT + index)));
     await users[0]?.client.create('/app');
-    outagesLeft = 3;
+    outagesLeft = choices.pick([2, 6]);
     await use(scene);
     outagesLeft = 0;
     await Promise.all(users.map(({ client }) => client.close()));

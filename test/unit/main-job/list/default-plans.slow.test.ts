@@ -56,7 +56,7 @@ test('every short job has generated programs, and each search of the runtime', (
   expect(new Set(names)).toEqual(
     new Set([
       ...['programs', 'runtime/programs', 'runtime/files', 'runtime/sockets', 'runtime/timers'],
-      ...['client/sockets', 'client/timers'],
+      ...['client/sockets', 'client/timers', 'client/recipes', 'election'],
     ]),
   );
 });
