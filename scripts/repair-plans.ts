@@ -90,19 +90,24 @@ function repairAll(names: readonly string[], options: RepairOptions): number {
   return failed === 0 ? 0 : 1;
 }
 
-try {
-  const flags = command.opts<Record<'seed' | 'runs' | 'shrinkRuns', string>>();
-  process.exitCode = repairAll(command.args, {
-    seed: parseSeed(flags.seed),
-    runs: parseCount(flags.runs, '--runs', 1, 1_000_000),
-    shrinkRuns: parseCount(flags.shrinkRuns, '--shrink-runs', 1, 1_000_000),
-    onViolation,
-    onTurn: (turn) => {
-      if (turn > 0 && turn % 20 === 0) console.log(`  ${turn} of ${flags.runs} plans tried`);
-    },
-  });
-} catch (error) {
-  if (!(error instanceof UsageError)) throw error;
-  console.error(describeError(error));
-  process.exitCode = ExitCode.usage;
+function main(): void {
+  try {
+    const flags = command.opts<Record<'seed' | 'runs' | 'shrinkRuns', string>>();
+    process.exitCode = repairAll(command.args, {
+      seed: parseSeed(flags.seed),
+      runs: parseCount(flags.runs, '--runs', 1, 1_000_000),
+      shrinkRuns: parseCount(flags.shrinkRuns, '--shrink-runs', 1, 1_000_000),
+      onViolation,
+      onTurn: (turn) => {
+        if (turn > 0 && turn % 20 === 0) console.log(`  ${turn} of ${flags.runs} plans tried`);
+      },
+    });
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    console.error(describeError(error));
+    process.exitCode = ExitCode.usage;
+  }
 }
+
+// Some searches cannot begin in a promise reaction, and a module is evaluated in one.
+setImmediate(main);

@@ -191,7 +191,7 @@ describe('a wrong server is found out', () => {
       /^Data not durable: server \d treated its log as flushed at .* on its disk/,
     );
     expect(reasons).toMatch(
-      /clients saw it as “Acknowledged write lost” \(durability\): .* acknowledged to client \d/,
+      /clients saw it as “Acknowledged write lost” \(durability\): .* acknowledged to (client |setup\/)\d/,
     );
   });
 

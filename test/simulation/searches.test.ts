@@ -51,6 +51,17 @@ test('a path of other code is not a violation', () => {
   });
 });
 
+test.each(['programs', 'election'])(
+  'the search %s is no violation where it cannot begin',
+  async (name) => {
+    await Promise.resolve();
+    expect(run(withSearch({ name, cases: 1 })).result).toMatchObject({
+      verdict: 'harness-error',
+      sentence: expect.stringContaining('cannot begin after an await'),
+    });
+  },
+);
+
 test('the searches are drawn again from their seeds', () => {
   for (const plan of [searches.at(-1), generated.at(-1)])
     expect(listedPlan(request, draw, plan.seed)).toEqual(plan);

@@ -398,8 +398,10 @@ const election: readonly Omit<Anomaly, 'workload'>[] = [
     found: 'stale-leader',
     inject: (history) => {
       const [first] = ok(history, 'leader').filter((entry) => valueOf(entry).value !== null);
-      return edit(ok(history, 'leader').at(-1), (entry) => {
-        entry.value = { ...valueOf(entry), value: valueOf(first as Entry).value };
+      const last = ok(history, 'leader').at(-1);
+      if (first === undefined || valueOf(first).value === valueOf(last).value) return false;
+      return edit(last, (entry) => {
+        entry.value = { ...valueOf(entry), value: valueOf(first).value };
       });
     },
   },

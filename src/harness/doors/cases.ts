@@ -1,5 +1,6 @@
 /** The parts of which a search builds a simulated case for code with promises, sockets, files and timers. They need Node.js. */
 
+export { ChoiceError } from '../interfaces/search.ts';
 export { FileData } from '../world/disk/file-data.ts';
 export type { Directory } from '../world/disk/inode.ts';
 export { CaseSite, oddResults, whyNoCaseSite } from '../world/programs/case-site.ts';

@@ -41,7 +41,7 @@ export interface Search {
   readonly isCode?: true;
 }
 
-/** The choices do not fit the subject. That says nothing about the tested code. */
+/** The choices do not fit the subject, or the case cannot run here. That says nothing about the tested code. */
 export class ChoiceError extends Error {
   override readonly name = 'ChoiceError';
 }

@@ -9,7 +9,7 @@ import os from 'node:os';
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { messageOf } from '../../../base/thrown.ts';
-import { type Choices, demand } from '../../interfaces/search.ts';
+import { ChoiceError, type Choices, demand } from '../../interfaces/search.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { WatchSegment } from '../simulation/network.ts';
 import { Computer } from './computer.ts';
@@ -18,7 +18,7 @@ import { countOpenFiles } from './descriptors.ts';
 import { patchErrors } from './errors.ts';
 import { patchFiles } from './fs.ts';
 import { guest, runningGuest } from './guest.ts';
-import { lackingInternals } from './internals.ts';
+import { checkInternals, lackingInternals } from './internals.ts';
 import { patchSockets } from './net.ts';
 import { type ChooseResult, ODD_RESULTS, type OddCall, type OddResult } from './odd-results.ts';
 import type { Patches } from './patches.ts';
@@ -139,6 +139,11 @@ export class CaseSite extends Site {
     limitMs: number,
     late: () => string,
   ): void {
+    try {
+      checkInternals();
+    } catch (cause) {
+      throw new ChoiceError(messageOf(cause), { cause });
+    }
     let isDone = false;
     own?.post(() => {
       main().then(

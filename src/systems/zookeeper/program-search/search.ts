@@ -3,6 +3,7 @@
 import { check, property } from 'fast-check';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Choices, Subject } from '../../../harness/doors/basics.ts';
+import { ChoiceError } from '../../../harness/doors/cases.ts';
 import { programs } from './draw.ts';
 import type { Program } from './program.ts';
 import { programText } from './program-text.ts';
@@ -35,6 +36,7 @@ function tryProgram(...args: Parameters<typeof runProgram>): string | undefined 
     runProgram(...args);
     return undefined;
   } catch (error) {
+    if (error instanceof ChoiceError) throw error;
     return messageOf(error);
   }
 }
@@ -59,7 +61,8 @@ export function programSearch(hasRuntime: boolean): Subject {
       return failures.get(key);
     };
     const drawn = property(programs(choices), (program) => failureOf(program) === undefined);
-    const { counterexample } = check(drawn, { seed, numRuns: 1, unbiased: true });
+    const { counterexample, errorInstance } = check(drawn, { seed, numRuns: 1, unbiased: true });
+    if (errorInstance instanceof ChoiceError) throw errorInstance;
     if (counterexample === null) return;
     choices.note(`// ${layoutText(layout)}`);
     for (const line of programText(counterexample[0], hostsOf(layout))) choices.note(line);

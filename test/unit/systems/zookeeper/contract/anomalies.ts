@@ -453,8 +453,9 @@ const sequences: readonly ContractAnomaly[] = [
           .writes('create')
           .filter(({ request }) => request.op === 'create' && request.flags >= 2);
         const of = forgery.pick(all);
+        const parentOf = (create) => pathOf(create).replace(/[^/]*$/, '');
         const before = all
-          .filter((create) => of !== undefined && create.zxid < of.zxid)
+          .filter((one) => of !== undefined && one.zxid < of.zxid && parentOf(one) === parentOf(of))
           .sort((a, b) => a.zxid - b.zxid)
           .at(-1);
         if (of === undefined || before === undefined) return false;
