@@ -84,7 +84,13 @@ const planted = [
     'an elector fences nobody',
     'client/recipes',
     inElector('earlier !== undefined', 'false'),
-    'are not fenced',
+    'is not fenced',
+  ],
+  [
+    'an elector keeps its listeners',
+    'client/recipes',
+    inElector("client.off('disconnected', disconnected);", ''),
+    'still listens',
   ],
   [
     'a vote keeps its old epoch',

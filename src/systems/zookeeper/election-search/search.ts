@@ -91,7 +91,7 @@ class Ensemble {
       if (isOfNetwork || isUntouched) continue;
       demand(
         one.leader === due?.sid,
-        `Server ${one.sid} elected ${one.leader} instead of ${due?.sid}.`,
+        `Server ${one.sid} elected ${one.leader} instead of ${due?.sid}, which ${stays ? 'leads already' : 'has the newest epoch, and the largest id among equals'}.`,
       );
       // An observer hears of no change of a vote, so it may try a candidate that has lost.
       if (!one.isVoter) continue;

@@ -185,7 +185,7 @@ export function judgeReport(
     const [least, most] = typeof bounds === 'number' ? [bounds, bounds] : bounds;
     demand(
       least <= figure(name) && figure(name) <= most,
-      `The ${server} reports ${figure(name)} as ${name}, but the records have ${least}${least === most ? '' : ` to ${most}`}.`,
+      `The ${server} reports ${figure(name)} as ${name} in mntr, but the search has counted ${least}${least === most ? '' : ` to ${most}`}.`,
     );
   }
   for (const name of ['latency', 'readlatency', 'updatelatency', 'fsynctime', 'proposal_size'])
@@ -198,7 +198,7 @@ export function judgeReport(
       const values = names.map(figure);
       demand(
         values.every((value, at) => value >= (values[at - 1] ?? (applied.length > 0 ? 0 : -1))),
-        `The ${server} reports ${values.join(', ')} as ${names.join(', ')}.`,
+        `The ${server} reports ${values.join(', ')} as ${names.join(', ')} in mntr.`,
       );
     }
 }

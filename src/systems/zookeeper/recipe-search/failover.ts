@@ -63,8 +63,9 @@ export const failover: Use = async (scene) => {
         tell('active');
         // The shared data refuses a process whose successor has come.
         if (!user.lives()) return;
+        writers.delete(user.name);
+        user.demand(writers.size === 0, `became active, and ${[...writers]} is not fenced`);
         writers.add(user.name);
-        user.demand(writers.size === 1, `became active, and ${[...writers]} are not fenced`);
       },
       async becomeStandby() {
         begin('stands by');
@@ -90,6 +91,8 @@ export const failover: Use = async (scene) => {
     candidacies.delete(user);
     cutOff.delete(user);
     await own.quit({ needsFencing });
+    // The search itself has one listener.
+    user.demand(user.client.listenerCount('disconnected') === 1, 'has quit, but still listens');
     if (user.backMs > 0) return;
     user.demand(!user.lives(), 'has quit, but keeps its session');
     if (isActive && !needsFencing) retired.add(user.name);

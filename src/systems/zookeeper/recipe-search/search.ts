@@ -37,10 +37,9 @@ export const recipeSearch: Subject = (choices) => {
     await sleep(Math.max(0, ...users.map(({ backMs }) => backMs - site.nowMs)));
     await sleep(users.some((user) => user.mayExpire) ? SETTLE_MS : 100);
   }
-  const shared = { choices, site, servers, settle };
+  const shared = { recipe: name, choices, site, servers, settle };
   const users = CLIENTS.map((one) => new User(shared, one));
   const scene: Scene = { ...shared, users };
-  choices.note(`The clients use the recipe ${name}.`);
 
   async function main(): Promise<void> {
     while (!servers.areServing) await sleep(100);

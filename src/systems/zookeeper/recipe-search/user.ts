@@ -18,6 +18,7 @@ const PATIENCE_MS = 60_000;
 
 /** What the users of one case share. */
 export interface Scene {
+  readonly recipe: string;
   readonly choices: Choices;
   readonly site: CaseSite;
   readonly servers: Servers;
@@ -83,7 +84,8 @@ export class User {
   }
 
   demand(condition: boolean, text: string): void {
-    if (!condition) this.#scene.site.failCase(`Client ${this.name} ${text}.`);
+    if (!condition)
+      this.#scene.site.failCase(`Client ${this.name} of the recipe ${this.#scene.recipe} ${text}.`);
     demand(condition, text);
   }
 
