@@ -182,16 +182,16 @@ describe('a harness that cannot be trusted says so', () => {
 
 describe('a wrong server is found out', () => {
   test('one that forgets to flush loses acknowledged writes when the power goes', () => {
-    const results = ['1', '2', '3', '4', '5', '6'].map(
+    const results = ['1', '2', '3', '4', '5', '6', '7', '8', '9', 'a', 'b', 'c'].map(
       (seed) => run(planOf('register', ['power-loss'], seed), { makeServer: withoutFlush }).result,
     );
-    expect(results.filter(({ verdict }) => verdict === 'violation').length).toBeGreaterThan(2);
+    expect(results.filter(({ verdict }) => verdict === 'violation').length).toBeGreaterThan(5);
     const reasons = results.flatMap((result) => result.reasons).join('\n');
     expect(reasons).toMatch(
       /^Data not durable: server \d treated its log as flushed at .* on its disk/,
     );
     expect(reasons).toMatch(
-      /clients saw it as “Acknowledged write lost” \(durability\): .* acknowledged to (client |setup\/)\d/,
+      /clients saw it as “Acknowledged write lost” \(durability\): .* acknowledged to client \d/,
     );
   });
 
