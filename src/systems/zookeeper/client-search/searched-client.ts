@@ -13,14 +13,13 @@ import type { SessionObservation } from '../../../client/core/session-observatio
 import { demand, type HeldConnection } from '../../../harness/doors/basics.ts';
 import type { EventQueue, Scheduled } from '../../../harness/doors/simulation.ts';
 import { Xid } from '../../../wire/client/frames.ts';
-import { FrameReader } from '../../../wire/frame-reader.ts';
 import { intAt } from '../../../wire/jute.ts';
+import { TappedFrames } from '../case-cluster/tapped-frames.ts';
 import { CHROOT } from '../nodes/cluster.ts';
 import { type FrameFault, SESSION_MS } from './frame-faults.ts';
 
 /** The wall clocks stand still, so a time that is used twice gives the same id twice. */
 export const WALL_MS = 1_800_000_000_000;
-const FRAME_MAX_BYTES = 1 << 20;
 
 export interface ClientSite {
   readonly queue: EventQueue;
@@ -33,8 +32,8 @@ export interface ClientSite {
 interface Link {
   readonly connection: ConnectionId;
   readonly server: HeldConnection;
-  readonly requests: FrameReader;
-  readonly replies: FrameReader;
+  readonly requests: TappedFrames;
+  readonly replies: TappedFrames;
   state: 'handshaking' | 'open' | 'silent' | 'closed';
 }
 
@@ -146,8 +145,8 @@ export class SearchedClient {
     this.#link = {
       connection,
       server: this.#site.connect(),
-      requests: new FrameReader(FRAME_MAX_BYTES),
-      replies: new FrameReader(FRAME_MAX_BYTES),
+      requests: new TappedFrames(),
+      replies: new TappedFrames(),
       state: 'handshaking',
     };
     this.#give({ type: 'connection-established', connection });
@@ -163,8 +162,7 @@ export class SearchedClient {
 
   #transmit(link: Link, bytes: Uint8Array, isToClient: boolean): void {
     const reader = isToClient ? link.replies : link.requests;
-    reader.push(bytes);
-    for (let body = reader.next(); body !== undefined; body = reader.next()) {
+    for (const { frame: body } of reader.take(bytes)) {
       const frame = new Uint8Array(4 + body.length);
       new DataView(frame.buffer).setInt32(0, body.length);
       frame.set(body, 4);

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { demand } from '../../../harness/doors/basics.ts';
 import { sleep } from '../../../harness/doors/cases.ts';
 import { decodeNotification, encodeInitialMessage } from '../../../wire/election.ts';
-import { PORTS } from '../program-search/hosting.ts';
+import { PORTS } from '../case-cluster/hosting.ts';
 import type { Member } from './member.ts';
 
 const ANSWER_MS = 20;

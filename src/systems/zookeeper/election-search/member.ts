@@ -4,7 +4,7 @@ import type { CaseSite, Machine, ServerHost } from '../../../harness/doors/cases
 import type { SimulatedDisk } from '../../../harness/doors/simulation.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { Server } from '../../../server/core/server.ts';
-import { diskOf, startHost } from '../program-search/hosting.ts';
+import { diskOf, startHost } from '../case-cluster/hosting.ts';
 
 export class Member {
   readonly config: ServerConfig;

@@ -5,8 +5,8 @@
 import { type Choices, demand, type Subject } from '../../../harness/doors/basics.ts';
 import { CaseSite, sleep } from '../../../harness/doors/cases.ts';
 import { electionBoundMs } from '../../../server/core/zab/election/election.ts';
+import { addressOf, cheap, PORTS } from '../case-cluster/hosting.ts';
 import { drawEnsemble, simulatedConfig } from '../nodes/cluster.ts';
-import { addressOf, cheap, PORTS } from '../program-search/hosting.ts';
 import { call, calls } from './caller.ts';
 import { Member } from './member.ts';
 

@@ -16,6 +16,7 @@ import {
 import type { Choices } from '../../../harness/doors/basics.ts';
 import { type Acl, OPEN_ACL, Permission } from '../../../wire/client.ts';
 import { formatQuota, limitsPath, statsPath } from '../../../wire/quota.ts';
+import { ROLES, SASL_USER } from '../case-cluster/servers.ts';
 import { digestId } from '../contract/acl.ts';
 import {
   type Call,
@@ -25,8 +26,6 @@ import {
   type Options,
   type Part,
   type Program,
-  ROLES,
-  SASL_USER,
   SIZE_LIMIT_BYTES,
   type Step,
 } from './program.ts';

@@ -8,6 +8,7 @@ import { demand } from '../../../harness/doors/basics.ts';
 import { type Acl, OpCode, opName } from '../../../wire/client.ts';
 import { ErrorCode, errorName } from '../../../wire/error-code.ts';
 import type { Txn } from '../../../wire/txn.ts';
+import { NEVER_USED_MS, type Servers } from '../case-cluster/servers.ts';
 import { aclOf, type Caller, digestId, type PlainAcl } from '../contract/acl.ts';
 import {
   type PlainNode,
@@ -20,7 +21,6 @@ import {
 import { SUPER_PASSWORD } from '../nodes/cluster.ts';
 import type { Part } from './program.ts';
 import { fullPath, type Made, type Session } from './records.ts';
-import { NEVER_USED_MS, type Servers } from './servers.ts';
 
 export type EventType = 'nodeCreated' | 'nodeDeleted' | 'nodeDataChanged' | 'nodeChildrenChanged';
 

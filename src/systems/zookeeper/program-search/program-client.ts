@@ -12,8 +12,10 @@ import {
   WatchTypeRequest,
   Xid,
 } from '../../../wire/client.ts';
-import { FrameReader } from '../../../wire/frame-reader.ts';
 import { JuteReader } from '../../../wire/jute.ts';
+import { ClientNetwork } from '../case-cluster/client-network.ts';
+import type { Role } from '../case-cluster/servers.ts';
+import { TappedFrames } from '../case-cluster/tapped-frames.ts';
 import { digestId } from '../contract/acl.ts';
 import {
   type Call,
@@ -24,7 +26,6 @@ import {
   type Makers,
   type Outage,
   optionsOf,
-  type Role,
   SESSION_MAX_MS,
   serversOf,
 } from './program.ts';
@@ -44,15 +45,10 @@ interface Wire {
   readonly link: Link;
   readonly session: Session;
   /** The frames of requests and of replies. */
-  readonly readers: readonly [FrameReader, FrameReader];
-  readonly counts: [number, number];
+  readonly readers: readonly [TappedFrames, TappedFrames];
   /** The calls whose requests come next, each with the identities before it. */
   readonly calls: (readonly [Made, readonly string[]])[];
 }
-
-const FRAME_MAX_BYTES = 1 << 20;
-/** After an outage, the pauses between the attempts of a client and the servers that refuse it take at most this time. */
-const RETURN_MS = 700;
 
 const hasRequest = ({ method, args }: Call): boolean =>
   method !== 'renewSession' && args[0] !== 'external';
@@ -64,14 +60,13 @@ export class ProgramClient {
   readonly #shared: Shared;
   readonly #name: string;
   readonly #setup: ClientSetup;
+  readonly #network: ClientNetwork;
   readonly #wires = new Map<Socket, Wire>();
   #client: ZooKeeper | undefined;
   /** The only server that accepts it. */
   #server: Role;
   #unsent: Made[] = [];
   #isClosed = false;
-  #outagesMs = 0;
-  #backMs = 0;
   /** So many more connections may end, because the program has given a reason. */
   #excusedLosses = 0;
 
@@ -79,6 +74,10 @@ export class ProgramClient {
     this.#shared = shared;
     this.#name = name;
     this.#setup = setup;
+    this.#network = new ClientNetwork(
+      shared.site,
+      setup.options.sessionTimeoutMs ?? SESSION_MAX_MS,
+    );
     this.#server = setup.to;
     this.#beginSession();
   }
@@ -168,20 +167,17 @@ export class ProgramClient {
 
   /** Whether this server accepts the client now. A standalone server has no role. */
   reaches(server: Role | undefined): boolean {
-    return this.#shared.site.nowMs >= this.#backMs && (server ?? this.#server) === this.#server;
+    return this.#network.isUp && (server ?? this.#server) === this.#server;
   }
 
   /** The server does not notice the end of the connection, and may get its last bytes after those of the next one. */
   loseNetwork({ outageMs, to, lateMs }: Outage): void {
     const { site } = this.#shared;
-    const { sessionTimeoutMs = SESSION_MAX_MS } = this.#setup.options;
     this.#server = to;
     // A handshake that arrives late may end the next connection too.
     this.#excusedLosses += 2;
-    this.#backMs = Math.max(this.#backMs, site.nowMs + outageMs);
-    this.#outagesMs += outageMs + RETURN_MS;
-    // The servers may have heard the last of a client a third of its timeout before an outage.
-    this.#session.mayExpire = this.#outagesMs > (2 * sessionTimeoutMs) / 3;
+    this.#network.beginOutage(outageMs);
+    this.#session.mayExpire = this.#network.mayExpire;
     const socket = [...this.#wires.keys()].at(-1);
     if (socket === undefined || socket.isEnded) return;
     socket.peer?.pause();
@@ -195,21 +191,14 @@ export class ProgramClient {
     const wire = this.#wires.get(dialler) ?? {
       link: {},
       session: this.#session,
-      readers: [new FrameReader(FRAME_MAX_BYTES), new FrameReader(FRAME_MAX_BYTES)],
-      counts: [0, 0],
+      readers: [new TappedFrames(), new TappedFrames()],
       calls: [],
     };
     if (!this.#wires.has(dialler)) wire.session.lastLink = wire.link;
     this.#wires.set(dialler, wire);
     const side = sender === dialler ? 0 : 1;
-    wire.readers[side].push(bytes);
-    for (
-      let frame = wire.readers[side].next();
-      frame !== undefined;
-      frame = wire.readers[side].next()
-    ) {
-      // The first frame belongs to the handshake.
-      if (wire.counts[side]++ === 0) continue;
+    for (const { frame, isHandshake } of wire.readers[side].take(bytes)) {
+      if (isHandshake) continue;
       if (side === 0) this.#requested(wire, new JuteReader(frame));
       else replied(wire, frame);
     }
@@ -263,7 +252,7 @@ export class ProgramClient {
       seen: [],
       mayExpire: false,
     });
-    this.#outagesMs = 0;
+    this.#network.beginSession();
   }
 
   #makers(watch: unknown): Makers {

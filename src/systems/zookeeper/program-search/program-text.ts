@@ -1,8 +1,8 @@
 /** Prints a program as code that a user can run. What the search does between the calls stands in comments. */
 import { inspect } from 'node:util';
+import { CLIENTS } from '../case-cluster/client-network.ts';
 import {
   type Call,
-  CLIENTS,
   CONTROLLERS,
   chainOf,
   LARGE,

@@ -3,21 +3,17 @@ import type { ConnectOptions } from '../../../client/client.ts';
 import type { WatchType } from '../../../client/core/program.ts';
 import { type Bytes, type CreateOptions, part } from '../../../client/core/zk.ts';
 import type { MultiOperation } from '../../../wire/client.ts';
+import { type Role, TICK_MS } from '../case-cluster/servers.ts';
 
-export const ROLES = ['follower', 'leader', 'observer'] as const;
-export type Role = (typeof ROLES)[number];
-export const CLIENTS = ['a', 'b', 'c'] as const;
 /** The names of the controllers whose signals the calls share. */
 export const CONTROLLERS = ['stop', 'halt'] as const;
 export type Controller = (typeof CONTROLLERS)[number];
 
-export const TICK_MS = 250;
 /** A client that asks for no timeout gets this one. */
 export const SESSION_MAX_MS = 20 * TICK_MS;
 /** Only a request or a reply with the large value exceeds this limit. */
 export const SIZE_LIMIT_BYTES = 900;
 export const LARGE = 'x'.repeat(1000);
-export const SASL_USER = { user: 'eve', password: 'secret' } as const;
 
 export interface Options extends CreateOptions {
   readonly version?: number;

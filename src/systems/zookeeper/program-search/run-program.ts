@@ -10,27 +10,19 @@ import {
   type OddResult,
   sleep,
 } from '../../../harness/doors/cases.ts';
+import { CLIENTS, clientIndexOf, portOf } from '../case-cluster/client-network.ts';
+import { judgeReport, type Report } from '../case-cluster/plain-figures.ts';
+import { type Layout, Servers } from '../case-cluster/servers.ts';
 import { SUPER_PASSWORD } from '../nodes/cluster.ts';
 import { judgeSession } from './judge.ts';
-import { judgeReport, type Report } from './plain-figures.ts';
 import { PlainHistory } from './plain-history.ts';
-import {
-  type Call,
-  CLIENTS,
-  CONTROLLERS,
-  type Program,
-  SESSION_MAX_MS,
-  type Step,
-} from './program.ts';
+import { type Call, CONTROLLERS, type Program, SESSION_MAX_MS, type Step } from './program.ts';
 import { ProgramClient, type Shared } from './program-client.ts';
-import { type Layout, Servers } from './servers.ts';
 
 /** No step waits so long. A longer limit would slow down the shrinking of a program that hangs. */
 const LIMIT_MS = 45_000;
 /** The servers have deleted the nodes that are due after this time. */
 const SETTLE_MS = 1000;
-/** Each client dials a port of its own, by which the servers and the wire know it. */
-const FIRST_PORT = 3000;
 
 const callOf = (method: string, ...args: readonly unknown[]): Call => ({
   method,
@@ -53,8 +45,7 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
     seed,
     odd: harmlessResults(seed),
     watch(step, { bytes }, _, sender) {
-      if (step === 'sent' && bytes !== undefined)
-        all[sender.dialler.dialledPort - FIRST_PORT]?.tap(sender, bytes);
+      if (step === 'sent' && bytes !== undefined) all[clientIndexOf(sender)]?.tap(sender, bytes);
     },
   });
   const servers = new Servers(site, layout);
@@ -81,7 +72,7 @@ export function runProgram(program: Program, layout: Layout, seed: string): void
 
   const connect = (client: ProgramClient): Promise<void> =>
     client.connect(
-      servers.addPort(FIRST_PORT + all.indexOf(client), (server) => client.reaches(server)),
+      servers.addPort(portOf(all.indexOf(client)), (server) => client.reaches(server)),
     );
 
   /** Returns a promise if the program waits for the step. */

@@ -4,11 +4,11 @@ import { check, property } from 'fast-check';
 import { messageOf } from '../../../base/thrown.ts';
 import type { Choices, Subject } from '../../../harness/doors/basics.ts';
 import { ChoiceError } from '../../../harness/doors/cases.ts';
+import { hostsOf, type Layout } from '../case-cluster/servers.ts';
 import { programs } from './draw.ts';
 import type { Program } from './program.ts';
 import { programText } from './program-text.ts';
 import { runProgram } from './run-program.ts';
-import { hostsOf, type Layout } from './servers.ts';
 
 /** Shrinking stops after so many runs. A limit of time would give one seed several results. */
 const SHRINK_RUNS_MAX = 400;

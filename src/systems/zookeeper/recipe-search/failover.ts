@@ -74,7 +74,10 @@ export const failover: Use = async (scene) => {
       },
       enterNeutralMode() {
         user.note('becomes neutral');
-        user.demand(user.backMs > 0 || !candidacies.has(user), 'became neutral without an outage');
+        user.demand(
+          user.network.backMs > 0 || !candidacies.has(user),
+          'became neutral without an outage',
+        );
         cutOff.delete(user);
         tell('neutral');
       },
@@ -93,7 +96,7 @@ export const failover: Use = async (scene) => {
     await own.quit({ needsFencing });
     // The search itself has one listener.
     user.demand(user.client.listenerCount('disconnected') === 1, 'has quit, but still listens');
-    if (user.backMs > 0) return;
+    if (user.network.backMs > 0) return;
     user.demand(!user.lives(), 'has quit, but keeps its session');
     if (isActive && !needsFencing) retired.add(user.name);
   }

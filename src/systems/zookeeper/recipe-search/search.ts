@@ -1,13 +1,12 @@
 /** The search of the recipes with promises. Three users share one recipe, and lose their network at any of their messages. */
 import type { Subject } from '../../../harness/doors/basics.ts';
 import { CaseSite, sleep } from '../../../harness/doors/cases.ts';
-import { CLIENTS } from '../program-search/program.ts';
-import { Servers } from '../program-search/servers.ts';
+import { CLIENTS, clientIndexOf, portOf } from '../case-cluster/client-network.ts';
+import { Servers } from '../case-cluster/servers.ts';
 import { failover } from './failover.ts';
 import { type Scene, User } from './user.ts';
 import { uses } from './uses.ts';
 
-const FIRST_PORT = 3000;
 const LIMIT_MS = 600_000;
 /** The last one outlasts a session. */
 const OUTAGES_MS = [0, 0, 900, 5000];
@@ -24,7 +23,7 @@ export const recipeSearch: Subject = (choices) => {
   const site: CaseSite = new CaseSite({
     seed: `${choices.seed()}`,
     watch(step, { kind }, _, { dialler }) {
-      const user = users[dialler.dialledPort - FIRST_PORT];
+      const user = users[clientIndexOf(dialler)];
       if (step !== 'sent' || kind !== 'data' || user === undefined || outagesLeft === 0) return;
       if (!choices.chance(perMille)) return;
       outagesLeft--;
@@ -34,8 +33,8 @@ export const recipeSearch: Subject = (choices) => {
   const servers = new Servers(site, { isStandalone: choices.chance(800) });
   async function settle(): Promise<void> {
     outagesLeft = 0;
-    await sleep(Math.max(0, ...users.map(({ backMs }) => backMs - site.nowMs)));
-    await sleep(users.some((user) => user.mayExpire) ? SETTLE_MS : 100);
+    await sleep(Math.max(0, ...users.map(({ network }) => network.backMs - site.nowMs)));
+    await sleep(users.some((user) => user.network.mayExpire) ? SETTLE_MS : 100);
   }
   const shared = { recipe: name, choices, site, servers, settle };
   const users = CLIENTS.map((one) => new User(shared, one));
@@ -43,7 +42,7 @@ export const recipeSearch: Subject = (choices) => {
 
   async function main(): Promise<void> {
     while (!servers.areServing) await sleep(100);
-    await Promise.all(users.map((user, index) => user.connect(FIRST_PORT + index)));
+    await Promise.all(users.map((user, index) => user.connect(portOf(index))));
     await users[0]?.client.create('/app');
     outagesLeft = choices.pick([2, 6]);
     await use(scene);

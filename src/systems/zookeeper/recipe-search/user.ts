@@ -6,12 +6,11 @@ import type { WaitOptions } from '../../../client/recipes.ts';
 import { type Choices, demand } from '../../../harness/doors/basics.ts';
 import { type CaseSite, type Socket, sleep } from '../../../harness/doors/cases.ts';
 import { OpCode } from '../../../wire/client.ts';
-import type { Servers } from '../program-search/servers.ts';
+import { ClientNetwork } from '../case-cluster/client-network.ts';
+import type { Servers } from '../case-cluster/servers.ts';
 
 export const DIR = '/app/recipe';
 const SESSION_MS = 3000;
-/** A client is back at most so long after the end of an outage. */
-const RETURN_MS = 700;
 /** A call may end so long after its time limit. */
 const GRACE_MS = 510;
 const PATIENCE_MS = 60_000;
@@ -33,20 +32,13 @@ export type Use = (scene: Scene) => Promise<void>;
 export class User {
   readonly name: string;
   client!: ZooKeeper;
-  /** The time at which the last outage has no more effect on the connection. */
-  backMs = 0;
+  readonly network: ClientNetwork;
   readonly #scene: Omit<Scene, 'users'>;
-  #outagesMs = 0;
-  #reachableMs = 0;
 
   constructor(scene: Omit<Scene, 'users'>, name: string) {
     this.#scene = scene;
     this.name = name;
-  }
-
-  /** The servers may have heard the last of a client a third of its timeout before an outage. */
-  get mayExpire(): boolean {
-    return this.#outagesMs > (2 * SESSION_MS) / 3;
+    this.network = new ClientNetwork(scene.site, SESSION_MS);
   }
 
   get session(): bigint {
@@ -65,17 +57,14 @@ export class User {
   }
 
   async connect(port: number): Promise<void> {
-    const { servers, site } = this.#scene;
-    const hosts = servers.addPort(port, () => site.nowMs >= this.#reachableMs);
+    const hosts = this.#scene.servers.addPort(port, () => this.network.isUp);
     this.client = await ZooKeeper.connect(hosts, { sessionTimeoutMs: SESSION_MS, seed: this.name });
   }
 
   loseNetwork(socket: Socket, outageMs: number): void {
     const { site, choices } = this.#scene;
     choices.noteFault(this.#sentence(`loses its network for ${outageMs} ms`));
-    this.#reachableMs = Math.max(this.#reachableMs, site.nowMs + outageMs);
-    this.backMs = this.#reachableMs + RETURN_MS;
-    this.#outagesMs += outageMs + RETURN_MS;
+    this.network.beginOutage(outageMs);
     site.queue.after(0, () => socket.fail('the network is down'));
   }
 
@@ -101,9 +90,9 @@ export class User {
       return await call();
     } catch (error) {
       const isExcused = hasCode(error, 'SessionExpired')
-        ? this.mayExpire
+        ? this.network.mayExpire
         : (hasCode(error, 'ConnectionLoss') || hasCode(error, 'OperationTimeout')) &&
-          this.backMs > startMs;
+          this.network.backMs > startMs;
       this.demand(isExcused, `got an error from ${what} without a reason: ${messageOf(error)}`);
       this.note(`gets ${messageOf(error)}`);
       if (this.client.session.state === 'lost') await this.client.renewSession();

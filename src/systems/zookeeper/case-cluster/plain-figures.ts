@@ -7,10 +7,10 @@ import {
   type ServerEvent,
 } from '../../../server/core/context/seam.ts';
 import { ConnectRequest, OpCode, ReplyHeader, Xid } from '../../../wire/client.ts';
-import { FrameReader } from '../../../wire/frame-reader.ts';
 import { JuteReader } from '../../../wire/jute.ts';
 import type { Txn } from '../../../wire/txn.ts';
 import type { PlainTree } from '../contract/plain-tree.ts';
+import { TappedFrames } from './tapped-frames.ts';
 
 /** Each figure has its value, or its bounds. */
 type Due = Readonly<Record<string, number | readonly [least: number, most: number]>>;
@@ -24,21 +24,12 @@ export interface Report {
 }
 
 interface Connection {
-  readonly requests: FrameReader;
-  readonly replies: FrameReader;
-  hasAsked?: true;
-  isAnswered?: true;
+  readonly requests: TappedFrames;
+  readonly replies: TappedFrames;
   isResumed?: boolean;
 }
 
-const FRAME_MAX_BYTES = 1 << 20;
 const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
-
-function* framesOf(reader: FrameReader, bytes: Uint8Array): Generator<JuteReader, void> {
-  reader.push(bytes);
-  for (let frame = reader.next(); frame !== undefined; frame = reader.next())
-    yield new JuteReader(frame);
-}
 
 export class PlainFigures {
   readonly #clients = new Map<ConnectionId, Connection>();
@@ -53,13 +44,12 @@ export class PlainFigures {
     if ('now' in step) this.#nowMs = step.now;
     this.#startMs ??= this.#nowMs;
     const client = 'connection' in step ? this.#clients.get(step.connection) : undefined;
-    if (step.type === 'connection-accepted' && step.listener === Listener.client) {
-      const [requests, replies] = [
-        new FrameReader(FRAME_MAX_BYTES),
-        new FrameReader(FRAME_MAX_BYTES),
-      ];
-      this.#clients.set(step.connection, { requests, replies });
-    } else if (step.type === 'close' || step.type === 'connection-closed')
+    if (step.type === 'connection-accepted' && step.listener === Listener.client)
+      this.#clients.set(step.connection, {
+        requests: new TappedFrames(),
+        replies: new TappedFrames(),
+      });
+    else if (step.type === 'close' || step.type === 'connection-closed')
       this.#clients.delete(step.connection);
     else if (step.type === 'bytes-received' && client) this.#received(client, step.bytes);
     else if (step.type === 'send' && client) this.#sent(client, step.bytes);
@@ -97,11 +87,10 @@ export class PlainFigures {
 
   #received(client: Connection, bytes: Uint8Array): void {
     this.#in.bytes += bytes.length;
-    for (const frame of framesOf(client.requests, bytes)) {
+    for (const { frame, isHandshake } of client.requests.take(bytes)) {
       this.#in.frames++;
-      if (client.hasAsked) continue;
-      client.hasAsked = true;
-      client.isResumed = ConnectRequest.read(frame).sessionId !== 0n;
+      if (!isHandshake) continue;
+      client.isResumed = ConnectRequest.read(new JuteReader(frame)).sessionId !== 0n;
       this.#in.handshakes++;
       this.#in.resumed += Number(client.isResumed);
     }
@@ -109,16 +98,15 @@ export class PlainFigures {
 
   #sent(client: Connection, bytes: Uint8Array): void {
     this.#out.bytes += bytes.length;
-    for (const frame of framesOf(client.replies, bytes)) {
+    for (const { frame, isHandshake } of client.replies.take(bytes)) {
       this.#out.frames++;
-      if (client.isAnswered) {
-        const { xid, zxid, err } = ReplyHeader.read(frame);
+      if (!isHandshake) {
+        const { xid, zxid, err } = ReplyHeader.read(new JuteReader(frame));
         // The steps of SASL have no zxid.
         this.#out.answers += Number(xid > 0 && zxid !== 0n);
         this.#out.refusedLogins += Number(xid === Xid.auth && err !== 0);
         continue;
       }
-      client.isAnswered = true;
       this.#out.handshakes++;
       this.#out.resumed += Number(client.isResumed);
     }

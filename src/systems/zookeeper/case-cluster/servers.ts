@@ -1,4 +1,4 @@
-/** The servers of a program: one standalone server, or a leader, a follower and an observer. Each write needs both voters. */
+/** The servers of a case: one standalone server, or a leader, a follower and an observer. Each write needs both voters. */
 
 import type { Core } from '../../../base/core.ts';
 import { messageOf } from '../../../base/thrown.ts';
@@ -31,7 +31,11 @@ import {
 } from '../nodes/cluster.ts';
 import { addressOf, cheap, diskOf, PORTS, startHost } from './hosting.ts';
 import { PlainFigures, type Report } from './plain-figures.ts';
-import { ROLES, type Role, SASL_USER, TICK_MS } from './program.ts';
+
+export const ROLES = ['follower', 'leader', 'observer'] as const;
+export type Role = (typeof ROLES)[number];
+export const TICK_MS = 250;
+export const SASL_USER = { user: 'eve', password: 'secret' } as const;
 
 const STOP_MS = 1000;
 const CHECK_INTERVAL_MS = 100;
