@@ -69,6 +69,15 @@ const planted = [
     'has left a timer',
   ],
   [
+    'a closed client keeps its process alive',
+    'programs',
+    inSocketDriver(
+      "LINGER_MS);\n    socket.on('close', () => clearTimeout(linger));",
+      '10 * LINGER_MS);',
+    ),
+    'A closed client has left a timer',
+  ],
+  [
     'a proven caller loses its first message',
     'runtime/programs',
     inFile('server/runtime/net/peer-auth')('problem === undefined && isElection', 'false'),
