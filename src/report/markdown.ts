@@ -5,7 +5,12 @@ import { nodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
 import { verdicts } from '../checker/doors/results.ts';
 import type { RunResult, Verdict } from '../harness/doors/basics.ts';
-import { describeLikelihood, type FailureGroup, faultsOfGroup } from '../harness/doors/judging.ts';
+import {
+  describeLikelihood,
+  type FailureGroup,
+  faultsOfGroup,
+  searchNameOf,
+} from '../harness/doors/judging.ts';
 import type { PortfolioReportInput } from './input.ts';
 import { missingStep } from './junit.ts';
 import { verdictTitle, verdictWord } from './verdict-badge.ts';
@@ -68,9 +73,11 @@ export function renderMarkdown(result: RunResult): string {
   const others = result.reasons.filter((reason) => !result.sentence.endsWith(reason));
   const reasons = [...others, ...describeLikelihood(result)];
   if (reasons.length > 0) parts.push(reasons.map(bullet).join('\n'), '');
+  const subject =
+    searchNameOf(result) ??
+    `${counted(result.nodes, nodeWord())}, faults ${result.nemesis.join(', ') || 'none'}`;
   parts.push(
-    `${escape(result.workload)} in ${result.world}, ${counted(result.nodes, nodeWord())}, faults ` +
-      `${escape(result.nemesis.join(', ')) || 'none'}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
+    `${escape(result.workload)} in ${result.world}, ${escape(subject)}, seed ${code(result.seed)}, plan ${code(result.planHash)}`,
     '',
     table(
       ['Checker', 'Verdict', 'Looked at', 'Summary'],

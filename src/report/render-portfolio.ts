@@ -4,7 +4,7 @@ import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
 import { verdicts } from '../checker/doors/results.ts';
 import { hasCounted, printedSeed } from '../harness/doors/basics.ts';
-import type { FailureGroup, JobDetails } from '../harness/doors/judging.ts';
+import { type FailureGroup, type JobDetails, searchNameOf } from '../harness/doors/judging.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatDuration } from './format.ts';
@@ -68,7 +68,8 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
     return undefined;
   const shrunk = decisiveGroup(input)?.shrunk;
   const { workload, nodes, world } = focus.result;
-  const which = `The first failure (${workload}, ${counted(nodes, nodeWord())}, ${world})`;
+  const subject = searchNameOf(focus.result) ?? counted(nodes, nodeWord());
+  const which = `The first failure (${workload}, ${subject}, ${world})`;
   const how =
     shrunk &&
     `, shrunk to ${shrunk.size}. Its times and ${nodeWord()}s may differ from those above.`;

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
 import { hasCounted, isTimed, type RunResult } from '../harness/doors/basics.ts';
-import { factsOf, propertyOf } from '../harness/doors/judging.ts';
+import { factsOf, propertyOf, searchNameOf } from '../harness/doors/judging.ts';
 import { buildPayload } from './build-payload.ts';
 import { debugCommands, sourceLines } from './debugging.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
@@ -84,6 +84,8 @@ const sectionLinks = [
 const SUBTITLE_FAULTS_MAX = 6;
 
 export function runSubtitle({ result }: ReportInput): string {
+  const search = searchNameOf(result);
+  if (search !== undefined) return `${result.workload} · ${search} · ${result.world}`;
   const fits = (names: readonly string[]): boolean => names.length <= SUBTITLE_FAULTS_MAX;
   const ran = [...new Set(result.faults.map(({ kind }) => kind))];
   const named = [result.nemesis, ran].find(fits)?.join(', ');

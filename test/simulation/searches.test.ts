@@ -6,6 +6,8 @@ import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
 import { listedPlan } from '../../src/main-job/list/job-list.ts';
 import { generatedSlice, searchSlice } from '../../src/main-job/list/searched.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
+import { renderMarkdown } from '../../src/report/index.ts';
+import { runSubtitle } from '../../src/report/render.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { briefScenario, plansIn } from '../support/harness/job-plans.ts';
 import { outsidePromises } from '../support/setup/outside-promises.ts';
@@ -61,6 +63,15 @@ test.each(['programs', 'election'])(
     });
   },
 );
+
+test('the reports of a search name it, and no number of servers, because each case has its own', async () => {
+  const plan = generated.find(({ search }) => search.name === 'election');
+  const { result } = await outsidePromises(() =>
+    run({ ...plan, search: { ...plan.search, cases: 1 } }),
+  );
+  expect(runSubtitle({ result })).toBe('search · election · simulation');
+  expect(renderMarkdown(result)).toContain('search in simulation, election, seed');
+});
 
 test('the searches are drawn again from their seeds', () => {
   for (const plan of [searches.at(-1), generated.at(-1)])

@@ -26,7 +26,7 @@ export { amountOfLoss, timesOfLoss } from '../judge/losses.ts';
 export { conform, type NodeStep } from '../judge/model-conformance.ts';
 export { namingPlantedBugs, withoutPlantedBugs } from '../judge/planted-bugs.ts';
 export { type RecoveryPhase, recoveryPhase } from '../judge/recovery-phase.ts';
-export { searchChecker } from '../judge/search.ts';
+export { searchChecker, searchNameOf } from '../judge/search.ts';
 export { TEXT_LENGTH_MAX, valueWords } from '../judge/value-words.ts';
 export { circumstancesOf, headlineOf, type Scene, sceneOf } from '../judge/violation-text.ts';
 export {

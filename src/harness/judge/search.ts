@@ -3,6 +3,7 @@ import { counted } from '../../base/counted.ts';
 import type { Checker } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import type { RunResult } from '../interfaces/result.ts';
 import type { PlanSearch } from '../plan/plan.ts';
 
 export const searchChecker: Checker<Evidence> = {
@@ -25,3 +26,8 @@ export const searchChecker: Checker<Evidence> = {
         return { ...result, verdict: 'violation', summary: message, anomalies };
       }),
 };
+
+/** Returns undefined for a run that is no search. Each case has its own servers and faults, so those of the result say nothing. */
+export function searchNameOf({ checks, nemesis }: RunResult): string | undefined {
+  return checks.some(({ promise }) => promise === searchChecker.promise) ? nemesis[0] : undefined;
+}

@@ -10,8 +10,9 @@ import { type RunAllOptions, runAll } from './run-all.ts';
 
 export function carryOut(plan: Plan, world: WorldName, context: RunContext): Promise<FinishedRun> {
   const { workload, seed } = plan;
+  const subject = plan.search?.name ?? describeNodes(plan);
   if (world === 'simulation')
-    context.progress.update(`simulation  ${workload}, ${describeNodes(plan)}, seed ${seed}`);
+    context.progress.update(`simulation  ${workload}, ${subject}, seed ${seed}`);
   return runOne(plan, { world }, context);
 }
 
