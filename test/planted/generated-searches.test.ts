@@ -105,7 +105,19 @@ const planted = [
     'a vote keeps its old epoch',
     'election',
     inElection('this.#committed = { ...this.#committed, peerEpoch: epoch };', ''),
-    'in epoch 0, but it is',
+    'in epoch 1, but it is',
+  ],
+  [
+    'a leader that has rebooted counts old votes',
+    'election',
+    ofZoo('restarted-leader-leads-again'),
+    'by votes from before its start',
+  ],
+  [
+    'a start needs a second election',
+    'programs',
+    ofZoo('votes-of-own-round-set-aside'),
+    'reports 2 elections',
   ],
   [
     'a lost leader is waited for',

@@ -161,6 +161,10 @@ export function judgeReport(
   );
   const figure = (names: string): number =>
     sum(names.split(' + ').map((name) => Number(shown.get(name))));
+  demand(
+    !(figure('looking_count') > 1),
+    `The ${server} reports ${figure('looking_count')} elections in mntr, although no fault calls for a second one.`,
+  );
   const applied = log.filter(({ header }) => header.zxid <= zxid);
   const mode = shown.get('server_state') ?? '';
   const all = {

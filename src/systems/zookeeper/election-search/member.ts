@@ -13,6 +13,8 @@ export class Member {
   elections = 0;
   /** The round in which its last election began. */
   round = 0;
+  /** The round in which its last election ended. */
+  decidedRound = 0;
   lookedMs = 0;
   electedMs = 0;
   leader: number | undefined;
@@ -21,6 +23,7 @@ export class Member {
   epoch = 0;
   isServing = false;
   isCutOff = false;
+  onLead: (() => void) | undefined;
   readonly #site: CaseSite;
   readonly #disk: SimulatedDisk;
   #host: ServerHost | undefined;
@@ -54,12 +57,24 @@ export class Member {
   }
 
   kill(): void {
+    this.#end();
+    this.#site.network.resetAll(this.machine);
+  }
+
+  /** The machine is back at once. Its connections end in silence, so the others still count on it. */
+  reboot(): void {
+    this.#end();
+    this.#site.network.powerOff(this.machine);
+    this.#site.network.powerOn(this.machine);
+    this.start();
+  }
+
+  #end(): void {
     this.#host?.end();
     this.#host = undefined;
     this.lostLeader = undefined;
     this.isServing = false;
     this.#disk.kill();
-    this.#site.network.resetAll(this.machine);
   }
 
   #see({ act, args }: ProtocolEvent): void {
@@ -70,6 +85,8 @@ export class Member {
     } else if (act === 'Elected') {
       this.electedMs = this.#site.nowMs;
       this.leader = args.leader;
+      this.decidedRound = args.round;
+      if (this.leader === this.sid) this.onLead?.();
     } else if (act === 'LeaderEstablished' || act === 'LearnerActivated') {
       this.epoch = args.epoch;
       this.isServing = true;

@@ -82,22 +82,45 @@ class Ensemble {
     const stays = leader !== undefined && !targets.includes(leader);
     const due = !this.#hasQuorum ? undefined : stays ? leader : this.#voters.reduce(better);
     await this.#settle(isOfNetwork);
-    for (const one of due === undefined ? [] : this.#connected) {
-      const isUntouched = stays && served.includes(one);
+    if (due === undefined) return;
+    const untouched = this.#connected.filter((one) => stays && served.includes(one));
+    this.#demandLoyal(untouched);
+    for (const one of this.#connected) {
+      if (isOfNetwork || untouched.includes(one)) continue;
       demand(
-        !isUntouched || one.elections === 0,
-        `Server ${one.sid} left a leader that had a quorum.`,
-      );
-      if (isOfNetwork || isUntouched) continue;
-      demand(
-        one.leader === due?.sid,
-        `Server ${one.sid} elected ${one.leader} instead of ${due?.sid}, which ${stays ? 'leads already' : 'has the newest epoch, and the largest id among equals'}.`,
+        one.leader === due.sid,
+        `Server ${one.sid} elected ${one.leader} instead of ${due.sid}, which ${stays ? 'leads already' : 'has the newest epoch, and the largest id among equals'}.`,
       );
       // An observer hears of no change of a vote, so it may try a candidate that has lost.
       if (!one.isVoter) continue;
       demand(one.elections <= 1, `Server ${one.sid} needed ${one.elections} elections.`);
       this.#judgeTime(one, stays, targets.includes(leader as Member));
     }
+  }
+
+  /** The others notice a reboot at different times, so any voter may win. But the votes of an earlier election count no more. */
+  async reboot(target: Member): Promise<void> {
+    const { site } = this;
+    const others = this.#voters.filter((one) => one !== target);
+    const stays = others.some((one) => one.isServing && one.leader === one.sid);
+    for (const member of this.members) member.elections = 0;
+    this.#choices.noteFault(`At ${site.nowMs.toFixed(1)} ms, server ${target.sid} reboots.`);
+    // Each start begins with the first round, so a server cannot tell old votes of that round from new ones.
+    if (target.isServing && target.decidedRound > 1)
+      target.onLead = () => {
+        if (others.every(({ elections }) => elections === 0))
+          site.failCase(`Server ${target.sid} took the lead by votes from before its start.`);
+      };
+    target.reboot();
+    await this.#settle(true);
+    target.onLead = undefined;
+    const hasQuorumWithoutIt = others.length > this.#absent.length + 1;
+    if (stays && hasQuorumWithoutIt) this.#demandLoyal(others);
+  }
+
+  #demandLoyal(served: readonly Member[]): void {
+    for (const { sid, elections } of served)
+      demand(elections === 0, `Server ${sid} left a leader that had a quorum.`);
   }
 
   #toggle(target: Member, isOfNetwork: boolean): void {
@@ -173,7 +196,8 @@ export const electionSearch: Subject = (choices) => {
       const leaders = members.filter((one) => one.isServing && one.leader === one.sid);
       const absent = members.filter(({ isUp, isCutOff }) => !isUp || isCutOff);
       const target = choices.pick([...members, ...leaders, ...absent, ...absent]);
-      await ensemble.change([target], target.isCutOff || (target.isUp && choices.chance(200)));
+      if (!absent.includes(target) && choices.chance(250)) await ensemble.reboot(target);
+      else await ensemble.change([target], target.isCutOff || (target.isUp && choices.chance(200)));
       if (target.isUp) await call(target, choices.pick(Object.keys(calls)));
     }
   }

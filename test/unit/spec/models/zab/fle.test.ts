@@ -1,4 +1,4 @@
-/** A mistake in the election that does no harm: `zoo/votes-of-own-round-set-aside.json` explains why. */
+/** The mistake of `zoo/votes-of-own-round-set-aside.json` delays a leader, but does not prevent one. */
 import { expect, test } from 'vitest';
 import { checkSpec } from '../../../../../spec/kernel/check.ts';
 import { fle, fleSpec } from '../../../../../spec/models/zab/fle.ts';
