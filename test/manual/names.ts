@@ -33,8 +33,9 @@ function checkPath(path: string): void {
   if (folders.has(path.replace(/\/.*/, '/')) && !existsSync(join(projectRoot, path))) {
     throw new Error(`There is no file ${path}.`);
   }
-  const version = /umpire-([\d.]+)\.tgz/.exec(path)?.[1] ?? manifest.version;
-  if (version !== manifest.version) throw new Error(`The version is ${manifest.version}.`);
+  if (/umpire-[\d.]+\.tgz/.test(path)) {
+    throw new Error('Write umpire-VERSION.tgz, so that a release does not outdate the page.');
+  }
 }
 
 /** The command that npm or npx would start. */
