@@ -5,6 +5,7 @@
  *   dist/types/         declarations of the exports
  *   dist/server/main.js and other programs that workers, processes and containers run: one file each
  *   dist/patches.json   the bugs of the zoo, as changes of those programs
+ *   dist/seed.txt       the seed of the first short job, which is a hash of the sources
  *   dist/report/        script and style of the report page
  *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
  *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
@@ -26,6 +27,7 @@ import {
 import { projectRoot } from '../src/build/installation.ts';
 import { exportedModules, moduleSources } from '../src/build/modules.ts';
 import { NODE_NEEDED } from '../src/build/node-version.ts';
+import { BUILT_SEED, sourcesSeed } from '../src/build/umpire-version.ts';
 import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
 import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
@@ -156,6 +158,7 @@ try {
   const { script, style } = pageAssets();
   write(builtAssets.script, script);
   write(builtAssets.style, style);
+  write(BUILT_SEED, sourcesSeed());
   process.stdout.write(
     'Built the package in dist. Next: npm pack, or node dist/server/main.js zoo.cfg\n',
   );

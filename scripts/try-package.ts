@@ -22,6 +22,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import manifest from '../package.json' with { type: 'json' };
 import { projectRoot } from '../src/build/installation.ts';
+import { sourcesSeed } from '../src/build/umpire-version.ts';
 import { ExitCode } from '../src/harness/interfaces/result.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import { entryPoints } from './entry-points.ts';
@@ -103,14 +104,22 @@ async function installTarball(): Promise<void> {
   await install(project, ioredis, tarball);
 }
 
-function runToPass(cwd: string, source: string, ...command: readonly string[]): void {
-  const args = ['umpire', ...command, ...SEED];
+function runToPass(cwd: string, source: string, ...command: readonly string[]): string {
+  const args = ['umpire', ...command];
   const { status, stdout, stderr } = spawnSync('npx', ['--no', '--', ...args], {
     cwd,
     encoding: 'utf8',
   });
   const isGood = status === 0 && stdout.includes('PASS');
   expect(isGood, `${args.join(' ')}, installed from ${source}`, stderr + stdout);
+  return stderr + stdout;
+}
+
+/** The project has no libraries for Docker, so the real servers are processes. `.ci/run` runs the same plans in containers. */
+function runFirstJob(): void {
+  const output = runToPass(project, 'a tarball');
+  const seed = `seed ${sourcesSeed()} (from the sources`;
+  expect(output.includes(seed), 'the first job has the seed of the clone', output);
 }
 
 interface Installed {
@@ -313,9 +322,9 @@ try {
   checkOwnModel();
   catchBug();
   await serveStore();
-  runToPass(project, 'a tarball');
+  runFirstJob();
   const oneRun = 'run --world simulation --workload register --time-limit 1s'.split(' ');
-  runToPass(gitProject, 'git', ...oneRun);
+  runToPass(gitProject, 'git', ...oneRun, ...SEED);
   console.log(`\nnpm install umpire: ${size}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });

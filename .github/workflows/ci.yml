@@ -1,6 +1,6 @@
 # The same check as on any machine: .ci/run. Results are kept as an artifact, and failures are annotated with the command that
-# replays them. A pull request also gets the short job with a fresh seed. Each night the full job runs, and goes on for half an
-# hour, beside the tests at their large size.
+# replays them. A pull request also gets the short job with the seed of its sources. Each night the full job runs with a new
+# seed, and goes on for half an hour, beside the tests at their large size.
 name: ci
 on:
   push:

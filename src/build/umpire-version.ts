@@ -14,7 +14,7 @@ const CODE: readonly string[] = isBuilt
 let known: string | null | undefined;
 
 /**
- * The release and a hash of the code, such as `0.2.0+5f0c1d2e3a4b6978`. The files are read at the first call. Null if they
+ * The release and a hash of the code, such as `0.4.0+5f0c1d2e3a4b6978`. The files are read at the first call. Null if they
  * are missing, as in a program that has bundled Umpire.
  */
 export function umpireVersion(): string | null {
@@ -26,6 +26,15 @@ export function umpireVersion(): string | null {
     known = null;
   }
   return known;
+}
+
+/** The package has no sources, so the build writes their seed here. */
+export const BUILT_SEED = 'dist/seed.txt';
+
+/** A clone and its package have the same seed. It leaves out the lock file, which `npm install` may rewrite. */
+export function sourcesSeed(): string {
+  if (isBuilt) return readFileSync(join(projectRoot, BUILT_SEED), 'utf8');
+  return hashCode(projectRoot, ['src/', 'spec/', 'workloads/']);
 }
 
 /** 16 hex digits from the names and contents of code files. `paths` are below `root`; those of folders end with `/`. */

@@ -5,6 +5,7 @@ import type { Summary } from '../jobs/doors/summary.ts';
 import { type Job, type JobContext, type JobWork, runJob } from '../jobs/doors/tasks.ts';
 import type { ZooKeeperEngine } from '../systems/zookeeper/engine.ts';
 import type { JobRequest } from '../systems/zookeeper/scenarios/job-scenario.ts';
+import { JOB_FOLDER } from './job-seed.ts';
 import type { JudgedJob } from './lanes/judge-job.ts';
 import { runLanes } from './lanes/run-lanes.ts';
 import { selfCheckRuns } from './testbeds/built-in.ts';
@@ -33,7 +34,7 @@ export async function runMainJob(
   const { testbed } = context;
   const [folder, name] = isFromModel
     ? ['from-model', 'plans from models']
-    : ['default', request.isShort === true ? 'short main job' : 'main job'];
+    : [JOB_FOLDER, request.isShort === true ? 'short main job' : 'main job'];
   const ran = {} as { many: JudgedJob; durationMs: number };
   const work: JobWork = {
     folder,

@@ -3,8 +3,10 @@
 import { readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { sourcesSeed } from '../../src/build/umpire-version.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { runMainJob } from '../support/cli/main-job.ts';
+import { scratchFolder } from '../support/cli/releases.ts';
 import { sized } from '../support/setup/size.ts';
 
 // The whole job takes minutes. Its plans from the models are a small part of it.
@@ -54,6 +56,24 @@ test('a budget that is too small begins with the random plans, and the short job
   expect(job.result.name).toBe('short main job');
   expect(job.result.job.fullAdds).toContain('--full adds');
   expect(job.exitCode).toBe(3);
+});
+
+test('the short job has the seed of the sources until that seed has a verdict in the store', async () => {
+  const folder = scratchFolder();
+  const seedOf = async (options: string, why: string, exitCode = 3): Promise<string> => {
+    const job = await runUmpire(folder, `run --world simulation ${options}`.split(' '));
+    const { seed } = JSON.parse(readFileSync(join(folder, 'store/latest/result.json'), 'utf8'));
+    expect(job.output.split('\n')[0]).toContain(`; seed ${seed} (${why}`);
+    expect(job.exitCode, job.output).toBe(exitCode);
+    return seed;
+  };
+  const own = sourcesSeed();
+  expect(await seedOf('--job --budget 1ms --seed random', 'new')).not.toBe(own);
+  expect(await seedOf('--full --budget 1ms', 'new')).not.toBe(own);
+  expect(await seedOf('--job --budget 1ms', 'from the sources')).toBe(own);
+  const failing = '--job --zoo half-is-enough --fail-fast --shrink-budget 0';
+  expect(await seedOf(failing, 'from the sources', 1)).toBe(own);
+  expect(await seedOf('--job --budget 1ms', 'new')).not.toBe(own);
 });
 
 test('a difference from the model fails the job, and refutes no claim', async () => {

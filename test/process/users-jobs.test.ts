@@ -52,7 +52,7 @@ function startWorker(url, ...file) {
 }
 
 const FILE = 'umpire.ts --nemesis kill --time-limit 1s --seed 5eed --runs 2';
-const NODE = '-w echo --bin node.mjs --time-limit 2 --seed 5eed --test-count 4';
+const NODE = '-w echo --bin node.mjs --time-limit 2 --test-count 4';
 
 test('a test file gives the same traces on all cores and as two shards', async () => {
   const line = `test ${FILE} --world simulation`;
@@ -79,8 +79,12 @@ test.skipIf(!hasRedis)(
     expect(unprepared.output).toContain('not taking part, because it tests umpire.ts');
     expect(other.output).toContain('not taking part, because node.mjs exports no workload');
 
-    await umpire(here, `maelstrom campaign ${NODE} --redis ${url} --out node-campaign`);
-    await umpire(here, `maelstrom test ${NODE} --world simulation --shard 1/1 --out node-shard`);
+    // The campaign draws its seed once, and its workers use that one.
+    const campaign = `${NODE} --seed random --redis ${url}`;
+    await umpire(here, `maelstrom campaign ${campaign} --out node-campaign`);
+    const { seed } = JSON.parse(readFileSync(join(here, 'node-campaign/latest/result.json')));
+    const shard = `${NODE} --seed ${seed} --world simulation --shard 1/1`;
+    await umpire(here, `maelstrom test ${shard} --out node-shard`);
     await umpire(here, 'merge node-shard --out node-merged');
     expect(tracesIn('node-campaign')).toHaveLength(4);
     expect(tracesIn('node-merged')).toEqual(tracesIn('node-campaign'));

@@ -58,10 +58,9 @@ export async function coverageCommand(options: CoverageOptions, shell: Shell): P
       : parseCount(options.maxMissed, '--max-missed', 0, 1_000_000);
   if (options.runs !== undefined) parseCount(options.runs, '--runs', 1, RUNS_MAX);
   const { seed } = parseRunOptions(onlyRunOptions(options));
-  const { coverage, runs, finish } = await (options.full === true ? ofJob : ofPlans)(
-    options,
-    shell,
-  );
+  const measure = options.full === true ? ofJob : ofPlans;
+  // `--seed random` must be drawn only once.
+  const { coverage, runs, finish } = await measure({ ...options, seed }, shell);
 
   const files = coverageByFile(coverage);
   for (const { file, missed, lines, gaps } of files.filter((one) => one.missed > 0)) {

@@ -64,14 +64,20 @@ export function parseShard(text: string, environment: NodeJS.ProcessEnv): Shard 
   });
 }
 
-/** Hex digits. Seeds of a portfolio have another part after a dash. */
+/** Without `--seed`, and with `--seed random`, a command chooses its seed itself. */
+export function isSeedGiven(text: string | undefined): text is string {
+  return text !== undefined && text !== 'random';
+}
+
+/** Hex digits. Seeds of a portfolio have another part after a dash. Each call for `random` draws a new seed. */
 export function parseSeed(text: string): string {
+  if (text === 'random') return randomSeed();
   const digits = text.toLowerCase().replace(/^0x/, '');
   if (/^[0-9a-f]{1,16}(-[0-9a-f]{1,8})?$/.test(digits)) return digits;
   throw new UsageError({
     code: 'bad-seed',
     what: `--seed ${JSON.stringify(text)} is not a seed.`,
-    next: 'Write 1 to 16 hex digits, for example 5eed.',
+    next: 'Write 1 to 16 hex digits, for example 5eed, or the word random.',
   });
 }
 

@@ -19,6 +19,7 @@ import { type RunRequest, worldNames } from '../../jobs/doors/runs.ts';
 import { UsageError } from '../../jobs/doors/summary.ts';
 import type { SystemName } from '../../systems/zookeeper/system.ts';
 import {
+  isSeedGiven,
   parseCount,
   parseDuration,
   parseNames,
@@ -95,7 +96,8 @@ export const runOptions = {
   },
   seed: {
     flags: '--seed <hex>',
-    about: 'random seed; default: random',
+    about:
+      'hex digits, or random; default: random, but the first short main job takes its seed from the sources',
     isOfDefaultJob: true,
     parse: (text) => ({ seed: parseSeed(text) }),
   },
@@ -291,8 +293,8 @@ export function checkShard(
   const problem =
     world !== 'simulation'
       ? 'runs in simulation. Other runs cannot be split.'
-      : seed === undefined
-        ? 'runs that all shards draw from one seed. Add the same --seed to each.'
+      : !isSeedGiven(seed)
+        ? 'runs that all shards draw from one seed. Add the same --seed to each, in hex digits.'
         : budgetMs !== undefined
           ? 'a fixed number of runs. Use --runs in place of --budget.'
           : workloads.length === 1 && maxRuns === undefined

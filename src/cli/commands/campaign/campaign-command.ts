@@ -22,7 +22,7 @@ import { codeVersion, type PortfolioRun, type RunContext } from '../../../jobs/d
 import type { JobOptions } from '../../../jobs/doors/stored.ts';
 import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
 import { summarizeJob, Triage, withTestbed } from '../../../jobs/doors/tasks.ts';
-import { parseCount, randomSeed } from '../../shared/arguments.ts';
+import { isSeedGiven, parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
 import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';
 import {
@@ -150,7 +150,7 @@ async function openCampaign(
 async function withSeed(given: JobOptions, shell: Shell): Promise<Campaign['options']> {
   const seed =
     given.file === undefined ? randomSeed() : (await storedJob(given, shell)).request.seed;
-  return { seed, ...given };
+  return { ...given, seed: isSeedGiven(given.seed) ? given.seed : seed };
 }
 
 /** All runs of a campaign must come from the same options and the same code. */

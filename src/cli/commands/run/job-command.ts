@@ -6,9 +6,11 @@ import { faultKindsOf, type RunResult } from '../../../harness/doors/basics.ts';
 import type { JobDetails } from '../../../harness/doors/judging.ts';
 import { enterWorld } from '../../../harness/doors/running.ts';
 import { runJob, withTestbed } from '../../../jobs/doors/tasks.ts';
+import { unusedSourcesSeed } from '../../../main-job/job-seed.ts';
 import { runMainJob, TEST_FILE } from '../../../main-job/main-job.ts';
 import { testbed as ownServers } from '../../../main-job/testbeds/built-in.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
+import { isSeedGiven } from '../../shared/arguments.ts';
 import { builtInJob } from '../../shared/jobs/built-in-job.ts';
 import { jobRequest, mainJobArguments } from '../../shared/jobs/main-job.ts';
 import { testJob } from '../../shared/jobs/test-job.ts';
@@ -39,11 +41,18 @@ export async function runAndPrintJob(
   shell: Shell,
   testbed = ownServers,
 ): Promise<{ readonly exitCode: number; readonly results: readonly RunResult[] }> {
-  const request = jobRequest(options, asked);
+  const drawn = jobRequest(options, asked);
+  const mayBeFirst = drawn.isShort === true && options.seed === undefined;
+  const first = mayBeFirst ? unusedSourcesSeed(shell.out) : undefined;
+  const request = { ...drawn, seed: first ?? drawn.seed };
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
   const where = world === undefined ? '' : ` in the world ${world}`;
-  shell.progress.line(`Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed}`);
+  const other = isSeedGiven(options.seed) ? 'given' : 'new';
+  const origin = first === undefined ? other : 'from the sources; later jobs draw new ones';
+  shell.progress.line(
+    `Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed} (${origin})`,
+  );
   const flag = jobFlagOf(options);
   const command = flag === undefined ? 'run' : `run ${runFlags[flag].flags}`;
   // A larger budget adds no plans from models.

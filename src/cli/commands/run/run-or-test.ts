@@ -27,6 +27,7 @@ const FOR_TEST_FILES: Readonly<Record<string, string>> = {
   workload: 'workloads of the file, with commas; default: all',
   without: 'faults or families that are not drawn, such as kill-all,db-kill',
   nodes: 'nodes of the cluster; default: 3, or random with many simulated runs',
+  seed: 'hex digits, or random; default: random',
   timeLimit:
     'length of one run, without waits for the system; default: 90s with the default faults, else 10s, or random with many simulated runs',
   failoverTime:

@@ -72,6 +72,11 @@ describe('values of options', () => {
     }
   });
 
+  it('draws a new seed for the word random', () => {
+    expect(parseSeed('random')).toMatch(/^[0-9a-f]{16}$/);
+    expect(parseSeed('random')).not.toBe(parseSeed('random'));
+  });
+
   it('suggests the nearest name', () => {
     expect(parseNames('lock,register,lock', '--workload', ['register', 'lock'])).toEqual([
       'lock',
@@ -109,6 +114,7 @@ describe('run options', () => {
     expect(parseRunOptions({ shard, seed: 'a' }).world).toBe('simulation');
     const refused = [
       { runs: '9' },
+      { seed: 'random', runs: '9' },
       { seed: 'a', budget: '1m' },
       { seed: 'a', workload: 'lock' },
       { seed: 'a', world: 'process' },
