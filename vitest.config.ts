@@ -5,16 +5,16 @@ import { BriefReporter } from './test/support/setup/reporter.ts';
 
 const MINUTE = 60_000;
 
-// In CI a failure must come from the change, and not from chance.
-const seed = process.env.UMPIRE_TEST_SEED ?? String(process.env.CI ? 0x5eed : randomInt(2 ** 31));
-if (!/^-?\d+$/.test(seed)) throw new Error(`UMPIRE_TEST_SEED must be a whole number: "${seed}"`);
-process.env.UMPIRE_TEST_SEED = seed;
-console.error(`Property tests run with UMPIRE_TEST_SEED=${seed}`);
-
 const size = process.env.UMPIRE_TEST_SIZE ?? 'small';
 if (size !== 'small' && size !== 'large') {
   throw new Error(`UMPIRE_TEST_SIZE must be small or large: "${size}"`);
 }
+
+// A failure must come from the change, and not from chance. Only the large size looks for new cases.
+const seed = process.env.UMPIRE_TEST_SEED ?? String(size === 'large' ? randomInt(2 ** 31) : 0x5eed);
+if (!/^-?\d+$/.test(seed)) throw new Error(`UMPIRE_TEST_SEED must be a whole number: "${seed}"`);
+process.env.UMPIRE_TEST_SEED = seed;
+console.error(`Property tests run with UMPIRE_TEST_SEED=${seed}`);
 
 // No test may ask a registry for an image.
 process.env.UMPIRE_BASE_IMAGE = 'host';
