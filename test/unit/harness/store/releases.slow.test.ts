@@ -30,7 +30,7 @@ async function check(run: string): Promise<RunResult> {
 const checkersWith = (verdict: string, { checks }: RunResult): string[] =>
   checks.filter((one) => one.verdict === verdict).map(({ checker }) => checker);
 
-describe.each(['5786800', 'ca8249e8'])('release %s', (release) => {
+describe.each(['5786800', 'ca8249e8', '1fb9cdb3'])('release %s', (release) => {
   test.each([
     ['lock', 'pass'],
     ['process', 'pass'],
