@@ -190,10 +190,16 @@ function doorBreaches(files: readonly SourceFile[]): string[] {
   });
 }
 
-/** The members that an interface declares itself. */
-function membersOf(code: string, name: string): string[] {
-  const body = new RegExp(`^export interface ${name}\\b[^{]*\\{$(.*?)^\\}`, 'ms').exec(code)?.[1];
-  return Array.from((body ?? '').matchAll(/^ {2}(?:readonly )?(\w+\??)[:(]/gm), ([, one]) => one);
+/** The members that an interface declares itself, and all with those that it inherits. */
+function membersOf(code: string, name: string): { own: string[]; all: string[] } {
+  const found = new RegExp(`^(?:export )?interface ${name}\\b([^{]*)\\{$(.*?)^\\}`, 'ms').exec(
+    code,
+  );
+  if (found === null) throw new Error(`The members of ${name} cannot be counted: it is not here.`);
+  const [, heading, body] = found;
+  const own = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+\??)[:(<]/gm), ([, one]) => one);
+  const parents = heading.split(/\bextends\b/)[1]?.match(/\w+/g) ?? [];
+  return { own, all: [...own, ...parents.flatMap((parent) => membersOf(code, parent).all)] };
 }
 
 function purityBreaches(files: readonly SourceFile[]): string[] {
@@ -276,17 +282,18 @@ describe('the house is tidy', () => {
     expect(doorBreaches(sources)).toEqual([]);
   });
 
-  // A new member belongs to an optional capability, unless every system needs it.
+  // A new member needs two users. It belongs to an optional capability, unless every system needs it.
   test.each([
-    ['System', 'system', 10],
-    ['World', 'world', 14],
-    ['Workload', 'workload', 9],
-    ['FaultKind', 'fault-kind', 8],
-  ])('the core of %s keeps its size', (name, file, size) => {
-    const { code } = sources.find(({ path }) => path === `src/harness/interfaces/${file}.ts`);
-    const members = membersOf(code, name);
-    expect(members).toHaveLength(size);
-    expect(members.filter((member) => member.endsWith('?'))).toEqual([]);
+    ['System', 10, 54],
+    ['World', 14, 38],
+    ['Workload', 9, 33],
+    ['FaultKind', 8, 32],
+  ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {
+    const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));
+    const { own, all } = membersOf(files.map(({ code }) => code).join('\n'), name);
+    expect(own).toHaveLength(core);
+    expect(own.filter((member) => member.endsWith('?'))).toEqual([]);
+    expect(all).toHaveLength(total);
   });
 
   test('the pure zone reads no clock, no randomness, no world', () => {
