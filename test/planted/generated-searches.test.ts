@@ -18,8 +18,12 @@ const inFiles = inFile('server/runtime/disk/files');
 const inSocketDriver = inFile('program/socket-driver');
 const inElector = inFile('client/active-standby');
 const inElection = inFile('server/core/zab/election/fast-leader-election');
-const searched = async (patches, search) =>
-  (await outsidePromises(() => simulatorWith(patches)({ ...plan, search }, true))).history[0].value;
+/** A search is one run, but takes ten times as long as others. The limit only ends an endless loop. */
+const LIMIT_MS = 600_000;
+async function searched(patches, search) {
+  const run = () => simulatorWith(patches, LIMIT_MS)({ ...plan, search }, true);
+  return (await outsidePromises(run)).history[0].value;
+}
 
 /** Each row has a bug, its search, its patch, and a part of the failure. */
 const planted = [

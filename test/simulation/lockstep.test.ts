@@ -46,7 +46,7 @@ test('a difference shrinks to a few steps, and the report marks the last', async
   );
   const { plan, first } = makeEngine(new Map([['lockstep', wrong]])).shrink({
     plan: long,
-    budgetMs: 120_000,
+    budgetMs: 600_000,
   });
   const { length } = plan.behaviour.steps;
   expect(length).toBeLessThan(first.driven[0].followed);

@@ -20,4 +20,4 @@ test('a client with a burst of 100,000 watches on one signal still releases its 
   await expect.poll(() => fired).toEqual(['/many/99999']);
   ending.abort();
   await client.close();
-}, 120_000);
+});

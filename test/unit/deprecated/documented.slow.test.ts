@@ -69,8 +69,8 @@ test('the examples of the doc comments and the tutorial of models compile', () =
     ]),
   );
   expect(complaintsAbout([...examples, driving], folder)).toBe('');
-}, 120_000);
+});
 
 test('the tutorial of models prints what it says', async () => {
   expect(await runSnippet(tutorial.code, folder)).toBe(tutorial.prints);
-}, 60_000);
+});

@@ -76,7 +76,6 @@ test.each(cases)(
     }
     expect.unreachable('The repair does not end.');
   },
-  60_000,
 );
 
 test('db.autoheal=false changes no file', () => {

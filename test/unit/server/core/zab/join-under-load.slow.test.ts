@@ -61,4 +61,4 @@ test('a new server joins while clients write to a tree of several MB', () => {
   expect(streams).toEqual([expect.stringMatching(/^2 → 3 .* \d{7} bytes, "BenWasHere"$/)]);
   const { digests } = ensemble;
   expect([digests.get(1), digests.get(NEW)]).toEqual([digests.get(2), digests.get(2)]);
-}, 60_000);
+});
