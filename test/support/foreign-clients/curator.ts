@@ -1,6 +1,7 @@
 /** Runs Java programs that use Curator (Debian's packages, 5.4.0). */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { QUICK_JAVA } from '../real-servers/apache.ts';
 
 const jars = [
   ...['curator-x-discovery', 'curator-framework', 'curator-client', 'curator-recipes', 'guava'],
@@ -22,5 +23,5 @@ export function canRunCurator(): boolean {
 
 /** The arguments of `java` for a source file. */
 export function curatorArguments(file: string, ...more: readonly string[]): string[] {
-  return ['-cp', jars.join(':'), file, ...more];
+  return [QUICK_JAVA, '-cp', jars.join(':'), file, ...more];
 }

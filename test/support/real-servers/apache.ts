@@ -32,6 +32,9 @@ export function apacheMissing(): string | undefined {
   return java.error === undefined ? undefined : `java cannot be run: ${java.error.message}`;
 }
 
+/** The Java programs of tests end before the optimizing compiler pays off. Without it, they need less processor time. */
+export const QUICK_JAVA = '-XX:TieredStopAtLevel=1';
+
 export interface ApacheOptions {
   /** Holds zoo.cfg, the log and `data`; made where it does not exist. */
   readonly dir: string;
@@ -92,7 +95,7 @@ function spawnServer(
   logFile: string,
   {
     systemProperties = {},
-    javaOptions = ['-Xmx256m', '-XX:+UseSerialGC'],
+    javaOptions = ['-Xmx256m', '-XX:+UseSerialGC', QUICK_JAVA],
   }: Pick<ApacheOptions, 'systemProperties' | 'javaOptions'>,
 ): ChildProcess {
   const properties = Object.entries({
