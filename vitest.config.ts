@@ -2,6 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { BriefReporter } from './test/support/setup/reporter.ts';
+import { LongestFirst } from './test/support/setup/sequencer.ts';
 
 const MINUTE = 60_000;
 
@@ -15,6 +16,18 @@ const seed = process.env.UMPIRE_TEST_SEED ?? String(size === 'large' ? randomInt
 if (!/^-?\d+$/.test(seed)) throw new Error(`UMPIRE_TEST_SEED must be a whole number: "${seed}"`);
 process.env.UMPIRE_TEST_SEED = seed;
 console.error(`Property tests run with UMPIRE_TEST_SEED=${seed}`);
+
+// `.ci/run` runs `test:real` in two lanes, side by side. Tests that start Vitest again must not inherit a lane.
+const lane = process.env.UMPIRE_TEST_LANE;
+delete process.env.UMPIRE_TEST_LANE;
+if (lane !== undefined && lane !== 'computing' && lane !== 'waiting') {
+  throw new Error(`UMPIRE_TEST_LANE must be computing or waiting: "${lane}"`);
+}
+
+/** These projects only compute, so a low priority does them no harm. The others wait for real nodes, which must not starve. */
+const COMPUTING = ['slow', 'simulation', 'planted'];
+const isInLane = ({ test }: { test: { name: string } }): boolean =>
+  lane === undefined || COMPUTING.includes(test.name) === (lane === 'computing');
 
 // No test may ask a registry for an image.
 process.env.UMPIRE_BASE_IMAGE = 'host';
@@ -61,6 +74,7 @@ export default defineConfig({
     // Vitest would leave one of two cores idle.
     maxWorkers: '100%',
     reporters: [new BriefReporter(), ...(isOnGitHub ? (['github-actions'] as const) : [])],
+    sequence: { sequencer: LongestFirst },
     projects: [
       project('unit'),
       project('property'),
@@ -83,6 +97,6 @@ export default defineConfig({
       withPrograms('manual'),
       // It runs the short job, which needs both cores, so it begins when the others have ended.
       { test: { ...project('package', 30 * MINUTE).test, sequence: { groupOrder: 1 } } },
-    ],
+    ].filter(isInLane),
   },
 });

@@ -1,6 +1,6 @@
 /**
- * The last lines of `.ci/run`: `ci-result.ts [--report STEP=FILE]… [--failed STEP]…`, with vitest's JSON reports.
- * A skipped test counts as failed, unless `.ci/allowed-skips.json` gives a reason for its file.
+ * The last lines of `.ci/run`: `ci-result.ts [--report STEP=FILE]… [--failed STEP]… [--skipped STEP]…`, with vitest's JSON reports.
+ * A skip counts as failed, unless `.ci/allowed-skips.json` gives a reason for its step, or for the file of its test.
  */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -11,7 +11,7 @@ import { messageOf } from '../src/base/thrown.ts';
 const ALLOWED = '.ci/allowed-skips.json';
 const reasons = JSON.parse(readFileSync(ALLOWED, 'utf8')) as Record<string, string>;
 const list = { type: 'string', multiple: true } as const;
-const { values } = parseArgs({ options: { report: list, failed: list } });
+const { values } = parseArgs({ options: { report: list, failed: list, skipped: list } });
 
 let passed = 0;
 const failures: string[] = [];
@@ -23,6 +23,12 @@ function reasonOf(messages: readonly string[] | null): string {
   return text === undefined ? '' : `: ${text.replace(/\s+/g, ' ').slice(0, 600)}`;
 }
 
+/** `name` is the file or the step, and `what` did not run. */
+function countSkip(name: string, what: string): void {
+  if (name in reasons) skips.push(`${name}: ${reasons[name]}`);
+  else failures.push(`${what} did not run, and ${ALLOWED} gives no reason`);
+}
+
 function count({ testResults }: JsonTestResults): void {
   if (testResults.length === 0) throw new Error('it has no tests');
   for (const { name, assertionResults } of testResults) {
@@ -31,8 +37,7 @@ function count({ testResults }: JsonTestResults): void {
       if (status === 'passed') passed++;
       else if (status === 'failed')
         failures.push(`${file}: ${fullName}${reasonOf(failureMessages)}`);
-      else if (file in reasons) skips.push(`${file}: ${reasons[file]}`);
-      else failures.push(`${file}: ${fullName} did not run, and ${ALLOWED} gives no reason`);
+      else countSkip(file, `${file}: ${fullName}`);
     }
   }
 }
@@ -50,6 +55,7 @@ for (const report of values.report ?? []) {
   if (failures.length > before) failedSteps.delete(step);
 }
 for (const step of failedSteps) failures.push(`the step "${step}"`);
+for (const step of values.skipped ?? []) countSkip(step, `the step "${step}"`);
 
 for (const skip of new Set(skips)) console.log(`skipped: ${skip}`);
 for (const failure of failures) console.log(`FAILED: ${failure}`);

@@ -3,7 +3,7 @@
  *
  * Valgrind counts them, so a busy machine changes nothing. Exit 1 if a figure is more than 10 % above the
  * recorded one, or if the count fails. Without Valgrind, or with another Node.js than the recorded one, the
- * reason is printed and the exit code is 0. Exit 64 for a wrong argument.
+ * reason is printed and the exit code is 0, or 77 with --if-comparable. Exit 64 for a wrong argument.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,8 +15,11 @@ import { rows, WINDOWS } from './rows.ts';
 
 const USAGE = `Usage: npx tsx bench/server/main.ts [--record | --if-comparable]
 Counts the instructions of a request and compares them with recorded.json. --record saves them there.
---if-comparable counts only on the recorded model of processor, since no growth is an error on another.`;
+--if-comparable counts only on the recorded model of processor, since no growth is an error on another.
+It exits with 77 if it does not count.`;
 const OPTIONS = ['--record', '--if-comparable'];
+/** `.ci/run` counts a step with this exit code as skipped. */
+const SKIPPED = 77;
 const ALLOWED_GROWTH = 0.1;
 const RECORDED = join(import.meta.dirname, 'recorded.json');
 /** One thread, the same decisions of the compiler in every run, and room enough that no garbage is collected while counting. */
@@ -39,7 +42,7 @@ interface Recorded {
 
 function skip(reason: string): never {
   console.log(`instructions were not counted: ${reason}`);
-  process.exit(0);
+  process.exit(process.argv.includes('--if-comparable') ? SKIPPED : 0);
 }
 
 /** Returns the counts between the marks of `run.ts`, in their order. Throws if that program fails. */

@@ -67,7 +67,7 @@ export function writeZooPlans(plans: ReadonlyMap<string, Plan>): void {
   writeFileSync(join(projectRoot, ZOO_PLANS), lines.join(''));
 }
 
-/** No simulation executes the bugs of the runtime: test/planted/runtime-bugs.test.ts runs them on real servers. */
+/** No simulation executes the bugs of the runtime: test/process/runtime-bugs.test.ts runs them on real servers. */
 export function plantedBugs(): PlantedBug[] {
   const plans = readZooPlans();
   const zoo = [...readZoo().values()].filter((entry) => !needsRealServers(entry));

@@ -16,10 +16,14 @@ function report(status: string, file = 'test/other.test.ts'): string {
 
 const listed = 'test/conformance/known-histories.test.ts';
 const failed = ['--failed', 'test'];
+const listedStep = ['--skipped', 'instructions of a request'];
+const otherStep = ['--skipped', 'verify'];
 
 test.each([
   ['a listed skip', report('skipped', listed), [], '1 passed, 0 failed, 1 skipped', 0],
   ['any other skip', report('skipped'), [], '1 passed, 1 failed, 0 skipped', 1],
+  ['a listed skip of a step', report('passed'), listedStep, '2 passed, 0 failed, 1 skipped', 0],
+  ['any other skip of a step', report('passed'), otherStep, '2 passed, 1 failed, 0 skipped', 1],
   ['a failed test', report('failed', listed), failed, '1 passed, 1 failed, 0 skipped', 1],
   ['a failure outside of tests', report('passed'), failed, '2 passed, 1 failed, 0 skipped', 1],
   ['an empty report', '', [], '0 passed, 1 failed, 0 skipped', 1],
