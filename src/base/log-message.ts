@@ -2,6 +2,7 @@
 export const LogMessage = {
   recovered: 'recovered',
   purged: 'purged',
+  slowFlush: 'the disk is slow',
   snapshotSkipped: 'snapshot skipped',
   digestDiffers: 'the tree differs from its digest',
   diverged: "the tree differs from the leader's digest",

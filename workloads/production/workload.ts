@@ -58,7 +58,7 @@ function valueOf(prng: Prng, sizeBytes: number): Uint8Array {
   return new Uint8Array(words.buffer, 0, sizeBytes);
 }
 
-function* send(requests: readonly ZkRequest[]): Program<OperationResult> {
+export function* send(requests: readonly ZkRequest[]): Program<OperationResult> {
   const answers = yield* zk.pipeline(requests);
   const error = answers.find((answer) => answer instanceof ZkError);
   const last = answers.at(-1);

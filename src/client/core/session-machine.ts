@@ -78,7 +78,7 @@ type State =
   | 'lost';
 
 /** Requests stay queued while this many sent bytes are not yet drained. */
-const HIGH_WATER_BYTES = 1024 * 1024;
+export const HIGH_WATER_BYTES = 1024 * 1024;
 const MAX_PING_INTERVAL_MS = 10_000;
 /** If the read timer fires later than this, the client looks at waiting input before it drops the connection. */
 const LATE_TIMER_MS = 100;

@@ -137,7 +137,9 @@ async function runIn(part: RealPart, work: RealWork): Promise<RealPart> {
   const { lane, listed, driven, request } = work;
   const ensembles = jobEnsembles(request, part.world);
   const lastMs = RUN_MS + PATTERN_MS * (ensembles[0]?.patterns.length ?? 0);
-  const expectedMs = ({ plan }: ScenarioPlan): number => RUN_MS + plan.knobs.timeLimitMs;
+  // The steady run ends with its work, long before its time limit.
+  const expectedMs = ({ plan }: ScenarioPlan): number =>
+    RUN_MS + (plan.cluster.isSteady === 1 ? 0 : plan.knobs.timeLimitMs);
   const fileMs = FILE_RUN_MS * (work.testFile?.request.workloads.length ?? 0);
   const totalMs = listed.reduce((sum, run) => sum + expectedMs(run), lastMs + fileMs);
   const meter = new Meter(lane.context, totalMs);

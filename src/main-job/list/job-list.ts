@@ -33,6 +33,8 @@ import {
 import {
   ensembleScenario,
   restartsScenario,
+  STEADY_ID,
+  steadyScenario,
 } from '../../systems/zookeeper/scenarios/production.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 import { type Ensemble, ensemblesFor, tolerancePlan } from '../tolerance/ensembles.ts';
@@ -56,7 +58,7 @@ export function aimedRuns(request: JobRequest, draw: Draw): ScenarioPlan[] {
   if (isFromModel) return fromModels;
   const own = isSimulated
     ? planned(...aimedScenarios).filter(isAsked)
-    : planned(restartsScenario(request), ensembleScenario(request));
+    : planned(restartsScenario(request), ensembleScenario(request), steadyScenario(request));
   return [...planned(mixedScenario), ...fromModels, ...own];
 }
 
@@ -87,7 +89,8 @@ export function realList(
   const driven = lockstepRuns(request, draw).slice(0, isShort ? 2 : undefined);
   return {
     listed: aimedRuns(request, draw).filter(
-      ({ scenario }) => !isShort || !isOfGroup('production', scenario.id),
+      ({ scenario }) =>
+        !isShort || scenario.id === STEADY_ID || !isOfGroup('production', scenario.id),
     ),
     driven: driven.map((drawRun) => drawRun()),
   };

@@ -6,6 +6,7 @@
 import { registryDiscovery } from '../../../workloads/discovery/registry-workload.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { mixed } from '../../../workloads/mixed/workload.ts';
+import { steady } from '../../../workloads/production/steady.ts';
 import { production } from '../../../workloads/production/workload.ts';
 import { tolerance } from '../../../workloads/tolerance/workload.ts';
 import type { World } from '../../harness/doors/basics.ts';
@@ -42,6 +43,7 @@ export const engine: CommandEngine = {
       [search.name, search] as const,
       [mixed.name, mixed] as const,
       [production.name, production] as const,
+      [steady.name, steady] as const,
       [tolerance.name, compared] as const,
       [registryDiscovery.name, registryDiscovery] as const,
     ]),

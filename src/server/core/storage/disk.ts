@@ -7,6 +7,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { FileError, FileRequest, FileResult } from '../../../base/file.ts';
+import { LogMessage } from '../../../base/log-message.ts';
 import type { CoreContext } from '../context/context.ts';
 import { defaultThresholds } from '../context/thresholds.ts';
 
@@ -94,7 +95,7 @@ export class Disk {
         const durationMs = this.#context.now() - startedMs;
         this.#context.metrics.fsynctime.add(durationMs);
         if (durationMs > this.#context.config.slowFlushMs) {
-          this.#context.log('warn', 'the disk is slow', { path: request.path, durationMs });
+          this.#context.log('warn', LogMessage.slowFlush, { path: request.path, durationMs });
         }
       }
       this.#outstandingCount--;

@@ -1,10 +1,10 @@
 /**
  * Promises about time that only a simulation can judge. There no server and no client ever waits for a processor, so that
- * every delay has a cause in the plan.
+ * every delay has a cause in the plan. `kept-connections` also judges the steady run, whose idle clients show such waits.
  */
 
 import { property } from '../../../base/properties.ts';
-import { type Anomaly, formatTime } from '../../../checker/doors/results.ts';
+import { type Anomaly, type Findings, formatTime } from '../../../checker/doors/results.ts';
 import type { Plan } from '../../../harness/doors/basics.ts';
 import {
   factsOf,
@@ -14,12 +14,14 @@ import {
   type Span,
   type Timeline,
 } from '../../../harness/doors/judging.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
+import { callsOn, sessionsOf } from '../facts/sessions.ts';
 import { roleEndsDuring, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
-import { describeLoss, hasMovedAway, hasOutrunWrite } from './lost-connection.ts';
+import { describeLoss, hasMovedAway, hasOutrunWrite, stallBefore } from './lost-connection.ts';
 
 /**
  * When a leader must have given up that lost its quorum at `lostNs`. It looks for its quorum in every tick, and gives up when
@@ -101,13 +103,14 @@ function lonelyLeader(evidence: Evidence, node: number, span: Span): Anomaly {
 export const keptConnections = defineChecker(
   {
     name: 'kept-connections',
-    promise: 'after the heal no client loses its connection: in simulation',
+    promise: 'after the heal no client loses its connection: in simulation, and in the steady run',
     layer: 'progress',
-    needs: [SIMULATION],
+    needs: [{ ...SIMULATION, isMetBy: (seen) => isSteady(seen) || SIMULATION.isMetBy(seen) }],
     items: 'operations',
     good: 'No client lost its connection',
   },
   (evidence, findings) => {
+    if (isSteady(evidence)) return judgeSteadyRun(evidence, findings);
     const phase = recoveryPhase(evidence);
     if (phase === undefined) return;
     for (const { invoke, completion } of factsOf(evidence).operations) {
@@ -133,6 +136,26 @@ export const keptConnections = defineChecker(
     }
   },
 );
+
+const isSteady = ({ plan }: Evidence): boolean => plan.cluster.isSteady === 1;
+
+/** This run has no fault, so each connection has to last until its client closes the session. */
+function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
+  findings.looked += factsOf(evidence).operations.length;
+  const [lost] = sessionsOf(evidence)
+    .connections.flatMap(({ end, ...rest }) => (end === undefined ? [] : { ...rest, end }))
+    .filter(({ end }) => end.cause !== 'session-ended')
+    .sort((one, other) => one.end.time - other.end.time);
+  if (lost === undefined) return;
+  const { time } = lost.end;
+  const answers = callsOn(evidence, lost).filter(({ isAnswered }) => isAnswered);
+  const message =
+    `${clientText(lost.client)} lost its connection without a fault at ${formatTime(time)}, after ${answers.length} answers: ` +
+    describeLoss(evidence, lost.session.id, time);
+  const stall = stallBefore(evidence, time);
+  if (stall !== undefined) findings.leaveOpen(`${message}. The host may be the cause: ${stall}`);
+  else findings.add({ kind: 'connection-lost-without-fault', message, entries: [], time });
+}
 
 function excuseOfLoss(
   evidence: Evidence,

@@ -1,7 +1,9 @@
 /** Says who closed the connection of a client, why, and which request was open. */
 
+import { LogMessage } from '../../../base/log-message.ts';
 import { shortened } from '../../../base/plain-text.ts';
 import type { Call, Connection } from '../contract/journal/call.ts';
+import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
 import { causeOfDisconnection } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
@@ -34,7 +36,29 @@ export function describeLoss(
   const [first, ...others] = open.map(({ request }) => request).filter(({ op }) => op !== 'ping');
   if (first === undefined) return `${who}, while ${awaited ?? 'no request'} was open`;
   const name = awaited ?? ('path' in first ? `${first.op} ${first.path}` : first.op);
-  return `${who}, while ${shortened(name)} was open${others.length > 0 ? ` with ${others.length} more behind it` : ''}`;
+  return `${who}, while ${shortened(name, 100)} was open${others.length > 0 ? ` with ${others.length} more behind it` : ''}`;
+}
+
+/**
+ * Returns the sign of a stall on a real host before `timeNs`, if there is one. A client pings within a third of its session timeout,
+ * and gives up after two thirds. So a stall of the harness or of a server that costs a connection also delays an idle client's ping.
+ */
+export function stallBefore(evidence: Evidence, timeNs: number): string | undefined {
+  const slow = (evidence.reports ?? evidence.logRecords)?.find(
+    ({ message }) => message === LogMessage.slowFlush,
+  );
+  if (slow !== undefined) return `a flush of server ${slow.node} took ${slow.fields.durationMs} ms`;
+  const { connections } = sessionsOf(evidence);
+  for (const { id, node } of evidence.plan.clients.filter(({ ops }) => ops.length === 0)) {
+    const idle = connections.find(({ client }) => clientText(client) === `client ${id}`);
+    if (idle === undefined) return `server ${node} did not accept an idle client`;
+    const heard = [idle.begunTime, ...callsOn(evidence, idle).map(({ endTime }) => endTime)];
+    const times = [...heard.filter((time) => time < timeNs), timeNs];
+    const gapMs = Math.max(...times.map((time, at) => time - (times[at - 1] ?? time))) / 1e6;
+    if (gapMs > idle.timeoutMs / 3)
+      return `an idle client heard nothing from server ${node} for ${Math.round(gapMs)} ms`;
+  }
+  return undefined;
 }
 
 /** A new log file and its first group take three flushes, and one more may be under way. */

@@ -43,6 +43,8 @@ export interface EnsembleSpec extends ClusterSpec {
   readonly snapshotSizeFactor?: number;
   /** Real servers are set up as in production (`production/setup.ts`), and their keys are derived from this number. */
   readonly productionSeed?: number;
+  /** 1: these servers get no further settings, and no client may lose its connection. */
+  readonly isSteady?: number;
 }
 
 export const isProduction = (cluster: ClusterSpec): boolean => cluster.productionSeed !== undefined;

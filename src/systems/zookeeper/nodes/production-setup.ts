@@ -50,10 +50,8 @@ export function productionProgram(usual: MakeNodeProgram): MakeNodeProgram {
     const { productionSeed: seed = 0 } = cluster;
     const hosts = [self.host, '127.0.0.1'];
     const { ca, cert, key } = credentialsOf(seed, `server ${self.node}`, hosts);
-    const settings = {
-      ...commonSettings(self, cluster),
-      ...(all.length === 1 ? singleSettings : ensembleSettings(self, all)),
-    };
+    const ofSize = all.length === 1 ? singleSettings : ensembleSettings(self, all);
+    const settings = cluster.isSteady === 1 ? {} : { ...commonSettings(self, cluster), ...ofSize };
     const kept = (files['zoo.cfg'] ?? '')
       .split('\n')
       .filter((line) => !((line.split('=')[0] as string) in settings));

@@ -6,6 +6,7 @@
 import { type Prng, prngStream } from '../../../base/prng.ts';
 import { injects, type PlanOperation, type ScriptStep } from '../../../harness/doors/basics.ts';
 import { whyNoMount } from '../../../harness/doors/running.ts';
+import { defaultConfig } from '../../../server/core/context/config.ts';
 import { PLAIN_SERVER, RETAINED_SNAPSHOTS } from '../nodes/production-setup.ts';
 import { powerLoss } from './features.ts';
 import { idOf, type JobRequest, type JobScenario, seedOf } from './job-scenario.ts';
@@ -144,14 +145,57 @@ export function ensembleScenario(request: Request, obstacle = whyNoMount()): Job
   };
 }
 
+export const STEADY_ID = idOf('production', 0);
+/** So many requests carry a little more than a credit. */
+const CREDIT = 1080;
+const load = (f: string, requests: number, depth: number): Op => ({
+  f,
+  value: { requests, depth },
+});
+/** The runtime gives credit back in steps of 16 kB. So a few requests at a time take another way than a burst. */
+const steadyLoads: readonly Op[] = [
+  load('reads', CREDIT, 1),
+  load('reads', 2 * CREDIT, 12),
+  load('read-burst', CREDIT, CREDIT),
+  load('writes', CREDIT, 10),
+  load('writes', 2 * CREDIT, 2 * CREDIT),
+];
+/** The work decides the length of the run. Only a stalled host reaches this time. */
+const STEADY_LIMIT_MS = 600_000;
+
+export function steadyScenario(request: Request): JobScenario {
+  const { common, prng, productionSeed } = begin(request, 3, STEADY_ID);
+  // The timeouts are those of the default tick, which would add 18 s to the end of the run.
+  const ticks = { tickTimeMs: 500, initLimit: 60, syncLimit: 30, containerCheckMs: undefined };
+  const { commitLogCount } = defaultConfig;
+  return {
+    ...common,
+    name: 'steady traffic',
+    why: 'Each server has a busy client, whose traffic passes the default credits and queues, and an idle one, which shows stalls.',
+    workloads: ['steady'],
+    timeLimitMs: STEADY_LIMIT_MS,
+    // The default snapCount would take half a million writes.
+    settings: { ...ticks, commitLogCount, snapCount: 1000, productionSeed, isSteady: 1 },
+    knobs: { sessionTimeoutMs: 10_000, operationTimeoutMs: STEADY_LIMIT_MS },
+    final: { settleMs: 0 },
+    script: [],
+    operations: () => ({
+      clients: [0, 1, 2, 3, 4, 5].map((id) => ({
+        id,
+        node: (id % 3) + 1,
+        ops: numbered(id, id < 3 ? prng.shuffle(steadyLoads) : []),
+      })),
+    }),
+  };
+}
+
 interface Begun {
   readonly common: Omit<JobScenario, 'name' | 'why'>;
   readonly prng: Prng;
   readonly productionSeed: number;
 }
 
-function begin(request: Request, nodes: number): Begun {
-  const id = idOf('production', nodes);
+function begin(request: Request, nodes: number, id = idOf('production', nodes)): Begun {
   const prng = prngStream(seedOf(request, id), 'production');
   return {
     common: { id, workloads: ['production'], nodes: [nodes], concurrency: 1, skipsTuning: true },
