@@ -4,6 +4,8 @@
  */
 import type { ConnectionId } from '../../../base/core.ts';
 import type { FileRequest } from '../../../base/file.ts';
+import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import { COUNTER_MAX, counterOf, zxidFrom } from '../../../base/zxid.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import {
   Listener,
@@ -20,6 +22,14 @@ export const LIMIT_EXCEEDED = 'a limit is exceeded';
 /** These packets overtake the others, and need no credit. */
 const OVERTAKING: readonly number[] = [PacketType.ping, PacketType.ack];
 
+/** Each transaction has a header of this size. */
+const TXN_MIN_BYTES = 32;
+
+type Limits = Thresholds &
+  Required<
+    Pick<ServerConfig, 'snapCount' | 'snapSizeLimitBytes' | 'logSizeLimitBytes' | 'txnsPerEpoch'>
+  >;
+
 interface Flow {
   readonly kind: 'client' | 'election' | 'quorum';
   inFlightBytes: number;
@@ -29,16 +39,22 @@ interface Flow {
 
 export class LimitWatch {
   readonly #config: ServerConfig;
-  readonly #limits: Thresholds;
+  readonly #limits: Limits;
   readonly #flows = new Map<ConnectionId, Flow>();
   /** By the path of a snapshot that is being written. */
   readonly #unflushedBytes = new Map<string, number>();
-  readonly #exceeded = new Set<keyof Thresholds>();
+  readonly #exceeded = new Set<keyof Limits>();
+  /** A snapshot that is written, or sent to a learner, delays the next one. */
+  readonly #openSnapshots = new Set<'written' | 'sent'>();
+  /** The transactions after this zxid that were applied. The server has counted at least these for its next snapshot. */
+  #counted = { after: 0n, count: 0 };
+  /** At least so much is in the newest log. */
+  #logBytes = 0;
   #effects: ServerEffect[] = [];
 
   constructor(config: ServerConfig) {
     this.#config = config;
-    this.#limits = thresholdsOf(config);
+    this.#limits = { txnsPerEpoch: COUNTER_MAX, ...config, ...thresholdsOf(config) };
   }
 
   /** Takes an event with the effects of its step. */
@@ -60,6 +76,7 @@ export class LimitWatch {
     for (const effect of effects) {
       if (effect.type === 'file') this.#request(effect.request);
       else if (effect.type === 'trace' && effect.event.act === 'SessionExpired') expiredCount++;
+      else if (effect.type === 'trace') this.#traced(effect.event);
       else if ('connection' in effect) isOverCredit = this.#use(effect) || isOverCredit;
     }
     this.#measure('expiryBatch', expiredCount, 'sessions expired in one step');
@@ -71,6 +88,29 @@ export class LimitWatch {
           inFlightBytes,
           'bytes were in flight to a client that it went on reading',
         );
+  }
+
+  #traced({ act, args, post }: ProtocolEvent): void {
+    if (act === 'SnapshotStarted') this.#openSnapshots.clear();
+    if (act === 'SnapshotStarted') this.#openSnapshots.add('written');
+    else if (act === 'SyncChosen' && args.mode === 'SNAP') this.#openSnapshots.add('sent');
+    else if (act === 'SnapshotTaken' || act === 'SnapshotInstalled' || act === 'Recovered') {
+      this.#openSnapshots.delete('written');
+      this.#counted = { after: BigInt(post.lastLogged), count: 0 };
+    } else if (act === 'TxnApplied') {
+      const zxid = zxidFrom(BigInt(args.zxid));
+      this.#measure('txnsPerEpoch', counterOf(zxid), 'transactions had one epoch');
+      const isCounted = zxid > this.#counted.after && zxid <= BigInt(post.lastLogged);
+      if (!isCounted || this.#openSnapshots.size > 0) return;
+      // The transaction that exceeds a limit begins the snapshot, so it does not count yet.
+      const count = this.#counted.count++;
+      this.#measure('snapCount', count, 'transactions had begun no snapshot');
+      this.#measure(
+        'snapSizeLimitBytes',
+        count * TXN_MIN_BYTES,
+        'bytes or more had begun no snapshot',
+      );
+    }
   }
 
   #open(connection: ConnectionId, kind: Flow['kind']): void {
@@ -109,16 +149,17 @@ export class LimitWatch {
     const { kind, path } = request;
     const isSnapshot = path.includes('/snapshot.');
     if (kind === 'flush' || kind === 'create') this.#unflushedBytes.delete(path);
+    if (kind === 'rename' && request.to.includes('/log.')) this.#logBytes = 0;
     if (!('bytes' in request)) return;
     const { length } = request.bytes;
     if (path.includes('/aside.')) this.#measure('copyBytes', length, 'bytes were copied at once');
-    else if (path.includes('/log.'))
-      this.#measure(
-        'groupBytes',
-        length - LOG_SEAL_SIZE_BYTES,
-        'bytes of the log were written for one flush',
-      );
-    else if (isSnapshot) {
+    else if (path.includes('/log.')) {
+      const sizeBytes = length - LOG_SEAL_SIZE_BYTES;
+      this.#measure('groupBytes', sizeBytes, 'bytes of the log were written for one flush');
+      this.#measure('logSizeLimitBytes', this.#logBytes, 'bytes were in a log when it wrote more');
+      // A full group may end inside an entry, whose rest has to go into the same file.
+      this.#logBytes = length >= this.#limits.groupBytes ? 0 : this.#logBytes + sizeBytes;
+    } else if (isSnapshot) {
       const unflushedBytes = this.#unflushedBytes.get(path) ?? 0;
       this.#measure(
         'snapshotFlushBytes',
@@ -129,7 +170,7 @@ export class LimitWatch {
     }
   }
 
-  #measure(name: keyof Thresholds, value: number, what: string): void {
+  #measure(name: keyof Limits, value: number, what: string): void {
     const limit = this.#limits[name];
     if (value <= limit || this.#exceeded.has(name)) return;
     this.#exceeded.add(name);
