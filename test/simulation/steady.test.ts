@@ -10,14 +10,15 @@ const scenario = steadyScenario({ seed: '1', nemesis: [] });
 const workload = engine.workloads.get('steady');
 
 /** Each busy client writes twice a second for 12 s. */
-function simulate(script) {
-  const plan = planOf({ ...scenario, script }, draw);
+function simulate(script, { knobs, client = workload.system.client } = {}) {
+  const plan = planOf({ ...scenario, script, knobs: { ...scenario.knobs, ...knobs } }, draw);
   const write = { f: 'writes', value: { requests: 1, depth: 1 }, after: 500 };
   const clients = plan.clients.map(({ id, node, ops }) => {
     const length = ops.length === 0 ? 0 : 24;
     return { id, node, ops: Array.from({ length }, (_, at) => ({ ...write, id: `c${id}-${at}` })) };
   });
-  const { result } = runSimulated({ ...plan, clients }, workload, { now: () => 0, commit: null });
+  const tested = { ...workload, system: { ...workload.system, client } };
+  const { result } = runSimulated({ ...plan, clients }, tested, { now: () => 0, commit: null });
   return { result, kept: result.checks.find(({ checker }) => checker === 'kept-connections') };
 }
 
@@ -52,4 +53,28 @@ test.each([
 ])('a lost connection is judged as %s: %s', (verdict, summary, step) => {
   const { kept } = simulate([{ ...step, atMs: 3000, forMs: 8000 }]);
   expect([kept.verdict, kept.summary]).toEqual([verdict, expect.stringMatching(summary)]);
+});
+
+test('an operation that times out while its server is slow is undecided', () => {
+  const pause = { fault: 'pause', target: 2, atMs: 3000, forMs: 2000 };
+  const { kept } = simulate([pause], { knobs: { operationTimeoutMs: 1000 } });
+  expect([kept.verdict, kept.summary]).toEqual([
+    'unknown',
+    expect.stringContaining('host was slow'),
+  ]);
+});
+
+test('a client that gets no credit back stops sending, and that is a violation', () => {
+  const client = (options, observed, cluster) => {
+    const core = workload.system.client(options, observed, { ...cluster, highWaterBytes: 20_000 });
+    const step = core.step.bind(core);
+    return Object.assign(core, {
+      step: (event, effects) => event.type === 'bytes-drained' || step(event, effects),
+    });
+  };
+  const { result } = simulate([], { client });
+  expect([result.verdict, result.sentence]).toEqual([
+    'violation',
+    expect.stringContaining('it had stopped sending its requests'),
+  ]);
 });

@@ -21,7 +21,13 @@ import { callsOn, sessionsOf } from '../facts/sessions.ts';
 import { roleEndsDuring, termsOf } from '../facts/terms.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
-import { describeLoss, hasMovedAway, hasOutrunWrite, stallBefore } from './lost-connection.ts';
+import {
+  describeLoss,
+  hasMovedAway,
+  hasOnlyPinged,
+  hasOutrunWrite,
+  stallBefore,
+} from './lost-connection.ts';
 
 /**
  * When a leader must have given up that lost its quorum at `lostNs`. It looks for its quorum in every tick, and gives up when
@@ -141,7 +147,22 @@ const isSteady = ({ plan }: Evidence): boolean => plan.cluster.isSteady === 1;
 
 /** This run has no fault, so each connection has to last until its client closes the session. */
 function judgeSteadyRun(evidence: Evidence, findings: Findings): void {
-  findings.looked += factsOf(evidence).operations.length;
+  for (const { completion } of factsOf(evidence).operations) {
+    findings.looked++;
+    if (completion?.error !== 'timeout') continue;
+    const { client, f, index, time, session = '' } = completion;
+    const message = `client ${client} gave up its ${f} and its connection at ${formatTime(time)}`;
+    if (hasOnlyPinged(evidence, session)) {
+      const why =
+        'it had stopped sending its requests, although the server had answered all, and its pings';
+      findings.add({
+        kind: 'requests-not-sent',
+        message: `${message}: ${why}`,
+        entries: [index],
+        time,
+      });
+    } else findings.leaveOpen(`${message}, perhaps because the host was slow`);
+  }
   const [lost] = sessionsOf(evidence)
     .connections.flatMap(({ end, ...rest }) => (end === undefined ? [] : { ...rest, end }))
     .filter(({ end }) => end.cause !== 'session-ended')

@@ -61,6 +61,14 @@ export function stallBefore(evidence: Evidence, timeNs: number): string | undefi
   return undefined;
 }
 
+/** Returns true if the session's last calls were pings, and all before the last had their answers. No stall leaves that. */
+export function hasOnlyPinged(evidence: Evidence, session: string): boolean {
+  const connection = sessionsOf(evidence).sessions.get(session)?.connections.at(-1);
+  const calls = connection === undefined ? [] : callsOn(evidence, connection);
+  const isAnswered = calls.slice(0, -1).every((call) => call.isAnswered);
+  return isAnswered && calls.length > 2 && calls.slice(-3).every(({ op }) => op === 'ping');
+}
+
 /** A new log file and its first group take three flushes, and one more may be under way. */
 export const FLUSHES_OF_WRITE = 4;
 /** A write passes at least so many links: to the leader, to a follower, and back. */

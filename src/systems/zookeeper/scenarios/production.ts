@@ -176,7 +176,7 @@ export function steadyScenario(request: Request): JobScenario {
     timeLimitMs: STEADY_LIMIT_MS,
     // The default snapCount would take half a million writes.
     settings: { ...ticks, commitLogCount, snapCount: 1000, productionSeed, isSteady: 1 },
-    knobs: { sessionTimeoutMs: 10_000, operationTimeoutMs: STEADY_LIMIT_MS },
+    knobs: { sessionTimeoutMs: 10_000, operationTimeoutMs: 60_000 },
     final: { settleMs: 0 },
     script: [],
     operations: () => ({
