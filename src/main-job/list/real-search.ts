@@ -17,17 +17,18 @@ export function runtimePlans(request: JobRequest, workloads: Draw['workloads']):
 }
 
 /**
- * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The shortest plan
- * comes first.
+ * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The steady run of the
+ * short job comes first, and then the shortest plan.
  */
 export async function realPlans(request: JobRequest, context: RunContext): Promise<Plan[]> {
   const { workloads } = await context.testbed.importEngine([]);
   const listed = aimedRuns(request, { seed: request.seed, workloads, world: 'process' });
   for (const { scenario } of listed) if (scenario.note) context.progress.line(scenario.note);
+  const sizeOf = ({ cluster }: Plan): number => (cluster.isSteady === 1 ? 0 : cluster.nodes);
   return listed
     .filter(({ scenario }) => scenario.model === undefined)
     .map(({ plan }) => plan)
-    .sort((a, b) => a.cluster.nodes - b.cluster.nodes || a.knobs.timeLimitMs - b.knobs.timeLimitMs);
+    .sort((a, b) => sizeOf(a) - sizeOf(b) || a.knobs.timeLimitMs - b.knobs.timeLimitMs);
 }
 
 /** Runs the plans on processes with these bugs, until one notices them. */
