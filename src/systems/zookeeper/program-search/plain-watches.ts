@@ -103,17 +103,18 @@ export class PlainWatches {
     const { restoredAt } = link;
     const watches = [...this.#watches.values()];
     const missed = new Map(watches.map((watch) => [watch, this.#missedBy(watch, restoredAt)]));
+    const hidden = watches.filter((watch) => !isPersistent(watch) && watch.optional.length > 0);
     for (const watch of watches) {
       const { path } = watch;
-      const wasHidden = !isPersistent(watch) && watch.optional.length > 0;
-      watch.optional = [...missed.values()]
-        .flat()
-        .filter((due) => isPersistent(watch) && concerns(watch, due));
+      // An event names only a path. So one that is late for another watch also reaches this one, which was set after the change.
+      watch.optional = (isPersistent(watch) ? watches : hidden)
+        .flatMap((other) => missed.get(other) ?? [])
+        .filter((due) => concerns(watch, due));
       const first = isPersistent(watch)
         ? [{ type: 'eventsMissed', path, zxid: 0 } as const]
         : (missed.get(watch) ?? []);
       this.#expect(watch, link, restoredAt ?? Infinity, first);
-      if (wasHidden)
+      if (hidden.includes(watch))
         watch.optional.push(
           ...watch.required.splice(0),
           ...TYPES[watch.kind].map((type) => ({ type, path, zxid: 0 })),

@@ -12,7 +12,34 @@ const awaited = (...call) => ({ ...sent(...call), isAwaited: true });
 const abort = { abort: 'stop', isRenewed: true };
 const create = awaited('create', ['/a', null]);
 
+const withPerms = (perms) => [{ perms, id: { scheme: 'world', id: 'anyone' } }];
+const watching = (method) => awaited(method, ['/a'], { watch: true });
+const reconnect = [{ client: 0, outageMs: 0, lateMs: 0, to: 'leader' }, awaited('sync', ['/'])];
+
 test.each([
+  [
+    'a creation that an ACL hid reaches a later watch too, after a reconnection',
+    '',
+    [
+      watching('exists'),
+      awaited('create', ['/a', null], { acl: withPerms(30) }),
+      awaited('setAcl', ['/a', withPerms(31)]),
+      watching('exists'),
+      ...reconnect,
+    ],
+  ],
+  ...['getData', 'getChildren'].map((method) => [
+    `a deletion that an ACL hid from ${method} reaches a later watch too, after a reconnection`,
+    '',
+    [
+      create,
+      watching(method),
+      awaited('setAcl', ['/a', withPerms(30)]),
+      awaited('delete', ['/a']),
+      watching('exists'),
+      ...reconnect,
+    ],
+  ]),
   [
     'a session moves also by a handshake of a client that is closing',
     '',
