@@ -6,6 +6,7 @@ import { SIMULATION } from '../../../harness/doors/judging.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { DurableState } from '../facts/durable-state.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
+import { rolesIn } from '../facts/terms.ts';
 import { defineChecker } from './define.ts';
 
 export const durableReports = defineChecker<ServerEvidence>(
@@ -18,25 +19,24 @@ export const durableReports = defineChecker<ServerEvidence>(
     good: 'All that was reported was durable',
   },
   ({ events }, findings) => {
-    /** The last transaction of the synchronization that a server is in, or was in last. */
-    const synced = new Map<number, string>();
-    for (const event of [...events.values()].flat()) {
-      const { durable, node, time = 0 } = event;
-      if (event.act === 'SyncReceived') synced.set(node, event.args.zxid);
-      else if (event.act === 'ElectionStarted') synced.delete(node);
-      if (durable === undefined) continue;
-      findings.looked++;
-      const missing = missingIn(event, durable, synced.get(node));
-      if (missing === undefined) continue;
-      findings.add({
-        kind: 'reported-before-durable',
-        message:
-          `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
-          `power would have left ${missing.left}`,
-        entries: [],
-        time,
-        nodes: [node],
-      });
+    for (const role of [...events.values()].flatMap(rolesIn)) {
+      const synced = role.find((event) => event.act === 'SyncReceived')?.args.zxid;
+      for (const event of role) {
+        const { durable, node, time = 0 } = event;
+        if (durable === undefined) continue;
+        findings.looked++;
+        const missing = missingIn(event, durable, synced);
+        if (missing === undefined) continue;
+        findings.add({
+          kind: 'reported-before-durable',
+          message:
+            `server ${node} ${missing.did} at ${formatTime(time)}, before ${missing.reported} was on its disk: a loss of ` +
+            `power would have left ${missing.left}`,
+          entries: [],
+          time,
+          nodes: [node],
+        });
+      }
     }
   },
 );

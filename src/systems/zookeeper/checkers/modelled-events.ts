@@ -8,6 +8,7 @@
 import { type CheckResult, formatTime } from '../../../checker/doors/results.ts';
 import { type RunResult, voterCount } from '../../../harness/doors/basics.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
+import { rolesIn } from '../facts/terms.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { checkConformance } from './conformance.ts';
 
@@ -28,7 +29,7 @@ export function checkModelledEvents(evidence: Evidence): readonly CheckResult[] 
   const voters = voterCount(plan.cluster);
   const ofVoters = [...events].filter(([node]) => node <= voters).map(([, own]) => own);
   const endNs = Math.min(
-    ...(plan.cluster.diffBytes === undefined ? [] : ofVoters.map(firstSpillNs)),
+    ...(plan.cluster.diffBytes === undefined ? [] : ofVoters.flatMap(rolesIn).map(firstSpillNs)),
     ...faults.filter(isDamage).map(({ applied = Infinity }) => applied),
   );
   const isModelled = ({ post, time = 0 }: TimedEvent): boolean =>
@@ -49,7 +50,7 @@ function firstSpillNs(events: readonly TimedEvent[]): number {
   let isReceiving = false;
   for (const { act, time = Infinity } of events) {
     if (act === 'SyncReceived') isReceiving = true;
-    else if (act === 'NewLeaderReceived' || act === 'ElectionStarted') isReceiving = false;
+    else if (act === 'NewLeaderReceived') isReceiving = false;
     else if (act === 'TxnApplied' && isReceiving) return time;
   }
   return Infinity;

@@ -107,16 +107,13 @@ function stepsOf(events: readonly TimedEvent[]): readonly NodeStep[] {
       take(act === 'ProposalSent' ? 'propose' : 'learn', { ballot, count });
     } else if (act === 'LeaderEstablished') take('learn', { ballot: args.epoch, count: 0 });
     else if (act === 'EpochProposed') candidacy = args.epoch;
-    // Two servers may propose the same epoch. The loser may then follow the winner in it.
-    else if (act === 'NewLeaderReceived') candidacy = undefined;
     if (act !== 'AcceptedEpochSaved' && !SHOWS_LOG.has(act)) continue;
     const { acceptedEpoch, currentEpoch: ballot, lastFlushed: zxid } = post;
     if (acceptedEpoch !== promised) take('promise', { acceptor, ballot: acceptedEpoch });
     promised = acceptedEpoch;
-    if (ballot === candidacy) {
-      take('lead', { ballot, from: logOf(post.lastLogged) });
-      candidacy = undefined;
-    }
+    if (ballot === candidacy) take('lead', { ballot, from: logOf(post.lastLogged) });
+    // The first report after a role shows whether its server has led. A loser may later follow the winner in the same epoch.
+    if (ballot === candidacy || act === 'Recovered' || act === 'Retained') candidacy = undefined;
     // Between a promise and the new current epoch the leader replaces the log. That is not a vote.
     if (ballot === 0 || ballot < promised || (ballot === voted.ballot && zxid === voted.zxid))
       continue;

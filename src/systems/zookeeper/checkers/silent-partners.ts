@@ -13,6 +13,7 @@ import {
 } from '../../../harness/doors/judging.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
+import { rolesIn } from '../facts/terms.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 import { FLUSHES_OF_WRITE } from './lost-connection.ts';
@@ -47,10 +48,12 @@ export const silentPartners = defineChecker(
     for (const [node, own] of evidence.events) {
       const add = (kind: string, time: number, text: string): void =>
         findings.add({ kind, message: `server ${node} ${text}`, entries: [], time, nodes: [node] });
-      for (const { time, ticks, limit, awaited, excuse } of [
-        ...waitsOfLeader(own, mayBacklog),
-        ...waitsOfLearner(own, timeline, cluster),
-      ]) {
+      const roles = rolesIn(own);
+      const waits = roles.flatMap((role) => [
+        ...waitsOfLeader(role, mayBacklog),
+        ...waitsOfLearner(role, timeline, cluster),
+      ]);
+      for (const { time, ticks, limit, awaited, excuse } of waits) {
         findings.looked++;
         if (ticks <= cluster[limit] + SPARE_TICKS) continue;
         if (excuse !== undefined) findings.excuse(excuse);
@@ -61,7 +64,9 @@ export const silentPartners = defineChecker(
             `still waited for ${awaited} at ${formatTime(time)}, after ${ticks} ticks, although ${limit} is ${cluster[limit]}`,
           );
       }
-      for (const { time, ticks, limit, awaited } of endedWaits(own, cluster)) {
+      for (const { time, ticks, limit, awaited } of roles.flatMap(
+        (role) => endedWait(role, cluster) ?? [],
+      )) {
         findings.looked++;
         if (ticks >= cluster[limit]) continue;
         add(
@@ -74,31 +79,20 @@ export const silentPartners = defineChecker(
   },
 );
 
-/** The waits that a server ended because of a timeout. */
-function* endedWaits(events: readonly TimedEvent[], { tickTimeMs }: EnsembleSpec): Generator<Wait> {
-  let electedMs = 0;
-  let hasJoined = false;
-  for (const event of events) {
-    const { act, now, time = 0 } = event;
-    if (act === 'Elected') electedMs = now;
-    if (act === 'Elected' || act === 'NewLeaderReceived') hasJoined = act !== 'Elected';
-    const { code, silentMs = 0 } = causeOf(event) ?? {};
-    if (code === 'leader-silent') {
-      yield {
-        time,
-        ticks: silentMs / tickTimeMs,
-        limit: hasJoined ? 'syncLimit' : 'initLimit',
-        awaited: 'its leader',
-      };
-    } else if (code === 'no-quorum') {
-      yield {
-        time,
-        ticks: (now - electedMs) / tickTimeMs,
-        limit: 'initLimit',
-        awaited: 'its first quorum',
-      };
-    }
+/** Returns undefined unless the server ended the role because of a timeout. */
+function endedWait(role: readonly TimedEvent[], { tickTimeMs }: EnsembleSpec): Wait | undefined {
+  const end = role.at(-1) as TimedEvent;
+  const { now, time = 0 } = end;
+  const { code, silentMs = 0 } = causeOf(end) ?? {};
+  if (code === 'leader-silent') {
+    const limit = role.some(({ act }) => act === 'NewLeaderReceived') ? 'syncLimit' : 'initLimit';
+    return { time, ticks: silentMs / tickTimeMs, limit, awaited: 'its leader' };
   }
+  // A successor leads without an election, so no event shows when it began.
+  const elected = role.findLast(({ act }) => act === 'Elected');
+  if (code !== 'no-quorum' || elected === undefined) return undefined;
+  const ticks = (now - elected.now) / tickTimeMs;
+  return { time, ticks, limit: 'initLimit', awaited: 'its first quorum' };
 }
 
 /** A leader that accepts a late acknowledgement has kept the connection of a follower that it had to close. */
@@ -115,10 +109,8 @@ function* waitsOfLeader(events: readonly TimedEvent[], mayBacklog: boolean): Gen
       tick++;
       if (post.role !== 'leading' || isEstablished) continue;
       yield { time, ticks: ++leadingTicks, limit: 'initLimit', awaited: 'its first quorum' };
-    } else if (act === 'Elected' || act === 'LeaderEstablished' || act === 'RoleEnded') {
-      isEstablished = act !== 'Elected';
-      leadingTicks = 0;
-    } else if (act === 'ProposalSent') proposed.set(args.zxid, tick);
+    } else if (act === 'LeaderEstablished') isEstablished = true;
+    else if (act === 'ProposalSent') proposed.set(args.zxid, tick);
     else if (act === 'NewLeaderAckReceived') heard.set(args.from, tick);
     else if (act === 'AckReceived') {
       const ticks = tick - Math.max(proposed.get(args.zxid) ?? tick, heard.get(args.from) ?? tick);
@@ -174,7 +166,6 @@ function* waitsOfLearner(
   let ticks = 0;
   for (const { act, args, post, node, time = 0 } of events) {
     if (act === 'Connected') leader = args.leader;
-    if (act === 'RoleEnded' || act === 'Recovered') leader = undefined;
     if (act === 'Connected' || act === 'NewLeaderAcked') hasJoined = act !== 'Connected';
     if (act !== 'ClockTicked') {
       limit = hasJoined ? 'syncLimit' : awaitsAnswer.includes(act) ? 'initLimit' : undefined;

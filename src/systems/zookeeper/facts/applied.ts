@@ -5,6 +5,7 @@
  * activated (UPTODATE), because then a quorum has them on its disks.
  */
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
+import { rolesIn } from './terms.ts';
 
 export type AppliedEvent = Extract<ProtocolEvent, { act: 'TxnApplied' }>;
 
@@ -12,27 +13,11 @@ export type AppliedEvent = Extract<ProtocolEvent, { act: 'TxnApplied' }>;
 export function* standingApplications(
   sequence: readonly ProtocolEvent[],
 ): Generator<AppliedEvent, void> {
-  let waiting: AppliedEvent[] | undefined;
-  let incarnation = -1;
-  for (const event of sequence) {
-    if (event.incarnation !== incarnation) waiting = undefined;
-    incarnation = event.incarnation;
-    switch (event.act) {
-      case 'SyncReceived':
-        waiting = [];
-        break;
-      case 'LearnerActivated':
-        yield* waiting ?? [];
-        waiting = undefined;
-        break;
-      case 'RoleEnded':
-        waiting = undefined;
-        break;
-      case 'TxnApplied':
-        if (waiting === undefined) yield event;
-        else waiting.push(event);
-        break;
-      default:
+  for (const role of rolesIn(sequence)) {
+    const isActivated = role.some(({ act }) => act === 'LearnerActivated');
+    for (const event of role) {
+      if (event.act === 'SyncReceived' && !isActivated) break;
+      if (event.act === 'TxnApplied') yield event;
     }
   }
 }

@@ -5,7 +5,30 @@ import type { TimedEvent } from './evidence.ts';
 import type { ServerEvidence } from './server-evidence.ts';
 
 type EventOf<Act extends TimedEvent['act']> = Extract<TimedEvent, { readonly act: Act }>;
-type Open<Closed> = { -readonly [Member in keyof Closed]: Closed[Member] };
+
+/**
+ * Cuts the events of one server after each role, which ends by its event or, without one, with the process.
+ * A checker that infers a state from events keeps it for one such part, so that it cannot outlast the role.
+ */
+export function rolesIn(events: readonly TimedEvent[]): readonly (readonly TimedEvent[])[] {
+  const roles: TimedEvent[][] = [];
+  for (const [at, event] of events.entries()) {
+    const before = events[at - 1];
+    const isSameLife = before !== undefined && before.incarnation === event.incarnation;
+    if (isSameLife && before.act !== 'RoleEnded') roles.at(-1)?.push(event);
+    else roles.push([event]);
+  }
+  return roles;
+}
+
+const rolesOf = derived(({ events }: Pick<ServerEvidence, 'events'>) =>
+  [...events].flatMap(([node, own]) => rolesIn(own).map((role) => ({ node, role }))),
+);
+
+const spanFrom = ({ time = 0 }: TimedEvent, role: readonly TimedEvent[]): Span => ({
+  from: time,
+  until: role.at(-1)?.time ?? 0,
+});
 
 /** From a leader's establishment until its role ended, or until its last event before a crash or the end of the run. */
 export interface Term extends Span {
@@ -14,22 +37,13 @@ export interface Term extends Span {
 }
 
 /** The terms of each server are in its own order. */
-export const termsOf = derived(({ events }: Pick<ServerEvidence, 'events'>): readonly Term[] => {
-  const terms: Term[] = [];
-  for (const [node, own] of events) {
-    let term: Open<Term> | undefined;
-    for (const event of own) {
-      const { time = 0 } = event;
-      if (event.act === 'LeaderEstablished') {
-        term = { node, start: event, from: time, until: time };
-        terms.push(term);
-      }
-      if (term !== undefined && event.incarnation === term.start.incarnation) term.until = time;
-      if (event.act === 'RoleEnded') term = undefined;
-    }
-  }
-  return terms;
-});
+export const termsOf = derived((evidence: Pick<ServerEvidence, 'events'>): readonly Term[] =>
+  rolesOf(evidence).flatMap(({ node, role }) =>
+    role
+      .filter((event) => event.act === 'LeaderEstablished')
+      .map((start) => ({ node, start, ...spanFrom(start, role) })),
+  ),
+);
 
 /** From a learner's connection to its leader until its role ended. */
 export interface Stay extends Span {
@@ -41,24 +55,16 @@ export interface Stay extends Span {
   readonly end?: EventOf<'RoleEnded'>;
 }
 
-export const staysOf = derived(({ events }: Pick<ServerEvidence, 'events'>): readonly Stay[] => {
-  const stays: Stay[] = [];
-  for (const [node, own] of events) {
-    let stay: Open<Stay> | undefined;
-    for (const event of own) {
-      const { time = 0 } = event;
-      if (event.act === 'Connected') {
-        stay = { node, leader: event.args.leader, from: time, until: Infinity, hasJoined: false };
-        stays.push(stay);
-      }
-      if (stay === undefined) continue;
-      if (event.act === 'NewLeaderReceived') stay.hasJoined = true;
-      if (event.act === 'RoleEnded') Object.assign(stay, { until: time, end: event });
-      if (event.act === 'RoleEnded' || event.act === 'Recovered') stay = undefined;
-    }
-  }
-  return stays;
-});
+export const staysOf = derived((evidence: Pick<ServerEvidence, 'events'>): readonly Stay[] =>
+  rolesOf(evidence).flatMap(({ node, role }): Stay[] => {
+    const start = role.find((event) => event.act === 'Connected');
+    if (start === undefined) return [];
+    const hasJoined = role.some(({ act }) => act === 'NewLeaderReceived');
+    const stay = { node, leader: start.args.leader, hasJoined, ...spanFrom(start, role) };
+    const end = role.at(-1);
+    return [end?.act === 'RoleEnded' ? { ...stay, end } : { ...stay, until: Infinity }];
+  }),
+);
 
 const roleEnds = derived(({ events }: Pick<ServerEvidence, 'events'>) =>
   [...events.values()].flatMap((own) => own.filter((event) => event.act === 'RoleEnded')),
@@ -73,29 +79,21 @@ export function roleEndsDuring(
 }
 
 /** The spans in which each server served clients with a leader, or alone. One that a crash ends lasts until the server's last event. */
-export const servingOf = derived(({ events }: Pick<ServerEvidence, 'events'>) => {
-  const spans: Open<Span & { readonly node: number }>[] = [];
-  for (const [node, own] of events) {
-    let span: (typeof spans)[0] | undefined;
-    let recoveries = 0;
-    for (const [at, { act, post, incarnation, time = 0 }] of own.entries()) {
-      if (incarnation !== own[at - 1]?.incarnation) span = undefined;
-      if (act === 'Recovered') recoveries++;
+export const servingOf = derived((evidence: Pick<ServerEvidence, 'events'>) => {
+  const recoveries = new Map<number, number>();
+  return rolesOf(evidence).flatMap(({ node, role }) => {
+    const count =
+      (recoveries.get(node) ?? 0) + role.filter(({ act }) => act === 'Recovered').length;
+    recoveries.set(node, count);
+    const start = role.find(({ act, post }) => {
       // A server that reads its files again may find that it has lost data. It then observes and serves nobody, until it is healed.
-      const mayHeal = post.role === 'observing' && recoveries > 1;
-      const begins =
-        act === 'LeaderEstablished' ||
-        (act === 'LearnerActivated' && !mayHeal) ||
-        post.role === 'standalone';
-      if (begins && span === undefined) {
-        span = { node, from: time, until: time };
-        spans.push(span);
-      }
-      if (span !== undefined) span.until = time;
-      if (act === 'RoleEnded' || post.role === 'stopped') span = undefined;
-    }
-  }
-  return spans;
+      const mayHeal = post.role === 'observing' && count > 1;
+      const isActivated = act === 'LearnerActivated' && !mayHeal;
+      return act === 'LeaderEstablished' || isActivated || post.role === 'standalone';
+    });
+    const running = role.filter(({ post }) => post.role !== 'stopped');
+    return start === undefined ? [] : [{ node, ...spanFrom(start, running) }];
+  });
 });
 
 /** The time at which a leader first proposed the end of each session. A recovery applies ends without reporting them. */

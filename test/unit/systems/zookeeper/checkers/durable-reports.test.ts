@@ -36,7 +36,7 @@ test('a learner saves its new epoch after the history that belongs to it', () =>
   const saved = ['CurrentEpochSaved', { epoch: 2 }, whole] as const;
   expect(check(saved)).toEqual([]);
   expect(check(synced, saved)).toHaveLength(1);
-  expect(check(synced, ['ElectionStarted', { round: 2 }], saved)).toEqual([]);
+  expect(check(synced, ['RoleEnded', {}], saved)).toEqual([]);
 });
 
 test('says nothing where the disks were not read', () => {

@@ -55,13 +55,22 @@ const [flush, commit, truncation] = [
   '2 Recovered 1 1 0:0',
 ];
 const third = ['3 AcceptedEpochSaved 1 0 0:0', '3 EpochProposed 1 0 0:0'];
+const lost = [...third, '3 RoleEnded 1 0 0:0', '3 Retained 1 0 0:0'];
 
 test.for<[string, string[]]>([
   ['a crash hides the event of a saved epoch', [...promised, '1 Recovered 1 1 0:0']],
   ['a follower is truncated within its epoch', [...proposed, flush, truncation, flush, commit]],
   [
     'a server follows in an epoch that it proposed too',
-    [...proposed, ...third, '3 NewLeaderReceived 1 0 0:0', '3 CurrentEpochSaved 1 1 0:0'],
+    [...proposed, ...lost, '3 NewLeaderReceived 1 0 0:0', '3 CurrentEpochSaved 1 1 0:0'],
+  ],
+  [
+    "a recovery takes that epoch from the winner's snapshot",
+    [...proposed, ...lost, '3 SnapshotInstalled 1 0 1:1', '3 Recovered 1 1 1:1'],
+  ],
+  [
+    'a crash ends a candidacy',
+    [...proposed, ...third, '3 Recovered 1 0 0:0', '3 Recovered 1 1 1:1'],
   ],
 ])('Paxos allows that %s', ([, lines]) => {
   expect(summaryOf(lines)).toMatch(PASS);
