@@ -107,6 +107,7 @@ export class SessionMachine {
   readonly #identities = new Identities();
   /** Send times of the pings that are not answered yet. */
   #pings: number[] = [];
+  #dialedMs = 0;
   #handshakeSentMs = 0;
   /** Connections that a server accepted without answering the handshake in time. */
   #unansweredHandshakes = 0;
@@ -313,6 +314,7 @@ export class SessionMachine {
     this.#connection = this.#takeConnection();
     this.#replies = new ReplyReader(this.#options.maxReplyBytes);
     this.#state = 'dialing';
+    this.#dialedMs = context.now;
     setTimer(context, 'connect', context.now + timeoutMs);
     context.effects.push({
       type: 'dial',
@@ -361,6 +363,7 @@ export class SessionMachine {
       lastZxidSeen: this.#lastZxidSeen,
       timeoutMs: request.timeoutMs,
       server: this.#host?.server,
+      dialMs: context.now - this.#dialedMs,
     });
     this.#queueBytes(
       context,

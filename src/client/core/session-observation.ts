@@ -22,6 +22,8 @@ export type SessionObservation =
       readonly lastZxidSeen: bigint;
       readonly timeoutMs: number;
       readonly server: number | undefined;
+      /** The time since the client dialed. */
+      readonly dialMs?: number;
     }
   | {
       readonly type: 'connected';

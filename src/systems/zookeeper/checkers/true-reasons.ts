@@ -84,14 +84,18 @@ function wasUndisturbed(evidence: Evidence, node: number, span: Span): boolean {
   );
 }
 
+/** A server may close a connection on which no handshake has come for so long. */
+const SESSIONLESS_MS = 10_000;
+
 /** A server that serves turns a client away only at a limit, or because the client has seen a later transaction. */
 function mayRefuseHandshake(
   evidence: Evidence,
-  { node = 0, time, lastZxidSeen }: Connecting,
+  { node = 0, time, lastZxidSeen, dialMs = 0 }: Connecting,
 ): boolean {
   const before = evidence.events.get(node)?.findLast((event) => (event.time ?? 0) < time);
   return (
     hasSetting(evidence, 'maxConnections', 'maxClientConnections', 'connectionTokens') ||
+    dialMs >= SESSIONLESS_MS ||
     lastZxidSeen > Number(before?.post.lastApplied ?? 0)
   );
 }
@@ -172,8 +176,9 @@ export const trueReasons = defineChecker(
         record.cause !== 'closed'
       )
         continue;
-      const { node = 0, client, session } = begun;
-      const span = { from: begun.time, until: record.time };
+      const { node = 0, client, session, dialMs = 0 } = begun;
+      // A client that is paused or cut off notices late that its connection was opened.
+      const span = { from: begun.time - 1e6 * dialMs, until: record.time };
       const hasDrop = drops.some(
         ({ node: own, time, fields }) =>
           own === node &&

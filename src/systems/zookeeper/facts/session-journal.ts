@@ -54,7 +54,7 @@ type Facts<T> = T extends JournalRecord ? Omit<T, 'client' | 'time'> : never;
 function recordOf(observation: SessionObservation): Facts<JournalRecord> | undefined {
   switch (observation.type) {
     case 'connecting': {
-      const { type, sessionId, lastZxidSeen, timeoutMs: askedMs, server } = observation;
+      const { type, sessionId, lastZxidSeen, timeoutMs: askedMs, server, dialMs } = observation;
       const session = sessionId === 0n ? '' : formatHex(sessionId);
       const node = server === undefined ? {} : { node: server };
       return {
@@ -64,6 +64,7 @@ function recordOf(observation: SessionObservation): Facts<JournalRecord> | undef
         lastZxidSeen: Number(lastZxidSeen),
         askedMs,
         ...node,
+        ...(dialMs !== undefined && { dialMs: Math.ceil(dialMs) }),
       };
     }
     case 'connected': {

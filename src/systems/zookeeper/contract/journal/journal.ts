@@ -122,6 +122,8 @@ export type JournalRecord = Seen &
         readonly node?: number;
         /** The session timeout that the client wants. */
         readonly askedMs?: number;
+        /** The time since the client dialed. The server may have had the connection for so long. */
+        readonly dialMs?: number;
       }
     | {
         readonly type: 'connected';
