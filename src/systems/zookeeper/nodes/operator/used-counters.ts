@@ -8,21 +8,16 @@ import type { Plan, World } from '../../../../harness/doors/basics.ts';
 import type { Program } from '../../../../program/program.ts';
 import { zeroStat } from '../../../../server/core/tree/znode.ts';
 import { encodeSnapshotFile } from '../../../../wire/snapshot.ts';
+import { CHROOT } from '../cluster.ts';
 import { inSession, insist, perform, type Task, until } from './administration.ts';
 import { restoreOn } from './backup.ts';
 
 const ROUNDS = 6;
 
-function snapshotWith(cversion: number): Uint8Array {
-  const paths = [
-    '',
-    '/zookeeper',
-    '/zookeeper/config',
-    '/zookeeper/quota',
-    '/lock',
-    '/ids',
-    '/queue',
-  ];
+/** `root` is the root of the clients. */
+function snapshotWith(cversion: number, root: string): Uint8Array {
+  const ofRecipes = ['/lock', '/ids', '/queue'].map((path) => root + path);
+  const paths = ['', '/zookeeper', '/zookeeper/config', '/zookeeper/quota', ...ofRecipes];
   const nodes = paths
     .map((path) => ({ path, data: null, aclKey: -1n, stat: { ...zeroStat(), cversion } }))
     .values();
@@ -75,7 +70,8 @@ export function* useUpCounters({ seed, cluster }: Plan, world: World): Task<stri
     yield* zk.setData('/ids', null);
     return undefined;
   }
-  let problem = yield* restoreOn(world, 1, snapshotWith(2 ** 31 - prng.int(2, ROUNDS)));
+  const root = cluster.clientsHaveChroot === 1 ? CHROOT : '';
+  let problem = yield* restoreOn(world, 1, snapshotWith(2 ** 31 - prng.int(2, ROUNDS), root));
   for (const node of nodes)
     problem ??= yield* insist(world, () => inSession(world, [node], isRestored()));
   let running = nodes.length;
