@@ -35,3 +35,45 @@ test.each([
   const { anomalies = [] } = checks.find(({ checker }) => checker === 'tree-agreement') ?? {};
   expect(anomalies.map(({ message }) => message).join()).toContain(`): ${member} `);
 });
+
+const DATABASE = 'src/server/core/tree/database.ts';
+const single = {
+  ...plan,
+  cluster: {
+    ...plan.cluster,
+    nodes: 1,
+    snapCount: 5,
+    snapshotChunkBytes: 100,
+    purgeIntervalMs: 700,
+  },
+  clients: clients.map(({ id, ops }) => ({ id, ops: ops.slice(0, 4) })),
+};
+
+// The server never restarts, and it purges most of these snapshots.
+test.each([
+  [
+    / in \/\S+: (mzxid|pzxid|aversion)/,
+    'src/server/core/tree/tree-view.ts',
+    ' || this.#images.has(row)) return;',
+    ') return;',
+  ],
+  [
+    / in session 0x\w+: open with a timeout of 1 ms, and not open/,
+    DATABASE,
+    'const sessions = [...this.#sessions];',
+    'const sessions = [...this.#sessions].map(([id]) => [id, 1]);',
+  ],
+  [/ in its digest: 0x7 and /, DATABASE, '? 0n : tree.digest,', '? 0n : 7n,'],
+  [
+    / cannot be read$/,
+    'src/server/core/storage/snapshots.ts',
+    "'append', path, bytes }",
+    "'append', path, bytes: zxid > 0n ? bytes.subarray(1) : bytes }",
+  ],
+])('tree-agreement finds a snapshot of a single server that is wrong: %s', (text, ...patch) => {
+  const [file, find, replacement] = patch;
+  const { checks } = simulatorWith([{ file, find, replacement }])(single, true).result;
+  const { anomalies = [] } = checks.find(({ checker }) => checker === 'tree-agreement') ?? {};
+  expect(anomalies[0]?.message).toMatch(/^server 1 wrote snapshot\./);
+  expect(anomalies[0]?.message).toMatch(text);
+});

@@ -26,6 +26,7 @@ import { explainOutage } from './facts/outages.ts';
 import { keptFiles } from './facts/purged-logs.ts';
 import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
+import { writtenSnapshots } from './facts/written-snapshots.ts';
 import { CHROOT, isProduction, zooFiles } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
 import { snapshot } from './nodes/operator/backup.ts';
@@ -33,7 +34,7 @@ import { drillOf } from './nodes/operator/drills.ts';
 import { reconfig } from './nodes/operator/reconfig.ts';
 import { wrongLearner } from './nodes/operator/wrong-learner.ts';
 import { WithRawSockets } from './nodes/raw-sockets.ts';
-import { tune } from './nodes/tuning.ts';
+import { isDamage, tune } from './nodes/tuning.ts';
 import { features } from './scenarios/features.ts';
 import { traits } from './traits.ts';
 
@@ -85,7 +86,13 @@ export const zookeeper: AnsweringSystem = {
       'LeaderEstablished',
       'LearnerActivated',
     ],
-    scripted: ['Truncated', 'SnapshotInstalled', 'AckReceived', 'CommitReceived'],
+    scripted: [
+      'Truncated',
+      'SnapshotInstalled',
+      'AckReceived',
+      'CommitReceived',
+      'MembersActivated',
+    ],
   },
   // The logs of Apache's servers. The steps have the names that our own servers report.
   loggedSteps: {
@@ -118,7 +125,9 @@ export const zookeeper: AnsweringSystem = {
       ...(isProduction(evidence.plan.cluster) && evidence.logRecords === undefined
         ? { reports: readReports(files), setups: readSetups(files) }
         : {}),
-      ...(exceptions.size === 0 ? {} : { exceptions }),
+      ...(exceptions.size === 0
+        ? { snapshots: () => writtenSnapshots(files, evidence.plan.faults.some(isDamage)) }
+        : { exceptions }),
     };
   },
   faults: [reconfig, snapshot, wrongLearner, holdBack],

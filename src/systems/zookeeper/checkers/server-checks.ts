@@ -11,7 +11,7 @@ import { oneLeaderPerEpoch, oneTransactionPerZxid } from './leaders.ts';
 import { logAgreement } from './log-agreement.ts';
 import { checkTreeAgreement } from './tree-agreement.ts';
 
-/** A single server has no other server to agree with, and no leader. */
+/** A single server has no leader. */
 const amongServers = (checker: Checker<ServerEvidence>): Checker<ServerEvidence> => ({
   ...checker,
   check: (evidence) => (serversIn(evidence).length === 1 ? [] : checker.check(evidence)),
@@ -25,12 +25,16 @@ export const serverCheckers: readonly Checker<ServerEvidence>[] = [
   logAgreement,
   appliedAgreement,
   oneTransactionPerZxid,
-  amongServers({
+  {
     name: 'tree-agreement',
-    promise: 'trees and sessions at the same last transaction are equal',
+    promise:
+      'trees and sessions at the same transaction are equal, on the servers and in each snapshot',
     layer: 'replicas',
-    check: (evidence) => [checkTreeAgreement(evidence)],
-  }),
+    check(evidence) {
+      const result = checkTreeAgreement(evidence);
+      return result.looked === 0 && serversIn(evidence).length === 1 ? [] : [result];
+    },
+  },
 ];
 
 /** Only the voters of `rule` count in a quorum. They are the servers from 1 on. */

@@ -1,15 +1,20 @@
 /**
  * Equal transactions give equal trees. Servers whose disks end at the same zxid must have the same tree, node
  * by node with data, Stat and ACL, and the same sessions. If one server was stopped a moment later, it may have more
- * transactions. Then its tree may differ only in the nodes that these transactions touch.
+ * transactions. Then its tree may differ only in the nodes that these transactions touch. Each snapshot must equal the
+ * plain tree at its zxid.
  */
 
+import { property } from '../../../base/properties.ts';
 import { formatHex } from '../../../base/zxid.ts';
 import { type CheckResult, Findings } from '../../../checker/doors/results.ts';
 import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
+import { diskNodes, type PlainState } from '../facts/plain-state.ts';
 import type { DiskNode, LoggedTxn } from '../facts/server-disk.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
+import type { WrittenSnapshot } from '../facts/written-snapshots.ts';
+import { isDamage } from '../nodes/tuning.ts';
 
 export function checkTreeAgreement(evidence: ServerEvidence): CheckResult {
   const findings = new Findings();
@@ -22,12 +27,53 @@ export function checkTreeAgreement(evidence: ServerEvidence): CheckResult {
     compareTrees(findings, behind, ahead);
     compareSessions(findings, behind, ahead);
   }
+  const isDamaged = evidence.plan?.faults.some(isDamage) === true;
+  for (const snapshot of evidence.snapshots?.() ?? []) judgeSnapshot(findings, snapshot, isDamaged);
   return findings.result(
     'tree-agreement',
     'znodes',
     'Trees at the same last transaction are equal',
   );
 }
+
+function judgeSnapshot(findings: Findings, snapshot: WrittenSnapshot, isDamaged: boolean): void {
+  const { node, name, stored, plain } = snapshot;
+  const add = (text: string): void =>
+    findings.add({
+      kind: 'wrong-snapshot',
+      property: property('Recovery from disk broken'),
+      message: `server ${node} wrote ${name}, which ${text}`,
+      entries: [],
+      nodes: [node],
+    });
+  if (stored === undefined && isDamaged) findings.excuse('a fault may have damaged the snapshot');
+  else if (stored === undefined) add('cannot be read');
+  else if (plain === undefined) findings.excuse('no log leads to the snapshot any more');
+  else {
+    findings.looked += plain.tree.nodes.size;
+    findings.count('snapshots compared with the plain tree');
+    const [difference] = differencesOf(stored, plain);
+    if (difference !== undefined)
+      add(`differs from the plain tree of the logged transactions in ${difference}`);
+  }
+}
+
+function* differencesOf(stored: PlainState, plain: PlainState): Generator<string> {
+  const [one, other] = [diskNodes(stored.tree), diskNodes(plain.tree)];
+  for (const path of new Set([...one.keys(), ...other.keys()])) {
+    const difference = differenceOf(one.get(path), other.get(path));
+    if (difference !== undefined) yield `${path}: ${difference}`;
+  }
+  for (const id of new Set([...stored.sessions.keys(), ...plain.sessions.keys()])) {
+    const [own, right] = [stored, plain].map(({ sessions }) => sessionText(sessions.get(id)));
+    if (own !== right) yield `session ${formatHex(id)}: ${own}, and not ${right}`;
+  }
+  const [own = plain.digest, right = own] = [stored.digest, plain.digest];
+  if (own !== right) yield `its digest: ${show(own)} and ${show(right)}`;
+}
+
+const sessionText = (timeoutMs?: number): string =>
+  timeoutMs === undefined ? 'closed' : `open with a timeout of ${timeoutMs} ms`;
 
 function compareTrees(findings: Findings, behind: DiskIndex, ahead: DiskIndex): void {
   const isExcused = lead(ahead, behind.disk.lastZxid);
@@ -62,15 +108,13 @@ function compareSessions(findings: Findings, behind: DiskIndex, ahead: DiskIndex
   const touched = new Set(
     later.filter(({ op }) => op.endsWith('Session')).map((txn) => txn.session),
   );
-  const state = (timeoutMs?: number): string =>
-    timeoutMs === undefined ? 'closed' : `open with a timeout of ${timeoutMs} ms`;
   for (const id of new Set([...one.keys(), ...other.keys()])) {
     if (touched.has(id) || one.get(id) === other.get(id)) continue;
     findings.add({
       kind: 'session-mismatch',
       message:
-        `session ${formatHex(id)} is ${state(one.get(id))} on the disk of server ${behind.node} ` +
-        `(at ${formatHex(behind.disk.lastZxid)}), and ${state(other.get(id))} on that of server ${ahead.node} ` +
+        `session ${formatHex(id)} is ${sessionText(one.get(id))} on the disk of server ${behind.node} ` +
+        `(at ${formatHex(behind.disk.lastZxid)}), and ${sessionText(other.get(id))} on that of server ${ahead.node} ` +
         `(at ${formatHex(ahead.disk.lastZxid)})`,
       entries: [],
       nodes: [behind.node, ahead.node],

@@ -5,6 +5,7 @@ import type { JournalRecord } from '../contract/journal/journal.ts';
 import type { TapRecording } from '../nodes/wire-tap/tap-event.ts';
 import type { DurableState } from './durable-state.ts';
 import type { ServerDisk } from './server-disk.ts';
+import type { WrittenSnapshot } from './written-snapshots.ts';
 
 declare module '../../../checker/history.ts' {
   interface HistoryEntry {
@@ -35,6 +36,8 @@ export interface Evidence extends AnyEvidence {
   readonly wires?: TapRecording;
   /** Evidence from outside the servers: the files on each server's disk after the run. */
   readonly disks: ReadonlyMap<number, ServerDisk>;
+  /** Reads all snapshots that the servers have written. Absent where one of them is Apache's. */
+  readonly snapshots?: () => Iterable<WrittenSnapshot>;
   /** Of each of Apache's servers; absent where there are none. */
   readonly exceptions?: ReadonlyMap<number, readonly ServerException[]>;
   /** The lines of the logs and audit files of real servers that are set up as in production; absent elsewhere. */
