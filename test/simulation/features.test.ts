@@ -81,6 +81,9 @@ test.each([
   ['epochs that no quorum accepted', 'leader gave way to a later accepted epoch'],
   ['a learner ahead of its leader', 'leader refused a learner with a longer history'],
   ['a stalled disk', 'leader gave up because of its disk'],
+  ['long transfers of snapshots', 'transfer of a snapshot broke off'],
+  ['long transfers of transactions', 'transfer of transactions broke off'],
+  ['elections during changes of the members', 'server learned of other members during an election'],
   ['moved ports', 'members of the ensemble changed'],
 ])('%s: %s', (name, goal) => {
   const feature = features.find((one) => one.name === name);
@@ -99,7 +102,11 @@ test("the script of a user's workload strikes the node that takes a protocol ste
   const when = { act: 'ProposalReceived', node: 2, nth: 3 };
   const step = { fault: 'kill', target: 'reporter', when, forMs: 300 };
   expect(passing(planWith(step)).recording.faults[0]).toMatchObject({ triggeredBy: 2, nodes: [2] });
+  const appliedAfter = (afterMs) =>
+    passing(planWith({ ...step, when: { ...when, afterMs } })).recording.faults[0].applied;
+  expect(appliedAfter(70) - appliedAfter(0)).toBe(70e6);
   for (const [wrong, text] of [
+    [{ when: { ...when, afterMs: -1 } }, '`when.afterMs` -1'],
     [{ when: { act: 'ProposalRecieved' } }, 'unknown protocol step `ProposalRecieved`'],
     [{ when: 'ProposalReceived' }, 'no name in `when.act`'],
     [{ when: { ...when, node: 4 } }, '`when.node` 4'],

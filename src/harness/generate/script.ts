@@ -243,12 +243,13 @@ function checkedTrigger(
       `Write, for example, { act: '${acts[0]}' }.`,
     );
   }
-  checkNames(subject, when, ['act', 'node', 'nth', 'withinMs']);
+  checkNames(subject, when, ['act', 'node', 'nth', 'withinMs', 'afterMs']);
   if (!acts.includes(when.act))
     throw unknown(subject, 'protocol step', when.act, [...new Set(acts)]);
   checkNumber(subject, 'when.node', when.node, 1, nodes);
   checkNumber(subject, 'when.nth', when.nth, 1);
   checkNumber(subject, 'when.withinMs', when.withinMs, 0);
+  checkNumber(subject, 'when.afterMs', when.afterMs, 0);
   return { ...when, nth: when.nth ?? 1 };
 }
 

@@ -30,6 +30,8 @@ export interface ScriptStep {
     readonly node?: number;
     readonly nth?: number;
     readonly withinMs?: number;
+    /** It begins so long after that step. Default: 0. */
+    readonly afterMs?: number;
   };
   /** The id of an operation of the plan. `atMs` then counts from the moment at which a client begins it. */
   readonly withOperation?: string;

@@ -394,7 +394,8 @@ export class Nemesis {
       if (!trigger.isArmed || when === undefined || when.act !== act) continue;
       if (when.node !== undefined && when.node !== node) continue;
       if (this.#mustWait(trigger.fault)) continue;
-      if (++trigger.seen === when.nth) this.#world.schedule(0, () => this.#fire(trigger, node));
+      if (++trigger.seen === when.nth)
+        this.#world.schedule(when.afterMs ?? 0, () => this.#fire(trigger, node));
     }
   }
 

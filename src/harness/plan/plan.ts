@@ -69,6 +69,8 @@ export interface PlanFault {
     readonly node?: number;
     readonly nth: number;
     readonly withinMs?: number;
+    /** It strikes so long after the event. Default: 0. */
+    readonly afterMs?: number;
   };
   /**
    * If the other nodes get no write through when its time is over, its victim may hold a lease. It is then held until they do. All
@@ -301,6 +303,7 @@ const planSchema = object<Plan>({
         node: z.number().int().optional(),
         nth: count,
         withinMs: millis.optional(),
+        afterMs: millis.optional(),
       }).optional(),
       takeoverMs: millis.optional(),
       insteadOf: z.string().optional(),

@@ -45,6 +45,8 @@ export interface ListedRun {
 type Share = readonly [part: Part, runs: readonly ListedRun['draw'][], short: number];
 
 const RANDOM_PLANS = 100;
+/** So many random plans have each scenario about seven times. */
+const AIMING_PLANS = 300;
 const GRID: Part = { name: 'workloads × faults', weight: 1, isByChance: true };
 const MORE: Part = { name: 'more plans', weight: 1, isByChance: true };
 
@@ -74,7 +76,10 @@ export class SimulatedList {
     return inTurns(this.#shares.map(([part, runs, short]) => [part, runs.slice(short)] as const));
   }
 
-  /** The full job ends with a run for each pair of workload and family of faults that its other runs have not verified. */
+  /**
+   * The full job ends with a run for each pair of workload and family of faults that its other runs have not verified, and with more
+   * random plans for the goals that they have missed.
+   */
   completing(results: readonly RunResult[]): readonly ListedRun[] {
     const { isFromModel, isNemesisChosen, workloads } = this.#request;
     if (isFromModel === true || isNemesisChosen === true) return [];
@@ -84,9 +89,19 @@ export class SimulatedList {
       families.some(
         (family) => !met.some((cell) => cell.workload === workload && cell.family === family),
       );
-    return gridCells(this.#request, this.#draw)
-      .filter(isNeeded)
-      .map((cell) => ({ part: GRID, draw: runOf(cell) }));
+    const cells = gridCells(this.#request, this.#draw).filter(isNeeded);
+    return [...cells.map((cell) => ({ part: GRID, draw: runOf(cell) })), ...this.#aiming(results)];
+  }
+
+  /** A plan that aims at a goal may miss it by chance, and the job has only two or three such plans. */
+  #aiming(results: readonly RunResult[]): ListedRun[] {
+    const goals = results.flatMap((result) => result.goals);
+    const missed = new Set(goals.map(({ name }) => name));
+    for (const { name, count } of goals) if (count > 0) missed.delete(name);
+    if (missed.size === 0) return [];
+    return Array.from({ length: AIMING_PLANS }, () => this.#random.next().value)
+      .filter((plan) => plan.goals?.some((name) => missed.has(name)))
+      .map((plan) => ({ part: MORE, draw: () => ({ plan }) }));
   }
 
   /** Yields `first`, and then the runs after the full job, without end. Their three kinds get about the same time. */

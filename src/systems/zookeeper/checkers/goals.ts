@@ -3,7 +3,7 @@
  * them.
  */
 
-import type { ProtocolAct, RoleEndCode, RoleName } from '../../../base/protocol-event.ts';
+import type { ProtocolAct, RoleEndCode, RoleName, SyncMode } from '../../../base/protocol-event.ts';
 import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/doors/basics.ts';
 import { factsOf } from '../../../harness/doors/judging.ts';
@@ -13,7 +13,7 @@ import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { deposedLeadersAsked, readersOfUncommittedLogs } from '../facts/stale-servers.ts';
-import { termsOf } from '../facts/terms.ts';
+import { rolesIn, termsOf } from '../facts/terms.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
 
 type Count = (evidence: Evidence) => number;
@@ -99,6 +99,9 @@ export const zookeeperGoals: readonly ZooKeeperGoal[] = [
   aimed('leader gave way to a later accepted epoch', endsOfRoles('later-epoch')),
   aimed('leader refused a learner with a longer history', learnersAhead),
   aimed('leader gave up because of its disk', endsOfRoles('disk-stalled', 'leading')),
+  aimed('transfer of a snapshot broke off', brokenTransfers('SNAP')),
+  aimed('transfer of transactions broke off', brokenTransfers('DIFF', 'TRUNC')),
+  aimed('server learned of other members during an election', membersLearnedByVotes),
   aimed('deposed leader asked for a session that it never saw', deposedLeadersAsked),
   aimed(
     'reads served over an uncommitted log after a failed synchronization',
@@ -136,6 +139,25 @@ function endsOfRoles(code: RoleEndCode, role?: RoleName): Count {
       if (event.act !== 'RoleEnded' || causeOf(event)?.code !== code) return false;
       return role === undefined || event.args.role === role;
     });
+}
+
+/** The role of a learner ended after the first packet of its synchronization, and before the last. */
+function brokenTransfers(...modes: readonly SyncMode[]): Count {
+  return ({ events }) =>
+    [...events.values()].flatMap(rolesIn).filter((role) => {
+      const last = role.findLast(
+        ({ act }) =>
+          act === 'SyncReceived' || act === 'SnapshotInstalled' || act === 'NewLeaderReceived',
+      );
+      return last?.act === 'SyncReceived' && modes.includes(last.args.mode);
+    }).length;
+}
+
+function membersLearnedByVotes({ events }: Evidence): number {
+  return [...events.values()].flatMap(rolesIn).filter((role) => {
+    const election = role.slice(role.findIndex(({ act }) => act === 'ElectionStarted'));
+    return election.some(({ act, post }) => act === 'MembersActivated' && post.role === 'looking');
+  }).length;
 }
 
 function votersObserving({ events, plan }: Evidence): number {

@@ -112,6 +112,14 @@ function drawRareSettings(prng: Prng): Partial<EnsembleSpec> {
   return Object.fromEntries(Object.entries(settings).filter(() => prng.chance(400)));
 }
 
+/** Settings that go with any feature, so that features also meet each other. */
+export function companions(prng: Prng): Partial<EnsembleSpec> {
+  return {
+    ...(prng.chance(200) ? { readOnlyMode: 1 } : {}),
+    ...(prng.chance(200) ? { localSessions: 1 } : {}),
+  };
+}
+
 const params = ['initLimit', 'syncLimit', 'snapCount', 'commitLogCount'] as const;
 
 /** The cluster of a plan. Throws HarnessError if a parameter is missing or invalid. */

@@ -1,23 +1,14 @@
 /** The scenarios that take turns in the random plans: features that few ensembles use, and situations that drawn faults seldom reach. */
 
-import type { Prng } from '../../../base/prng.ts';
 import {
-  type ClusterSpec,
   type FaultKind,
   fastDisks,
   type Scenario,
   type ScriptStep,
 } from '../../../harness/doors/basics.ts';
-import { OBSERVER_MASTER_PORT, progressBoundMs } from '../nodes/cluster.ts';
+import { companions, OBSERVER_MASTER_PORT, progressBoundMs } from '../nodes/cluster.ts';
 import { drawWeights } from '../nodes/weights.ts';
-
-/** Settings that go with any feature, so that features also meet each other. */
-function companions(prng: Prng): Partial<ClusterSpec> {
-  return {
-    ...(prng.chance(200) ? { readOnlyMode: 1 } : {}),
-    ...(prng.chance(200) ? { localSessions: 1 } : {}),
-  };
-}
+import { electionsDuringChanges, longTransfers } from './exchanges.ts';
 
 /** A fault that takes a server out of the ensemble, or damages its data, counts on a majority of the others. */
 const sparesVoters = ({ family, needs }: FaultKind): boolean =>
@@ -172,6 +163,8 @@ export const features: readonly Scenario[] = [
     faults: ['damage-flip', 'damage-truncate'],
   },
   dense,
+  ...longTransfers,
+  electionsDuringChanges,
   {
     name: 'long faults',
     why: 'Each fault outlasts the bound within which the other servers have to commit.',

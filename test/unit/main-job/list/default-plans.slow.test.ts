@@ -82,6 +82,18 @@ test('the full job ends with the pairs of workload and family that no other run 
   expect(planned(verified)).toEqual(all.filter((plan) => !ofLock.includes(plan)));
 });
 
+test('the full job ends with more plans for a goal that its runs have missed', () => {
+  const goal = 'transfer of a snapshot broke off';
+  const aiming = (count) => {
+    const result = { workload: 'lock', faults: [], goals: [{ name: goal, count }] };
+    const list = new SimulatedList(defaultRequest('1'), workloads);
+    return drawn(list.completing([result]), 'more plans').map(({ goals }) => goals);
+  };
+  expect(aiming(1)).toEqual([]);
+  expect(aiming(0).length).toBeGreaterThanOrEqual(5);
+  expect(new Set(aiming(0).flat())).toEqual(new Set([goal]));
+});
+
 test('a short job has each fault that the user names', () => {
   const nemesis = ['kill', 'pause', 'partition-one', 'partition-halves', 'clock-bump'];
   const grid = drawn(shortOf('1', { nemesis, isNemesisChosen: true }), 'workloads × faults');
