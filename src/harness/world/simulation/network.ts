@@ -565,8 +565,9 @@ export class Socket {
     return this.#network.partOf(this.#lastData.bytes);
   }
 
-  /** This end breaks. Its kernel may have sent only the first packets of the last segment. */
+  /** This end breaks, and sends no more data. Its kernel may have sent only the first packets of the last segment. */
   breakOff(): void {
+    this.#output.length = 0;
     const part = this.#partOnItsWay();
     if (part !== undefined) (this.#lastData as Data).bytes = part;
   }

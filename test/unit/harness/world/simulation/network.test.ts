@@ -177,6 +177,19 @@ describe('the end of a process or of a machine', () => {
 test.each([
   ['its process is killed', () => network.resetAll(b)],
   ['its machine loses power', () => network.powerOff(b)],
+])('bytes that wait for the window are lost when %s', (_, breakIt) => {
+  const server = listen(b);
+  const client = dial(a, b);
+  runFor(20);
+  server.send(`${'x'.repeat(network.windowBytes)}later`);
+  breakIt();
+  runFor(100);
+  expect(client.received).not.toContain('later');
+});
+
+test.each([
+  ['its process is killed', () => network.resetAll(b)],
+  ['its machine loses power', () => network.powerOff(b)],
   ['the other end loses its network', () => network.unplug(a)],
 ])('a connection may end in the middle of a message when %s', (_, breakIt) => {
   const seen = new Set<string>();
