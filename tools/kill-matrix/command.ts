@@ -219,9 +219,8 @@ function report({ rows }: Stored, { known, ids, shortRuns }: Asked, shell: Shell
   const countAsked = (list: readonly string[]): number =>
     list.filter((id) => ids.length === 0 || ids.includes(id)).length;
   const byShort = found.filter((id) => {
-    const { runs, campaign, workload } = rows[id] as MatrixRow;
-    if (isReal(id)) return workload === 'steady';
-    return runs <= shortRuns && campaign === undefined;
+    const { runs, campaign } = rows[id] as MatrixRow;
+    return runs <= shortRuns && campaign === undefined && !isReal(id);
   });
   shell.print(
     `\n${countAsked(found)} of ${countAsked(bugs)} bugs found, ${countAsked(byShort)} of them by the short job`,

@@ -33,7 +33,6 @@ import {
 import {
   ensembleScenario,
   restartsScenario,
-  STEADY_ID,
   steadyScenario,
 } from '../../systems/zookeeper/scenarios/production.ts';
 import { wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
@@ -89,8 +88,7 @@ export function realList(
   const driven = lockstepRuns(request, draw).slice(0, isShort ? 2 : undefined);
   return {
     listed: aimedRuns(request, draw).filter(
-      ({ scenario }) =>
-        !isShort || scenario.id === STEADY_ID || !isOfGroup('production', scenario.id),
+      ({ scenario }) => !isShort || !isOfGroup('production', scenario.id),
     ),
     driven: driven.map((drawRun) => drawRun()),
   };

@@ -17,8 +17,8 @@ export function runtimePlans(request: JobRequest, workloads: Draw['workloads']):
 }
 
 /**
- * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The steady run of the
- * short job comes first, and then the shortest plan.
+ * The plans of the models are left out. They differ in the order of faults, and not in what the runtime does. The shortest plan
+ * comes first. That is the steady run, whatever its time limit says.
  */
 export async function realPlans(request: JobRequest, context: RunContext): Promise<Plan[]> {
   const { workloads } = await context.testbed.importEngine([]);

@@ -145,7 +145,6 @@ export function ensembleScenario(request: Request, obstacle = whyNoMount()): Job
   };
 }
 
-export const STEADY_ID = idOf('production', 0);
 /** So many requests carry a little more than a credit. */
 const CREDIT = 1080;
 const load = (f: string, requests: number, depth: number): Op => ({
@@ -164,7 +163,7 @@ const steadyLoads: readonly Op[] = [
 const STEADY_LIMIT_MS = 600_000;
 
 export function steadyScenario(request: Request): JobScenario {
-  const { common, prng, productionSeed } = begin(request, 3, STEADY_ID);
+  const { common, prng, productionSeed } = begin(request, 3, idOf('production', 0));
   // The timeouts are those of the default tick, which would add 18 s to the end of the run.
   const ticks = { tickTimeMs: 500, initLimit: 60, syncLimit: 30, containerCheckMs: undefined };
   const { commitLogCount } = defaultConfig;

@@ -35,7 +35,6 @@ test('every short job has both models, and 3 against 4 servers', () => {
     expect(listed.map(({ plan }) => [plan.workload, plan.cluster.nodes])).toEqual([
       ['mixed', 3],
       ['register', 4],
-      ['steady', 3],
     ]);
     expect(driven.map(({ plan }) => plan.behaviour.model)).toEqual(['zab', 'paxos']);
     const crashes = jobEnsembles(request, 'container').flatMap(({ patterns }) =>
