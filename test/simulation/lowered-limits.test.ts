@@ -217,7 +217,7 @@ test('each setting of a plan has a trial or a reason, and no other has', () => {
       .flatMap(({ cluster }) => Object.entries(cluster))
       // The value 1 turns on a feature, unless the server has a number of that name.
       .filter(([name, value]) => value !== 1 || typeof defaults[name] === 'number')
-      .map(([name]) => name.replace(/^weight\d+$/, 'weight')),
+      .map(([name]) => name.replace(/^(weight|group)\d+$/, 'weight')),
   );
   const listed = [
     ...trials.flatMap(({ says }) => Object.keys(says)),
