@@ -305,7 +305,9 @@ const LIKELY = [
   'damage-before-seal',
 ];
 
+// A limit that is exceeded loses no data. Random plans judge those.
 const planted = [...readZoo().values()]
+  .filter(({ seenBy }) => seenBy.join() !== 'kept-limits')
   .map((entry) => [entry.id, patchesOf([entry])])
   .filter(([, patches]) => patches.some(({ file }) => file.startsWith(STORAGE)));
 
