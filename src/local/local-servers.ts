@@ -223,6 +223,9 @@ export async function startServers(
   for (const server of stopped) await checkPorts(server);
   for (const server of stopped) prepareLog(server);
   const children = stopped.map((server) => launch(server, programFile));
+  // In its first moments a process has no command line. A stop would then overlook it.
+  while (children.some((one) => !hasEnded(one) && pidOf(one.server) === undefined))
+    await sleep(POLL_MS);
   try {
     await untilServing(servers, children, signal);
   } catch (error) {
@@ -230,6 +233,9 @@ export async function startServers(
     throw error;
   }
 }
+
+const hasEnded = ({ child }: Launched): boolean =>
+  child.exitCode !== null || child.signalCode !== null;
 
 const notReady: readonly string[] = ['stopped', 'silent'];
 
@@ -244,9 +250,7 @@ async function untilServing(
   for (const server of servers) {
     for (;;) {
       signal?.throwIfAborted();
-      const failed = children.find(
-        ({ child }) => child.exitCode !== null || child.signalCode !== null,
-      );
+      const failed = children.find(hasEnded);
       if (failed !== undefined) throw startError(failed);
       requireIntactQuorum(children);
       const { mode } = await statusOf(server);
