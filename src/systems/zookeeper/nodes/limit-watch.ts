@@ -79,7 +79,9 @@ export class LimitWatch {
       else if (effect.type === 'trace') this.#traced(effect.event);
       else if ('connection' in effect) isOverCredit = this.#use(effect) || isOverCredit;
     }
-    this.#measure('expiryBatch', expiredCount, 'sessions expired in one step');
+    // Ends of sessions that waited behind a change of the members are reported together, in a step of another kind.
+    const isExpiry = event.type === 'timer-fired' && event.timer === 'session/expiry';
+    if (isExpiry) this.#measure('expiryBatch', expiredCount, 'sessions expired in one step');
     if (!isOverCredit) return;
     for (const { kind, inFlightBytes, isPaused } of this.#flows.values())
       if (kind === 'client' && !isPaused)
