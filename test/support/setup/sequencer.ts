@@ -8,14 +8,18 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 export const FIRST: readonly string[] = [
   'test/manual/pages.test.ts',
+  'test/planted/planted-bugs.test.ts',
+  'test/container/compose-files.test.ts',
   'test/systems/example-systems.test.ts',
-  'test/bench/',
   'test/process/main-job.test.ts',
+  'test/planted/',
+  'test/bench/',
+  'test/process/users-jobs.test.ts',
   'test/process/namespaces.test.ts',
   'test/process/runtime-bugs.test.ts',
   'test/container/',
   'test/systems/',
-  'test/planted/planted-bugs.test.ts',
+  'test/simulation/evidence-experiments.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {
