@@ -20,7 +20,9 @@ const skips: string[] = [];
 /** The end of the log is often all that a reader gets, so it says why a test failed. */
 function reasonOf(messages: readonly string[] | null): string {
   const [text] = messages?.[0]?.split(/\n\s+at /) ?? [];
-  return text === undefined ? '' : `: ${text.replace(/\s+/g, ' ').slice(0, 600)}`;
+  if (text === undefined) return '';
+  // A long message often quotes the output of a command, which ends with the cause.
+  return `: ${text.replace(/\s+/g, ' ').replace(/^(.{250}).+(.{450})$/, '$1 … $2')}`;
 }
 
 /** `name` is the file or the step, and `what` did not run. */

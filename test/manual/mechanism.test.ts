@@ -20,6 +20,11 @@ test('commands are found in lists, with their continued lines and their marks', 
   ]);
 });
 
+test('the arguments for the small size take the place of a comment', () => {
+  const [step] = stepsIn('page', block('sh', 'run --fast    # quickly', 'shorter: --runs 1'));
+  expect(step).toMatchObject({ shortText: 'run --fast --runs 1' });
+});
+
 test.each([
   [block('sh', 'true', 'not run:'), 'lacks its text'],
   [block('sh', 'true', 'skip: it is slow'), 'is unknown'],

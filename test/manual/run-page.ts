@@ -40,7 +40,7 @@ function fail({ place, text }: Command, what: string, output: string): never {
 
 async function run(command: Command, terminal: Terminal): Promise<void> {
   const { exitCode, output } = await decided(
-    () => terminal.run(command.text),
+    () => terminal.run(sized(command.shortText, command.text)),
     // Other programs also exit with 2, so the verdict must be in the output.
     (end) => end.exitCode === UNKNOWN && command.exitCode !== UNKNOWN && /UNKNOWN/.test(end.output),
   );

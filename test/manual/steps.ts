@@ -7,6 +7,7 @@
  *   serves        the command keeps running, and the next one starts when it has printed TEXT
  *   given         the shell command TEXT runs first. It does what the page only describes in words
  *   numbers vary  the numbers in the output of a `console` block are not compared, for the reason TEXT
+ *   shorter       at the small size the command gets the arguments TEXT too, such as a lower time limit
  *   large         the command runs only at the large size, for the reason TEXT
  *   not run       the command never runs, for the reason TEXT
  *   file          the block is the content of the file TEXT, or a `diff` of it
@@ -17,6 +18,8 @@ export interface Command {
   /** The page and the line. */
   readonly place: string;
   readonly text: string;
+  /** What runs at the small size. */
+  readonly shortText: string;
   readonly given: readonly string[];
   readonly exitCode: number;
   /** Parts of its output, in this order. See `missingFrom`. */
@@ -39,13 +42,13 @@ interface Mark {
   readonly text: string;
 }
 
-const MARK = /^(exit \d+|serves|given|numbers vary|large|not run|file)(?: `([^`]+)`)?: +(\S.*)$/;
+const MARK = /^(exit \d+|serves|given|numbers vary|shorter|large|not run|file)(?: `([^`]+)`)?: +(\S.*)$/;
 const LOOKS_LIKE_A_COMMAND = /^(\$|npm|npx|node|umpire|curl|docker|git|apt-get) [\w-]/m;
 
 /** Throws if a mark is wrong, or if commands stand in a block that would not be run. */
 export function stepsIn(page: string, text: string): readonly Step[] {
   const blocks = blocksIn(text);
-  const marks = text.match(/^ *<!-- *(exit|serves|given|numbers|large|not run|file)\b/gm) ?? [];
+  const marks = text.match(/^ *<!-- *(exit|serves|given|numbers|shorter|large|not run|file)\b/gm) ?? [];
   const steps = blocks.flatMap((block) => stepsOf(page, block));
   if (marks.length > blocks.flatMap(({ comments }) => comments).length) {
     throw new Error(`${page}: A mark must have one line, directly above its block.`);
@@ -89,6 +92,7 @@ function stepsOf(page: string, block: Block): readonly Step[] {
     return {
       place: `${page}:${line + code.slice(0, index).split('\n').length - 1}`,
       text,
+      shortText: [text.replace(/ +# .*$/, ''), ...textsOf(/^shorter/)].join(' '),
       given: textsOf(/^given/),
       exitCode: Number([...exits][0] ?? 0),
       prints: [...output.split('\n').filter(Boolean), ...textsOf(/^(exit|serves)/)],

@@ -119,6 +119,7 @@ export function openTerminal(): Terminal {
   shell.stdin.on('error', () => {}); // `send` reports that the shell has ended.
   shell.stdin.write(PREPARE);
   let count = 0;
+  let isBusy = false;
 
   async function send(command: string, ending: '' | '&') {
     const log = join(home, `output-${++count}`);
@@ -126,7 +127,9 @@ export function openTerminal(): Terminal {
     shell.stdin.write(
       `eval ${quoted(command)} </dev/null >${quoted(log)} 2>&1 ${ending}\necho $?\n`,
     );
+    isBusy = true;
     const { done, value } = await exitCodes.next();
+    isBusy = false;
     if (done === true) throw new Error(`The shell ended before it had run: ${command}`);
     return { exitCode: Number(value), read: () => readFileSync(log, 'utf8') };
   }
@@ -138,7 +141,9 @@ export function openTerminal(): Terminal {
     },
     start: async (command) => (await send(command, '&')).read,
     async close() {
-      shell.kill('SIGKILL');
+      // The processor time of the commands is counted only if the shell ends by itself.
+      if (isBusy) shell.kill('SIGKILL');
+      else shell.stdin.end();
       await closed;
       // A process that is being killed may still write.
       await rm(home, { recursive: true, maxRetries: 5 });

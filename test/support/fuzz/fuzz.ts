@@ -33,7 +33,7 @@ export interface FuzzResult {
   readonly port: PortName;
   readonly frames: number;
   readonly connections: number;
-  /** Of the server process: after a tenth of the frames, and the median of the last tenth. Undefined where /proc is missing. */
+  /** Of the server process: after a tenth of the frames, and the median of the last tenth. Undefined in a short run, and without /proc. */
   readonly memory?: { readonly earlyBytes: number; readonly lateBytes: number };
   readonly logBytes: number;
   /** Requests of the good client, all of which succeeded. */
@@ -43,6 +43,8 @@ export interface FuzzResult {
 
 /** More than this is a leak: the server needs some more memory while its code gets compiled and its pools fill. */
 const MEMORY_GROWTH = { factor: 1.25, bytes: 30e6 };
+/** A shorter run ends while the memory still grows for those reasons. */
+const MEMORY_MIN_FRAMES = 100_000;
 const LOG_MAX_BYTES = 2e6;
 /** Half of the good client's session. A quiet host needs a tenth of a second. */
 const ANSWER_MAX_MS = 30_000;
@@ -130,7 +132,7 @@ async function attack(
   const [earlyBytes, lateBytes] = [memory.slice(tenth, 2 * tenth), memory.slice(-tenth)].map(
     median,
   );
-  const isMeasured = earlyBytes !== undefined && lateBytes !== undefined && earlyBytes > 0;
+  const isMeasured = frames >= MEMORY_MIN_FRAMES && earlyBytes !== undefined && lateBytes !== undefined && earlyBytes > 0;
   return {
     port: name,
     frames,

@@ -22,12 +22,15 @@ if (!Number.isSafeInteger(frames) || frames < 1 || ports.length < values.port.le
   process.exit(64);
 }
 
+// Ten connections are open at a time. A short run needs small ones, or it would send several times the frames that were asked for.
+const framesPerConnection = Math.min(5000, Math.ceil(frames / 20));
+
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(0)} MB`;
 
 function sentence({ memory, ...result }: FuzzResult): string {
   const size = memory
     ? `${megabytes(memory.earlyBytes)} to ${megabytes(memory.lateBytes)}`
-    : 'unknown';
+    : 'not measured';
   return (
     `${result.frames} frames in ${result.connections} connections; memory ${size}; ` +
     `log ${(result.logBytes / 1000).toFixed(0)} kB; good client: ${result.served} requests, ` +
@@ -39,7 +42,7 @@ console.log(`seed ${values.seed}`);
 for (const port of ports) {
   const startedMs = performance.now();
   try {
-    const options = { ports: [port], seed: values.seed, frames, framesPerConnection: 5000 };
+    const options = { ports: [port], seed: values.seed, frames, framesPerConnection };
     const [result] = await fuzz({
       ...options,
       report: (line) => console.log(`  ${port}: ${line}`),
