@@ -30,8 +30,8 @@ function project(name) {
 }
 const [here, there] = [project('here'), project('there')];
 
-async function umpire(folder, line, exitCode = 0) {
-  const ended = await runUmpire(folder, line.split(' '));
+async function umpire(folder, line, exitCode = 0, hasAllCores = undefined) {
+  const ended = await runUmpire(folder, line.split(' '), {}, hasAllCores);
   expect(ended.exitCode, ended.output).toBe(exitCode);
   return ended.output;
 }
@@ -51,12 +51,12 @@ function startWorker(url, ...file) {
   return worker;
 }
 
-const FILE = 'umpire.ts --nemesis kill --time-limit 1s --seed 5eed --runs 2';
+const FILE = 'umpire.ts --nemesis kill --time-limit 1s --concurrency 2 --seed 5eed --runs 2';
 const NODE = '-w echo --bin node.mjs --time-limit 2 --test-count 4';
 
 test('a test file gives the same traces on all cores and as two shards', async () => {
   const line = `test ${FILE} --world simulation`;
-  await umpire(here, `${line} --out whole`);
+  await umpire(here, `${line} --out whole`, 0, true);
   await umpire(here, `${line} --shard 1/2 --out shards/1`);
   await umpire(there, `${line} --shard 2/2 --out ../here/shards/2`);
   // Shards that were copied from elsewhere may name any file.

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { decided } from '../harness/decided.ts';
+import { sized } from '../setup/size.ts';
 import { commandLineArguments } from './programs.ts';
 
 export interface Finished {
@@ -10,12 +11,16 @@ export interface Finished {
   readonly output: string;
 }
 
+const ONE_CORE = ['--import', new URL('one-core.mjs', import.meta.url).href];
+
+/** At the small size the command sees one core, unless `hasAllCores`. */
 export function runUmpire(
   folder: string,
   argv: readonly string[],
   environment = {},
+  hasAllCores = sized(false, true),
 ): Promise<Finished> {
-  const command = [...commandLineArguments, ...argv];
+  const command = [...(hasAllCores ? [] : ONE_CORE), ...commandLineArguments, ...argv];
   const child = spawn(process.execPath, command, {
     cwd: folder,
     env: { ...process.env, ...environment },
