@@ -86,9 +86,9 @@ export class ClientProcess implements CommandClient {
     child.on('error', ({ message }) =>
       this.#fail(new Error(`the program ${program} cannot be started: ${message}`)),
     );
-    child.on('exit', () => {
+    child.on('exit', (code) => {
       this.#kill();
-      assertions?.end();
+      assertions?.end(code === 0);
       site.watchdog().remove(child.pid as number);
     });
     child.on('close', (code, signal) =>

@@ -212,8 +212,8 @@ export interface ClientSite {
   /** It kills these groups of processes at the end of the run. */
   watchdog(): { add(group: number): void; remove(group: number): void };
   print(line: string): void;
-  /** Returns a new file for the assertions of a program. Call `end` when the program has ended. */
-  followAssertions?(): { readonly path: string; end(): void };
+  /** Returns a new file for the assertions of a program. Call `end` when the program has ended; `hasExited` means the code 0. */
+  followAssertions?(): { readonly path: string; end(hasExited: boolean): void };
   /** Reports a mistake in the test. */
   problem(text: string): void;
 }

@@ -6,12 +6,21 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { CLIENTS } from '../interfaces/world.ts';
-import { describeBroken } from '../output/assertion-line.ts';
+import { type Assertion, describeBroken } from '../output/assertion-line.ts';
 
 const GOAL = 'assertion ';
 const LISTED_MAX = 20;
 
 export const isAssertionGoal = (name: string): boolean => name.startsWith(GOAL);
+
+type Noted = Assertion & { readonly node: number };
+
+const whereIs = ({ node, source = 'the test file' }: Noted): string =>
+  node === CLIENTS ? `in ${source}` : `on node ${node}`;
+
+const HOW_TO_FLUSH =
+  "Antithesis' SDK for C++ does not flush: add `fflush(file);` after the `fprintf(file, …)` in antithesis_sdk.h. " +
+  'With another SDK, let the program run a `reachable` at its start';
 
 export const assertions: Checker<Evidence> = {
   name: 'assertions',
@@ -20,20 +29,19 @@ export const assertions: Checker<Evidence> = {
   layer: 'protocol',
   check(evidence) {
     const notes = factsOf(evidence).notes('assertion');
-    if (notes.length === 0) return [];
     const anomalies = notes
       .filter(({ value }) => value.state === 'broken')
       .map(({ value, time }): Anomaly => {
-        const { node, source = 'the test file', place } = value;
-        const where = node === CLIENTS ? `in ${source}` : `on node ${node}`;
+        const { node, place } = value;
         return {
           kind: `broken-${value.kind}`,
-          message: describeBroken(value, ` ${where} at ${formatTime(time)}`),
+          message: describeBroken(value, ` ${whereIs(value)} at ${formatTime(time)}`),
           ...{ time, entries: [], nodes: node === CLIENTS ? [] : [node] },
           ...(place !== undefined && { story: [`at ${place}`] }),
         };
       });
-    const looked = new Set(notes.map(({ value }) => value.message)).size;
+    const read = notes.filter(({ value }) => ['broken', 'held', 'open'].includes(value.state));
+    const looked = new Set(read.map(({ value }) => value.message)).size;
     const result = { checker: 'assertions', looked, items: 'assertions', anomalies };
     const [first] = anomalies;
     if (first !== undefined) return [{ ...result, verdict: 'violation', summary: first.message }];
@@ -42,10 +50,27 @@ export const assertions: Checker<Evidence> = {
       const summary = `this line of an assertion cannot be read, so a broken one may be hidden: ${unread.value.message}`;
       return [{ ...result, verdict: 'unknown', summary }];
     }
+    const cut = notes.find(({ value }) => value.state === 'cut')?.value;
+    if (cut !== undefined) {
+      const summary = `the file of assertions ${whereIs(cut)} ${cut.message}, so a broken one may be lost. ${HOW_TO_FLUSH}`;
+      return [{ ...result, verdict: 'unknown', summary }];
+    }
+    if (looked === 0) return [];
     const summary = `none of ${counted(looked, 'assertion')} was broken`;
     return [{ ...result, verdict: 'pass', summary }];
   },
 };
+
+/** A line is only lost if it is overwritten between two readings of the file, so a pass just mentions it. */
+export function assertionNotes(evidence: Evidence): string[] {
+  return factsOf(evidence)
+    .notes('assertion')
+    .filter(({ value }) => value.state === 'overwritten')
+    .map(
+      ({ value }) =>
+        `the file of assertions ${whereIs(value)} ${value.message} during the run, so lines may be missing`,
+    );
+}
 
 export function assertionGoals({ mustReach = [] }: Workload, evidence: Evidence): Goal[] {
   const notes = factsOf(evidence)

@@ -25,7 +25,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
-import { assertions, unreachedAssertions } from './assertions.ts';
+import { assertionNotes, assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
@@ -208,7 +208,9 @@ function judgeRun(
   // What a run did not reach says nothing about a violation.
   if (verdict === 'violation') found.delete('not-exercised');
   const uncounted =
-    verdict === 'pass' ? [...faultNotes(evidence), ...unreachedAssertions(goals)] : [];
+    verdict === 'pass'
+      ? [...faultNotes(evidence), ...assertionNotes(evidence), ...unreachedAssertions(goals)]
+      : [];
   const all = [...found.values(), uncounted, diskNotes(recording), excusedStarts(recording)].flat();
   return {
     verdict,

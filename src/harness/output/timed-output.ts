@@ -5,7 +5,7 @@
  */
 
 import { shortened, withoutColours } from '../../base/plain-text.ts';
-import { ASSERTION_MARK, type Assertion, assertionIn, describeBroken } from './assertion-line.ts';
+import { ASSERTION_MARK, type Assertion, assertionsIn, describeBroken } from './assertion-line.ts';
 import { shortenedJsonLine } from './json-line.ts';
 
 export interface OutputLine {
@@ -45,14 +45,20 @@ export class TimedOutput {
   }
 
   add(node: number, time: number, line: string): void {
+    const text = withoutColours(line);
+    if (this.onAssertion === undefined || !text.includes(ASSERTION_MARK))
+      this.#keep(node, time, text);
+    else for (const assertion of assertionsIn(text)) this.addAssertion(node, time, assertion);
+  }
+
+  addAssertion(node: number, time: number, assertion: Assertion): void {
+    this.onAssertion?.(node, assertion);
+    if (assertion.state === 'broken')
+      this.#keep(node, time, `umpire: ${describeBroken(assertion)}`);
+  }
+
+  #keep(node: number, time: number, text: string): void {
     const lines = this.#byNode.get(node) ?? [];
-    let text = withoutColours(line);
-    if (this.onAssertion !== undefined && text.includes(ASSERTION_MARK)) {
-      const assertion = assertionIn(text);
-      if (assertion !== undefined) this.onAssertion(node, assertion);
-      if (assertion?.state !== 'broken') return;
-      text = `umpire: ${describeBroken(assertion)}`;
-    }
     this.onLine?.(text, node, time);
     if (this.#whole !== undefined) {
       this.#room -= text.length + LINE_OVERHEAD;

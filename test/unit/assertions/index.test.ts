@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { always, unreachable } from '../../../src/assertions/index.ts';
 import { SINK } from '../../../src/assertions/sink.ts';
-import { assertionIn } from '../../../src/harness/output/assertion-line.ts';
+import { assertionOf } from '../../../src/harness/output/assertion-line.ts';
 
 test('outside a test an assertion does not even look at its details', () => {
   let looks = 0;
@@ -11,7 +11,7 @@ test('outside a test an assertion does not even look at its details', () => {
 
 test('each outcome is written once, and no details make it throw', () => {
   const lines = [];
-  process[SINK] = { seen: new Set(), write: (line) => lines.push(assertionIn(line)) };
+  process[SINK] = { seen: new Set(), write: (line) => lines.push(assertionOf(line)) };
   onTestFinished(() => delete process[SINK]);
   const cycle = {};
   cycle.self = cycle;

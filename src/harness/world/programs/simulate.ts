@@ -11,7 +11,7 @@ import {
   type SimulatedService,
   UsedServices,
 } from '../../interfaces/used-services.ts';
-import { ASSERTION_MARK, assertionIn, describeBroken } from '../../output/assertion-line.ts';
+import { ASSERTION_MARK, assertionsIn, describeBroken } from '../../output/assertion-line.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
@@ -184,9 +184,12 @@ function runScript<T>(
   const lines: string[] = [];
   const reporter: Reporter = {
     print(host, line) {
-      const assertion = assertionIn(line);
-      if (assertion?.state === 'broken') reporter.fail(describeBroken(assertion, ` on ${host}`));
-      if (assertion !== undefined) return;
+      for (const one of assertionsIn(line)) {
+        if (one.state === 'broken') reporter.fail(describeBroken(one, ` on ${host}`));
+        if (one.state === 'unreadable')
+          reporter.fail(`an assertion on ${host} cannot be read: ${one.message}`);
+      }
+      if (line.includes(ASSERTION_MARK)) return;
       if (lines.push(`  ${(queue.nowUs / 1e6).toFixed(3)} s ${host}: ${line}`) > LAST_LINES)
         lines.shift();
     },

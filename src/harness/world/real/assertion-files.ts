@@ -1,73 +1,134 @@
 /**
- * Follows the files to which programs write their assertions. An SDK empties its file at each start, and several processes may
- * write to one file at their own offsets. So a changed file is read whole, and each line is passed on once.
+ * Follows the files to which programs write their assertions. Most SDKs empty their file at each start, and several processes may
+ * write to one file at their own offsets. So a changed file is read whole, and each record is passed on once.
  */
 
 import { readFileSync, statSync } from 'node:fs';
-import { ASSERTION_MARK } from '../../output/assertion-line.ts';
+import { field, textField } from '../../../checker/doors/results.ts';
+import { type Assertion, assertionOf, membersOf, recordsIn } from '../../output/assertion-line.ts';
 import { fieldsOfLine } from '../../output/json-line.ts';
+import { openFlagsOf } from './process-state.ts';
 
 /** In the directory of a node. */
 export const ASSERTIONS = 'assertions.jsonl';
 
 /** A large file is read less often, so that the harness spends at most one part in so many on it. */
 const TIME_SHARE = 20;
+/** The stdio of glibc writes a multiple of so many bytes when its buffer is full. */
+const BLOCK_BYTES = 4096;
+/** O_RDWR and O_CLOEXEC of Linux. Only the SDK of Go opens the file in this way. */
+const GO_FLAGS = 0o2000002;
+
+/** A node, or the name of another program. */
+type Source = number | string;
 
 interface Followed {
   readonly path: string;
-  readonly take: (line: string) => void;
+  readonly source: Source;
   readonly seen: Set<string>;
   stamp: string;
+  /** Undefined until a program has made the file. */
+  text?: string;
+  /** Of the SDK. */
+  language?: string | undefined;
+  /** The harness has started the program again, so it may empty the file once. */
+  isRestarted?: boolean;
 }
 
 export class AssertionFiles {
   readonly #files = new Set<Followed>();
+  readonly #take: (source: Source, assertion: Assertion) => void;
   #nextMs = 0;
 
-  /** The returned function reads the file for the last time. */
-  follow(path: string, take: (line: string) => void): () => void {
-    const file = { path, take, seen: new Set<string>(), stamp: '' };
+  constructor(take: (source: Source, assertion: Assertion) => void) {
+    this.#take = take;
+  }
+
+  /** The returned function reads the file for the last time. A program that has exited by itself has flushed its buffers. */
+  follow(path: string, source: Source): (hasExited: boolean) => void {
+    const file = { path, source, seen: new Set<string>(), stamp: '' };
     this.#files.add(file);
-    return () => void (this.#files.delete(file) && read(file));
+    return (hasExited) => void (this.#files.delete(file) && this.#end(file, hasExited));
   }
 
   poll(): void {
     const startMs = performance.now();
     if (startMs < this.#nextMs) return;
     const startUs = process.cpuUsage().user;
-    this.readAll();
+    for (const file of this.#files) this.#read(file);
     this.#nextMs = startMs + (TIME_SHARE * (process.cpuUsage().user - startUs)) / 1000;
   }
 
-  /** Call it before a program starts again, and at the end. */
-  readAll(): void {
-    for (const file of this.#files) read(file);
+  /** Call it before a node starts again, and without a node at the end. */
+  endLife(node?: number): void {
+    for (const file of this.#files)
+      if (node === undefined || file.source === node) this.#end(file, false);
+  }
+
+  #end(file: Followed, hasExited: boolean): void {
+    this.#read(file);
+    file.isRestarted = true;
+    const message = whyCut(file, hasExited);
+    if (message !== undefined) this.#take(file.source, { state: 'cut', kind: 'always', message });
+  }
+
+  #read(file: Followed): void {
+    const note = (state: Assertion['state'], message: string): void =>
+      this.#take(file.source, { state, kind: 'always', message });
+    const { text: before } = file;
+    let text: string;
+    try {
+      const stats = statSync(file.path, { throwIfNoEntry: false });
+      const stamp = `${stats?.size} ${stats?.mtimeMs}`;
+      // Two writes within one tick of the kernel's clock have the same time.
+      const isSettled = stamp === file.stamp && Date.now() - (stats?.mtimeMs ?? 0) > 100;
+      if (stats?.isFile() !== true || isSettled) return;
+      // The SDK of Go names itself only with its first assertion.
+      const mayBeGo = stats.size === 0 && stamp !== file.stamp && file.language === undefined;
+      if (mayBeGo && openFlagsOf(file.path).some((flags) => (flags & GO_FLAGS) === GO_FLAGS))
+        file.language = 'Go';
+      file.stamp = stamp;
+      text = file.text = readFileSync(file.path, 'utf8');
+    } catch (error) {
+      note('unreadable', `${error}`);
+      return;
+    }
+    if (text === before) return;
+    if (!text.startsWith(before ?? '')) {
+      if (file.isRestarted !== true) note('overwritten', 'was emptied or overwritten');
+      file.isRestarted = false;
+    }
+    const records = recordsOf(text);
+    // The last record may still grow.
+    if (membersOf(records.at(-1) ?? '') === undefined) records.pop();
+    for (const record of records) {
+      if (record === '' || file.seen.has(record)) continue;
+      // Another process may have overwritten a part of a record that was already read.
+      const isRest = !membersOf(record) && [...file.seen].some((one) => one.includes(record));
+      file.seen.add(record);
+      file.language = languageIn(record) ?? file.language;
+      const assertion = isRest ? undefined : assertionOf(record, file.language);
+      if (assertion !== undefined) this.#take(file.source, assertion);
+    }
   }
 }
 
-function read(file: Followed): void {
-  let text: string;
-  try {
-    const stats = statSync(file.path, { throwIfNoEntry: false });
-    const stamp = `${stats?.size} ${stats?.mtimeMs}`;
-    // Two writes within one tick of the kernel's clock have the same time.
-    const isSettled = stamp === file.stamp && Date.now() - (stats?.mtimeMs ?? 0) > 100;
-    if (stats?.isFile() !== true || isSettled) return;
-    file.stamp = stamp;
-    text = readFileSync(file.path, 'utf8');
-  } catch (error) {
-    // This line is reported as unreadable, so the run cannot pass.
-    text = `${ASSERTION_MARK}: ${error}\n`;
-  }
-  const pieces = text.split(/[\r\n]/);
-  // The last line may still grow. But a kill may also come just before its line break.
-  if (fieldsOfLine(pieces.at(-1) ?? '') === undefined) pieces.pop();
-  for (const piece of pieces) {
-    // Another process may have written into the middle of an older line.
-    const start = piece.lastIndexOf(ASSERTION_MARK);
-    const line = piece.slice(start);
-    if (start < 0 || file.seen.has(line)) continue;
-    file.seen.add(line);
-    file.take(line);
-  }
+/** A process that writes at its old offset into an emptied file leaves a gap of zero bytes. */
+const recordsOf = (text: string): string[] => text.split(/[\r\n\0]+/).flatMap(recordsIn);
+
+function languageIn(record: string): string | undefined {
+  if (!record.startsWith('{"antithesis_sdk"')) return undefined;
+  return textField(field(fieldsOfLine(record)?.antithesis_sdk, 'language'), 'name');
+}
+
+/** Why the file of a program that has ended may lack its last lines. Of the SDKs, only that of C++ keeps lines in a buffer. */
+function whyCut({ text, language, seen }: Followed, hasExited: boolean): string | undefined {
+  if (text === undefined) return undefined;
+  const last = recordsOf(text).at(-1) ?? '';
+  if (last !== '' && !seen.has(last)) return 'ends in the middle of a line';
+  if (hasExited) return undefined;
+  if (text === '') return (language ?? 'C++') === 'C++' ? 'was opened and stayed empty' : undefined;
+  // The stdio of musl ends its write before the line break.
+  const isAtBlock = Buffer.byteLength(text) % BLOCK_BYTES === 0 || !text.endsWith('\n');
+  return language === 'C++' && isAtBlock ? 'ends where a buffer was full' : undefined;
 }

@@ -1,6 +1,7 @@
 /** Processes as the kernel sees them, not as a signal asked for: which belong to a node, and whether they run. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /** Several processes are paused once all of their threads have stopped. */
 export type RunState = 'running' | 'paused' | 'dead';
@@ -67,6 +68,32 @@ export function allProcesses(): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
+}
+
+/** The flags with which processes have this file open, as far as /proc shows them. */
+export function openFlagsOf(path: string): number[] {
+  const { ino } = statSync(path);
+  return orNone(allProcesses).flatMap((pid) =>
+    orNone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((fd) =>
+      orNone(() => {
+        const link = `/proc/${pid}/fd/${fd}`;
+        // A container has the file at another path. The name is compared first, because a file on a stalled disk would block.
+        if (basename(readlinkSync(link)) !== basename(path) || statSync(link).ino !== ino)
+          return [];
+        const flags = /^flags:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/fdinfo/${fd}`, 'utf8'));
+        return [Number.parseInt(flags?.[1] ?? '0', 8)];
+      }),
+    ),
+  );
+}
+
+/** A process may end at any time, or belong to another user. */
+function orNone<T>(list: () => T[]): T[] {
+  try {
+    return list();
+  } catch {
+    return [];
+  }
 }
 
 /** A process and all that descend from it. Without /proc only itself. */

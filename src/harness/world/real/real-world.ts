@@ -153,8 +153,11 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #startedNs = process.hrtime.bigint();
   readonly #startedWallNs = steadyWallNs();
   readonly #lag = new LagMeter();
-  readonly #assertions = new AssertionFiles();
-  /** It takes the assertions of the test file, whose clients run in this process. */
+  readonly #assertions = new AssertionFiles((source, assertion) => {
+    if (typeof source === 'number') this.output.addAssertion(source, this.nowNs(), assertion);
+    else this.output.addAssertion(CLIENTS, this.nowNs(), { ...assertion, source });
+  });
+  /** It takes the assertions of the test file, whose functions run in this process. */
   readonly #sink: Sink = { seen: new Set(), write: (line) => this.#print(CLIENTS, line) };
   #clientPrograms = 0;
   readonly #peers = new Map<number, Peer>();
@@ -303,6 +306,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   }
 
   start(done: Done): void {
+    if (this.#options.system.library !== undefined) Reflect.set(process, SINK, this.#sink);
     this.#preparing = this.prepare()
       .then((ensemble) => this.#prepareGates(ensemble))
       .then((ensemble) => this.#prepareDisks(ensemble));
@@ -311,8 +315,7 @@ export abstract class RealWorld extends ListingWorld implements World {
         if (this.#isStopped) return;
         this.#network = network;
         for (const server of servers) this.#watch(server);
-        for (const [path, source] of assertionFiles)
-          this.#assertions.follow(path, (line) => this.#print(source, line));
+        for (const [path, source] of assertionFiles) this.#assertions.follow(path, source);
         this.#tailTimer = setInterval(() => {
           this.#readTails();
           this.#assertions.poll();
@@ -337,15 +340,15 @@ export abstract class RealWorld extends ListingWorld implements World {
     const { library } = system;
     const monotonicMs = (): number => this.nowNs() / 1e6;
     const nodes = this.nodes.map((node) => this.#gates?.inFrontOf(node) ?? node);
-    if (library !== undefined) Reflect.set(process, SINK, this.#sink);
+    const name = spec.id < 0 ? 'setup' : `client ${spec.id}`;
     const site: ClientSite = {
       isOfSetup: spec.id < 0,
       folder: this.#options.folder,
       watchdog: () => this.watchdog(),
-      print: (line) => this.#print(spec.id < 0 ? 'setup' : `client ${spec.id}`, line),
+      print: (line) => this.#print(name, line),
       followAssertions: () => {
         const path = resolve(this.directory, `client-${++this.#clientPrograms}-${ASSERTIONS}`);
-        return { path, end: this.#assertions.follow(path, site.print) };
+        return { path, end: this.#assertions.follow(path, name) };
       },
       problem: (text) => {
         for (const listener of this.#problemListeners) listener(text);
@@ -695,7 +698,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     errors.push(...(await this.#disks.close()));
     clearInterval(this.#tailTimer);
     this.#readTails();
-    this.#assertions.readAll();
+    this.#assertions.endLife();
     this.#lag.close();
     for (const { tail } of this.#peers.values()) tail.close();
     for (const { sid, dataDir, log } of servers) {
@@ -716,7 +719,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     const tail = new EventTail(server.tracePath, (event) => this.#eventRead(sid, event));
     this.#peers.set(sid, { server, tail, firstEvent: undefined, lastEvent: undefined });
     const assertions = join(dirname(server.dataDir), ASSERTIONS);
-    this.#assertions.follow(assertions, (line) => this.#print(sid, line));
+    this.#assertions.follow(assertions, sid);
     const steps = Object.entries(this.#options.system.loggedSteps ?? {});
     server.log.onLine = (line) => {
       this.output.add(sid, this.nowNs(), line);
@@ -734,7 +737,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       return;
     }
     tail.read();
-    this.#assertions.readAll();
+    this.#assertions.endLife(server.sid);
     server.start(done, injection.variant);
   }
 
