@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientProcess } from '../../src/harness/define/command-client.ts';
 import { defineSystem, Refused } from '../../src/harness/define/define-system.ts';
+import { endingOf } from '../../src/harness/history/outcome.ts';
 import { example, newFolder } from '../support/stacks/run.ts';
 
 const { errorOf } = defineSystem({ compose: 'a.yaml', nodes: ['a'], client: { command: ['a'] } });
@@ -35,7 +36,7 @@ test('an answer keeps large numbers, and other lines are output', async () => {
 });
 
 test.each([
-  [`echo '{"type":"fail","error":"full"}'`, { code: 'full', isDefinite: true }],
+  [`echo '{"type":"fail","error":"full"}'`, { code: 'full', isDefinite: true, isAnswered: true }],
   [`echo '{"type":"info","error":"lost"}'`, { code: 'lost', isDefinite: false }],
   ['echo oops >&2; exit 3', { code: 'the client ended (code 3): oops', isDefinite: false }],
 ])('%s ends the operation', async (script, error) => {
@@ -53,6 +54,19 @@ test.each([
   const { client, site } = await answering(`echo '${text}'`);
   await client.invoke({ f: 'read' }).catch(errorOf);
   await expect.poll(() => site.problem).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['ECONNREFUSED', false],
+  ['timeout', true],
+])('only a code of the network says that no server answered: %s', async (text, isAnswered) => {
+  const { client } = await answering(`echo '{"type":"fail","error":"${text}"}'`);
+  const error = await client.invoke({ f: 'read' }).catch((thrown) => thrown);
+  expect(endingOf({ ok: false, error }, true, errorOf)).toEqual({
+    type: 'fail',
+    error: text,
+    isAnswered,
+  });
 });
 
 test('a silent client is killed with its children', async () => {

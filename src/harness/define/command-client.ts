@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/doors/results.ts';
+import { NETWORK_ERRORS } from '../history/outcome.ts';
 import type { ClientSite } from '../interfaces/system-capabilities.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';
@@ -120,7 +121,10 @@ export class ClientProcess implements CommandClient {
     const answer = await new Promise<LogFields | Error>((answered) => this.#waiting.push(answered));
     if (answer instanceof Error) throw answer;
     if (answer.type === 'ok') return answer.value;
-    throw new (answer.type === 'fail' ? Refused : Error)(fieldText(answer.error ?? answer.type));
+    const text = fieldText(answer.error ?? answer.type);
+    if (answer.type !== 'fail') throw new Error(text);
+    // A line has no other way to say that no server answered.
+    throw Object.assign(new Refused(text), NETWORK_ERRORS.has(text) && { code: text });
   }
 
   #read(line: string): void {

@@ -5,6 +5,7 @@
 
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
+import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
@@ -278,6 +279,17 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ...(client && { client: true }),
   });
   const warnOfProgram = memberWarner<NodeProgram>(`the program of ${name}`, programMembers);
+  let hasWarned = false;
+  const isRefusal = (error: unknown): boolean => {
+    const answer: unknown = definition.isRefusal?.(error);
+    if (answer && answer !== true && !hasWarned) {
+      hasWarned = true;
+      process.stderr.write(
+        `Warning: isRefusal of the system ${name} returned a value that is not true or false, which counts as false.\n`,
+      );
+    }
+    return answer === true;
+  };
   const nodeOf = ({ node: id, host, ports: numbers, dial, call }: NodeAddress): Node<Port> =>
     ({ id, host, ports: numbers, dial, ...(call && moduleClient(call)) }) as Node<Port>;
   const nodesOf = (all: readonly NodeAddress[]): readonly Node<Port>[] => all.map(nodeOf);
@@ -362,7 +374,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
           },
     client: (options) => new ProgramClient(options),
     *close() {},
-    errorOf: (error) => errorOf(error, (refused) => definition.isRefusal?.(refused) === true),
+    errorOf: (error) => errorOf(error, isRefusal),
     causes: hasSingleLeader ? [singleLeader] : [],
     checkers: [],
     goals: [],
@@ -414,12 +426,16 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   if (error instanceof NotConnectedError) {
     return { code: 'NotConnected', isDefinite: true, reason: messageOf(error.cause) };
   }
-  if (error instanceof Refused) return { code: error.message || 'refused', isDefinite: true };
-  if (isRefusal(error)) return { code: codeOf(error), isDefinite: true };
+  const refusal = { isDefinite: true, isAnswered: true };
+  if (error instanceof Refused) return { code: error.message || 'refused', ...refusal };
+  if (isRefusal(error)) return { code: codeOf(error), ...refusal };
+  // The judge leaves out operations with these two codes of the harness.
+  const own = codeOf(error);
+  const code = own === CANCELLED || own === PROGRAM_FAILED ? `Error: ${own}` : own;
   // A module is the system under test, so its TypeError is no mistake of the test.
   const origin = originOf(error);
-  if (origin !== undefined) return { code: codeOf(error), isDefinite: false, reason: origin };
-  return isMistake(error) ? undefined : { code: codeOf(error), isDefinite: false };
+  if (origin !== undefined) return { code, isDefinite: false, reason: origin };
+  return isMistake(error) ? undefined : { code, isDefinite: false };
 }
 
 /**

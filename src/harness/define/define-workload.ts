@@ -10,6 +10,7 @@ import {
   type Checker,
   type CheckResult,
   type Composed,
+  field,
   type Operation,
   plainValue,
 } from '../../checker/doors/results.ts';
@@ -19,7 +20,9 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { ScriptStep } from '../interfaces/script-step.ts';
 import type { OperationResult, Workload, WorkloadParams } from '../interfaces/workload.ts';
+import { assertionsOfChecks } from '../judge/assertions.ts';
 import { mistakesIn } from '../judge/workload-mistakes.ts';
+import type { Assertion } from '../output/assertion-line.ts';
 import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -28,8 +31,10 @@ import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
 import { runCheck } from './function-check.ts';
+import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
+import { judgeBothWays, staysVoid } from './void-answers.ts';
 
 /** An operation as it is drawn. It is stored as JSON. */
 export interface Draft {
@@ -113,7 +118,7 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
   readonly pipeline?: number;
   /**
    * What a function returns is the answer of a successful operation. If it returns undefined, the answer is the value
-   * that was drawn. What its errors mean is defined by `isRefusal` of the system.
+   * that was drawn, but a read such as `get` has none. What its errors mean is defined by `isRefusal` of the system.
    */
   readonly operations: Operations<Client, Drawn | Final>;
   /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
@@ -198,6 +203,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1);
   if (pipeline !== undefined)
     checkArgument(`pipeline of the workload ${name}`, pipeline, whole(1, 100));
+  checkArgument(`pauseMs of the workload ${name}`, pauseMs, [
+    'a number from 0',
+    () => pauseMs >= 0,
+  ]);
   checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], textsRule('names of operations'));
   checkArgument(`mustReach of the workload ${name}`, mustReach ?? [], textsRule('messages'));
   const mustEnd = (f: string): boolean =>
@@ -218,7 +227,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
   const ofOutput = checks.filter(isOutputCheck);
-  const finals = final.map((draft, index) => ({ id: `final-${index + 1}`, ...draft }));
+  const finals = final.map((draft, index) => ({
+    id: `final-${index + 1}`,
+    ...checkedDraft(`a final operation of the workload ${name}`, draft),
+  }));
   const operations = (definition.operations ?? {}) as unknown as Readonly<
     Record<string, (client: Client, operation: Draft) => unknown>
   >;
@@ -234,7 +246,11 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
           pauseMs < 1 && index >= UNPACED_OPERATIONS
             ? { at: index - UNPACED_OPERATIONS }
             : { after: prng.int(0, 2 * pauseMs) };
-        return { id: `c${id}-${index}`, ...time, ...definition.draw(prng, number, client) };
+        return {
+          id: `c${id}-${index}`,
+          ...time,
+          ...checkedDraft('its result', definition.draw(prng, number, client)),
+        };
       });
       return { id, ops };
     });
@@ -271,7 +287,9 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         const end = mustEnd(f) ? context?.beginCall?.() : undefined;
         return end === undefined ? answer : Promise.resolve(answer).finally(end);
       });
-      return value === undefined ? { type: 'ok' } : { type: 'ok', value: storable(f, value) };
+      if (value !== undefined) return { type: 'ok', value: storable(f, value) };
+      const isVoid = (drawn ?? null) !== null && staysVoid(f, system.module !== undefined);
+      return isVoid ? { type: 'ok', isVoid } : { type: 'ok' };
     },
     final: () => finals,
     ...(settleMs === undefined
@@ -350,7 +368,8 @@ function checksOf(name: string, check: Check | readonly Check[]): readonly Check
 }
 
 function checkerOf(check: Check): Checker<Evidence> {
-  if (isOutputCheck(check)) return check;
+  if (isOutputCheck(check))
+    return { ...check, check: (evidence) => inModel(evidence, () => check.check(evidence)) };
   if (typeof check === 'function') {
     const name = check.name === '' || check.name === 'check' ? 'operations' : check.name;
     return {
@@ -359,15 +378,33 @@ function checkerOf(check: Check): Checker<Evidence> {
         name === 'operations'
           ? 'the function `check` of the workload accepts the operations'
           : 'the answers of all operations fit together',
-      check: (evidence) => runCheck(name, check, factsOf(evidence).operations),
+      check: (evidence) =>
+        judgeBothWays(name, factsOf(evidence).operations, (operations) =>
+          runCheck(name, check, operations, assertionsOfChecks(evidence)),
+        ),
     };
   }
   const model = check;
   return {
     name: 'linearizability',
     promise: `the operations have one order in which they behave like one ${model.name}`,
-    check: (evidence) => [checkModel(factsOf(evidence).operations, model)],
+    check: (evidence) =>
+      judgeBothWays('linearizability', factsOf(evidence).operations, (operations) =>
+        inModel(evidence, () => [checkModel(operations, model)]),
+      ),
   };
+}
+
+/** A search also tries steps in orders that did not happen, so a broken assertion in a model is no violation. */
+function inModel<T>(evidence: Evidence, search: () => T): T {
+  const found: Assertion[] = [];
+  const result = withAssertions(found, search);
+  forbidBroken(
+    found,
+    '. A model is also tried with orders that did not happen: let it reject the step, or assert in a function of `check`',
+  );
+  assertionsOfChecks(evidence).push(...found);
+  return result;
 }
 
 /** Stands between the two drafts of a plan, so that a clock has moved. */
@@ -376,7 +413,9 @@ const BETWEEN_MS = 3;
 function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly PlanClient[] {
   let first: readonly PlanClient[];
   try {
-    first = draw();
+    const found: Assertion[] = [];
+    first = withAssertions(found, draw);
+    forbidBroken(found);
     for (const { ops } of first) for (const { value } of ops) requirePlanned(value);
   } catch (error) {
     throw new HarnessError(
@@ -401,6 +440,23 @@ function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly P
     }
   }
   return first;
+}
+
+/** `at`, `after` and `limitMs` are not documented, but the plan has always taken them. */
+const DRAFT_MEMBERS = ['f', 'key', 'value', 'at', 'after', 'limitMs'];
+
+function checkedDraft(subject: string, draft: Draft): Draft {
+  checkArgument(subject, draft, [
+    'an object with the name of an operation in `f`',
+    (one) => typeof field(one, 'f') === 'string',
+  ]);
+  const other = Object.keys(draft).find(
+    (name) => !DRAFT_MEMBERS.includes(name) && field(draft, name) !== undefined,
+  );
+  if (other === undefined) return draft;
+  throw new TypeError(
+    `${subject} has the member \`${other}\`, but an operation gets only \`f\`, \`key\` and \`value\`. Put it into \`value\``,
+  );
 }
 
 /** A plan is plain JSON. A replay would send another value in place of these. */

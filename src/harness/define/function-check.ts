@@ -8,6 +8,9 @@ import {
   type Produced,
   within,
 } from '../../checker/doors/results.ts';
+import { anomalyOf } from '../judge/assertions.ts';
+import type { Assertion } from '../output/assertion-line.ts';
+import { withAssertions } from './own-assertions.ts';
 
 /** Node's `assert`, Chai and vitest throw the first kind, and Jest's `expect` the second. Our own assertions are about Umpire. */
 const isFailedAssertion = (error: unknown): error is Error =>
@@ -19,13 +22,18 @@ export function runCheck(
   checker: string,
   check: (operations: readonly Operation[]) => unknown,
   operations: readonly Operation[],
+  assertions: Assertion[] = [],
 ): readonly CheckResult[] {
   const common = { checker, looked: operations.length, items: 'operations' };
   const unseen = new Set<Produced>();
   let found: unknown;
+  const before = assertions.length;
+  const broken = (): Assertion[] =>
+    assertions.slice(before).filter(({ state }) => state === 'broken');
   try {
-    found = within(unseen, () => check(operations));
+    found = withAssertions(assertions, () => within(unseen, () => check(operations)));
   } catch (error) {
+    if (broken().length > 0) return [brokenIn(common, broken())];
     if (!isFailedAssertion(error)) throw error;
     const story = withoutColours(error.message).trim().split('\n');
     const message = story.join(' ').replace(/\s+/g, ' ');
@@ -46,6 +54,7 @@ export function runCheck(
     found.catch(() => {});
     throw new TypeError('it must not be async: read the data in an operation of `final`');
   }
+  if (broken().length > 0) return [brokenIn(common, broken())];
   const passed: CheckResult = {
     ...common,
     verdict: 'pass',
@@ -66,4 +75,13 @@ export function runCheck(
     }),
   );
   return found === undefined && dropped.length > 0 ? dropped : [...results, ...dropped];
+}
+
+function brokenIn(
+  common: Pick<CheckResult, 'checker' | 'looked' | 'items'>,
+  broken: readonly Assertion[],
+): CheckResult {
+  const anomalies = broken.map((one) => anomalyOf(one, ' in the check'));
+  const summary = anomalies[0]?.message ?? '';
+  return { ...common, verdict: 'violation', property: 'Assertion broken', summary, anomalies };
 }

@@ -1,5 +1,7 @@
 /** The simulation of unchanged Node.js programs, and the checks of users' options that it shares with services. */
 
+export { collectAssertions, forbidBroken } from '../define/own-assertions.ts';
+export type { Assertion } from '../output/assertion-line.ts';
 export { Audit } from '../world/programs/audit.ts';
 export type { Aliases } from '../world/programs/guest.ts';
 export { importModule } from '../world/programs/loader.ts';

@@ -19,12 +19,23 @@ export interface Ending {
   readonly problem?: string;
 }
 
-/** The errors of the harness and of the network after which no server has answered. */
-export const NO_ANSWER_ERRORS: ReadonlySet<string> = new Set([
-  ...['timeout', 'NotConnected', 'ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'EPIPE'],
+export const NETWORK_ERRORS: ReadonlySet<string> = new Set([
+  ...['ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'EPIPE'],
   ...['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ENETDOWN', 'EADDRNOTAVAIL'],
   ...['ENOTFOUND', 'EAI_AGAIN', 'UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_SOCKET'],
 ]);
+
+/** The errors of the harness and of the network after which no server has answered. */
+export const NO_ANSWER_ERRORS: ReadonlySet<string> = new Set([
+  'timeout',
+  'NotConnected',
+  ...NETWORK_ERRORS,
+]);
+
+/** The error of an operation, unless it is a `fail`. The text of a refusal may equal any code of the harness. */
+export const unknownOutcomeOf = (
+  ending: Pick<HistoryEntry, 'type' | 'error'> | undefined,
+): string | undefined => (ending?.type === 'info' ? ending.error : undefined);
 
 /** Returns the members of a history entry that say whether a server answered. Only a `fail` needs them. */
 export function answerMarks(
@@ -47,8 +58,8 @@ function isNetworkError(error: unknown): boolean {
 }
 
 /** True if the client was open and the operation certainly did not happen. A node may do that to the final operations. */
-export function isRefusal({ type, error }: Ending): boolean {
-  return type === 'fail' && error !== 'NotConnected';
+export function isRefusal({ type, error, isAnswered }: Ending): boolean {
+  return type === 'fail' && (isAnswered === true || error !== 'NotConnected');
 }
 
 /** `hasBegun`: the operation's program has started. Before that, it cannot have had an effect. */
@@ -61,14 +72,14 @@ export function endingOf(
   const { error } = outcome;
   const known = errorOf(error);
   if (known !== undefined) {
-    const { code, isDefinite, reason } = known;
+    const { code, isDefinite, isAnswered, reason } = known;
     const type = isDefinite || !hasBegun ? 'fail' : 'info';
     const isLost = type === 'fail' && isNetworkError(error);
     return {
       type,
       error: code,
       ...(reason === undefined ? {} : { reason }),
-      ...(isLost ? { isAnswered: false } : {}),
+      ...(isLost || isAnswered === true ? { isAnswered: !isLost } : {}),
     };
   }
   return { type: 'info', error: PROGRAM_FAILED, problem: withPlace(error) };

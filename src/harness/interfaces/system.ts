@@ -86,6 +86,8 @@ export interface KnownError {
   readonly code: string;
   /** The operation certainly did not happen. */
   readonly isDefinite: boolean;
+  /** A server has refused the operation, so `code` is its text and has no meaning for the harness. */
+  readonly isAnswered?: boolean;
   /** Further words for a reader. */
   readonly reason?: string;
 }

@@ -10,7 +10,7 @@ import {
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';
-import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
+import { CANCELLED, PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -24,7 +24,8 @@ const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion)
 function operationsAsked(evidence: Evidence, { idleErrors = [] }: Workload): readonly Operation[] {
   const isAsked = ({ f, completion }: Operation): boolean =>
     !f.startsWith('final-') &&
-    ![...idleErrors, PROGRAM_FAILED, CANCELLED].includes(completion?.error ?? '');
+    !idleErrors.includes(completion?.error ?? '') &&
+    ![PROGRAM_FAILED, CANCELLED].includes(unknownOutcomeOf(completion) ?? '');
   return factsOf(evidence).operations.filter(isAsked);
 }
 
@@ -104,6 +105,7 @@ function withoutOutages(
 ): readonly Operation[] {
   const { system } = workload;
   const isLost = ({ completion }: Operation): boolean =>
+    !isAnswered(completion) &&
     ['timeout', ...(system.unansweredErrors ?? [])].includes(completion?.error ?? '');
   if (!operations.some(isLost)) return operations;
   const outages = [...evidence.events.values()]

@@ -18,6 +18,22 @@ type Noted = Assertion & { readonly node: number };
 const whereIs = ({ node, source = 'the test file' }: Noted): string =>
   node === CLIENTS ? `in ${source}` : `on node ${node}`;
 
+export const anomalyOf = (broken: Assertion, where: string): Anomaly => ({
+  kind: `broken-${broken.kind}`,
+  message: describeBroken(broken, where),
+  entries: [],
+  ...(broken.place !== undefined && { story: [`at ${broken.place}`] }),
+});
+
+const ofChecks = new WeakMap<Evidence, Assertion[]>();
+
+/** The list to which the checks of a run add their own assertions, so that their goals count. */
+export function assertionsOfChecks(evidence: Evidence): Assertion[] {
+  const found = ofChecks.get(evidence) ?? [];
+  ofChecks.set(evidence, found);
+  return found;
+}
+
 const HOW_TO_FLUSH =
   "Antithesis' SDK for C++ does not flush: add `fflush(file);` after the `fprintf(file, …)` in antithesis_sdk.h. " +
   'With another SDK, let the program run a `reachable` at its start';
@@ -31,15 +47,10 @@ export const assertions: Checker<Evidence> = {
     const notes = factsOf(evidence).notes('assertion');
     const anomalies = notes
       .filter(({ value }) => value.state === 'broken')
-      .map(({ value, time }): Anomaly => {
-        const { node, place } = value;
-        return {
-          kind: `broken-${value.kind}`,
-          message: describeBroken(value, ` ${whereIs(value)} at ${formatTime(time)}`),
-          ...{ time, entries: [], nodes: node === CLIENTS ? [] : [node] },
-          ...(place !== undefined && { story: [`at ${place}`] }),
-        };
-      });
+      .map(({ value, time }) => ({
+        ...anomalyOf(value, ` ${whereIs(value)} at ${formatTime(time)}`),
+        ...{ time, nodes: value.node === CLIENTS ? [] : [value.node] },
+      }));
     const read = notes.filter(({ value }) => ['broken', 'held', 'open'].includes(value.state));
     const looked = new Set(read.map(({ value }) => value.message)).size;
     const result = { checker: 'assertions', looked, items: 'assertions', anomalies };
@@ -73,9 +84,8 @@ export function assertionNotes(evidence: Evidence): string[] {
 }
 
 export function assertionGoals({ mustReach = [] }: Workload, evidence: Evidence): Goal[] {
-  const notes = factsOf(evidence)
-    .notes('assertion')
-    .map(({ value }) => value);
+  const noted = factsOf(evidence).notes('assertion');
+  const notes = [...noted.map(({ value }) => value), ...assertionsOfChecks(evidence)];
   const known = notes.filter(({ kind }) => kind === 'goal').map(({ message }) => message);
   const reached = new Set(notes.filter(({ state }) => state === 'held').map((one) => one.message));
   return [...new Set([...known, ...mustReach])].map((message) => ({

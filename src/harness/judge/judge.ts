@@ -16,7 +16,7 @@ import {
 import { factsOf } from '../facts/facts.ts';
 import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';
-import { PROGRAM_FAILED } from '../history/outcome.ts';
+import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { FaultRecord, Goal, Verdict } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
@@ -286,7 +286,8 @@ function brokenRules(recording: Recording): readonly string[] {
   return [`the harness recorded a broken history (${historyError.message}); please report it`];
 }
 
-const hasBrokenProgram = ({ error }: HistoryEntry): boolean => error === PROGRAM_FAILED;
+const hasBrokenProgram = (entry: HistoryEntry): boolean =>
+  unknownOutcomeOf(entry) === PROGRAM_FAILED;
 
 type BadVerdict = Exclude<Verdict, 'pass'>;
 const kinds = verdicts.filter((verdict) => verdict !== 'pass');

@@ -6,7 +6,7 @@
 import { formatCount } from '../../base/counted.ts';
 import { isReadStep, type Model, misfitOf } from '../../checker/doors/checks.ts';
 import { field, type HistoryEntry } from '../../checker/doors/results.ts';
-import { PROGRAM_FAILED } from '../history/outcome.ts';
+import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Plan } from '../plan/plan.ts';
 
@@ -51,7 +51,8 @@ export function errorsIn(entries: readonly HistoryEntry[]): string {
   const counts = new Map<string, number>();
   for (const { type, f, error = 'error', reason } of entries as readonly Failed[]) {
     // A broken program is reported with its own error.
-    if (type === 'invoke' || type === 'ok' || error === PROGRAM_FAILED) continue;
+    if (type === 'invoke' || type === 'ok' || unknownOutcomeOf({ type, error }) === PROGRAM_FAILED)
+      continue;
     const text = `${f}: ${error}${reason === undefined ? '' : ` (${reason})`}`;
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
@@ -66,7 +67,7 @@ function neverSettled(entries: readonly HistoryEntry[]): readonly string[] {
   const ended = entries.filter(({ type }) => type !== 'invoke');
   return [...new Set(ended.map(({ f }) => f))].flatMap((f) => {
     const own = ended.filter((entry) => entry.f === f);
-    if (own.length < FEW || own.some(({ error }) => error !== 'timeout')) return [];
+    if (own.length < FEW || own.some((entry) => unknownOutcomeOf(entry) !== 'timeout')) return [];
     return [
       `none of the ${own.length} promises of ${f} was settled in time; if it needs longer, set \`timeoutMs\` of the workload`,
     ];
@@ -106,7 +107,7 @@ function refusedByAnswer(
 }
 
 /** Only the answers of these are compared with what was written. A write may return anything, such as its revision. */
-const READING = /^(read|get|contains|dequeue|pop|poll|drain)$/;
+export const READING = /^(read|get|contains|dequeue|pop|poll|drain)$/;
 
 /** A client library that returns numbers as texts: nothing that is read equals what was written. */
 function otherTypes(entries: readonly HistoryEntry[]): readonly string[] {

@@ -226,11 +226,11 @@ export class ClientRunner {
     const node = view.server ?? (servers.length === 1 ? servers[0] : undefined);
     const endsClient =
       view.state === 'lost' ||
-      (error === 'timeout' && workload.outlivesTimeouts !== true) ||
+      (type === 'info' && error === 'timeout' && workload.outlivesTimeouts !== true) ||
       workload.killsClient?.includes(op.f) === true;
     const completion = this.#record(op, invoke.process, {
       type,
-      ...valueOf(value),
+      ...valueOf(facts.isVoid === true ? undefined : value),
       ...(error === undefined ? {} : { error }),
       ...answerMarks(ending, workload),
       ...(node === undefined ? {} : { node }),

@@ -25,6 +25,8 @@ export interface SystemFile {
   readonly workloads: ReadonlyMap<string, Workload>;
   /** Options of `umpire test` that the file itself gives. */
   readonly options: Readonly<Record<string, unknown>>;
+  /** Its exports beside the workloads and the options. */
+  readonly others: Readonly<Record<string, unknown>>;
 }
 
 export async function loadSystemFile(path: string): Promise<SystemFile> {
@@ -44,8 +46,13 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
     });
   }
   const module = await importUserFile(path, 'system-file-broken');
-  const { workload, workloads = workload === undefined ? [] : [workload], options = {} } = module;
-  const found = Object.values(workloads as object);
+  const {
+    workload,
+    workloads = workload === undefined ? [] : [workload],
+    options = {},
+    ...others
+  } = module;
+  const found = Object.values(workloads ?? {});
   if (found.length === 0 || !found.every(isWorkload)) {
     const names = Object.keys(module).join(', ') || 'nothing';
     throw new UsageError({
@@ -53,6 +60,14 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
       what: `${path} exports no workload.`,
       why: `It exports ${names}.`,
       next: 'Write `export const workload = defineWorkload(system, { … })`, or `workloads = [ … ]`.',
+    });
+  }
+  requireAllUsed(module, found, path);
+  if (Object.prototype.toString.call(options) !== '[object Object]') {
+    throw new UsageError({
+      code: 'bad-options',
+      what: `The options that ${path} exports are not an object.`,
+      next: "Write, for example, `export const options = { nodes: 5, timeLimit: '20s' }`.",
     });
   }
   const scripted = found.find(({ script }) => script !== undefined);
@@ -70,7 +85,35 @@ export async function loadSystemFile(path: string): Promise<SystemFile> {
       (await withServiceFaults(found, absolute)).map((one) => [one.name, one] as const),
     ),
     options: options as SystemFile['options'],
+    others,
   };
+}
+
+/** Throws if a workload of the file would be left out. */
+function requireAllUsed(
+  module: Readonly<Record<string, unknown>>,
+  used: readonly Workload[],
+  path: string,
+): void {
+  const refuse = (what: string, next: string): never => {
+    throw new UsageError({ code: 'unused-export', what: `${path} ${what}.`, next });
+  };
+  const twice = used.find((one) => used.some((other) => other !== one && other.name === one.name));
+  if (twice !== undefined)
+    refuse(`has two workloads called ${twice.name}, and only one would run`, 'Rename one.');
+  for (const [name, value] of Object.entries(module)) {
+    const members: unknown[] =
+      typeof value === 'object' && value !== null ? Object.values(value) : [];
+    // A changed copy of a workload keeps its function `plan`.
+    const unused = [value, ...members]
+      .filter(isWorkload)
+      .find(({ plan }) => !used.some((one) => one.plan === plan));
+    if (unused !== undefined)
+      refuse(
+        `exports the workload ${unused.name} in \`${name}\`, where it would never run`,
+        'List all workloads in `export const workloads = [ … ]`, and export no others.',
+      );
+  }
 }
 
 function requireModule({ module }: System, path: string): void {

@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
+import { type Assertion, collectAssertions, forbidBroken } from '../../harness/doors/programs.ts';
 import { temporaryFolder } from '../../harness/doors/store.ts';
 import { UsageError } from '../summary/errors.ts';
 import type { HookData } from './typescript-hooks.ts';
@@ -38,8 +39,12 @@ export async function importUserFile(
   code: string,
 ): Promise<Readonly<Record<string, unknown>>> {
   useTypeScript();
+  const assertions: Assertion[] = [];
+  const end = collectAssertions(assertions);
   try {
-    return await import(pathToFileURL(resolve(path)).href);
+    const module = await import(pathToFileURL(resolve(path)).href);
+    forbidBroken(assertions);
+    return module;
   } catch (thrown) {
     throw new UsageError({
       code,
@@ -47,6 +52,8 @@ export async function importUserFile(
       why: whyBroken(thrown),
       next: 'Correct it and run the command again.',
     });
+  } finally {
+    end();
   }
 }
 

@@ -69,6 +69,7 @@ export async function testJob(
 ): Promise<Job> {
   const isZooKeeper = path === undefined && asked.connect !== undefined;
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
+  for (const line of file === undefined ? [] : strayOptions(file)) shell.progress.line(line);
   const given = withQuickLook(asked, file);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
@@ -167,6 +168,19 @@ function requestOf(
       ? gentle.filter((name) => request.nemesis.includes(name))
       : request.nemesis;
   return { ...request, nemesis, nodes: nodes.length, running };
+}
+
+/** Warnings for exports that look like options. They are not refused, because another file may import them. */
+function strayOptions({ path, options, others }: SystemFile): string[] {
+  const isStray = (name: string): boolean =>
+    name !== 'workload' && Object.hasOwn(testOptions, name) && !Object.hasOwn(options, name);
+  return Object.entries(others).flatMap(([name, value]) => {
+    const members = typeof value === 'object' ? Object.keys(value ?? {}) : [];
+    const isOption = isStray(name) && typeof value !== 'function';
+    return isOption || (members.length > 0 && members.every(isStray))
+      ? `Warning: ${path} exports \`${name}\`, which is ignored. Options belong in \`export const options = { … }\`.`
+      : [];
+  });
 }
 
 /** The file's own options, which those of the command line replace. */
