@@ -44,6 +44,17 @@ test('a dump gives the same database on a server that lacks its tables and its r
 });
 
 test.each([
+  'SET statement_timeout = 0;\nSET setting_of_a_newer_server = 0;\nDROP TABLE public.none;',
+  "SELECT pg_catalog.set_config('search_path', '', false);\r\nDROP TABLE public.none;",
+  'SET transaction_timeout = 0;\nCREATE SCHEMA public;',
+])('the dump %j loads without its header', async (dump) => {
+  const script = `${dump}\nCREATE TABLE public.loaded (id INT);`;
+  await runScript(server('first'), script);
+  expect(await output('psql', 'first', '-Atc', 'DROP TABLE loaded')).toBe('DROP TABLE\n');
+});
+
+test.each([
+  ['SET misspelt = 0', 'at line 1 with ERROR 42704'],
   ['SELECT 1;\n\nSELECT\n  missing;', 'at line 4 with ERROR 42703'],
   ['CREATE TEMP TABLE a (b INT);\nCOPY a FROM stdin;\n1\nx\n\\.\n', 'at line 4 with ERROR 22P02'],
   ['\\connect other\nSELECT * FROM orders', 'at line 2 with ERROR 42P01'],

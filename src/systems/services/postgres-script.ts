@@ -6,11 +6,19 @@ import { errorField, readBody } from './postgres-protocol.ts';
 import { linesIn, type SqlStatement, splitSql } from './sql-statements.ts';
 
 const ANSWER_MS = 60_000;
-/** A dump drops what a new server lacks, makes what it has, and has the settings of its own version. */
+/** Tools such as dbmate and Rails remove the comments of a dump, but keep the statements that pg_dump writes first. */
+const SIGN_OF_DUMP =
+  /^(-- PostgreSQL database (cluster )?dump|SET statement_timeout = 0;|SELECT pg_catalog\.set_config\('search_path', '')/m;
+/** These errors are harmless in any script. It makes what a new server has, or has a setting of another version of pg_dump. */
+const HARMLESS = [
+  /^42(710|P04|P06) CREATE ((ROLE|DATABASE) postgres|SCHEMA public)\b/,
+  /^42704 SET transaction_timeout = 0\b/,
+];
+/** A dump also drops what a new server lacks. */
 const EXPECTED_IN_DUMP = [
+  ...HARMLESS,
   /^(42P01|42704|42883|3F000|3D000) (ALTER .*)?DROP /,
   /^42704 SET /,
-  /^42(710|P04|P06) CREATE ((ROLE|DATABASE) postgres|SCHEMA public)\b/,
 ];
 
 function framed(type: string, body: string): Buffer {
@@ -109,7 +117,7 @@ const databaseOf = ({ text }: SqlStatement): string | undefined =>
 
 /** Resolves with the last database that the script has connected to. Rejects with the first error, and its line. */
 export async function runScript(at: HostAndPort, script: string): Promise<string> {
-  const isDump = /^-- PostgreSQL database (cluster )?dump/m.test(script);
+  const expected = SIGN_OF_DUMP.test(script) ? EXPECTED_IN_DUMP : HARMLESS;
   let [session, last] = [new Session(at), 'postgres'];
   const commit = async (): Promise<void> => {
     const error = session.isInTransaction ? await session.query('COMMIT') : undefined;
@@ -131,7 +139,7 @@ export async function runScript(at: HostAndPort, script: string): Promise<string
         const error = await attempt(session, statement);
         if (error === undefined) continue;
         const seen = `${errorField(error, 'C')} ${text}`;
-        if (!isDump || !EXPECTED_IN_DUMP.some((one) => one.test(seen)))
+        if (!expected.some((one) => one.test(seen)))
           throw new Error(describeError(error, statement));
       } else if (!/^\\((un)?restrict|encoding SQL_ASCII|set ON_ERROR_STOP)\b/.test(text))
         throw new Error(
