@@ -26,6 +26,8 @@ export interface BundleOptions {
   readonly outputFile?: string;
   /** Default: true. The map takes a third of the time. */
   readonly hasSourceMap?: boolean;
+  /** Gets the paths of the files that are read, from the project's root. */
+  readonly inputs?: string[];
 }
 
 /** CommonJS packages inside an ES module need a `require` for Node's own modules. */
@@ -48,7 +50,7 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
   }
   const { build } = await import('esbuild');
   const applied = new Set<SourcePatch>();
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     absWorkingDir: projectRoot,
     entryPoints: [entryPoint],
     // The text does not depend on its place, so it can be copied.
@@ -60,6 +62,7 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
     sourcemap: hasSourceMap && 'inline',
     sourcesContent: false,
     write: false,
+    metafile: true,
     logLevel: 'silent',
     format: 'esm',
     banner: { js: REQUIRE },
@@ -71,6 +74,7 @@ export async function bundleServer(options: BundleOptions = {}): Promise<string>
   }
   mkdirSync(dirname(outputFile), { recursive: true });
   for (const { text } of outputFiles) writeFileSync(outputFile, await withConstants(text));
+  options.inputs?.push(...Object.keys(metafile.inputs));
   return outputFile;
 }
 

@@ -1,15 +1,20 @@
-/** A clone keeps its bundles between starts. The name of each is a hash of all sources, so an edited source gets a new one. */
+/**
+ * A clone keeps its bundles between starts. The name of each is a hash of all sources, and of the installed files of the libraries in
+ * it. So an edited source or another library gets a new one. A list beside the bundles names those files.
+ */
 import { createHash, randomUUID } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { projectRoot } from './installation.ts';
 import { hashCode } from './umpire-version.ts';
 
@@ -18,6 +23,9 @@ export const BUNDLED_SOURCES: readonly string[] = [
   ...['src/', 'spec/', 'workloads/', 'tools/', 'experiments/'],
   ...['package.json', 'package-lock.json', 'tsconfig.json'],
 ];
+const PACKAGE = /^(.*\/)?node_modules\/(@[^/]+\/)?[^/]+\//;
+/** npm's record of the installed packages. It changes also if a new package hides one that is in a bundle. */
+const INSTALLED = 'node_modules/.package-lock.json';
 /** So many of the bundles that were used last are kept. */
 const KEPT_MAX = 16;
 /** A process loads parts of a folder at any time. It marks the folder once a minute, and an older mark means that it has ended. */
@@ -26,28 +34,36 @@ const IN_USE_MS = 10 * MARK_EVERY_MS;
 
 /**
  * Returns the path of the file or folder that `make` writes, and calls it only if there is none for these sources and this
- * `recipe`. Returns undefined if nothing can be kept, as on a disk that is full or read-only.
+ * `recipe`. `make` resolves with the files that it has read, as paths from `root`. Returns undefined if nothing can be kept, as on a
+ * disk that is full or read-only.
  */
 export async function keptBundle(
   recipe: unknown,
-  make: (path: string) => Promise<unknown>,
+  make: (path: string) => Promise<readonly string[]>,
   root = projectRoot,
 ): Promise<string | undefined> {
   const folder = join(root, 'node_modules/.cache/umpire');
   const draft = join(folder, randomUUID());
   try {
     const sources = hashCode(root, BUNDLED_SOURCES);
-    const hash = createHash('sha256').update(JSON.stringify([root, sources, recipe]));
-    const path = join(folder, hash.digest('hex').slice(0, 16));
-    if (!existsSync(path)) {
-      mkdirSync(folder, { recursive: true });
-      await make(draft);
+    const name = hashOf([root, sources, recipe]);
+    const list = join(`${folder}-libraries`, name);
+    const pathWith = (files: readonly string[]): string =>
+      join(folder, hashOf([name, ...files.map((file) => existsSync(file) && readFileSync(file))]));
+    let path = existsSync(list) ? pathWith(readFileSync(list, 'utf8').split('\n')) : undefined;
+    if (path === undefined || !existsSync(path)) {
+      for (const one of [folder, dirname(list)]) mkdirSync(one, { recursive: true });
+      const startMs = Date.now();
+      const libraries = librariesIn(root, await make(draft));
+      path = pathWith(libraries);
       // A source that was edited meanwhile may be in the bundle or not.
       if (hashCode(root, BUNDLED_SOURCES) !== sources) return undefined;
+      if (libraries.some((file) => isChangedSince(file, startMs))) return undefined;
       if (!existsSync(path)) renameSync(draft, path);
-      removeOld(folder);
+      writeFileSync(list, libraries.join('\n'));
+      for (const one of [folder, dirname(list)]) removeOld(one);
     }
-    markUsed(path);
+    for (const one of [path, list]) markUsed(one);
     if (statSync(path).isDirectory()) setInterval(markUsed, MARK_EVERY_MS, path).unref();
     return path;
   } catch (error) {
@@ -56,6 +72,25 @@ export async function keptBundle(
   } finally {
     if (existsSync(draft)) rmSync(draft, { recursive: true, force: true });
   }
+}
+
+function hashOf(parts: readonly unknown[]): string {
+  const hash = createHash('sha256');
+  for (const part of parts) hash.update(Buffer.isBuffer(part) ? part : JSON.stringify([part]));
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** The package.json of a library decides which of its files are read. A linked library lies outside of `root`. */
+function librariesIn(root: string, inputs: readonly string[]): readonly string[] {
+  const files = inputs.filter((file) => !BUNDLED_SOURCES.some((path) => file.startsWith(path)));
+  const manifests = files.flatMap((file) => file.match(PACKAGE)?.[0].concat('package.json') ?? []);
+  return [...new Set([...files, ...manifests, INSTALLED])].map((file) => resolve(root, file));
+}
+
+/** A time in the future comes from a wrong clock, and says nothing. */
+function isChangedSince(file: string, timeMs: number): boolean {
+  const { mtimeMs = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
+  return mtimeMs > timeMs + 1 && mtimeMs <= Date.now() + 1;
 }
 
 function markUsed(path: string): void {

@@ -1,5 +1,5 @@
 /** The modules that share their classes: the exports, the command line, and the programs that load a user's files. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BuildOptions, Plugin } from 'esbuild';
@@ -74,7 +74,12 @@ export const cloneBuildOptions = (outdir: string): BuildOptions => ({
 /** Returns the folder in which a clone has these modules as the package has them in `dist`, unless it cannot keep them. */
 export function keptModules(): Promise<string | undefined> {
   return keptBundle('modules', async (folder) => {
-    await (await import('esbuild')).build(cloneBuildOptions(folder));
+    const { build } = await import('esbuild');
+    // An error of esbuild does not show whether the disk or a source has caused it.
+    const built = await build({ ...cloneBuildOptions(folder), write: false, metafile: true });
+    mkdirSync(folder);
+    for (const { path, contents } of built.outputFiles) writeFileSync(path, contents);
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+    return Object.keys(built.metafile.inputs);
   });
 }

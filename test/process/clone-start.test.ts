@@ -49,6 +49,31 @@ test('a second start makes no bundle, and an edited source runs at once', () => 
   expect(run()).toMatchObject({ status: 1, output: expect.stringContaining('EDITED') });
 });
 
+test('a clone starts although its cache of bundles is full', ({ skip }) => {
+  const cache = join(projectRoot, 'node_modules/.cache/umpire');
+  mkdirSync(cache, { recursive: true });
+  // Only this command sees the mount.
+  const inMount = (line) =>
+    spawnSync(
+      'unshare',
+      [
+        '-rm',
+        'sh',
+        '-c',
+        `mount -t tmpfs -o size=4k none "$1" && ${line}`,
+        process.execPath,
+        cache,
+      ],
+      { cwd: projectRoot, encoding: 'utf8' },
+    );
+  skip(inMount('true').status !== 0, 'it needs unshare -rm');
+  const { status, stdout, stderr } = inMount('"$0" scripts/start.js --version');
+  expect({ status, stdout }, stderr).toEqual({
+    status: 0,
+    stdout: expect.stringMatching(/\d\.\d/),
+  });
+});
+
 test('the name of a kept bundle depends on every file in it', async () => {
   const { metafile } = await build({ ...cloneBuildOptions(clone), write: false, metafile: true });
   const isHashed = (file) =>

@@ -36,11 +36,15 @@ async function bundleOrCopy(
   patches: readonly SourcePatch[],
   outputFile: string,
 ): Promise<string> {
-  const bundle = (path: string) => bundleServer({ entryPoint, patches, outputFile: path });
+  const bundle = async (path: string): Promise<readonly string[]> => {
+    const inputs: string[] = [];
+    await bundleServer({ entryPoint, patches, outputFile: path, inputs });
+    return inputs;
+  };
   const isKept = !isBuilt && entryPoint.startsWith('src/');
   const kept = isKept ? await keptBundle([entryPoint, patches], bundle) : undefined;
-  if (kept === undefined) return await bundle(outputFile);
-  copyFileSync(kept, outputFile);
+  if (kept === undefined) await bundle(outputFile);
+  else copyFileSync(kept, outputFile);
   return outputFile;
 }
 

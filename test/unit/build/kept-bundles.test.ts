@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { BUNDLED_SOURCES, keptBundle } from '../../../src/build/kept-bundles.ts';
 
@@ -24,18 +25,22 @@ function project() {
   }
   const source = join(root, 'src/main.ts');
   writeFileSync(source, 'one');
+  const library = join(root, 'node_modules/@a/b/lib/index.js');
+  mkdirSync(dirname(library), { recursive: true });
+  writeFileSync(library, '');
   const made = [];
   const keep = (recipe, meanwhile = () => {}) =>
     keptBundle(
       recipe,
       async (path) => {
         made.push(recipe);
-        meanwhile();
-        writeFileSync(path, readFileSync(source));
+        await meanwhile();
+        writeFileSync(path, `${readFileSync(source)}${readFileSync(library)}`);
+        return ['src/main.ts', 'node_modules/@a/b/lib/index.js'];
       },
       root,
     );
-  return { root, source, made, keep };
+  return { root, source, library, made, keep };
 }
 
 test('a bundle is made once for each recipe', async () => {
@@ -64,6 +69,25 @@ test('an edit during the bundling is not kept under the name of the old sources'
   expect(readdirSync(dirname(path))).toHaveLength(1);
 });
 
+test('another library gives a new bundle, although the lock file is the same', async () => {
+  const { library, keep } = project();
+  await keep('a');
+  writeFileSync(library, ' more');
+  const second = await keep('a');
+  expect(readFileSync(second, 'utf8')).toBe('one more');
+  writeFileSync(join(library, '../../package.json'), '{ "main": "other.js" }');
+  expect(await keep('a')).not.toBe(second);
+});
+
+test('a bundle is not kept if a library is installed during the bundling', async () => {
+  const { library, keep } = project();
+  const install = async () => {
+    await setTimeout(30);
+    writeFileSync(library, ' more');
+  };
+  expect(await keep('a', install)).toBeUndefined();
+});
+
 test('old bundles are removed, except folders that a process may still load from', async () => {
   const { root, keep } = project();
   const aged = (path, minutes) => {
@@ -71,7 +95,7 @@ test('old bundles are removed, except folders that a process may still load from
     utimesSync(path, time, time);
     return path;
   };
-  const folder = (recipe) => keptBundle(recipe, async (path) => mkdirSync(path), root);
+  const folder = (recipe) => keptBundle(recipe, async (path) => mkdirSync(path) ?? [], root);
   const old = [aged(await folder('ended'), 60), aged(await folder('in use'), 5)];
   old.push(aged(await keep('unused'), 5), aged(await keep('used again'), 5));
   await keep('used again');
