@@ -1,7 +1,6 @@
 /** A client in any language: a program that reads one request on each line, and answers each with one line of JSON. */
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
 import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
 import { jsonText } from '../../checker/doors/results.ts';
@@ -10,6 +9,7 @@ import type { ClientSite } from '../interfaces/system-capabilities.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';
 import { lastWordOf } from '../output/last-words.ts';
 import { readJsonLines } from '../support/json-lines.ts';
+import { readLogLines } from '../support/log-lines.ts';
 import { Refused } from './refused.ts';
 
 /** The member `client` of `defineSystem`. */
@@ -99,7 +99,7 @@ export class ClientProcess implements CommandClient {
     );
     const rest = readJsonLines(child.stdout, (line) => this.#read(line.replace(/\r$/, '')));
     child.stdout.on('end', () => rest() !== '' && this.#read(rest()));
-    createInterface({ input: child.stderr }).on('line', (line) => this.#print(line));
+    readLogLines(child.stderr, (line) => this.#print(line));
   }
 
   invoke(operation: object): Promise<unknown> {

@@ -3,7 +3,6 @@
  * before they run, and they have the labels of this run.
  */
 
-import { createInterface } from 'node:readline';
 import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
@@ -13,6 +12,7 @@ import {
   type StartedTestContainer,
   type WaitStrategy,
 } from 'testcontainers';
+import { readLogLines } from '../../support/log-lines.ts';
 import { awaitEngine } from './engine-timeouts.ts';
 
 export interface Streams {
@@ -57,9 +57,8 @@ export function readLines(
   const errors = new PassThrough();
   if (hasTerminal) stream.pipe(errors, { end: false });
   else modem.demuxStream(stream, output, errors);
-  createInterface({ input: output }).on('line', (line) => handlers.onLine?.(line));
-  const errorLines = createInterface({ input: errors });
-  errorLines.on('line', (line) => handlers.onErrorLine?.(line));
+  readLogLines(output, (line) => handlers.onLine?.(line));
+  const errorLines = readLogLines(errors, (line) => handlers.onErrorLine?.(line));
   const ended = new Promise<void>((end) => {
     const finish = (): void => {
       output.end();

@@ -8,6 +8,7 @@ import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { inspect } from 'node:util';
 import type { Prng } from '../../../base/prng.ts';
+import { LOG_LINE_MAX } from '../../support/log-lines.ts';
 import type { FileSystem } from '../disk/file-system.ts';
 import type { Stage } from '../simulation/host.ts';
 import type { Held, Machine } from '../simulation/network.ts';
@@ -222,7 +223,8 @@ export class Guest {
   write(text: string): void {
     if (this.isDead) return;
     this.site.witness(this.options.name, 'output', text);
-    const lines = (this.#openLine + text).split('\n');
+    const lines = text.split('\n').map((line) => line.slice(0, LOG_LINE_MAX));
+    lines[0] = this.#openLine + (this.#openLine.length < LOG_LINE_MAX ? lines[0] : '');
     this.#openLine = lines.pop() ?? '';
     for (const line of lines) this.options.print(line);
   }

@@ -6,7 +6,6 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { messageOf } from '../../../base/thrown.ts';
@@ -14,6 +13,7 @@ import type { NodeProgram } from '../../interfaces/node-program.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
+import { readLogLines } from '../../support/log-lines.ts';
 import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
@@ -176,9 +176,8 @@ export class ServerProcess implements RealServer {
       if (isClean && this.#terminated.has(child)) return;
       if (!this.#killed.has(child)) this.#ended(code, signal);
     });
-    for (const input of [child.stdout, child.stderr]) {
-      createInterface({ input }).on('line', (line) => this.log.add(line));
-    }
+    for (const input of [child.stdout, child.stderr])
+      readLogLines(input, (line) => this.log.add(line));
   }
 
   /** SIGKILL; calls back when all processes are gone. */
