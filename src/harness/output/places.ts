@@ -1,6 +1,7 @@
 /** Finds the lines of source that a stack trace names. */
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { messageOf } from '../../base/thrown.ts';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 
 export interface Place {
@@ -12,6 +13,7 @@ export interface Place {
 /** A frame of JavaScript, or the place of an assertion. */
 const FRAME = /^\s*at (?:async )?(?:.*? \()?(.+?):(\d+)(?::\d+)?\)?(?: \{)?$/;
 const OWN = (bundleFolder ?? join(projectRoot, 'src')) + sep;
+const OWN_LIBRARY = /node_modules[\\/](dockerode|docker-modem|testcontainers)[\\/]/;
 const PYTHON_FRAME = /^\s+File "(.+)", line (\d+)/;
 
 /** The innermost place comes first. Those inside Node.js and Umpire are left out. */
@@ -23,6 +25,22 @@ export function placesIn(lines: readonly string[]): Place[] {
       return { file: pathOf(file), line: Number(line) };
     });
   return [...matching(FRAME), ...matching(PYTHON_FRAME).reverse()];
+}
+
+/** Describes an error that has reached the event loop of the harness. It blames the client only if the stack shows its code. */
+export function describeUnhandled(error: unknown): string {
+  const text = error instanceof Error ? (error.stack ?? error.message) : messageOf(error);
+  const files = text
+    .split('\n')
+    .flatMap((line) => FRAME.exec(line)?.[1] ?? [])
+    .filter((file) => !file.startsWith('node:'));
+  const isOwn = (file: string): boolean => pathOf(file).startsWith(OWN) || OWN_LIBRARY.test(file);
+  const remedy = "for example by client.on('error', …)";
+  if (files.length > 0 && !files.some(isOwn))
+    return `the client does not handle an error, ${remedy}: ${text}`;
+  if (files.length > 0 && files.every(isOwn))
+    return `Umpire's own code has thrown an error; please report it: ${text}`;
+  return `an error was not handled, and its stack does not show whose it is. If it is the client's, handle it, ${remedy}. Otherwise please report it: ${text}`;
 }
 
 function pathOf(file: string): string {

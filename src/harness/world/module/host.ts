@@ -46,7 +46,15 @@ export async function hostModule(
   send('{}');
   return (line) => {
     const { id, ...call } = parseJson(line) as ModuleCall & { readonly id: number };
-    void answer(call).then((reply) => send(jsonText({ ...reply, id })));
+    // An error of this host must not end the process, because that would count as a crash of the node.
+    const failed = (error: unknown): string => {
+      const text = `Umpire could not pass on the result of ${call.f}: ${messageOf(error)}`;
+      return jsonText({ type: 'mistake', text, id });
+    };
+    void answer(call)
+      .then((reply) => jsonText({ ...reply, id }))
+      .catch(failed)
+      .then(send);
   };
 }
 

@@ -49,6 +49,7 @@ import type {
 import { CLIENTS } from '../../interfaces/world.ts';
 import type { DiskWitness, RealLinks } from '../../interfaces/world-capabilities.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
+import { describeUnhandled } from '../../output/places.ts';
 import { TimedOutput } from '../../output/timed-output.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
@@ -175,12 +176,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   readonly #problemListeners: ((text: string) => void)[] = [];
   /** Client libraries throw some errors into the event loop instead of to the operation. */
   readonly #unhandled = (error: unknown): void => {
-    const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    for (const listener of this.#problemListeners) {
-      listener(
-        `the client does not handle an error, for example by client.on('error', …): ${text}`,
-      );
-    }
+    for (const listener of this.#problemListeners) listener(describeUnhandled(error));
   };
   #network: PeerNetwork | undefined;
   #gates: ClientGates | undefined;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { projectRoot } from '../../../../src/build/installation.ts';
-import { placesIn } from '../../../../src/harness/output/places.ts';
+import { describeUnhandled, placesIn } from '../../../../src/harness/output/places.ts';
 
 test('the innermost place comes first, without those of Node.js and of Umpire', () => {
   const stack = [
@@ -16,4 +16,17 @@ test('the innermost place comes first, without those of Node.js and of Umpire', 
   ]);
   const python = ['  File "/a.py", line 9, in main', '    go()', '  File "/b.py", line 2, in go'];
   expect(placesIn(python).map(({ file }) => file)).toEqual(['/b.py', '/a.py']);
+});
+
+const [OWN, USER, NODE] = [`${projectRoot}/src/harness/a.ts`, 'file:///app/test.mjs', 'node:net'];
+
+test.each([
+  [[NODE, USER], /^the client does not handle an error/],
+  [[NODE, OWN], /^Umpire's own code/],
+  [['/app/node_modules/docker-modem/lib/modem.js'], /^Umpire's own code/],
+  [[NODE], /does not show whose it is/],
+  [[OWN, USER], /does not show whose it is/],
+])('an unhandled error in %j is described as %s', (files, text) => {
+  const stack = ['Error: no', ...files.map((file) => `    at f (${file}:1:2)`)].join('\n');
+  expect(describeUnhandled(Object.assign(new Error('no'), { stack }))).toMatch(text);
 });
