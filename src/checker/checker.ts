@@ -23,6 +23,11 @@ export interface Checker<Evidence> {
   readonly layer?: Layer;
   /** A run that lacks some of this evidence is not judged by the checker, and its result says so. */
   readonly needs?: readonly Need<Evidence>[];
+  /**
+   * Its pass holds although the harness stood still during the run, for example because it uses only the order of events. Without
+   * this mark such a run is `unknown`.
+   */
+  readonly toleratesStalls?: boolean;
   /** Has several results only if a checker has no verdict and gives the reason under another name. */
   check(evidence: Evidence): readonly CheckResult[];
 }

@@ -62,11 +62,13 @@ export type {
 export {
   /** @deprecated Not in the documented API. */ checkersIn,
   /** @deprecated Not in the documented API. */ type Judgement,
-  /** @deprecated Not in the documented API. */ LAG_MARGIN_MS,
 } from '../../harness/judge/judge.ts';
 export {
   /** @deprecated Not in the documented API. */ namingPlantedBugs,
 } from '../../harness/judge/planted-bugs.ts';
+export {
+  /** @deprecated Not in the documented API. */ LAG_MARGIN_MS,
+} from '../../harness/judge/stalls.ts';
 export {
   /** @deprecated Not in the documented API. */ faultKindsNamed,
   /** @deprecated Not in the documented API. */ usualFaults,

@@ -33,6 +33,7 @@ import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { nodeProgress } from './node-progress.ts';
 import { searchChecker } from './search.ts';
+import { stallReasons, unlessStalled } from './stalls.ts';
 import { violationReasons } from './violation-text.ts';
 import { mayBeMisconfigured } from './workload-mistakes.ts';
 
@@ -49,9 +50,6 @@ export interface Judgement {
   readonly checkMs: Readonly<Record<string, number>>;
 }
 
-/** If the harness's event loop was late by more than this, its times are not reliable. */
-export const LAG_MARGIN_MS = 1000;
-
 /** The input of the harness's own checkers. They run for every system. */
 interface Run {
   readonly plan: Plan;
@@ -63,11 +61,13 @@ const answers: Checker<Run> = {
   name: 'answers',
   promise: 'after the heal every client gets answers again, to every kind of operation',
   layer: 'progress',
-  check: ({ plan, workload, evidence }) => {
+  check: ({ plan, workload, recording, evidence }) => {
     const { missing } = plan.final;
     const cutOff = plan.clients.filter(({ node }) => node !== undefined && node === missing);
     const ids = cutOff.map(({ id }) => id);
-    return checkAnswers(workload, evidence, plan.knobs.sessionTimeoutMs, ids);
+    return checkAnswers(workload, evidence, plan.knobs.sessionTimeoutMs, ids).map((result) =>
+      unlessStalled(result, plan, recording),
+    );
   },
 };
 const serversLived: Checker<Run> = {
@@ -83,7 +83,7 @@ const lives: readonly Checker<Run>[] = [
     name: 'availability',
     promise: 'all nodes serve at the start and after everything is healed',
     layer: 'progress',
-    check: ({ recording }) => [checkAvailability(recording)],
+    check: ({ plan, recording }) => [unlessStalled(checkAvailability(recording), plan, recording)],
   },
 ];
 
@@ -201,6 +201,8 @@ function judgeRun(
     goals,
     system.clock !== undefined && system.runsOnNode !== true,
   );
+  const stall = stallReasons(recording, workload, found.get('not-exercised')?.[0]);
+  found.get('unknown')?.push(...stall.unknown);
   const [verdict, reasons] = decide(found);
   const down = serviceEnds.find(({ state }) => state === 'restarting');
   if (down !== undefined && verdict !== 'pass')
@@ -211,7 +213,13 @@ function judgeRun(
     verdict === 'pass'
       ? [...faultNotes(evidence), ...assertionNotes(evidence), ...unreachedAssertions(goals)]
       : [];
-  const all = [...found.values(), uncounted, diskNotes(recording), excusedStarts(recording)].flat();
+  const all = [
+    ...found.values(),
+    uncounted,
+    stall.notes,
+    diskNotes(recording),
+    excusedStarts(recording),
+  ].flat();
   return {
     verdict,
     sentence: sentenceOf(verdict, reasons, checks, recording),
@@ -329,13 +337,6 @@ function findings(
     if (!goal.isOwed || goal.count > 0) continue;
     const detail = goal.detail === undefined ? '' : ` (${goal.detail})`;
     add('not-exercised', `never reached: ${goal.name}${detail}`);
-  }
-  if (recording.maxLagMs > LAG_MARGIN_MS) {
-    const lagMs = Math.round(recording.maxLagMs);
-    add(
-      'unknown',
-      `the harness itself stood still for ${lagMs} ms: run again on a less busy machine`,
-    );
   }
   return found;
 }

@@ -10,6 +10,7 @@ const CATCH_UP_NS = 2e9;
 export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
   name: 'single-leader',
   promise: 'no two nodes claim to lead at the same time',
+  toleratesStalls: true,
   check(evidence) {
     const findings = new Findings();
     const facts = factsOf(evidence);

@@ -52,7 +52,10 @@ export interface Recording {
   readonly problems: readonly string[];
   /** The run was stopped from outside before its end. */
   readonly isInterrupted?: true;
+  /** The longest stall of the harness. */
   readonly maxLagMs: number;
+  /** The same after the workload phase. Absent if there was none, and in runs of earlier releases. */
+  readonly finalLagMs?: number;
   /** Nanoseconds at which the workload phase began and ended. */
   readonly workloadNs: readonly [number, number];
   readonly durationNs: number;

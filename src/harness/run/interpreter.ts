@@ -119,6 +119,7 @@ class Interpreter {
   readonly #problems: string[] = [];
   readonly #runners: ClientRunner[] = [];
   #maxLagMs = 0;
+  #finalLagMs = 0;
   #waitingFor: string | undefined;
   #workloadNs: [number, number] = [0, 0];
   #isHealing = false;
@@ -278,8 +279,14 @@ class Interpreter {
     this.#recorder.add({ process: 'nemesis', type: 'info', f: 'disk', value });
   }
 
+  #takeLag(): void {
+    const lagMs = this.#world.takeLagMs();
+    this.#maxLagMs = Math.max(this.#maxLagMs, lagMs);
+    if (this.#isHealing) this.#finalLagMs = Math.max(this.#finalLagMs, lagMs);
+  }
+
   #pollLag(): void {
-    this.#maxLagMs = Math.max(this.#maxLagMs, this.#world.takeLagMs());
+    this.#takeLag();
     const broken = this.#world.broken?.();
     if (this.#isFinished) return;
     if (broken === undefined) this.#world.schedule(LAG_POLL_MS, () => this.#pollLag());
@@ -716,6 +723,8 @@ class Interpreter {
     if (this.#isFinished) return;
     const world = this.#world;
     const durationNs = world.nowNs();
+    // A stall may have ended the last wait just now.
+    if (this.#isHealing) this.#takeLag();
     const broken = world.broken?.();
     if (broken !== undefined) this.#problem(broken);
     this.#isFinished = true;
@@ -745,6 +754,7 @@ class Interpreter {
         ...(this.#wholeOutput === undefined ? {} : { wholeOutput: this.#wholeOutput }),
         problems: this.#problems,
         maxLagMs: this.#maxLagMs,
+        ...(this.#finalLagMs > 0 && { finalLagMs: this.#finalLagMs }),
         workloadNs: this.#workloadNs,
         durationNs,
         ...this.#beforeDrill,

@@ -99,8 +99,10 @@ export function workloadOf(definition: Definition, params: TestParams, system: S
     final: () => (final?.(params) ?? []).map((draft) => ({ id: 'final', ...draft })),
     owedKinds: owed,
     checkers: [
-      ...definition.checkers(params),
-      everyKind,
+      ...[...definition.checkers(params), everyKind].map((one) => ({
+        ...one,
+        toleratesStalls: true,
+      })),
       ...(params.availability > 0 ? [successShare(params.availability)] : []),
     ],
   };
