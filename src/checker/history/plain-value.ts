@@ -19,9 +19,9 @@ export function inSetOrder(elements: readonly unknown[]): unknown[] {
 export const memberName = (key: unknown): string =>
   typeof key === 'string' ? key : canonicalText(key);
 
-/** Returns a copy. Throws a TypeError if the value has a part that a history cannot hold. */
+/** Returns a copy, with texts for NaN and an invalid Date. Throws a TypeError if the value has a part that a history cannot hold. */
 export function plainValue(value: unknown, depth: number = 0): unknown {
-  if (Number.isNaN(value)) throw new TypeError('NaN; a text was perhaps not a number');
+  if (Number.isNaN(value)) return 'NaN';
   if (typeof value === 'function' || typeof value === 'symbol') {
     // The results of database drivers have lists of functions. JSON has null for them.
     if (depth > 0) return null;
@@ -62,7 +62,7 @@ function plainObject(value: object, plain: (part: unknown) => unknown): unknown 
     case 'Boolean':
       return plain(value.valueOf());
     case 'Date':
-      if (Number.isNaN(value.valueOf())) throw new TypeError('an invalid Date');
+      if (Number.isNaN(value.valueOf())) return 'Invalid Date';
   }
   if ('toJSON' in value && typeof value.toJSON === 'function') return plain(value.toJSON());
   const members = Object.entries(value).filter(
@@ -71,10 +71,7 @@ function plainObject(value: object, plain: (part: unknown) => unknown): unknown 
   // The content of a Response or a WeakMap is hidden. It must not pass for an empty object.
   if (members.length === 0 && type !== 'Object' && !ArrayBuffer.isView(value))
     return `[object ${type}]`;
-  // The results of database drivers have members such as `oid: NaN`.
-  return Object.fromEntries(
-    members.map(([name, member]) => [name, Number.isNaN(member) ? 'NaN' : plain(member)]),
-  );
+  return Object.fromEntries(members.map(([name, member]) => [name, plain(member)]));
 }
 
 function plainMap(map: ReadonlyMap<unknown, unknown>, plain: (part: unknown) => unknown): unknown {

@@ -31,6 +31,7 @@ import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
 import { runCheck } from './function-check.ts';
+import { judgeWithGarbled } from './garbled-answers.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
 import { memberWarner } from './unknown-members.ts';
@@ -306,7 +307,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     mistakes: (history) => [...new Set(checks.flatMap((one) => mistakesIn(history, one)))],
     readsOutput: ofOutput.length > 0,
     goals: (evidence) => ofOutput.flatMap((one) => one.goals(evidence)),
-    checkers: checks.map(checkerOf),
+    checkers: checks.map((one) => ({ ...checkerOf(one), toleratesStalls: true })),
   };
 }
 
@@ -380,7 +381,11 @@ function checkerOf(check: Check): Checker<Evidence> {
           : 'the answers of all operations fit together',
       check: (evidence) =>
         judgeBothWays(name, factsOf(evidence).operations, (operations) =>
-          runCheck(name, check, operations, assertionsOfChecks(evidence)),
+          judgeWithGarbled(
+            name,
+            (some) => runCheck(name, check, some, assertionsOfChecks(evidence)),
+            operations,
+          ),
         ),
     };
   }
@@ -390,7 +395,11 @@ function checkerOf(check: Check): Checker<Evidence> {
     promise: `the operations have one order in which they behave like one ${model.name}`,
     check: (evidence) =>
       judgeBothWays('linearizability', factsOf(evidence).operations, (operations) =>
-        inModel(evidence, () => [checkModel(operations, model)]),
+        judgeWithGarbled(
+          'linearizability',
+          (some) => inModel(evidence, () => [checkModel(some, model)]),
+          operations,
+        ),
       ),
   };
 }

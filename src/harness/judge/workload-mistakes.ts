@@ -74,6 +74,19 @@ function neverSettled(entries: readonly HistoryEntry[]): readonly string[] {
   });
 }
 
+const isGarbled = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some(isGarbled)
+    : value === 'NaN' || value === 'Invalid Date';
+
+/** The answers that hold NaN or an invalid Date. If all answers of an operation do, that is its form, and none of them counts. */
+export function garbledAnswers(entries: readonly HistoryEntry[]): ReadonlySet<HistoryEntry> {
+  const answers = entries.filter(({ type }) => type === 'ok');
+  const garbled = new Set(answers.filter(({ value }) => isGarbled(value)));
+  const readable = new Set(answers.filter((one) => !garbled.has(one)).map(({ f }) => f));
+  return new Set([...garbled].filter(({ f }) => readable.has(f)));
+}
+
 /** Operations and values that the model accepts in no state, because they are not in its vocabulary. */
 function foreignWords(
   entries: readonly HistoryEntry[],
@@ -81,7 +94,8 @@ function foreignWords(
 ): readonly string[] {
   // A model of the workload's own may have the name of one of ours.
   if (model?.isBuiltIn !== true) return [];
-  for (const entry of entries) {
+  const garbled = garbledAnswers(entries);
+  for (const entry of entries.filter((one) => !garbled.has(one))) {
     const misfit = misfitOf(model.name, entry as Parameters<typeof misfitOf>[1]);
     if (misfit !== undefined) return [`the workload does not fit its check: ${misfit.why}`];
   }

@@ -35,9 +35,14 @@ test('the history names the class and the line of an error, and the log has its 
   expect(recording.output.filter(({ text }) => text.startsWith('overdraw threw'))).toHaveLength(1);
 });
 
+test('NaN is stored as an answer', async () => {
+  const { recording } = await runOf('nan');
+  expect(recording.problems).toEqual([]);
+  expect(recording.history.find(({ type }) => type === 'ok')).toMatchObject({ value: 'NaN' });
+});
+
 test.each([
   ['misspelt', /^The run proves nothing: .*exports no operation ad\. It has: add, /],
-  ['nan', /^The run proves nothing: .*nan returned what cannot be stored/],
   [
     'assert',
     /^Assertion broken: always\("the list is short"\) is false on node 1 at .* \(counter.ts:20\): {"count":5}/,

@@ -1,6 +1,7 @@
 /** What the functions of a user's workload return: it is judged as the history stores it. */
 
 import { expect, test } from 'vitest';
+import { checkSetFull, counterModel, transactionCheck } from '../../../../src/checker/index.ts';
 import { registerModel } from '../../../../src/checker/models/register.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
 import { defineWorkload } from '../../../../src/harness/define/define-workload.ts';
@@ -39,8 +40,6 @@ test('an answer that JSON does not show is a mistake', () => {
   const response = { status: 200, request: {} };
   response.request = { response };
   expect(() => recorded(response)).toThrow(/^read returned .* it contains itself; return plain/);
-  expect(() => recorded([1, Number.NaN])).toThrow('NaN');
-  expect(() => recorded(new Date('never'))).toThrow('an invalid Date');
   expect(() =>
     recorded(
       new Map<unknown, number>([
@@ -51,7 +50,6 @@ test('an answer that JSON does not show is a mistake', () => {
   ).toThrow('two keys');
   expect(() => recorded([Promise.resolve(1)])).toThrow('an `await` is missing');
   expect(() => recorded(() => 1)).toThrow('a function; return plain data');
-  expect(() => recorded(Number('five'))).toThrow(TypeError);
 });
 
 const entry = (type: 'invoke' | 'ok', f: string, value: unknown) => ({
@@ -71,6 +69,11 @@ test.each([
   [
     { parsers: [Number], oid: Number.NaN },
     { parsers: [null], oid: 'NaN' },
+  ],
+  [Number('five'), 'NaN'],
+  [
+    [1, Number.NaN, new Date('never')],
+    [1, 'NaN', 'Invalid Date'],
   ],
   [[new Error('no')], [{ error: 'Error: no' }]],
   [2n ** 60n + 1n, 2n ** 60n + 1n],
@@ -96,4 +99,75 @@ test('a Response is a mistake as the answer of a read, and harmless as that of a
     mistakesIn([entry('invoke', f, 5), entry('ok', f, value)], registerModel());
   expect(ofAnswer('read').join()).toContain('read returns a Response');
   expect(ofAnswer('write')).toEqual([]);
+});
+
+/** Judges operations that follow each other. Each is [f, request, answer]. */
+function judged(check, operations) {
+  const history = operations
+    .flatMap(([f, value, answer = value]) => [entry('invoke', f, value), entry('ok', f, answer)])
+    .map((one, index) => ({ ...one, index, time: index }));
+  const { checkers, mistakes } = defineWorkload(system, {
+    name: 'a',
+    draw: () => ({ f: 'read' }),
+    operations: {},
+    check,
+  });
+  return [...mistakes(history), ...checkers[0].check({ history }).map(({ verdict }) => verdict)];
+}
+
+const read = (list) => ['txn', [['r', 'x', null]], [['r', 'x', list]]];
+
+test.each([
+  [
+    'a register',
+    registerModel(),
+    [
+      ['write', 1],
+      ['read', null, 1],
+    ],
+    ['read', null, 'NaN'],
+  ],
+  [
+    'a counter',
+    counterModel(),
+    [
+      ['add', 1],
+      ['read', null, 1],
+    ],
+    ['read', null, 'NaN'],
+  ],
+  [
+    'a set',
+    checkSetFull,
+    [
+      ['add', 1],
+      ['read', null, [1]],
+    ],
+    ['read', null, [1, 'NaN']],
+  ],
+  [
+    'a list',
+    transactionCheck({ kind: 'list-append' }),
+    [['txn', [['append', 'x', 1]]], read([1])],
+    read('NaN'),
+  ],
+])('NaN among the answers of %s is a violation', (_, check, sound, garbled) => {
+  expect(judged(check, sound)).toEqual(['pass']);
+  expect(judged(check, [...sound, garbled])).toEqual(['violation']);
+});
+
+test('NaN is no violation where the check ignores it, or where no answer has the right form', () => {
+  expect(
+    judged(counterModel(), [
+      ['add', 1, 'NaN'],
+      ['add', 1],
+      ['read', null, 2],
+    ]),
+  ).toEqual(['pass']);
+  expect(
+    judged(counterModel(), [
+      ['add', 1],
+      ['read', null, 'NaN'],
+    ]),
+  ).toEqual([expect.stringContaining('does not fit its check'), 'unknown']);
 });
