@@ -78,6 +78,16 @@ describe('link proxy', () => {
     expect(dialler.text).toBe('back late');
   });
 
+  test('a link is used also if only the target sends', async () => {
+    const dialler = follow(connect({ host: '127.0.0.1', port }));
+    diallers.push(dialler);
+    await until('the target accepts', () => targets.length === 1);
+    expect(proxy.isUsed).toBe(false);
+    targets[0]?.socket.write('news');
+    await until('the dialler hears', () => dialler.text === 'news');
+    expect(proxy.isUsed).toBe(true);
+  });
+
   test('a cut forward stalls bytes and end of one direction only; the join resumes them in order', async () => {
     const { dialler, target } = await dial();
     proxy.cut('forward');

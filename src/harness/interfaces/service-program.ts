@@ -26,8 +26,8 @@ export type ServiceChange =
 /** What the faults of a service need. */
 export interface ServiceTarget {
   linkOf(node: number): ServiceLink;
-  /** Calls back with the nodes whose links have carried something so far. */
-  users(done: (nodes: readonly number[]) => void): void;
+  /** Calls back with the nodes whose links have carried something so far. `others` may have had other traffic with it, such as datagrams. */
+  users(done: (nodes: readonly number[], others?: readonly number[]) => void): void;
   change(change: ServiceChange, done: Done): void;
   /** Present if the links of a stopped service accept connections and end them, as a load balancer does. Now they refuse them. */
   refuse?(): void;

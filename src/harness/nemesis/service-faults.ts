@@ -143,7 +143,10 @@ export function serviceFault(name: string, fault: ServiceFault): FaultKind {
     name: `${name}-${fault}`,
     service: name,
     whyNoTraffic: (world, done) =>
-      serviceIn(world).users(({ length }) => done(length === 0 ? unused(name) : undefined)),
+      serviceIn(world).users((users, others = []) => {
+        if (users.length > 0 || (isOfServer && others.length > 0)) done(undefined);
+        else done(others.length > 0 ? undialled(name) : unused(name));
+      }),
     family: 'own',
     lane: 'client',
     needs: [],
@@ -218,6 +221,9 @@ function breakSteps(
 const unused = (name: string): string =>
   `no node used ${name} through the address that it was given`;
 
+const undialled = (name: string): string =>
+  `the faults of links act on TCP connections that a node has dialled, and ${name} had only other traffic`;
+
 /** Makes the round trips of the victims' links take so long. The greeting of a server that speaks first takes half of that. */
 function slowSteps(
   scene: Scene,
@@ -233,7 +239,7 @@ function slowSteps(
       for (const link of links) set(link, isOn);
       done();
     };
-  return whenUsed(scene, victims, {
+  return whenUsed(scene, victims, false, {
     evidence: `${name} ${isCut ? 'does not answer' : `takes ${tripMs} ms to answer`} through the link of node ${victims.join(', ')}`,
     start: setAll(true),
     heal: setAll(false),
@@ -254,7 +260,7 @@ function slowSteps(
 function stopSteps(scene: Scene, change: ServiceChange): Steps {
   const { name, service, nodes, world, params } = scene;
   let refusing: { cancel(): void } | undefined;
-  const steps: Steps = whenUsed(scene, nodes, {
+  const steps: Steps = whenUsed(scene, nodes, true, {
     evidence: `${name} does not serve`,
     start: (done) =>
       service.change(change, (error) => {
@@ -275,7 +281,7 @@ function stopSteps(scene: Scene, change: ServiceChange): Steps {
 
 function pauseSteps(scene: Scene): Steps {
   const { name, service, nodes } = scene;
-  return whenUsed(scene, nodes, {
+  return whenUsed(scene, nodes, true, {
     evidence: `${name} stands still`,
     start: (done) => service.change({ action: 'pause' }, done),
     heal: (done) => service.change({ action: 'resume' }, done),
@@ -284,11 +290,17 @@ function pauseSteps(scene: Scene): Steps {
 }
 
 /** A fault tests nothing if none of the nodes that it concerns uses the service. */
-function whenUsed({ name, service, world }: Scene, nodes: readonly number[], steps: Steps): Steps {
+function whenUsed(
+  { name, service, world }: Scene,
+  nodes: readonly number[],
+  isOfServer: boolean,
+  steps: Steps,
+): Steps {
   const { start } = steps;
   const untilNs = world.nowNs() + TRAFFIC_MS * 1e6;
   steps.start = (done) =>
-    service.users((users) => {
+    service.users((diallers, others = []) => {
+      const users = isOfServer ? [...diallers, ...others] : diallers;
       if (users.length === 0 && world.nowNs() < untilNs)
         return void world.schedule(100, () => steps.start(done));
       const evidence =

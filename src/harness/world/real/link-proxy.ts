@@ -63,8 +63,7 @@ interface Link {
 }
 
 export class LinkProxy {
-  /** A dialler has sent something other than a probe. */
-  isUsed = false;
+  #isUsed = false;
   readonly #probeBytes: Uint8Array;
   readonly #server: Server;
   readonly #targetHost: string;
@@ -107,6 +106,11 @@ export class LinkProxy {
       { allowHalfOpen: true, noDelay: true, pauseOnConnect: true },
       (socket) => this.#accept(socket),
     );
+  }
+
+  /** A connection that is not a probe has carried bytes. */
+  get isUsed(): boolean {
+    return this.#isUsed || [...this.#links].some(onlyListens);
   }
 
   /** Resolves with the port that stands for the target. */
@@ -274,7 +278,7 @@ export class LinkProxy {
     let delayedBytes = 0;
     source.on('data', (chunk: Buffer) => {
       if (link.isSevered) return reset(source);
-      this.isUsed ||= direction === 'forward' && !chunk.equals(this.#probeBytes);
+      this.#isUsed ||= direction === 'forward' && !chunk.equals(this.#probeBytes);
       link.tap?.bytes(direction, chunk);
       const passage = link.follow?.(direction, chunk);
       if (this.#isTaken(link, pipe, chunk, passage?.write)) return;
@@ -343,11 +347,16 @@ export class LinkProxy {
     );
     if (isStalling) return;
     if (link.dialler.destroyed && (link.target === undefined || link.target.destroyed)) {
+      this.#isUsed ||= onlyListens(link);
       this.#links.delete(link);
       link.tap?.closed();
     }
   }
 }
+
+/** A probe of a link always sends something. */
+const onlyListens = ({ dialler, target }: Link): boolean =>
+  dialler.bytesRead === 0 && (target?.bytesRead ?? 0) > 0;
 
 /** Node cannot reset a socket during its shutdown, and would leave it open. */
 function reset(socket: Socket): void {

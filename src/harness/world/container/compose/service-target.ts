@@ -12,6 +12,7 @@ import type { NodeFilter } from '../../real/node-filter.ts';
 import { OtherService } from './other-service.ts';
 
 const POLL_MS = 100;
+const GROUP_ADDRESS = /^(22[4-9]|23\d)\.|\.255$/;
 
 /** A port of the service that a node has dialled. */
 interface Use extends HostAndPort {
@@ -21,6 +22,8 @@ interface Use extends HostAndPort {
 export class ComposeTarget extends OtherService implements ServiceTarget {
   readonly #filters: readonly NodeFilter[];
   #uses: readonly Use[] = [];
+  /** The nodes that have had any packet with the service, or have sent one to a whole group. */
+  #partners: readonly number[] = [];
   /** The uses whose ports accepted connections before the last stop. */
   #served: readonly Use[] = [];
 
@@ -33,8 +36,13 @@ export class ComposeTarget extends OtherService implements ServiceTarget {
     this.#filters = filters;
   }
 
-  users(done: (nodes: readonly number[]) => void): void {
-    this.#answer(this.#findUses(), () => done(this.#uses.map(({ node }) => node)));
+  users(done: (nodes: readonly number[], others: readonly number[]) => void): void {
+    this.#answer(this.#findUses(), () =>
+      done(
+        this.#uses.map(({ node }) => node),
+        this.#partners,
+      ),
+    );
   }
 
   change(change: ServiceChange, done: Done): void {
@@ -99,6 +107,9 @@ export class ComposeTarget extends OtherService implements ServiceTarget {
     // A container that is down has no addresses.
     if (hosts.length === 0) return;
     const seen = await Promise.all(this.#filters.map((filter) => filter.destinations()));
+    this.#partners = seen.flatMap((own, index) =>
+      own.some(({ host }) => hosts.includes(host) || GROUP_ADDRESS.test(host)) ? index + 1 : [],
+    );
     this.#uses = seen.flatMap((own, index) =>
       own.flatMap(({ host, port }) =>
         port !== undefined && hosts.includes(host) ? { node: index + 1, host, port } : [],
