@@ -243,6 +243,30 @@ test('a service that a node dials gets the faults of `uses`, and one that none d
   expect(output).toMatch(/idle-\S+ (is|are) left out: no node used idle/);
 });
 
+test('multicast between nodes counts as traffic, and so do datagrams to a service', async () => {
+  const script = [
+    { fault: 'partition-one', target: 1, afterMs: 500, forMs: 100 },
+    { fault: 'metrics-pause', afterMs: 100, forMs: 100 },
+  ];
+  const common = `image: ${image}, volumes: ['.:/app:ro']`;
+  const { file } = project({
+    'node.cjs': `require('node:http').createServer((_, reply) => reply.end()).listen(8000);
+      const socket = require('node:dgram').createSocket('udp4').on('error', () => {});
+      socket.bind(5000, () => socket.addMembership('239.1.2.3'));
+      setInterval(() => socket.send('a', 5000, process.argv[2], () => {}), 50);`,
+    'umpire.mjs': TEST_FILE.replace("['n1']", "['n1', 'n2']").replace(
+      'pauseMs: 100',
+      `pauseMs: 100, script: ${JSON.stringify(script)}`,
+    ),
+    'compose.yaml': `services:
+  metrics: { ${common}, command: sleep 999 }
+  n1: { ${common}, command: node /app/node.cjs 239.1.2.3, expose: [8000] }
+  n2: { ${common}, command: node /app/node.cjs metrics, expose: [8000] }`,
+  });
+  const { output } = await runStack(file, '--concurrency 2', SECOND);
+  expect(output).toContain('met traffic: 1 metrics-pause, 1 partition-one');
+});
+
 test("the volumes of the user's container are refused", async () => {
   const name = `umpire-test-${randomUUID()}`;
   const { file, disk } = project({

@@ -34,6 +34,16 @@ test.each(['process', 'namespace'])(
   },
 );
 
+test.each(['simulation', 'namespace'])(
+  'the heal of a long partition waits for a connection that is kept, in the world %s',
+  async (world) => {
+    const options = `--workload peers-none --world ${world} --nodes 2 --concurrency 1 --time-limit 15s`;
+    const { output, verified } = await runStack(ECHOES, options);
+    expect(output).toContain('✓ PASS');
+    expect(verified()).toHaveLength(1);
+  },
+);
+
 test('a partition between real nodes that never talk does not count', async () => {
   const { output, exitCode } = await runStack(
     ECHOES,
@@ -66,5 +76,5 @@ test('a harness that stands still for longer than the limit of progress blames n
     setTimeout(() => child.kill('SIGCONT'), 3000);
   });
   const [code] = await once(child, 'close');
-  expect({ code, output }).toEqual({ code: 2, output: expect.stringContaining('stood still') });
+  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining('stood still') });
 });

@@ -22,6 +22,8 @@ export interface WorldFaults {
   readonly used?: UsedServices;
   /** The pairs of nodes that have talked to each other so far, apart from probes. Undefined if this host cannot see that. */
   usedLinks?(done: (links: readonly (readonly [number, number])[] | undefined) => void): void;
+  /** Has an entry for each connection whose last packets got no answer, with the number of its retransmissions so far. */
+  retransmissions?(done: (counts: ReadonlyMap<unknown, number>) => void): void;
   /** @deprecated Use `primitives`. */
   readonly missing: ReadonlyMap<Injection['action'], string>;
   /** @deprecated Use `primitives`. */

@@ -41,6 +41,7 @@ import {
 } from './faults.ts';
 import { Ledger, slotOf } from './ledger.ts';
 import { MIN_SERVING_LIMIT_MS } from './long-faults.ts';
+import { OldConnections } from './old-connections.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
 import { PlanClock } from './plan-clock.ts';
 import { playScript } from './play-script.ts';
@@ -117,6 +118,7 @@ export class Nemesis {
   phase: { readonly load: PlanPhase['load']; readonly silentUntilNs: number } | undefined;
   readonly #progress: ProgressWatch | undefined;
   readonly #reactions: Reactions;
+  readonly #oldConnections: OldConnections;
   readonly #plan: Plan;
   readonly #word: NodeWord;
   readonly #kinds: FaultKinds;
@@ -165,6 +167,11 @@ export class Nemesis {
       progress,
       hasCrashed: () => this.#crashes().length > 0,
     });
+    this.#oldConnections = new OldConnections(world, this.clock, () =>
+      this.#active.some(
+        ({ state, held, steps }) => state !== 'done' && (held.length > 0 || steps !== undefined),
+      ),
+    );
     const ofServices = faultsOfServices(kinds, system.compose !== undefined);
     if (ofServices.length > 0)
       this.failedStarts = new FailedStarts({
@@ -904,12 +911,16 @@ export class Nemesis {
       const expectations = undone.flatMap((item) => this.#ledger.afterHeal(item));
       const verified = (failures: readonly string[]): void => {
         if (failures.length === 0 && errors.length === 0) {
-          record.healVerified = this.#note(active, 'heal verified');
-        } else {
-          const text = [...errors, ...failures].join('; ');
-          record.evidence = `${record.evidence}; not healed: ${text}`;
-          this.#note(active, 'heal not verified', { evidence: text });
+          const faultMs = ((record.healed ?? 0) - (record.applied ?? 0)) / 1e6;
+          this.#oldConnections.awaitAfterHeal(faultMs, () => {
+            record.healVerified = this.#note(active, 'heal verified');
+            this.#finish(active);
+          });
+          return;
         }
+        const text = [...errors, ...failures].join('; ');
+        record.evidence = `${record.evidence}; not healed: ${text}`;
+        this.#note(active, 'heal not verified', { evidence: text });
         this.#finish(active);
       };
       const isWaived = (one: Expectation): boolean =>

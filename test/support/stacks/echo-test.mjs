@@ -54,8 +54,8 @@ const amongPeers = {
     return 'equal';
   },
 };
-const onPeers = (bug, fault) =>
-  workload(`peers-${bug}`, bug, { pauseMs: 20, progressMs: 2000, timeoutMs: 500, script: [{ fault, target: 1, forMs: 1500, params: { with: 'peers' } }] }, {
+const onPeers = (bug, fault, step = { forMs: 1500, params: { with: 'peers' } }) =>
+  workload(`peers-${bug}`, bug, { pauseMs: 20, progressMs: 2000, timeoutMs: 500, script: [{ fault, target: 1, ...step }] }, {
     ...amongPeers,
     program: ({ id, host, ports }, [, last]) => ({
       command: id === 1 ? node('echo-client.mjs', host, ports.http, ...last.dial.peer.split(':')) : node('echo.mjs', host, ports.peer),
@@ -70,6 +70,8 @@ export const workloads = [
   onPeers('whole-chunks', 'fragment'),
   onPeers('ignores-end', 'close'),
   onPeers('deaf', 'half-open'),
+  // TCP sends the lost request again after 6.2 s, and then after 12.6 s.
+  onPeers('none', 'partition-one', { forMs: 7000 }),
   workload('clients', 'none', { pauseMs: 20, timeoutMs: 1000, script: [...disturbing({ with: 'clients' }), { fault: 'sigterm', target: 1, forMs: 100 }] }),
   ...bugs.map((bug) => workload(bug, bug)),
   workload('cured', 'deaf', cured),

@@ -285,7 +285,7 @@ describe('the house is tidy', () => {
   // A new member needs two users. It belongs to an optional capability, unless every system needs it.
   test.each([
     ['System', 10, 54],
-    ['World', 14, 38],
+    ['World', 14, 39],
     ['Workload', 9, 33],
     ['FaultKind', 8, 32],
   ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {

@@ -13,7 +13,7 @@ export type AgentTask =
   | { readonly task: 'accept'; readonly from: string }
   /** Drops this share of the packets that come from an address. 0 ends it. */
   | { readonly task: 'lose'; readonly from: string; readonly percent: number }
-  | { readonly task: 'nft'; readonly commands: string }
+  | { readonly task: 'nft' | 'ss'; readonly args: readonly string[] }
   /** Delays the packets to a peer. 0 ends it. */
   | {
       readonly task: 'delay';
@@ -57,7 +57,7 @@ export interface AgentAnswer {
   readonly ask?: { readonly outcome: AskOutcome; readonly text: string };
   /** `relay`: the port of a new listener. */
   readonly port?: number | undefined;
-  /** `nft`: what it has printed. `capture-end`: why packets are missing. */
+  /** `nft`, `ss`: what it has printed. `capture-end`: why packets are missing. */
   readonly output?: string | undefined;
   /** The answer to `intercept`. */
   readonly number?: number;

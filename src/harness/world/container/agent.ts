@@ -213,7 +213,8 @@ async function carryOut(request: AgentRequest): Promise<Omit<AgentAnswer, 'id'>>
       return error === undefined ? {} : { error: `tc: ${error}` };
     }
     case 'nft':
-      return { output: (await promisify(execFile)('nft', [request.commands])).stdout };
+    case 'ss':
+      return { output: (await promisify(execFile)(request.task, request.args)).stdout };
     case 'send':
       for (const nonce of request.nonces) {
         hearing.send(nonce, HEARING_PORT, request.host);

@@ -69,7 +69,7 @@ export class ContainerAgent {
       own: this.addresses,
       harness: [gateway],
       probePort: HEARING_PORT,
-      nft: async (commands) => (await conversation.ask({ task: 'nft', commands })).output ?? '',
+      run: async (task, ...args) => (await conversation.ask({ task, args })).output ?? '',
       intercept: async (order) =>
         (await conversation.ask({ task: 'intercept', order })).number ?? 0,
     });

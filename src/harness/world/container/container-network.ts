@@ -25,6 +25,7 @@ type Done = (error?: string) => void;
 export class ContainerNetwork implements PeerNetwork {
   readonly breaks: ConnectionBreaks;
   readonly usedLinks: NonNullable<PeerNetwork['usedLinks']>;
+  readonly retransmissions: NonNullable<PeerNetwork['retransmissions']>;
   readonly #agents: ReadonlyMap<number, ContainerAgent>;
   readonly #electionPort: number;
   readonly #capture: Capture | undefined;
@@ -38,6 +39,7 @@ export class ContainerNetwork implements PeerNetwork {
     const filtered = filteredNetwork([...agents.values()].map(({ packetFilter }) => packetFilter));
     this.breaks = filtered.breaks;
     this.usedLinks = filtered.usedLinks;
+    this.retransmissions = filtered.retransmissions;
     this.#agents = agents;
     this.#electionPort = electionPort;
     this.#capture = capture;

@@ -66,6 +66,7 @@ export const nodePackage: HostPackage = {
     'ps',
     'ip',
     'tc',
+    'ss',
     'iptables',
     'nft',
     'tcpdump',

@@ -167,6 +167,7 @@ export class NamespaceNetwork implements PeerNetwork {
   readonly #filtered = filteredNetwork(this.#filters);
   readonly breaks: ConnectionBreaks = this.#filtered.breaks;
   readonly usedLinks = this.#filtered.usedLinks;
+  readonly retransmissions = this.#filtered.retransmissions;
 
   #addFilters(interceptorProgram: readonly string[] | undefined): void {
     for (const node of this.#nodes.keys()) {
@@ -178,7 +179,7 @@ export class NamespaceNetwork implements PeerNetwork {
           own: [this.addressOf(node)],
           harness: [this.harnessAddress],
           probePort: PROBE_PORT,
-          nft: (commands) => runTool([...launcher, 'nft', commands]),
+          run: (...command) => runTool([...launcher, ...command]),
           intercept: (task) => interceptor.carryOut(task),
         }),
       );

@@ -257,6 +257,10 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     );
   }
 
+  retransmissions(done: (counts: ReadonlyMap<unknown, number>) => void): void {
+    done(this.#site.network.retransmissions());
+  }
+
   protected probeMode(node: number, done: (result: ProbeResult) => void): void {
     this.#test.askMode(node, done);
   }

@@ -14,12 +14,14 @@ export const BREAKS_TABLE = 'ip umpire_breaks';
 export const TRAFFIC_TABLE = 'ip umpire_traffic';
 const DETOURS_TABLE = 'ip umpire_detours';
 
-/** The proxies listen from here on, above the ports that Linux gives to connections. */
+/** The proxies take free ports from here on, above those that Linux gives to connections. */
 export const FIRST_PROXY_PORT = 61_100;
-const PROXY_PORTS = `${FIRST_PROXY_PORT}-${FIRST_PROXY_PORT + 899}`;
 
 /** The marks of connections that get a reset at their next message, also after the heal. */
 const [DOOMED, DOOMED_AFTER_REQUEST, DOOMED_AFTER_REPLY] = [1, 2, 3];
+
+/** The end that has dialled a connection. No proxy changes it. */
+const DIALLER = 'ct original ip saddr . ct original proto-src';
 
 export interface Surroundings {
   /** The addresses of the node. */
@@ -61,19 +63,23 @@ function tableWith(table: string, blocks: Blocks): string {
   ].join('\n');
 }
 
-/** Collects the TCP ports that are dialled from and at the node, and the hosts that get its datagrams. */
+const ENDPOINTS = ['type ipv4_addr . inet_service', 'flags dynamic', 'size 800'];
+
+/** Collects the TCP ports that are dialled from and at the node, and the other address of each packet, also of a multicast. */
 export function trafficRules({ probePort }: Surroundings): string {
-  const dials = `tcp flags & (syn | ack) == syn tcp dport != { ${probePort}, ${PROXY_PORTS} } add @dialled { ip daddr . tcp dport }`;
-  const dynamic = ['flags dynamic', 'size 800'];
+  const hook = (name: string, device: string, other: string): readonly string[] => [
+    `type filter hook ${name} priority -150`,
+    `${device} "lo" return`,
+    'meta l4proto igmp return',
+    ...['sport', 'dport'].map((port) => `meta l4proto { tcp, udp } th ${port} ${probePort} return`),
+    `add @partners { ip ${other} }`,
+    'tcp flags & (syn | ack) == syn add @dialled { ip daddr . tcp dport }',
+  ];
   return tableWith(TRAFFIC_TABLE, {
-    'set dialled': ['type ipv4_addr . inet_service', ...dynamic],
-    'set sent': ['type ipv4_addr', ...dynamic],
-    'chain input': ['type filter hook input priority -150', `iifname != "lo" ${dials}`],
-    'chain output': [
-      'type filter hook output priority -150',
-      `oifname != "lo" ${dials}`,
-      `udp sport != ${probePort} add @sent { ip daddr }`,
-    ],
+    'set dialled': ENDPOINTS,
+    'set partners': ['type ipv4_addr', 'flags dynamic', 'size 65535'],
+    'chain input': hook('input', 'iifname', 'saddr'),
+    'chain output': hook('output', 'oifname', 'daddr'),
   });
 }
 
@@ -93,6 +99,7 @@ export function breakRules(
   ];
   const message = `ct mark ${DOOMED} tcp flags & psh != 0`;
   return tableWith(BREAKS_TABLE, {
+    'set silenced': ENDPOINTS,
     'chain fault': [],
     ...(order && faultChains(order, turn, surroundings)),
     'chain doomed': [
@@ -128,7 +135,10 @@ function faultChains(order: FilterOrder, turn: number, surroundings: Surrounding
   if (how === 'half-open' || needsProxy(order)) {
     const older =
       how === 'half-open'
-        ? each(`ct mark set ${DOOMED} counter drop`)
+        ? [
+            ...each(`meta l4proto tcp add @silenced { ${DIALLER} }`),
+            ...each(`ct mark set ${DOOMED} counter drop`),
+          ]
         : each(
             `ct status & dnat == 0 ct mark != ${DOOMED}-3 tcp flags & psh != 0 ct mark set ${DOOMED}`,
           );
@@ -196,6 +206,7 @@ const TRIAL_DETOURS = [{ host: '127.0.0.3', port: 2, proxyPort: FIRST_PROXY_PORT
 export const BREAK_TRIAL = [
   trafficRules(TRIAL),
   breakRules({ how: 'lose-reply', percent: 50, sides: ['clients', 'peers'] }, 1, TRIAL),
+  breakRules({ how: 'half-open', sides: ['clients'] }, 2, TRIAL),
   detourRules(TRIAL_DETOURS, TRIAL_DETOURS, TRIAL),
   ...[TRAFFIC_TABLE, BREAKS_TABLE, DETOURS_TABLE].map((table) => `delete table ${table}\n`),
 ].join('');

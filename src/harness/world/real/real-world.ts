@@ -98,6 +98,8 @@ export interface PeerNetwork {
   proxiesOf?(node: number): readonly LinkProxy[];
   /** See `World.usedLinks`. */
   usedLinks?(): Promise<readonly (readonly [number, number])[] | undefined>;
+  /** See `World.retransmissions`. Proxies pass their bytes on at the heal, so they need none. */
+  retransmissions?(): Promise<ReadonlyMap<string, number>>;
   cut(from: number, to: number, done: Done): void;
   join(from: number, to: number, done: Done): void;
   probe(from: number, to: number, done: (state: LinkState) => void): void;
@@ -570,6 +572,18 @@ export abstract class RealWorld extends ListingWorld implements World {
       void this.schedule(0, () => done(links));
     if (this.#options.system.library === undefined) done(undefined);
     else Promise.resolve(this.#network?.usedLinks?.()).then(answer, () => answer());
+  }
+
+  /** Only a user's system is examined. The checkers of other systems have their own rules for silent connections. */
+  retransmissions(done: (counts: ReadonlyMap<unknown, number>) => void): void {
+    const asked = this.#options.system.library && this.#network?.retransmissions?.();
+    if (asked === undefined) return void done(new Map());
+    const failed = (error: unknown): ReadonlyMap<string, number> => {
+      for (const listener of this.#isStopped ? [] : this.#problemListeners)
+        listener(`the connections could not be examined after a heal: ${messageOf(error)}`);
+      return new Map();
+    };
+    void asked.catch(failed).then((counts) => this.schedule(0, () => done(counts)));
   }
 
   addresses(): readonly NodeAddress[] {

@@ -345,6 +345,10 @@ export class Network {
     return this.#usedLinks.get(from)?.has(to) === true;
   }
 
+  retransmissions(): ReadonlyMap<Socket, number> {
+    return new Map([...this.#stalled].map((socket) => [socket, socket.backoff().count]));
+  }
+
   stall(socket: Socket, isStalled: boolean): void {
     if (isStalled) this.#stalled.add(socket);
     else this.#stalled.delete(socket);
@@ -633,17 +637,21 @@ export class Socket {
     this.#network.queue.after(delayUs, () => peer.pump());
   }
 
-  /** After a heal: stalled segments go on at the next retransmission after now. */
-  retransmit(): void {
-    if (this.#stalled.length === 0) return;
-    const { queue } = this.#network;
-    let stepUs = RETRANSMISSION_US;
+  /** How often its stalled segments have been sent again so far, and the time of the next retransmission. */
+  backoff(): { readonly count: number; readonly atUs: number } {
+    let [count, stepUs] = [0, RETRANSMISSION_US];
     let atUs = this.#stalledSinceUs + stepUs;
-    while (atUs < queue.nowUs) {
+    for (; atUs < this.#network.queue.nowUs; count++) {
       stepUs = Math.min(2 * stepUs, MAX_BACKOFF_US);
       atUs += stepUs;
     }
-    queue.at(atUs, () => {
+    return { count, atUs };
+  }
+
+  /** After a heal: stalled segments go on at the next retransmission after now. */
+  retransmit(): void {
+    if (this.#stalled.length === 0) return;
+    this.#network.queue.at(this.backoff().atUs, () => {
       if (this.#network.isBlocked(this.machine, this.remote)) return;
       this.#network.stall(this, false);
       for (const segment of this.#stalled.splice(0)) this.#arrive(segment);
