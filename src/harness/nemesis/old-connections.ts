@@ -11,7 +11,7 @@ const MIN_RETRANSMISSIONS = 3;
 const MIN_FAULT_MS = 1000;
 /** A reset may need two. If they get no answer either, the cause is the other end, and the checkers judge it. */
 const MORE_RETRANSMISSIONS = 2;
-const POLL_MS = 250;
+const POLL_MS = 500;
 
 export class OldConnections {
   readonly #world: World;
