@@ -36,7 +36,10 @@ export class OldConnections {
       done();
     };
     const look = (): void => {
-      if (world.retransmissions === undefined || this.#isFaultHeld()) return void finish();
+      if (world.retransmissions === undefined || this.#isFaultHeld()) {
+        finish();
+        return;
+      }
       world.retransmissions((counts) => {
         atHeal ??= [...counts].filter(([, count]) => count >= MIN_RETRANSMISSIONS);
         this.#mayBeStalled = atHeal.some(([connection, first]) => {

@@ -29,7 +29,7 @@ function project() {
   mkdirSync(dirname(library), { recursive: true });
   writeFileSync(library, '');
   const made = [];
-  const keep = (recipe, meanwhile = () => {}) =>
+  const keep = (recipe, meanwhile: () => unknown = () => {}) =>
     keptBundle(
       recipe,
       async (path) => {

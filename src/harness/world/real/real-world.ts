@@ -577,13 +577,13 @@ export abstract class RealWorld extends ListingWorld implements World {
   /** Only a user's system is examined. The checkers of other systems have their own rules for silent connections. */
   retransmissions(done: (counts: ReadonlyMap<unknown, number>) => void): void {
     const asked = this.#options.system.library && this.#network?.retransmissions?.();
-    if (asked === undefined) return void done(new Map());
     const failed = (error: unknown): ReadonlyMap<string, number> => {
       for (const listener of this.#isStopped ? [] : this.#problemListeners)
         listener(`the connections could not be examined after a heal: ${messageOf(error)}`);
       return new Map();
     };
-    void asked.catch(failed).then((counts) => this.schedule(0, () => done(counts)));
+    if (asked === undefined) done(new Map());
+    else void asked.catch(failed).then((counts) => this.schedule(0, () => done(counts)));
   }
 
   addresses(): readonly NodeAddress[] {

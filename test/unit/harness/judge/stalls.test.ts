@@ -49,7 +49,7 @@ test('checks of the order of events keep their verdict after a stall, with a not
 });
 
 test("a checker without the mark makes the run unknown, and none of ZooKeeper's has it", () => {
-  const checkers = workload.checkers.map(({ toleratesStalls: _, ...rest }) => rest);
+  const checkers = workload.checkers.map((one) => ({ ...one, toleratesStalls: undefined }));
   expect(judged({ checkers }).sentence).toMatch(/^Undecided: the harness itself stood still/);
   expect(judged({ checkers, maxLagMs: 900 }).verdict).toBe('pass');
   expect(zookeeperCheckers.filter((one) => one.toleratesStalls)).toEqual([]);
