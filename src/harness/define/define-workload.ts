@@ -92,19 +92,19 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
   readonly final?: readonly Final[];
   /**
    * Milliseconds that replicas get to catch up before `final`. If all final operations are called `read`, they are tried
-   * until the nodes agree, by default for at most 30,000. Otherwise the whole time passes, by default 2000. A model allows
-   * no lag, so there the default is 0.
+   * until the nodes agree, or have made no progress for this time, by default 30,000. Otherwise the whole time passes, by
+   * default 2000. A model allows no lag, so there the default is 0.
    */
   readonly catchUpMs?: number;
   /**
    * For systems that work in the background, such as queues. It takes the place of `catchUpMs`: the final reads are tried until
-   * `check` accepts their answers, for at most so many milliseconds.
+   * `check` accepts their answers, or the system has made no progress for so many milliseconds.
    */
   readonly settleMs?: number;
   /** Milliseconds after which an operation, also a final one, counts as unanswered. Default: 5000. */
   readonly timeoutMs?: number;
   /**
-   * While no fault is open, a node has to answer and a call has to end within so many milliseconds. Default: 60,000, or more for a
+   * While no fault is open, a node has to answer, also to each operation that it has served, and a call has to end within so many milliseconds. Default: 60,000, or more for a
    * long `timeoutMs` or `failoverMs`. `never` turns this check off.
    */
   readonly progressMs?: number | 'never';

@@ -15,13 +15,22 @@ import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
 import type { FactSource } from './faults.ts';
 import { Timeline } from './timeline.ts';
 
-/** A node has answered none of so many calls, or so many calls have not ended. */
+/** A node has answered none of so many calls, or of those of one operation, or so many calls have not ended. */
 export interface Stuck {
-  readonly what: 'node' | 'call';
+  readonly what: 'node' | 'operation' | 'call';
   readonly node: number;
   /** The index of the first invocation. */
   readonly first: number;
   readonly calls: number;
+}
+
+/** The wait before the final reads has reached its upper limit, although the system made progress. */
+export interface Unsettled {
+  readonly waitedMs: number;
+  /** The writes that arrived in this time. Without `missing`, the changes of the answers. */
+  readonly gained: number;
+  /** The writes that had not arrived, if a checker counts them. */
+  readonly missing?: number;
 }
 
 /** The values of the entries that the harness adds to a history beside the steps of faults, by their `f`. */
@@ -34,6 +43,7 @@ interface Notes {
   /** A fresh client sends a request to this node after a failover. */
   readonly 'old-leader': { readonly node: number };
   readonly stuck: Stuck;
+  readonly unsettled: Unsettled;
   readonly assertion: Assertion & { readonly node: number };
   /** The first fault of this kind that did not run, because its links had carried nothing. */
   readonly 'left-out': { readonly kind: string; readonly why: string };

@@ -164,6 +164,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       settleMs: 2 * cluster.tickTimeMs,
       timeoutMs: Math.max(
         60_000,
+        progressMs ?? 0,
         ...faults.flatMap(({ servingWithinMs }) => servingWithinMs ?? []),
       ),
       quietMs: workload.quietMs,

@@ -161,6 +161,8 @@ export interface FaultSteps {
   readonly isMissed?: boolean;
   /** The steps assume victims that serve, and may not change anything. So the nemesis looks at both before `start`. */
   readonly needsPreparation?: true;
+  /** `heal` starts a service. If `verify` stays true afterwards, the service is only late, and the verdict is `unknown`. */
+  readonly restartsService?: true;
   /** For each step; default: 30,000. */
   readonly timeoutMs?: number | undefined;
 }

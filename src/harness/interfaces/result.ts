@@ -26,6 +26,8 @@ export interface FaultRecord {
   readonly evidence: string;
   /** It found nothing to strike, such as a session. It is not verified then, and that is not an error. */
   readonly isMissed?: true;
+  /** It stopped a service, which started again but did not serve within the limit. */
+  readonly isStillStarting?: true;
   /** Why this fault of a disk did not meet the program, and what to do. It does not count as exercised then. */
   readonly whyUnmet?: string;
   /** Operations in flight or invoked while it held. */

@@ -74,11 +74,11 @@ export interface WorkloadPhases {
   readonly needsNewCluster?: boolean;
   /** Milliseconds without clients before the final phase: for systems that agree only after a while. */
   readonly quietMs?: number;
-  /** Before the final phase, these reads are repeated until all nodes give the same answers, for at most `withinMs`. */
+  /** Before the final phase, these reads are repeated until all nodes give the same good answers, or make no progress for `withinMs`. */
   readonly catchUp?: {
     readonly reads: readonly PlanOperation[];
     readonly withinMs: number;
-    /** They are repeated until the checkers accept their answers instead. */
+    /** The nodes need not agree, and may all rest for the whole time. */
     readonly isUntilAccepted?: true;
   };
   /** A node may refuse an operation of the final phase, as long as another node answers it. */

@@ -2,7 +2,10 @@
 import { formatTime } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
+import type { System } from '../interfaces/system.ts';
+import { injects } from '../nemesis/faults.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
@@ -10,7 +13,7 @@ export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
 const OMITTED_MAX = 6;
 
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
-export function faultNotes(evidence: Evidence): string[] {
+export function faultNotes(evidence: Evidence, system: System): string[] {
   const { plan, faults = [] } = evidence;
   const { omitted = [] } = plan;
   const more = omitted.length > OMITTED_MAX ? ' and more' : '';
@@ -22,7 +25,26 @@ export function faultNotes(evidence: Evidence): string[] {
           `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
         ]),
     ...leftOut(evidence),
+    ...(plan.phases === undefined ? [] : neverTried(evidence, system)),
   ];
+}
+
+/** The faults that a default run has only with a further member of the system. */
+function neverTried({ plan, isSimulated }: Evidence, system: System): string[] {
+  const { disk, clock, linkProbe, failover, image, compose } = system;
+  const lacks = (primitive: Primitive): boolean =>
+    !plan.faults.some(({ kind }) => injects(kind, primitive));
+  const hasPeers = plan.cluster.nodes > 1;
+  const gaps = {
+    'a power loss of a node (add `disk`)': isSimulated !== true && !disk && lacks('power-loss'),
+    'a wrong clock (add `clock`)': !(clock ?? image ?? compose) && lacks('set-clock'),
+    'a partition (as processes, nodes need `linkProbe`)':
+      isSimulated !== true && hasPeers && !linkProbe && lacks('cut'),
+    'a fault that lasts until a failover (add `role` or `failoverMs`)':
+      hasPeers && failover?.hasRoles === false && failover.timeMs === undefined,
+  };
+  const untried = Object.entries(gaps).flatMap(([text, isGap]) => (isGap ? text : []));
+  return untried.length === 0 ? [] : [`never tried: ${untried.join(', ')}`];
 }
 
 /** One line, unless no fault has counted. */

@@ -22,6 +22,7 @@ import type { FaultRecord, Goal, Verdict } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
 import type { ServiceEnd } from '../interfaces/used-services.ts';
 import type { Workload } from '../interfaces/workload.ts';
+import { SERVICE_START_MS } from '../nemesis/own-steps.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
@@ -31,9 +32,10 @@ import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
 import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
-import { nodeProgress } from './node-progress.ts';
+import { nodeProgress, unservedNotes } from './node-progress.ts';
 import { searchChecker } from './search.ts';
 import { stallReasons, unlessStalled } from './stalls.ts';
+import { unlessUnsettled } from './unsettled.ts';
 import { violationReasons } from './violation-text.ts';
 import { mayBeMisconfigured } from './workload-mistakes.ts';
 
@@ -128,6 +130,8 @@ function judgeRun(
   const { serviceEnds = [] } = recorded;
   const failed = serviceEnds.find(({ state }) => state === 'failed');
   if (failed !== undefined) return withoutService(plan, { ...recorded, faults }, failed);
+  const starting = faults.find(({ isStillStarting }) => isStillStarting === true);
+  if (starting !== undefined) return withLateService(plan, { ...recorded, faults }, starting);
   const mistakes = workload.mistakes?.(recorded.history) ?? [];
   // If servers ended by themselves, this is usually why no operation succeeded.
   const [exit] = mistakes.length === 0 ? [] : checkServersLived(recorded).anomalies;
@@ -187,10 +191,12 @@ function judgeRun(
   run([assertions], evidence);
   if (isSound && isReached) {
     run(system.causes, evidence);
+    const before = checks.length;
     run(workload.checkers, evidence);
+    checks.push(...checks.splice(before).map((result) => unlessUnsettled(result, evidence)));
     // A stuck node explains the missing answers, and its finding names the fault.
     if (hasClients && factsOf(evidence).notes('stuck').length === 0) run([answers], about);
-    run([nodeProgress], evidence);
+    run([nodeProgress], about);
     run(system.checkers, evidence);
   }
   if (isSound && plan.search === undefined) run(hasClients ? lives : [serversLived], about);
@@ -211,7 +217,12 @@ function judgeRun(
   if (verdict === 'violation') found.delete('not-exercised');
   const uncounted =
     verdict === 'pass'
-      ? [...faultNotes(evidence), ...assertionNotes(evidence), ...unreachedAssertions(goals)]
+      ? [
+          ...faultNotes(evidence, system),
+          ...unservedNotes(about),
+          ...assertionNotes(evidence),
+          ...unreachedAssertions(goals),
+        ]
       : [];
   const all = [
     ...found.values(),
@@ -261,6 +272,13 @@ function withoutService(plan: Plan, recording: Recording, { text }: ServiceEnd):
     sentence: sentenceOf('harness-error', [text], [], recording),
     reasons: [...new Set([text, ...ends]), ...exits, ...problems],
   };
+}
+
+/** No checker counts, as without that service. But it has not failed, and might have served a moment later. */
+function withLateService(plan: Plan, recording: Recording, { id, kind }: FaultRecord): Judgement {
+  const text = `the service was still starting ${SERVICE_START_MS / 1000} s after fault ${id} (${kind}): read its log, or run again on a less busy machine`;
+  const sentence = sentenceOf('unknown', [text], [], recording);
+  return { ...interrupted(plan, recording), sentence, reasons: [text] };
 }
 
 /** Returns the faults, each with the operations that were under way or invoked while it held. */

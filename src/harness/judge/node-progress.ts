@@ -1,44 +1,122 @@
-/** Reports the nodes and calls that were stuck while no fault was open. run/progress.ts has noted them during the run. */
+/**
+ * Reports the nodes, operations and calls that were stuck while no fault was open. run/progress.ts has noted them during the run.
+ * Without such a note, a pass still needs answers after the last heal.
+ */
 
 import { counted } from '../../base/counted.ts';
 import {
   type Checker,
+  type CheckResult,
   Findings,
   formatTime,
   type HistoryEntry,
 } from '../../checker/doors/results.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf, type Stuck } from '../facts/facts.ts';
+import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { nodesTaking } from '../interfaces/node-kinds.ts';
+import { requiredKinds, type Workload } from '../interfaces/workload.ts';
 import { faultName } from './losses.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
 /** The first call without an answer may begin a moment before the fault that hits it. */
 const IN_FLIGHT_NS = 0.1e9;
+const IF_REFUSAL =
+  'If the node rejects it by design, accept that error in `isRefusal`, or give the system `role`';
 
-export const nodeProgress: Checker<Evidence> = {
+interface Run {
+  readonly workload: Workload;
+  readonly evidence: Evidence;
+}
+
+export const nodeProgress: Checker<Run> = {
   name: 'node-progress',
-  promise: 'each node answers, and each call ends, while no fault is open',
+  promise:
+    'while no fault is open, each node answers, still serves its operations, and ends each call',
   property: 'Unavailable',
   layer: 'progress',
-  check(evidence) {
-    const { cluster, knobs } = evidence.plan;
+  check(run): readonly CheckResult[] {
+    const { evidence } = run;
+    const { knobs } = evidence.plan;
     if (knobs.progressMs === undefined) return [];
     const findings = new Findings();
-    findings.looked = cluster.nodes;
+    const answers = answersOf(run);
+    findings.looked = answers.tracks.filter(({ f }) => f === undefined).length;
     for (const { value, time } of factsOf(evidence).notes('stuck')) {
       findings.add({
-        kind: value.what === 'node' ? 'stuck-node' : 'stuck-call',
+        kind: `stuck-${value.what}`,
         message: describe(value, time, evidence),
         entries: [value.first],
         time,
         nodes: [value.node],
       });
     }
-    const good = `no node and no call was stuck for ${knobs.progressMs / 1000} s`;
-    return [findings.result('node-progress', 'nodes', good)];
+    const good = `each node with clients answered after the last heal, and nothing was stuck for ${knobs.progressMs / 1000} s`;
+    const result = findings.result('node-progress', 'nodes', good);
+    // A plan that was shrunk may have no calls.
+    if (result.verdict === 'not-exercised') return [];
+    const summary = result.verdict === 'pass' ? whatWasNotSeen(run, answers) : undefined;
+    return [summary === undefined ? result : { ...result, verdict: 'not-exercised', summary }];
   },
 };
+
+const answersOf = ({ workload, evidence }: Run): NodeAnswers =>
+  new NodeAnswers(workload, evidence.plan).follow(evidence.history);
+
+const errorsOf = ({ unanswered }: Track): string =>
+  errorsIn(unanswered.map(({ completion }) => completion));
+
+/** Returns the first answer that a pass needs and the history lacks. */
+function whatWasNotSeen({ workload, evidence }: Run, answers: NodeAnswers): string | undefined {
+  const { history, plan, faults = [] } = evidence;
+  const recoveryNs = factsOf(evidence).startOf('recovery');
+  if (recoveryNs === undefined) return undefined;
+  const healedNs = Math.max(0, ...faults.map(({ healed = 0 }) => healed));
+  const when = faults.length === 0 ? 'at the end' : 'after the last heal';
+  for (const track of answers.tracks) {
+    const { node, f, answeredNs, unanswered } = track;
+    const failed = unanswered.filter(({ invoke }) => invoke.time >= healedNs);
+    if (answeredNs >= recoveryNs) continue;
+    const none = `node ${node} answered none of ${counted(failed.length, 'call')}`;
+    if (f !== undefined) {
+      if (failed.length >= MIN_CALLS && !answers.isOfReplica(track))
+        return `${none} of ${f} ${when} (${errorsOf(track)}). ${IF_REFUSAL}`;
+    } else if (failed.length >= (answeredNs < healedNs ? 1 : MIN_CALLS)) {
+      const advice = answers.isOfReplica(track) ? '. If it is a replica, add a read' : '';
+      return `${none} ${when} (${errorsOf(track)})${advice}`;
+    } else if (answeredNs < healedNs) return `the clients of node ${node} had no calls ${when}`;
+  }
+  for (const f of requiredKinds(workload, plan)) {
+    const ends = history.filter((one) => one.f === f && one.type !== 'invoke');
+    const late = ends.filter(({ time }) => time >= recoveryNs);
+    const isOk = ({ type }: HistoryEntry): boolean => type === 'ok';
+    // A goal reports an operation that has never succeeded.
+    if (late.length < MIN_CALLS || late.some(isOk) || !ends.some(isOk)) continue;
+    return (
+      `none of ${counted(late.length, 'call')} of ${f} succeeded ${when} (${errorsIn(late)}). ` +
+      "If it may be refused for good, add progressMs: 'never' to the workload"
+    );
+  }
+  return undefined;
+}
+
+/** For a pass: the nodes and the writes of which it says nothing. */
+export function unservedNotes(run: Run): string[] {
+  const { plan } = run.evidence;
+  if (plan.knobs.progressMs === undefined) return [];
+  const { system } = run.workload;
+  const answers = answersOf(run);
+  const rejected = answers.tracks.filter(
+    (track) => track.f !== undefined && track.answeredNs < 0 && answers.isOfReplica(track),
+  );
+  const called = new Set(run.evidence.history.map(({ node }) => node));
+  const idle = nodesTaking('clients', system, plan.cluster.nodes).filter((one) => !called.has(one));
+  return [
+    ...rejected.map((track) => `node ${track.node} never served ${track.f} (${errorsOf(track)})`),
+    ...(idle.length === 0 ? [] : [`no client called node ${idle.join(', ')}: raise --concurrency`]),
+  ];
+}
 
 function describe({ what, node, first, calls }: Stuck, time: number, evidence: Evidence): string {
   const { history, plan } = evidence;
@@ -62,6 +140,13 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
       `If it may wait for ever, add mayHang: ['${invoke.f}'] to the workload`
     );
   }
+  const isOwn = (one: HistoryEntry): boolean =>
+    one.node === node && (what === 'node' || one.f === invoke.f);
+  const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
+  const since = `at ${formatTime(hitNs)}, ${cause(hitNs)}`;
+  const none = `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors})`;
+  if (what === 'operation')
+    return `node ${node} stopped serving ${invoke.f} ${since}, and ${none}. ${IF_REFUSAL}`;
   const ends = history.filter(
     (one) =>
       one.node !== undefined && one.time > calmNs && one.time <= time && one.type !== 'invoke',
@@ -69,11 +154,9 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
   const others = [...new Set(ends.map((one) => one.node))]
     .filter((other) => other !== node && !ends.some((one) => one.node === other && isAnswered(one)))
     .sort();
-  const errors = errorsIn(
-    history.slice(first).filter((one) => one.node === node && one.time <= time),
-  );
+  const hasAnswered = history.some((one) => isOwn(one) && one.time <= time && isAnswered(one));
   return (
-    `node ${node} stopped answering at ${formatTime(hitNs)}, ${cause(hitNs)}, and none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors}). ` +
+    `node ${node} ${hasAnswered ? `stopped answering ${since}, and` : 'never answered:'} ${none}. ` +
     (others.length === 0
       ? ''
       : `${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either. `) +

@@ -247,8 +247,9 @@ export class Nemesis {
     }
   }
 
-  /** In a plan with phases: a node has crashed or is stuck, so further faults cannot change the verdict. */
+  /** Further faults cannot change the verdict: a service is not back, or in a plan with phases a node has crashed or is stuck. */
   get isDecided(): boolean {
+    if (this.#active.some(({ record }) => record.isStillStarting)) return true;
     if (this.#plan.phases === undefined) return false;
     const excusedNs = this.#world.nowNs() - EXCUSE_MS * 1e6;
     return (
@@ -918,6 +919,7 @@ export class Nemesis {
           });
           return;
         }
+        if (errors.length === 0 && steps?.restartsService === true) record.isStillStarting = true;
         const text = [...errors, ...failures].join('; ');
         record.evidence = `${record.evidence}; not healed: ${text}`;
         this.#note(active, 'heal not verified', { evidence: text });

@@ -5,6 +5,8 @@ import type { World } from '../interfaces/world.ts';
 import { probeModes } from '../world/shared/ensemble.ts';
 
 export const STEP_TIMEOUT_MS = 30_000;
+/** A service may recover much data at its start, on a busy machine. */
+export const SERVICE_START_MS = 300_000;
 const RETRY_MS = 150;
 
 type Clock = Pick<World, 'schedule' | 'nowNs'>;

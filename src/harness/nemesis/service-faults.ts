@@ -15,6 +15,7 @@ import type { FaultTarget } from '../plan/plan.ts';
 import { gapOf } from '../world/shared/released-world.ts';
 import { disturbances, disturbing } from './connection-faults.ts';
 import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
+import { SERVICE_START_MS } from './own-steps.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
@@ -262,6 +263,8 @@ function stopSteps(scene: Scene, change: ServiceChange): Steps {
   let refusing: { cancel(): void } | undefined;
   const steps: Steps = whenUsed(scene, nodes, true, {
     evidence: `${name} does not serve`,
+    restartsService: true,
+    timeoutMs: SERVICE_START_MS,
     start: (done) =>
       service.change(change, (error) => {
         const evidence = change.action === 'kill' ? undefined : service.whyUnmet?.();

@@ -13,6 +13,7 @@ import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcom
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
 import type { World, WorldClient } from '../interfaces/world.ts';
+import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Pace } from './load.ts';
 import type { Progress as NodeProgress } from './progress.ts';
@@ -47,6 +48,9 @@ export interface RunnerOptions {
 /** The error of the last entry of a client that was killed. */
 export const CRASHED = 'crashed';
 
+/** Within the limit of progress, a silent node is asked by so many clients in turn. */
+const CLIENTS_PER_LIMIT = 3;
+
 /** Of one operation. */
 interface Progress {
   readonly invoke: HistoryEntry;
@@ -65,6 +69,8 @@ export class ClientRunner {
   #underWay = 0;
   /** An operation has ended the client. It is replaced when the others have ended too. */
   #isEnded = false;
+  /** The begin of the first operation since the last answer to this client. */
+  #silentNs: number | undefined;
   #owedMs = 0;
   #nextOp = 0;
   /** The operation that is under way. */
@@ -103,6 +109,7 @@ export class ClientRunner {
 
   #reopen(): void {
     this.#isEnded = false;
+    this.#silentNs = undefined;
     this.#client.drop();
     this.#memory.clear();
     this.#client = this.#open();
@@ -167,7 +174,12 @@ export class ClientRunner {
       if (progress.isDone) return;
       running.cancel();
       const error = limitMs === undefined ? 'timeout' : CANCELLED;
-      finish(progress.hasBegun ? { type: 'info', error } : { type: 'fail', error: 'NotConnected' });
+      const reason = workload.system.library && { reason: '`open` had not ended' };
+      finish(
+        progress.hasBegun
+          ? { type: 'info', error }
+          : { type: 'fail', error: 'NotConnected', ...reason },
+      );
     };
     const timeout = world.schedule(limitMs ?? plan.knobs.operationTimeoutMs, expire);
     this.#pending = { sinceNs: world.nowNs(), expire };
@@ -224,15 +236,19 @@ export class ClientRunner {
     const { type, value = op.value, error, problem: broken, ...facts } = ending;
     const { servers } = this.#options;
     const node = view.server ?? (servers.length === 1 ? servers[0] : undefined);
+    const marks = answerMarks(ending, workload);
+    const hasAnswer = type === 'ok' || (facts.isAnswered ?? marks.isAnswered) === true;
+    this.#silentNs = hasAnswer ? undefined : (this.#silentNs ?? invoke.time);
     const endsClient =
       view.state === 'lost' ||
+      this.#isSilentForLong() ||
       (type === 'info' && error === 'timeout' && workload.outlivesTimeouts !== true) ||
       workload.killsClient?.includes(op.f) === true;
     const completion = this.#record(op, invoke.process, {
       type,
       ...valueOf(facts.isVoid === true ? undefined : value),
       ...(error === undefined ? {} : { error }),
-      ...answerMarks(ending, workload),
+      ...marks,
       ...(node === undefined ? {} : { node }),
       ...(view.sessionId === 0n
         ? {}
@@ -246,6 +262,14 @@ export class ClientRunner {
     this.#processes.push(type === 'info' ? recorder.newProcess() : (invoke.process as number));
     this.#isEnded ||= endsClient;
     if (--this.#underWay === 0 && this.#isEnded) this.#reopen();
+  }
+
+  /** A client library may hang in `open`, or keep a dead connection. So a fresh client asks a node before that is called stuck. */
+  #isSilentForLong(): boolean {
+    const { plan, world, workload } = this.#run;
+    if (workload.system.library === undefined || this.#silentNs === undefined) return false;
+    const limitMs = (plan.knobs.progressMs ?? MIN_SERVING_LIMIT_MS) / CLIENTS_PER_LIMIT;
+    return world.nowNs() - this.#silentNs >= limitMs * 1e6;
   }
 
   /** Ends the session in good order. Without an answer it drops the client after `timeoutMs`. */

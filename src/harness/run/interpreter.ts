@@ -12,7 +12,7 @@ import type { TracedEvent } from '../../base/server-core.ts';
 import { FINAL_CLIENT_ID } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
 import { HistoryRecorder } from '../history/history.ts';
-import { isRefusal } from '../history/outcome.ts';
+import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
@@ -20,7 +20,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
-import { mayBeMisconfigured } from '../judge/workload-mistakes.ts';
+import { errorsIn, mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { Fork } from '../plan/fork.ts';
@@ -42,6 +42,8 @@ export interface RunStatus {
   readonly waitingFor: string | undefined;
   /** Operations that clients have begun. */
   readonly operations: number;
+  /** Set if operations have ended for a while, and none has succeeded. It has their errors. */
+  readonly errors?: string;
   /** Kinds of the faults that are open now. */
   readonly faults: readonly string[];
   /** Estimated time to the end of the run, without judging it. */
@@ -52,6 +54,8 @@ const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
 const FINAL_ATTEMPTS = 8;
 const FINAL_RETRY_MS = 500;
+/** After so long without a success, the status of a run has its errors. */
+const FAILING_MS = 3000;
 const LAG_POLL_MS = 250;
 const FAILOVER_POLL_MS = 100;
 const CLOSE_TIMEOUT_MS = 3000;
@@ -140,7 +144,7 @@ class Interpreter {
     this.#recorder = new HistoryRecorder(world, plan.clients.length);
     this.#journal = workload.system.journal?.(() => world.nowNs());
     const { system } = workload;
-    const site = { plan, world, system, recorder: this.#recorder, nemesis: () => this.#nemesis };
+    const site = { plan, world, workload, recorder: this.#recorder, nemesis: () => this.#nemesis };
     const { progressMs } = plan.knobs;
     const progress = progressMs === undefined ? undefined : new Progress(site, progressMs);
     this.#nemesis = new Nemesis(
@@ -175,7 +179,16 @@ class Interpreter {
 
   status(): RunStatus {
     const { entries } = this.#recorder;
+    const [startNs] = this.#workloadNs;
+    const isFailing =
+      startNs > 0 &&
+      this.#world.nowNs() - startNs > FAILING_MS * 1e6 &&
+      !entries.some(({ type }) => type === 'ok');
+    const errors = isFailing
+      ? errorsIn(entries.filter(({ process }) => process !== 'nemesis'))
+      : '';
     return {
+      ...(errors !== '' && { errors }),
       waitingFor: this.#waitingFor ?? (this.#isHealing ? undefined : this.#awaitedByNemesis()),
       operations: entries.filter(({ type }) => type === 'invoke').length,
       faults: this.#nemesis.open,
@@ -450,7 +463,7 @@ class Interpreter {
         servers: client.node === undefined ? this.#clientNodes : [client.node],
         startNs,
         firstProcess: index,
-        pace: paceOf(this.#world, nemesis, () => this.#isHealing),
+        pace: paceOf(this.#world, nemesis, () => this.#isHealing, this.#run.progress !== undefined),
       });
       this.#runners.push(runner);
       runner.work(client.ops, isOver, finish);
@@ -526,18 +539,21 @@ class Interpreter {
     const { sessionTimeoutMs } = this.#plan.knobs;
     const maxMs = Math.max(MAX_RECOVERY_MS, RECOVERY_TIMEOUTS * sessionTimeoutMs);
     const { progress } = this.#run;
-    const isPending = (): boolean =>
-      progress?.isPending(startNs) === true &&
-      this.#world.nowNs() < startNs + progress.waitMs * 1e6;
+    const resume = progress && this.#nemesis.clock.stop('answers after the last heal');
+    const elapsedMs = (): number => (this.#world.nowNs() - startNs) / 1e6;
+    const mayWait = (): boolean => progress?.isBroken === false && elapsedMs() < progress.waitMs;
+    const isPending = (): boolean => mayWait() && progress?.isPending(startNs) === true;
     const isOver = (): boolean => {
-      const elapsedMs = (this.#world.nowNs() - startNs) / 1e6;
-      if (elapsedMs < MIN_RECOVERY_MS || isPending()) return false;
-      if (elapsedMs >= maxMs || progress?.isBroken === true) return true;
-      return owedKinds.every((f) => this.#recorder.hasSucceeded(f, startIndex));
+      if (elapsedMs() < MIN_RECOVERY_MS || isPending()) return false;
+      if (progress?.isBroken === true) return true;
+      const lacking = owedKinds.filter((f) => !this.#recorder.hasSucceeded(f, startIndex));
+      if (mayWait() && progress?.lacksAnswers(startNs, lacking) === true) return false;
+      return elapsedMs() >= maxMs || lacking.length === 0;
     };
     const finish = (): void => {
       // A call may be open when the clients have no operations left.
       if (isPending()) return void this.#world.schedule(FINAL_RETRY_MS, finish);
+      resume?.();
       progress?.stop();
       this.#phase('final');
       const { quietMs = 0, crashes = 0 } = this.#plan.final;
@@ -667,11 +683,18 @@ class Interpreter {
       return;
     }
     const mayBeSilent = this.#workload.system.kindOf?.(sid, this.#nodes.length)?.progress === false;
+    // A node may be called here for the first time since its last start. It gets the limit of progress too.
+    const untilNs = this.#world.nowNs() + (this.#plan.knobs.progressMs ?? 0) * 1e6;
+    const mayWait = (ending: Ending): boolean =>
+      this.#world.nowNs() < untilNs &&
+      this.#run.progress?.isBroken === false &&
+      this.#unavailable.length + this.#problems.length === 0 &&
+      !(isRefusal(ending) || mayBeSilent);
     const attempt = (count: number): void =>
       runner.runOne(op, (ending) => {
         if (ending.type === 'ok') {
           this.#readAll(runner, ops, index + 1, sid, next);
-        } else if (count < FINAL_ATTEMPTS) {
+        } else if (count < FINAL_ATTEMPTS || mayWait(ending)) {
           this.#world.schedule(FINAL_RETRY_MS, () => attempt(count + 1));
         } else if (this.#workload.mayRefuseFinal === true && (isRefusal(ending) || mayBeSilent)) {
           this.#readAll(runner, ops, index + 1, sid, next);

@@ -15,7 +15,13 @@ export interface Pace {
   isBurst(): boolean;
 }
 
-export function paceOf(world: World, nemesis: Nemesis, isHealing: () => boolean): Pace {
+/** `awaitsProgress`: the run may wait for a long time after the last heal too. */
+export function paceOf(
+  world: World,
+  nemesis: Nemesis,
+  isHealing: () => boolean,
+  awaitsProgress: boolean,
+): Pace {
   const { clock } = nemesis;
   const phase = (): Nemesis['phase'] =>
     isHealing() || clock.waitingFor !== undefined ? undefined : nemesis.phase;
@@ -25,7 +31,7 @@ export function paceOf(world: World, nemesis: Nemesis, isHealing: () => boolean)
     isBurst,
     minPauseMs() {
       const { load, silentUntilNs = 0 } = phase() ?? {};
-      if (load !== 'light') return isHealing() ? 0 : clock.minPauseMs;
+      if (load !== 'light') return isHealing() && !awaitsProgress ? 0 : clock.minPauseMs;
       return Math.max(LIGHT_PAUSE_MS, (silentUntilNs - clock.nowNs()) / 1e6);
     },
     pauseMs(plannedMs) {

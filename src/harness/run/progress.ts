@@ -1,17 +1,17 @@
 /**
- * Watches whether each node answers and each call ends while no fault is open. It notes what is stuck in the history at once, because
- * the next restart would erase it. The checker `node-progress` reports these notes.
+ * Watches whether each node answers, still serves its operations, and ends each call while no fault is open. It notes what is stuck
+ * in the history at once, because the next restart would erase it. The checker `node-progress` reports these notes.
  *
  * Any open fault excuses all nodes, because a node may wait for a lock or a quorum of the others.
  */
 
 import type { HistoryEntry } from '../../checker/doors/results.ts';
-import { isAnswered } from '../facts/answered.ts';
 import type { Stuck } from '../facts/facts.ts';
+import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { primitives } from '../interfaces/primitives.ts';
-import type { System } from '../interfaces/system.ts';
+import type { Workload } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
 import { faultKindsOf, primitivesOf } from '../nemesis/faults.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
@@ -21,8 +21,6 @@ import type { Plan } from '../plan/plan.ts';
 const POLL_MS = 250;
 /** If the harness stands still for so long, the nodes may do so too. That excuses them like a fault. */
 const STALL_MS = 1000;
-/** Fewer calls may fail by chance. */
-const MIN_CALLS = 3;
 /** A node that has had no call for so much longer than a timeout has no clients left. */
 const IDLE_MS = 5000;
 
@@ -30,19 +28,8 @@ interface Site {
   readonly plan: Plan;
   readonly world: World;
   readonly recorder: HistoryRecorder;
-  readonly system: System;
+  readonly workload: Workload;
   nemesis(): Pick<Nemesis, 'records' | 'isDisturbing'>;
-}
-
-interface Ended {
-  readonly invoke: HistoryEntry;
-  readonly completion: HistoryEntry;
-}
-
-interface NodeProgress {
-  answeredNs: number;
-  /** The calls since its last answer. */
-  readonly unanswered: Ended[];
 }
 
 /** A client may use any node. The steps of a system's own fault may stop one. */
@@ -58,20 +45,26 @@ export class Progress implements ProgressWatch {
   readonly #limitMs: number;
   /** The kinds that may end a node or a client's connection without a sign for the client. */
   readonly #dropping: ReadonlySet<string>;
-  /** It has only the nodes that have answered once. The others may be described wrongly. */
-  readonly #nodes = new Map<number, NodeProgress>();
+  readonly #nodeAnswers: NodeAnswers;
   /** The calls that go on, by their invocation. A completion is there once the operation has timed out. */
   readonly #calls = new Map<HistoryEntry, HistoryEntry | undefined>();
   #disturbedNs = 0;
   #isOver = false;
 
   constructor(site: Site, limitMs: number) {
+    const { plan, workload } = site;
+    const { system } = workload;
     this.#site = site;
     this.#limitMs = limitMs;
-    this.waitMs = limitMs + MIN_CALLS * site.plan.knobs.operationTimeoutMs + IDLE_MS;
+    this.#nodeAnswers = new NodeAnswers(workload, plan);
+    this.waitMs = limitMs + MIN_CALLS * plan.knobs.operationTimeoutMs + IDLE_MS;
     // A call of a module ends with its node, and no fault of a link touches it.
-    const kinds = site.system.module === undefined ? [...faultKindsOf(site.system).values()] : [];
+    const kinds = system.module === undefined ? [...faultKindsOf(system).values()] : [];
     this.#dropping = new Set(kinds.filter(mayDropCalls).map(({ name }) => name));
+  }
+
+  get #answers(): NodeAnswers {
+    return this.#nodeAnswers.follow(this.#site.recorder.entries);
   }
 
   start(): void {
@@ -98,24 +91,43 @@ export class Progress implements ProgressWatch {
   }
 
   completed(invoke: HistoryEntry, completion: HistoryEntry): void {
-    const { node = 1, time } = completion;
-    const { system, plan } = this.#site;
-    if (system.kindOf?.(node, plan.cluster.nodes)?.progress === false) this.#calls.delete(invoke);
-    else if (isAnswered(completion)) this.#nodes.set(node, { answeredNs: time, unanswered: [] });
-    else this.#nodes.get(node)?.unanswered.push({ invoke, completion });
+    const { workload, plan } = this.#site;
+    const kind = workload.system.kindOf?.(completion.node ?? 1, plan.cluster.nodes);
+    if (kind?.progress === false) this.#calls.delete(invoke);
     if (this.#calls.has(invoke)) this.#calls.set(invoke, completion);
   }
 
   isPending(sinceNs: number): boolean {
     if (this.isBroken) return false;
+    const answers = this.#answers;
+    // A wait for each rare operation would make the run long, so only one that fails holds it up.
+    const isBehind = (track: Track): boolean =>
+      track.answeredNs < sinceNs &&
+      (track.f === undefined || track.unanswered.length > 0) &&
+      answers.isRequired(track) &&
+      this.#isAsked(track);
+    return (
+      answers.tracks.some(isBehind) || this.#openCalls().some(([invoke]) => invoke.time < sinceNs)
+    );
+  }
+
+  /**
+   * True until each node has answered since that time, also to each operation that its clients still call, and while they call an
+   * operation of `lacking`, which have not succeeded.
+   */
+  lacksAnswers(sinceNs: number, lacking: readonly string[]): boolean {
+    const answers = this.#answers;
+    return answers.tracks.some((track) => {
+      const isBehind = track.answeredNs < sinceNs && !answers.isOfReplica(track);
+      if (track.f === undefined) return isBehind;
+      return (isBehind || lacking.includes(track.f)) && this.#isAsked(track);
+    });
+  }
+
+  #isAsked({ answeredNs, unanswered }: Track): boolean {
     const { world, plan } = this.#site;
     const askedNs = world.nowNs() - (plan.knobs.operationTimeoutMs + IDLE_MS) * 1e6;
-    const isBehind = ({ answeredNs, unanswered }: NodeProgress): boolean =>
-      answeredNs < sinceNs && (unanswered.at(-1)?.completion.time ?? answeredNs) > askedNs;
-    return (
-      [...this.#nodes.values()].some(isBehind) ||
-      this.#openCalls().some(([invoke]) => invoke.time < sinceNs)
-    );
+    return (unanswered.at(-1)?.completion.time ?? answeredNs) > askedNs;
   }
 
   #openCalls(): readonly (readonly [HistoryEntry, HistoryEntry | undefined])[] {
@@ -126,27 +138,32 @@ export class Progress implements ProgressWatch {
 
   #look(): void {
     const { world, nemesis } = this.#site;
-    const limitMs = this.#limitMs;
+    const limitNs = this.#limitMs * 1e6;
     // A fault may begin and end between two looks.
     const calmNs = Math.max(
       this.#disturbedNs,
       ...nemesis().records.map(({ healed = 0 }) => healed),
     );
-    const dueNs = world.nowNs() - limitMs * 1e6;
+    const dueNs = world.nowNs() - limitNs;
     if (calmNs > dueNs) return;
-    for (const [node, { unanswered }] of this.#nodes) {
+    const answers = this.#answers;
+    for (const track of answers.tracks.filter((one) => answers.isRequired(one))) {
+      const { node, f, unanswered } = track;
       const calm = unanswered.filter(({ invoke }) => invoke.time >= calmNs);
       const spanNs = (calm.at(-1)?.completion.time ?? 0) - (calm[0]?.invoke.time ?? 0);
-      if (calm.length < MIN_CALLS || spanNs < limitMs * 1e6) continue;
-      const first = unanswered[0]?.invoke.index as number;
-      this.#note({ what: 'node', node, first, calls: unanswered.length });
+      if (calm.length < MIN_CALLS || spanNs < limitNs) continue;
+      const calls = { node, first: unanswered[0]?.invoke.index ?? 0, calls: unanswered.length };
+      if (f === undefined) this.#note({ what: 'node', ...calls });
+      // A node that is silent as a whole is reported soon.
+      else if (!this.isBroken && (answers.ofNode(node)?.answeredNs ?? 0) > dueNs + limitNs / 2)
+        this.#note({ what: 'operation', ...calls });
     }
     if (this.isBroken) return;
     const open = this.#openCalls().filter(([{ time }, completion]) => completion && time <= dueNs);
     const [invoke, completion] = open[0] ?? [];
     const node = completion?.node ?? 0;
     // A node that has answered nothing since then explains its open calls, and is reported soon.
-    const { answeredNs = 0, unanswered = [] } = this.#nodes.get(node) ?? {};
+    const { answeredNs = 0, unanswered = [] } = answers.ofNode(node) ?? {};
     if (invoke !== undefined && (answeredNs > dueNs || unanswered.length < MIN_CALLS))
       this.#note({ what: 'call', node, first: invoke.index, calls: open.length });
   }

@@ -36,8 +36,13 @@ export async function runForReal(
     let run = await new Promise<FinishedRun>((resolve) => {
       const settings = { now: () => Date.now(), commit, signal };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
+      let hasWarned = false;
       timer = setInterval(() => {
         const now = status();
+        if (now.errors !== undefined && !hasWarned) {
+          hasWarned = true;
+          progress.line(`No operation has succeeded so far: ${now.errors}`);
+        }
         const spentMs = performance.now() - startedMs;
         const share = spentMs / (spentMs + now.leftMs);
         progress.update(`${describeStatus(now)} · ${title}`, { share });

@@ -1,0 +1,135 @@
+/** When each node last answered, as a whole and for each kind of operation. A run and its judge both feed it the history. */
+
+import type { HistoryEntry } from '../../checker/doors/results.ts';
+import { NO_ANSWER_ERRORS } from '../history/outcome.ts';
+import { isReading, type Workload } from '../interfaces/workload.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { RoleSeen } from '../recording/recording.ts';
+import { isAnswered } from './answered.ts';
+
+/** Fewer calls may fail by chance. */
+export const MIN_CALLS = 3;
+
+export interface Call {
+  readonly invoke: HistoryEntry;
+  readonly completion: HistoryEntry;
+}
+
+/** The calls of one node: those of the operation `f`, or all. */
+export interface Track {
+  readonly node: number;
+  readonly f: string | undefined;
+  /** Negative before the first answer. */
+  answeredNs: number;
+  /** The calls since the last answer. */
+  unanswered: Call[];
+  /** A call has succeeded in the present role of the node. */
+  hasServed: boolean;
+}
+
+/** The call ended with an error of the system, and not with one of the network. */
+const isRejection = ({ completion: { type, error = '' } }: Call): boolean =>
+  type === 'info' && !NO_ANSWER_ERRORS.has(error);
+
+export class NodeAnswers {
+  readonly #takesProgress: (node: number) => boolean;
+  readonly #hasFinals: boolean;
+  readonly #tracks = new Map<string, Track>();
+  readonly #roles = new Map<number, RoleSeen>();
+  readonly #invokes = new Map<HistoryEntry['process'], HistoryEntry>();
+  readonly #movable = new Set<string>();
+  #read = 0;
+
+  constructor(workload: Workload, plan: Plan) {
+    const { kindOf } = workload.system;
+    this.#takesProgress = (node) => kindOf?.(node, plan.cluster.nodes)?.progress !== false;
+    this.#hasFinals = workload.final(plan.workloadParams).length > 0;
+  }
+
+  /** Reads the entries that were added to this history since the last call. */
+  follow(history: readonly HistoryEntry[]): this {
+    for (; this.#read < history.length; this.#read++) {
+      const entry = history[this.#read] as HistoryEntry;
+      if (entry.process === 'nemesis') {
+        if (entry.f === 'role' && entry.op === undefined) this.#noteRole(entry.value as RoleSeen);
+      } else if (entry.type === 'invoke') this.#invokes.set(entry.process, entry);
+      else this.#noteCall({ invoke: this.#invokes.get(entry.process) ?? entry, completion: entry });
+    }
+    return this;
+  }
+
+  /** The tracks of whole nodes come first. It is empty while no node has answered: the test may be described wrongly. */
+  get tracks(): readonly Track[] {
+    const all = [...this.#tracks.values()];
+    if (all.every(({ answeredNs }) => answeredNs < 0)) return [];
+    return all.sort((a, b) => Number(a.f !== undefined) - Number(b.f !== undefined));
+  }
+
+  ofNode(node: number): Track | undefined {
+    return this.#tracks.get(`${node}`);
+  }
+
+  /** True for writes that the node has not served in its role, and rejects as a replica does. */
+  isOfReplica({ node, f, hasServed, unanswered }: Track): boolean {
+    const last = unanswered.at(-1);
+    if (hasServed || last === undefined || !isRejection(last)) return false;
+    if (f !== undefined) return !isReading(f);
+    const role = this.#roles.get(node)?.role;
+    const hasReads = ['read', 'get'].some((read) => this.#tracks.has(`${node} ${read}`));
+    // Otherwise nothing could ever show that the node works.
+    return !hasReads && role !== 'leader' && (role === 'follower' || this.#hasFinals);
+  }
+
+  /**
+   * True if the track shows a violation once it has had no answer for the limit of progress. That is not certain for an operation
+   * which some node has rejected before it served it, because a leader may have changed unseen.
+   */
+  isRequired(track: Track): boolean {
+    const { f, hasServed } = track;
+    return f === undefined ? !this.isOfReplica(track) : hasServed && !this.#movable.has(f);
+  }
+
+  #noteRole(seen: RoleSeen): void {
+    const { node, role } = seen;
+    const before = this.#roles.get(node)?.role;
+    if (role === 'not-serving' || role === before) return;
+    this.#roles.set(node, before === undefined ? { ...seen, sinceNs: 0 } : seen);
+    if (before === undefined) return;
+    for (const track of this.#tracks.values()) {
+      if (track.node !== node) continue;
+      track.hasServed = false;
+      if (track.f !== undefined) track.unanswered = [];
+    }
+  }
+
+  #noteCall(call: Call): void {
+    const { invoke, completion } = call;
+    const { node = 1, type, time } = completion;
+    this.#invokes.delete(invoke.process);
+    if (!this.#takesProgress(node)) return;
+    const isInRole = invoke.time >= (this.#roles.get(node)?.sinceNs ?? 0);
+    for (const f of [undefined, invoke.f]) {
+      const track = this.#trackOf(node, f);
+      if (!isAnswered(completion)) {
+        track.unanswered.push(call);
+        continue;
+      }
+      // A node that has a new role is seen with it a moment later.
+      const isFirst = f !== undefined && type === 'ok' && track.answeredNs < 0;
+      if (isFirst && !isReading(f) && track.unanswered.filter(isRejection).length >= MIN_CALLS)
+        this.#movable.add(f);
+      track.answeredNs = time;
+      track.unanswered = [];
+      track.hasServed ||= type === 'ok' && isInRole;
+    }
+  }
+
+  #trackOf(node: number, f: string | undefined): Track {
+    const key = f === undefined ? `${node}` : `${node} ${f}`;
+    const known = this.#tracks.get(key);
+    if (known !== undefined) return known;
+    const track: Track = { node, f, answeredNs: -1, unanswered: [], hasServed: false };
+    this.#tracks.set(key, track);
+    return track;
+  }
+}

@@ -1,0 +1,32 @@
+/** If a system still made progress when the wait for it ended, its missing writes may only be late. */
+
+import { counted, formatCount } from '../../base/counted.ts';
+import type { CheckResult } from '../../checker/doors/results.ts';
+import { factsOf, type Unsettled } from '../facts/facts.ts';
+import type { Evidence } from '../interfaces/evidence.ts';
+
+/** Other anomalies, such as a duplicate, stay however long one waits. A function that asserts may mean either. */
+function mayBeLag({ verdict, loss, anomalies }: CheckResult): boolean {
+  const kinds = new Set(anomalies.map(({ kind }) => kind));
+  const isLoss = loss !== undefined || kinds.has('assertion-failed') || kinds.has('broken-always');
+  return verdict === 'violation' && isLoss && kinds.size === 1;
+}
+
+function describe({ waitedMs, gained, missing }: Unsettled): string {
+  const seconds = Math.round(waitedMs / 1000);
+  const rate = Number(((1000 * gained) / waitedMs).toPrecision(2));
+  const work =
+    missing === undefined
+      ? `the answers of the final reads had changed ${counted(gained, 'time')}`
+      : `${formatCount(gained)} late writes had arrived (${rate} a second), and ${formatCount(missing)} had not`;
+  return `the system still made progress ${seconds} s after the last operation: ${work}. Raise \`settleMs\` or \`pauseMs\` of the workload`;
+}
+
+/** Returns the result of a workload's checker, which is `unknown` if a longer wait might have changed it. */
+export function unlessUnsettled(result: CheckResult, evidence: Evidence): CheckResult {
+  const [note] = factsOf(evidence).notes('unsettled');
+  if (note === undefined || !mayBeLag(result)) return result;
+  const { loss: _, ...rest } = result;
+  const summary = `${describe(note.value)}. So far: ${result.summary}`;
+  return { ...rest, verdict: 'unknown', summary, anomalies: [] };
+}
