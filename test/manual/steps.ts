@@ -42,13 +42,15 @@ interface Mark {
   readonly text: string;
 }
 
-const MARK = /^(exit \d+|serves|given|numbers vary|shorter|large|not run|file)(?: `([^`]+)`)?: +(\S.*)$/;
+const MARK =
+  /^(exit \d+|serves|given|numbers vary|shorter|large|not run|file)(?: `([^`]+)`)?: +(\S.*)$/;
 const LOOKS_LIKE_A_COMMAND = /^(\$|npm|npx|node|umpire|curl|docker|git|apt-get) [\w-]/m;
 
 /** Throws if a mark is wrong, or if commands stand in a block that would not be run. */
 export function stepsIn(page: string, text: string): readonly Step[] {
   const blocks = blocksIn(text);
-  const marks = text.match(/^ *<!-- *(exit|serves|given|numbers|shorter|large|not run|file)\b/gm) ?? [];
+  const marks =
+    text.match(/^ *<!-- *(exit|serves|given|numbers|shorter|large|not run|file)\b/gm) ?? [];
   const steps = blocks.flatMap((block) => stepsOf(page, block));
   if (marks.length > blocks.flatMap(({ comments }) => comments).length) {
     throw new Error(`${page}: A mark must have one line, directly above its block.`);

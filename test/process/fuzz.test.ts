@@ -5,7 +5,12 @@ import { fuzz, problemsOf } from '../support/fuzz/fuzz.ts';
 import { sized } from '../support/setup/size.ts';
 
 test('malformed frames at any port do not disturb a good client', async () => {
-  const options = { ports: portNames, seed: 'f022', frames: sized(5000, 200_000), framesPerConnection: 500 };
+  const options = {
+    ports: portNames,
+    seed: 'f022',
+    frames: sized(5000, 200_000),
+    framesPerConnection: 500,
+  };
   const results = await fuzz(options);
   expect(results.map(({ port }) => port)).toEqual(portNames);
   for (const result of results) {

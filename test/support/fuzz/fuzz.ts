@@ -132,7 +132,11 @@ async function attack(
   const [earlyBytes, lateBytes] = [memory.slice(tenth, 2 * tenth), memory.slice(-tenth)].map(
     median,
   );
-  const isMeasured = frames >= MEMORY_MIN_FRAMES && earlyBytes !== undefined && lateBytes !== undefined && earlyBytes > 0;
+  const isMeasured =
+    frames >= MEMORY_MIN_FRAMES &&
+    earlyBytes !== undefined &&
+    lateBytes !== undefined &&
+    earlyBytes > 0;
   return {
     port: name,
     frames,

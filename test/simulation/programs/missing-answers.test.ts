@@ -1,0 +1,82 @@
+/** What a verdict says about answers that are missing or late. */
+import { expect, test } from 'vitest';
+import { simulateRow } from '../../support/controls/run.ts';
+
+const QUIET = { hasNoFaults: true, timeLimitMs: 3000, members: { progressMs: 8000 } };
+const restart = (fault, more) => ({ ...QUIET, script: [{ fault, afterMs: 4000, ...more }] });
+const throwing = (more) => ({ node: 2, how: 'throws', when: 'from the start', ...more });
+
+test.each([
+  [
+    { system: 'register', sabotage: throwing(), ...QUIET },
+    'violation',
+    /^Unavailable: node 2 never answered: none of \d+ calls .* × \w+: sabotage/,
+  ],
+  [
+    {
+      system: 'register',
+      sabotage: throwing({ f: 'write', when: 'after a restart' }),
+      ...restart('kill', { target: 2 }),
+    },
+    'violation',
+    /^Unavailable: node 2 stopped serving write at .*, after kill of node 2 .* × write: sabotage/,
+  ],
+  [
+    { system: 'register', sabotage: throwing({ f: 'read' }), ...QUIET },
+    'not-exercised',
+    /node 2 answered none of \d+ calls of read at the end \(\d+ × read: sabotage\)/,
+  ],
+  [
+    { system: 'register', leader: 'hidden', ...restart('kill-all') },
+    'not-exercised',
+    /node 1 answered none of \d+ calls of write after the last heal .* give the system `role`/,
+  ],
+  [
+    {
+      system: 'lock',
+      sabotage: { f: 'acquire', how: 'hangs', when: 'from some call on', node: 2 },
+      ...QUIET,
+      members: { progressMs: 8000, timeoutMs: 500 },
+    },
+    'violation',
+    /^Unavailable: node 2 stopped serving acquire .* × acquire: timeout/,
+  ],
+  [
+    { system: 'register', hangingOpens: 1000, ...QUIET },
+    'violation',
+    /node 2 never answered: .*NotConnected \(`open` had not ended\)/,
+  ],
+  [
+    { system: 'set', workMs: 4000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
+    'unknown',
+    /still made progress 300 s after .*: 7\d late writes had arrived \(0\.25 a second\), and \d+ had not/,
+  ],
+  [
+    { system: 'set', serviceStartMs: 400_000, ...restart('db-kill'), members: { pauseMs: 1000 } },
+    'unknown',
+    /^Undecided: the service was still starting 300 s after fault s1 \(db-kill\)/,
+  ],
+])('%j has the verdict %s', async (row, verdict, sentence) => {
+  expect(await simulateRow(row)).toMatchObject({
+    verdict,
+    sentence: expect.stringMatching(sentence),
+  });
+});
+
+test('a backlog that ends leaves only the true losses', async () => {
+  const sabotage = { node: 2, f: 'add', how: 'drops its effect', when: 'from some call on' };
+  const row = { system: 'set', sabotage, ...QUIET, isWriteOnly: true };
+  const lostWith = async (workMs) =>
+    (await simulateRow({ ...row, workMs })).checks.find(({ loss }) => loss).loss.lost;
+  expect(await lostWith(500)).toBe(await lostWith(0));
+});
+
+test('a pass names the writes, nodes and faults of which it says nothing', async () => {
+  const sabotage = throwing({ f: 'acquire' });
+  const row = { system: 'lock', sabotage, concurrency: 2, timeLimitMs: 3000 };
+  const { verdict, reasons } = await simulateRow(row);
+  expect(verdict).toBe('pass');
+  expect(reasons.join('\n')).toMatch(/^never tried: a wrong clock \(add `clock`\)/m);
+  expect(reasons.join('\n')).toMatch(/^node 2 never served acquire \(\d+ × acquire: sabotage/m);
+  expect(reasons).toContain('no client called node 3: raise --concurrency');
+});

@@ -1,0 +1,63 @@
+// Three correct systems: a replicated register, and on a service a set behind a queue and a lock. rows.ts describes a row.
+import { readFileSync } from 'node:fs';
+import { checkSetFull, mutexModel, registerModel } from 'umpire/checker';
+import { defineSystem, defineWorkload } from 'umpire/harness';
+import { service } from 'umpire/services';
+import { link } from './link.mjs';
+
+const here = (file) => `${import.meta.dirname}/${file}`;
+const SOURCES = ['register.mjs', 'journal.mjs', 'link.mjs', 'sabotage.mjs'];
+
+const asking = (f) => async ({ host, ports }) => {
+  const client = link(host, ports.client);
+  return await client.call(f).finally(client.close);
+};
+
+function register(environment, { image, stallMs, hangingOpens = 0, leader }) {
+  let [calls, opens] = [0, 0];
+  const system = defineSystem({
+    name: 'register',
+    ports: { client: 7000, peer: 7001 },
+    ...(image && { image }),
+    program: ({ id, host, ports }, all) => ({
+      command: ['node', image ? 'register.mjs' : here('register.mjs'), `${id}`, host, `${ports.client}`, `${ports.peer}`, ...all.map(({ dial }) => dial.peer)],
+      environment,
+      ...(image && { files: Object.fromEntries(SOURCES.map((name) => [name, readFileSync(here(name), 'utf8')])) }),
+    }),
+    open: ({ id, host, ports }) => (id === 2 && opens++ < hangingOpens ? new Promise(() => {}) : link(host, ports.client)),
+    close: (client) => client.close(),
+    clock: asking('now'),
+    ...(leader === 'stated' && { role: asking('role') }),
+    linkProbe: { port: 'peer', text: 'bye\n' },
+    disk: 'ordered',
+  });
+  const call = (client, { f, value }) => {
+    if (stallMs && ++calls === 10) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallMs);
+    return client.call(f, value);
+  };
+  const draw = (random, id) => (random.chance(500) ? { f: 'read' } : { f: 'write', value: id });
+  return [system, { draw, operations: { read: call, write: call }, check: registerModel() }];
+}
+
+function onService(environment, { serviceStartMs = 0 }) {
+  const db = service({ program: ({ host, port }) => ({ command: ['node', here('store.mjs'), host, `${port}`, `${serviceStartMs}`] }) });
+  return defineSystem({ module: here('client.mjs'), uses: { db }, environment });
+}
+
+const systems = {
+  register,
+  set: (environment, row) => [
+    onService(environment, row),
+    { draw: (random, id) => (random.chance(row.isWriteOnly ? 0 : 200) ? { f: 'read' } : { f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
+  ],
+  lock: (environment, row) => [
+    onService(environment, row),
+    { draw: (random, _, { client }) => ({ f: random.pick(['acquire', 'release']), value: client }), check: mutexModel() },
+  ],
+};
+
+export function control(row) {
+  const { sabotage, startMs, workMs, leader, system: name, script, members } = row;
+  const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader }) }, row);
+  return defineWorkload(system, { name, pauseMs: 150, ...definition, ...(script && { script }), ...members });
+}

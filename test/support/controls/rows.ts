@@ -1,0 +1,166 @@
+/**
+ * The two tables of controls. A row has the name of a system of control.mjs, and may have:
+ *
+ *   sabotage        `how` and `when` the operation `f`, or each one, goes wrong on `node`, or on each one
+ *   script          the faults. Without it and `hasNoFaults` they are those of a default run of `timeLimitMs`
+ *   members         further members of the workload
+ *   startMs         a node needs so long for each restart; `serviceStartMs` is the same for the service
+ *   workMs          the worker needs so long for each job
+ *   leader          only node 1 takes writes, and after a restart only node 2. `role` says so if this is `stated`
+ *   isWriteOnly     the set is read only at the end
+ *   stallMs         the harness stands still once for so long
+ *   hangingOpens    so many calls of `open` for node 2 never end
+ */
+import { prngStream } from '../../../src/base/prng.ts';
+import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
+import { SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
+
+const FAILURES = ['throws', 'hangs'];
+const OF_READS = [...FAILURES, 'returns nothing', 'returns an old value'];
+const OF_WRITES = [...FAILURES, 'drops its effect', 'repeats its effect'];
+/** A second `acquire` by its holder is refused, and a second `release` too. So they cannot repeat an effect. */
+const OF_LOCKS = [...FAILURES, 'drops its effect'];
+const operations = {
+  register: { read: OF_READS, write: OF_WRITES },
+  set: { read: OF_READS, add: OF_WRITES },
+  lock: { acquire: OF_LOCKS, release: OF_LOCKS },
+};
+const modes = {
+  'the default run': {},
+  'a quick look': { timeLimitMs: 10_000 },
+  'a script': { script: [{ fault: 'kill', target: 2, forMs: 500 }], timeLimitMs: 10_000 },
+  'no faults': { hasNoFaults: true, timeLimitMs: 10_000 },
+};
+const WHENS = ['from the start', 'from some call on', 'after a restart'];
+
+function* sabotages(system) {
+  for (const how of FAILURES) yield { node: 2, how };
+  for (const [f, ways] of Object.entries(operations[system]))
+    for (const how of ways)
+      yield* [
+        { node: 2, f, how },
+        { f, how },
+      ];
+}
+
+/** No history can tell this from a replica, which is in the other table. */
+const isLikeReplica = ({ node, f, how, when }) =>
+  node && f && f !== 'read' && how === 'throws' && when === WHENS[0];
+
+export const sabotageRows = Object.keys(operations).flatMap((system) =>
+  [...sabotages(system)].flatMap((kind) =>
+    WHENS.flatMap((when) =>
+      Object.entries(modes).flatMap(([mode, run]) => {
+        const sabotage = { ...kind, when };
+        if (when === WHENS[2] && mode === 'no faults') return [];
+        if (isLikeReplica(sabotage)) return [];
+        const { node, f, how } = kind;
+        const subject = [f, node ? `node ${node}` : 'each node'].filter(Boolean).join(' of ');
+        const traits = [system, mode, `${node && 'node'} ${f && 'operation'} ${when}`, how];
+        return {
+          title: `${system}: ${subject} ${how} ${when}, with ${mode}`,
+          traits,
+          system,
+          sabotage,
+          ...run,
+        };
+      }),
+    ),
+  ),
+);
+
+/** The shortest fault of a phase, and the longest that a run draws. */
+const LENGTHS_MS = [50, 60_000];
+const WORLDS = ['simulation', 'process', 'namespace', 'container'];
+
+/** The faults that a system of a test file cannot have anywhere. */
+export const WITHOUT_ROW = /^(none|members|client-.*)$/;
+
+/** docs/reference/faults.md has these limits. Modules do not run in containers. */
+function hasFault(world, system, { name, family }) {
+  if (world === 'container') return system === 'register' && family !== 'clock';
+  if (world === 'simulation') return family !== 'links' && !/disk|damage/.test(name);
+  return world === 'namespace' || name !== 'lossy-links';
+}
+
+/** A register that loses the disk of one node may forget a write. The nodes of the set keep nothing. */
+const faults = [
+  ...[...faultKinds.values()]
+    .filter(({ name }) => !WITHOUT_ROW.test(name))
+    .map((kind) => [kind.name.startsWith('damage') ? 'set' : 'register', kind]),
+  ...SERVICE_FAULTS.flatMap((name) =>
+    ['set', 'lock'].map((system) => [system, { name: `db-${name}` }]),
+  ),
+];
+
+export const faultRows = WORLDS.flatMap((world) =>
+  faults
+    .filter(([system, kind]) => hasFault(world, system, kind))
+    .flatMap(([system, { name }]) =>
+      LENGTHS_MS.map((forMs) => ({
+        title: `${system}: ${name} for ${forMs} ms in the world ${world}`,
+        traits: [name, `${system} ${forMs}`],
+        ...{ system, world, script: [{ fault: name, forMs }], timeLimitMs: 2000 },
+      })),
+    ),
+);
+
+const QUIET = { hasNoFaults: true, timeLimitMs: 5000 };
+const restart = (fault, afterMs = 1000) => ({
+  script: [{ fault, afterMs, forMs: 100 }],
+  timeLimitMs: 3000,
+});
+const replica = (f) => ({ node: 3, f, how: 'throws', when: WHENS[0] });
+
+export const troubleRows = [
+  ...Object.keys(operations).map((system) => ({ title: `${system}: the default run`, system })),
+  { title: 'a slow worker', system: 'set', workMs: 400, ...QUIET },
+  {
+    title: 'a worker that is slower than `settleMs`',
+    system: 'set',
+    workMs: 400,
+    members: { settleMs: 2000 },
+    ...QUIET,
+  },
+  { title: 'a slow start of a node', system: 'register', startMs: 40_000, ...restart('kill-all') },
+  {
+    title: 'a start that needs a longer `progressMs`',
+    system: 'lock',
+    startMs: 80_000,
+    members: { progressMs: 120_000 },
+    ...restart('kill-all'),
+  },
+  {
+    title: 'a slow start of the service',
+    system: 'set',
+    serviceStartMs: 50_000,
+    ...restart('db-kill'),
+  },
+  { title: 'an `open` that hangs', system: 'register', hangingOpens: 1, ...QUIET },
+  { title: 'a replica that rejects each write', system: 'register', sabotage: replica('write') },
+  {
+    title: 'a replica that gets only writes before the final read',
+    system: 'set',
+    sabotage: replica('add'),
+    isWriteOnly: true,
+  },
+  {
+    title: 'an old leader that rejects each write',
+    system: 'register',
+    leader: 'stated',
+    ...restart('kill-all', 5000),
+  },
+  { title: 'a stalled harness', system: 'register', stallMs: 1500, world: 'process', ...QUIET },
+].map((row) => ({ world: 'simulation', ...row }));
+
+/** Returns rows in which each of the `traits` occurs. The seed of the tests chooses them. */
+export function shareOf(rows, traitsOf = ({ traits }) => traits) {
+  const seen = new Set();
+  return prngStream(`${process.env.UMPIRE_TEST_SEED}`, 'controls')
+    .shuffle(rows)
+    .filter((row) => {
+      const before = seen.size;
+      for (const trait of traitsOf(row)) seen.add(trait);
+      return seen.size > before;
+    });
+}

@@ -1,0 +1,51 @@
+/** Runs a row of the tables of controls, and returns its result. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
+import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
+import { runSimulated } from '../../../src/harness/run/one-run.ts';
+import { RunDirectory } from '../../../src/harness/store/store.ts';
+import { inNewTurn } from '../../../src/harness/world/programs/simulate.ts';
+import { runDecided } from '../cli/command-line.ts';
+import { scratchFolder } from '../cli/releases.ts';
+import { simulatedWorkload } from '../programs/test-files.ts';
+
+const CONTROL = JSON.stringify(join(import.meta.dirname, 'control.mjs'));
+
+export function writeTestFile(folder, row) {
+  const file = join(folder, 'umpire.mjs');
+  const text = `import { control } from ${CONTROL};\nexport const workload = control(${JSON.stringify(row)});`;
+  writeFileSync(file, text);
+  return file;
+}
+
+export async function simulateRow(row) {
+  const file = writeTestFile(scratchFolder(), row);
+  const workload = await simulatedWorkload(file);
+  const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3 } = row;
+  const isOfSystem = (kind) =>
+    !/^client|slow-disk/.test(kind) && (workload.system.clock || !kind.startsWith('clock'));
+  const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
+  const plan = generatePlan({
+    ...{ workload, file, seed: '1', world: 'simulation', nodes: 3, concurrency, timeLimitMs },
+    ...{ nemesis: hasNoFaults ? [] : usual, hasPhases: !hasNoFaults },
+  });
+  const settings = { now: Date.now, commit: null };
+  return (await inNewTurn(() => runSimulated(plan, workload, settings))).result;
+}
+
+/** `folder` gets the test file and the store. */
+export async function runRow(row, folder) {
+  const argv = ['test', writeTestFile(folder, row), '--world', row.world, '--seed', '1'];
+  argv.push('--concurrency', '3', '--time-limit', `${row.timeLimitMs}ms`);
+  const { output } = await runDecided(folder, [
+    ...argv,
+    ...(row.hasNoFaults ? ['--nemesis', 'none'] : []),
+  ]);
+  try {
+    return new RunDirectory(join(folder, 'store/latest')).readResult();
+  } catch (cause) {
+    throw new Error(`The run has stored no result:\n${output}`, { cause });
+  }
+}

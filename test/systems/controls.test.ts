@@ -1,0 +1,39 @@
+/** The rows of the table of correct systems that need real nodes. They mostly wait, so several run at once. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { scratchFolder } from '../support/cli/releases.ts';
+import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
+import { faultRows, shareOf, troubleRows } from '../support/controls/rows.ts';
+import { runRow, writeTestFile } from '../support/controls/run.ts';
+import { sized } from '../support/setup/size.ts';
+
+const isReal = ({ world }) => world !== 'simulation';
+const underFaults = faultRows.filter(isReal);
+const share = shareOf(underFaults, ({ world, script }) => [world, script[0].forMs]);
+const rows = [...troubleRows.filter(isReal), ...sized(share, underFaults)];
+let sandbox: Promise<Sandbox> | undefined;
+
+describe.concurrent('a correct system passes', () => {
+  test.for(rows.map((row) => [row.title, row]))('%s', async ([, row], { expect, skip }) => {
+    const isInContainers = row.world === 'container';
+    skip(isInContainers && engineMissing !== undefined, engineMissing);
+    if (isInContainers) sandbox ??= openSandbox();
+    const image = isInContainers ? (await sandbox).images.base : undefined;
+    const folder = mkdtempSync(join(tmpdir(), 'umpire-control-'));
+    const { verdict, sentence } = await runRow({ ...row, image }, folder);
+    expect(verdict, `${sentence} (the run stays in ${folder})`).toBe('pass');
+    rmSync(folder, { recursive: true, force: true });
+  });
+});
+
+test('a run says early that nothing succeeds', async () => {
+  const folder = scratchFolder();
+  const sabotage = { how: 'throws', when: 'from the start' };
+  const file = writeTestFile(folder, { system: 'register', sabotage });
+  const options = '--world process --nodes 1 --nemesis none --time-limit 6s'.split(' ');
+  const { output } = await runUmpire(folder, ['test', file, ...options]);
+  expect(output).toMatch(/No operation has succeeded so far: \d+ × \w+: sabotage/);
+});
