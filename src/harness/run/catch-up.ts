@@ -18,6 +18,8 @@ import { canonicalJson, toJson } from '../plan/plan-hash.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 
 const RETRY_MS = 500;
+/** Each round may need a check of the whole history. So its pause grows to this share of the wait so far. */
+const PAUSE_SHARE = 0.1;
 const CLOSE_TIMEOUT_MS = 3000;
 const TRIAL_CLIENT_ID = 2000;
 /** Nodes that agree may all lag alike. Unless the workload expects that, they get so long to show it. */
@@ -79,7 +81,9 @@ export function awaitCatchUp(run: RunContext, nodes: readonly number[], done: ()
   };
   const read = (): void =>
     readEverywhere(run, nodes, reads, (trial) =>
-      isOver(trial) ? done() : world.schedule(RETRY_MS, read),
+      isOver(trial)
+        ? done()
+        : world.schedule(Math.max(RETRY_MS, PAUSE_SHARE * msSince(startNs)), read),
     );
   read();
 }

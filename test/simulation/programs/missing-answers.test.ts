@@ -49,7 +49,7 @@ test.each([
   [
     { system: 'set', workMs: 4000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
     'unknown',
-    /still made progress 300 s after .*: 7\d late writes had arrived \(0\.25 a second\), and \d+ had not/,
+    /still made progress 3\d\d s after .*: \d+ late writes had arrived \(0\.2\d a second\), and \d+ had not/,
   ],
   [
     { system: 'set', serviceStartMs: 400_000, ...restart('db-kill'), members: { pauseMs: 1000 } },

@@ -30,7 +30,7 @@ export async function start({ id, db: { host, port } }) {
     acquire: orRefused('acquire'),
     release: orRefused('release'),
   });
-  if (id === 1) work(db);
+  if (id === 1) void work(db);
 }
 
 export const add = (value) => operations.add(value);

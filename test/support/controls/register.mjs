@@ -44,7 +44,7 @@ const operations = {
   },
 };
 
-untilStarted().then(() => {
+void untilStarted().then(() => {
   serve(host, peerPort, replica);
   serve(host, clientPort, { ...sabotaged(Number(id), operations), now: () => Date.now(), role: () => (isFollower ? 'follower' : 'leader') });
 });

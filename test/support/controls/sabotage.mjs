@@ -38,7 +38,7 @@ export function sabotaged(id, operations) {
     return [
       f,
       (value) => {
-        if (++calls === GOOD_CALLS) mkdir('data/sabotaged', { recursive: true });
+        if (++calls === GOOD_CALLS) void mkdir('data/sabotaged', { recursive: true });
         const isDue = { 'from the start': true, 'from some call on': calls > GOOD_CALLS, 'after a restart': isRestarted };
         return (isDue[when] ? broken : operation)(value);
       },
