@@ -30,7 +30,7 @@ function project(name) {
 }
 const [here, there] = [project('here'), project('there')];
 
-async function umpire(folder, line, exitCode = 0, hasAllCores = undefined) {
+async function umpire(folder, line, exitCode = 0, hasAllCores = sized(false, true)) {
   const ended = await runUmpire(folder, line.split(' '), {}, hasAllCores);
   expect(ended.exitCode, ended.output).toBe(exitCode);
   return ended.output;
