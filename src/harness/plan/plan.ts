@@ -69,7 +69,7 @@ export interface PlanFault {
     readonly node?: number;
     readonly nth: number;
     readonly withinMs?: number;
-    /** It strikes so long after the event. Default: 0. */
+    /** It begins so long after the event. Default: 0. */
     readonly afterMs?: number;
   };
   /**

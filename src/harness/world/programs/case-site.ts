@@ -31,6 +31,7 @@ export interface CaseOptions {
   readonly odd?: ChooseResult | undefined;
   readonly watch?: WatchSegment;
   readonly windowBytes?: number | undefined;
+  readonly callbackLimitMs?: number;
 }
 
 const CALLBACK_LIMIT_MS = 10_000;
@@ -86,9 +87,9 @@ export class CaseSite extends Site {
 
   constructor(options: CaseOptions) {
     super({
+      callbackLimitMs: CALLBACK_LIMIT_MS,
       ...options,
       knobs: { networkLatencyMs: [0.1, 1], splitPerMille: 100 },
-      callbackLimitMs: CALLBACK_LIMIT_MS,
       patch: patchBelowOwnCode,
     });
   }
@@ -160,6 +161,7 @@ export class CaseSite extends Site {
     };
     this.renewLimit();
     const failure = this.drive(() => isDone || this.#failure !== undefined) ?? this.#failure;
+    if (this.isStarved) throw new ChoiceError(failure);
     demand(failure === undefined, failure ?? '');
   }
 }

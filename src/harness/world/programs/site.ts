@@ -43,9 +43,13 @@ export interface SiteOptions {
 const SLICE_MS = 100;
 /** Real time between the limit and the termination, in which the hooks are turned off. */
 const GRACE_MS = 400;
+/** A callback that had less than this share of its limit as processor time may only have been kept waiting. */
+const STARVED_SHARE = 0.1;
 /** A run goes on for so much simulated time after its first refusal. */
 const AFTER_REFUSAL_US = 5e6;
 const REFUSALS_MAX = 20;
+
+const processorMs = (): number => outside(() => process.cpuUsage().user) / 1000;
 
 function withPlace(what: string): string {
   const place = runningGuest() && outside(placeInProgram);
@@ -65,11 +69,14 @@ export class Site implements Surroundings {
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
   onTurn: Surroundings['onTurn'];
+  /** The watchdog has ended the run while this process hardly ran. That says nothing about the simulated code. */
+  protected isStarved = false;
   readonly #options: SiteOptions;
   /** Several processes may meet one refusal. It is listed for the first. */
   readonly #refusals = new Map<string, string>();
   #failure: string | undefined;
   #events = 0;
+  #processorMsAtSlice = 0;
 
   constructor(options: SiteOptions) {
     const { seed, knobs, aliases = new Map(), audit } = options;
@@ -121,6 +128,7 @@ export class Site implements Surroundings {
     try {
       patch(patches);
       while (!isOver()) {
+        this.#processorMsAtSlice = processorMs();
         this.hooks.deadlineMs = isInspected() ? Infinity : performance.now() + limitMs;
         if (endsWithin(limitMs + GRACE_MS, () => this.#slice(isOver))) continue;
         const culprit = runningGuest();
@@ -162,9 +170,13 @@ export class Site implements Surroundings {
 
   #failAsEndless(culprit: Guest | undefined): void {
     const { callbackLimitMs = STEP_LIMIT_MS } = this.#options;
+    const usedMs = Math.round(processorMs() - this.#processorMsAtSlice);
+    if (this.#failure === undefined) this.isStarved = usedMs < STARVED_SHARE * callbackLimitMs;
     this.fail(
       `${culprit?.options.name ?? 'the simulation'} did not return to its event loop for ${callbackLimitMs} ms of real time, ${this.#when()}`,
-      'Look for an endless loop, also of promises or ticks.',
+      this.isStarved
+        ? `It had only ${usedMs} ms of processor time: run again on a less busy machine, or look for a call that blocks.`
+        : 'Look for an endless loop, also of promises or ticks.',
     );
   }
 

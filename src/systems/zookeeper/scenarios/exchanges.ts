@@ -16,7 +16,7 @@ const inRounds = (steps: (atMs: number, isLast: boolean) => readonly ScriptStep[
   ).flat();
 
 /**
- * A server misses some transactions. When it is back, a fault strikes one end of its synchronization. In the last round the learner
+ * A server misses some transactions. When it is back, a fault meets one end of its synchronization. In the last round the learner
  * crashes early and the leader stays, so that the end of the run shows what the leader has kept of the transfer.
  */
 function brokenReturn(prng: Prng, atMs: number, isLast: boolean): ScriptStep[] {
@@ -43,7 +43,7 @@ function brokenReturn(prng: Prng, atMs: number, isLast: boolean): ScriptStep[] {
 function longTransfer(name: string, goal: string, settings: Partial<ClusterSpec>): Scenario {
   return {
     name,
-    why: 'A narrow window makes a synchronization take many round trips, and a fault strikes at any moment of it.',
+    why: 'A narrow window makes a synchronization take many round trips, and a fault begins at any moment of it.',
     // Their trees grow, and they send no value that would not pass the window in time.
     workloads: ['queue', 'registration', 'coordination', 'hot-standby'],
     nodes: [3, 3, 5],
