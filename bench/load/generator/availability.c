@@ -3,6 +3,8 @@
 #include <signal.h>
 
 enum { TIMEOUT_MS = 10000 };
+/* The writes before the kill are not measured, so a busy host may take its time. */
+enum { SETTLE_TIMEOUT_MS = 60000 };
 static const char PATH[] = "/probe";
 /* The leader is killed after so many seconds of writes. */
 static const double SETTLE_SECONDS = 1.5;
@@ -65,7 +67,8 @@ void run_failover(void) {
   Session session = {0};
   if (!connect_to(&session, 0, TIMEOUT_MS)) fail("cannot open a session");
   for (double until = now() + SETTLE_SECONDS; now() < until;) {
-    if (!call(&session, OP_SET)) fail("a write failed before the leader was killed");
+    session_request(&session, OP_SET, PATH, false, now());
+    if (!exchange(&session, SETTLE_TIMEOUT_MS)) fail("a write failed before the leader was killed");
   }
   if (kill(options.pids[options.server_count - 1], SIGKILL) != 0) fail("cannot kill the leader: %m");
   double killed_at = now(), deadline = killed_at + options.seconds;
