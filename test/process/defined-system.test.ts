@@ -297,7 +297,7 @@ describe('a mistake is a harness error that names it:', () => {
     ],
     'an answer that JSON does not show': [
       registerOn({}, { read: async () => new Date('never') }),
-      /the operation read failed: TypeError: read returned what .*: an invalid Date/,
+      /each answer of read is Invalid Date/,
     ],
     'operations that the model does not know': [
       defineWorkload(defineSystem(kv), {

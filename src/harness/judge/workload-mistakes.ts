@@ -31,6 +31,7 @@ export function mistakesIn(history: readonly HistoryEntry[], check: unknown): re
     ...unconverted(entries, model),
     ...unreturnedReads(entries),
     ...hiddenAnswers(entries),
+    ...neverConverted(entries),
   ];
 }
 
@@ -183,4 +184,15 @@ function hiddenAnswers(entries: readonly HistoryEntry[]): readonly string[] {
     if (name !== undefined) return [`${f} returns a ${name}: return its content as plain data`];
   }
   return [];
+}
+
+/** The checkers judge a garbled answer among sound ones. A read that has no other answer is probably converted wrongly. */
+function neverConverted(entries: readonly HistoryEntry[]): readonly string[] {
+  const reads = entries.filter(({ type, f }) => type === 'ok' && READING.test(f));
+  const isSound = ({ value }: HistoryEntry): boolean =>
+    typeof value !== 'string' || !isGarbled(value);
+  const sound = new Set(reads.filter(isSound).map(({ f }) => f));
+  const read = reads.find(({ f }) => !sound.has(f));
+  if (read === undefined) return [];
+  return [`each answer of ${read.f} is ${String(read.value)}: look at how it is converted`];
 }

@@ -169,5 +169,9 @@ test('NaN is no violation where the check ignores it, or where no answer has the
       ['add', 1],
       ['read', null, 'NaN'],
     ]),
-  ).toEqual([expect.stringContaining('does not fit its check'), 'unknown']);
+  ).toEqual([
+    expect.stringContaining('does not fit its check'),
+    expect.stringContaining('each answer of read is NaN'),
+    'unknown',
+  ]);
 });
