@@ -71,7 +71,7 @@ test('the short job has the seed of the sources until that seed has a verdict in
   expect(await seedOf('--job --budget 1ms --seed random', 'new')).not.toBe(own);
   expect(await seedOf('--full --budget 1ms', 'new')).not.toBe(own);
   expect(await seedOf('--job --budget 1ms', 'from the sources')).toBe(own);
-  const failing = '--job --zoo half-is-enough --fail-fast --shrink-budget 0';
+  const failing = '--job --zoo ack-before-flush --fail-fast --shrink-budget 0';
   expect(await seedOf(failing, 'from the sources', 1)).toBe(own);
   expect(await seedOf('--job --budget 1ms', 'new')).not.toBe(own);
 });
