@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { FAULT_GOAL } from '../../src/harness/judge/goals.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
@@ -16,6 +17,15 @@ const share = shareOf(underFaults, ({ world, script }) => [world, script[0].forM
 const rows = [...troubleRows.filter(isReal), ...sized(share, underFaults)];
 let sandbox: Promise<Sandbox> | undefined;
 
+const hasOnlyMissedFault = ({ checks, goals }) => {
+  const missed = goals.filter(({ isOwed, count }) => isOwed && count === 0);
+  return (
+    missed.length > 0 &&
+    missed.every(({ name }) => name.startsWith(FAULT_GOAL)) &&
+    checks.every(({ verdict }) => verdict === 'pass')
+  );
+};
+
 describe.concurrent('a correct system passes', () => {
   test.for(rows.map((row) => [row.title, row]))('%s', async ([, row], { expect, skip }) => {
     const isInContainers = row.world === 'container';
@@ -23,8 +33,9 @@ describe.concurrent('a correct system passes', () => {
     if (isInContainers) sandbox ??= openSandbox();
     const image = isInContainers ? (await sandbox).images.base : undefined;
     const folder = mkdtempSync(join(tmpdir(), 'umpire-control-'));
-    const { verdict, sentence } = await runRow({ ...row, image }, folder);
-    expect(verdict, `${sentence} (the run stays in ${folder})`).toBe('pass');
+    const result = await runRow({ ...row, image }, folder);
+    const expected = row.mayMiss && hasOnlyMissedFault(result) ? 'not-exercised' : 'pass';
+    expect(result.verdict, `${result.sentence} (the run stays in ${folder})`).toBe(expected);
     rmSync(folder, { recursive: true, force: true });
   });
 });

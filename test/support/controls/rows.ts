@@ -10,6 +10,7 @@
  *   isWriteOnly     the set is read only at the end
  *   stallMs         the harness stands still once for so long
  *   hangingOpens    so many calls of `open` for node 2 never end
+ *   mayMiss         on real nodes the fault may end before it meets an operation, and the verdict has to say so
  */
 import { prngStream } from '../../../src/base/prng.ts';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
@@ -100,6 +101,7 @@ export const faultRows = WORLDS.flatMap((world) =>
       LENGTHS_MS.map((forMs) => ({
         title: `${system}: ${name} for ${forMs} ms in the world ${world}`,
         traits: [name, `${system} ${forMs}`],
+        mayMiss: forMs === LENGTHS_MS[0],
         ...{ system, world, script: [{ fault: name, forMs }], timeLimitMs: 2000 },
       })),
     ),
