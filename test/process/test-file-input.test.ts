@@ -6,18 +6,25 @@ import { runDecided, runUmpire } from '../support/cli/command-line.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
 const HEAD = `import { always, sometimes } from 'umpire/assert';
-import { defineSystem, defineWorkload } from 'umpire/harness';
+import { defineFault, defineSystem, defineWorkload } from 'umpire/harness';
 const make = (name, members, ofSystem) => defineWorkload(defineSystem({ module: './app.mjs', ...ofSystem }), {
   name, draw: () => ({ f: 'ping' }), check() {}, ...members,
 });
 `;
-const SHORT = '--seed 1 --nodes 1 --concurrency 1 --nemesis none --time-limit 1s';
+const SHORT = '--seed 1 --concurrency 1 --nemesis none --time-limit 1s';
 
-function run(text: string, { app = '', world = 'process', start = runUmpire } = {}) {
+function run(text: string, { app = '', world = 'process', nodes = 1, start = runUmpire } = {}) {
   const folder = newFolder();
   writeFileSync(join(folder, 'umpire.mjs'), HEAD + text);
   writeFileSync(join(folder, 'app.mjs'), `export const ping = () => 1;\n${app}`);
-  return start(folder, ['test', 'umpire.mjs', '--world', world, ...SHORT.split(' ')]);
+  return start(folder, [
+    'test',
+    'umpire.mjs',
+    '--world',
+    world,
+    `--nodes=${nodes}`,
+    ...SHORT.split(' '),
+  ]);
 }
 
 const ONE = "export const workload = make('a');";
@@ -35,15 +42,26 @@ test.each([
   expect(await run(text)).toEqual({ exitCode: 64, output: expect.stringContaining(sentence) });
 });
 
-test('a workload may be exported twice, stray options get a warning, and a simulated check reaches its goal', async () => {
+test('a workload may be exported twice, stray options, faults and waits get a warning, and a simulated check reaches its goal', async () => {
   const { exitCode, output } = await run(
-    `export const workload = make('a', { check: () => sometimes(true, 'seen'), mustReach: ['seen'] });
+    `export const [listed, unlisted] = ['x', 'y'].map((name) => defineFault({ name, start() {}, verify: () => true }));
+    export const workload = make('a', { check: () => sometimes(true, 'seen'), mustReach: ['seen'], catchUpMs: 9 }, { faults: [listed] });
     export const workloads = [{ ...workload, name: 'b' }];
     export const option = { nodes: 5 }, runs = 3, helper = { nodes: 5, port: 1 };`,
     { world: 'simulation' },
   );
-  expect(output.match(/(?<=exports `)\w+/g)).toEqual(['option', 'runs']);
+  expect(output.match(/(?<=exports `)\w+/g)).toEqual(['option', 'runs', 'unlisted']);
+  expect(output).toContain('`catchUpMs` of the workload a is ignored');
   expect(exitCode).toBe(0);
+});
+
+test('a `linkProbe` that could verify no cut is refused', async () => {
+  const system = "{ ports: { client: 1, peer: 2 }, linkProbe: { port: 'peers', text: '' } }";
+  const { exitCode, output } = await run(`export const workload = make('a', {}, ${system});`, {
+    nodes: 2,
+  });
+  expect(output).toContain('`linkProbe` names the port "peers"');
+  expect(exitCode).toBe(5);
 });
 
 test('an assertion counts before the first client is open', async () => {

@@ -34,7 +34,7 @@ import {
 import { ProgramClient } from './program-client.ts';
 import { Refused } from './refused.ts';
 import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
-import { memberWarner } from './unknown-members.ts';
+import { memberWarner, warnOnce } from './unknown-members.ts';
 import { faultsOfUsed, withAccess } from './uses.ts';
 
 /** One node of a system under test, with its address and its ports. */
@@ -279,15 +279,12 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ...(client && { client: true }),
   });
   const warnOfProgram = memberWarner<NodeProgram>(`the program of ${name}`, programMembers);
-  let hasWarned = false;
   const isRefusal = (error: unknown): boolean => {
     const answer: unknown = definition.isRefusal?.(error);
-    if (answer && answer !== true && !hasWarned) {
-      hasWarned = true;
-      process.stderr.write(
-        `Warning: isRefusal of the system ${name} returned a value that is not true or false, which counts as false.\n`,
+    if (answer && answer !== true)
+      warnOnce(
+        `isRefusal of the system ${name} returned a value that is not true or false, which counts as false.`,
       );
-    }
     return answer === true;
   };
   const nodeOf = ({ node: id, host, ports: numbers, dial, call }: NodeAddress): Node<Port> =>

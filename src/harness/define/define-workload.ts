@@ -34,7 +34,7 @@ import { runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
 import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
-import { memberWarner } from './unknown-members.ts';
+import { memberWarner, warnOnce } from './unknown-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
 
 /** An operation as it is drawn. It is stored as JSON. */
@@ -261,6 +261,8 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     system,
     plan(params) {
       warn(definition);
+      if (catchUpMs && final.length === 0)
+        warnOnce(`\`catchUpMs\` of the workload ${name} is ignored, because it has no \`final\`.`);
       // A mistake in `kind` must not be reported as one of `draw`.
       nodesTaking('clients', system, params.nodes);
       const clients = drawnTwice(name, () => draw(params));

@@ -24,3 +24,10 @@ export function memberWarner<Definition extends object>(
     }
   };
 }
+
+const printed = new Set<string>();
+
+export function warnOnce(sentence: string): void {
+  if (!printed.has(sentence)) process.stderr.write(`Warning: ${sentence}\n`);
+  printed.add(sentence);
+}

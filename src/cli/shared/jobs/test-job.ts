@@ -1,6 +1,6 @@
 /** The job of `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
 
-import { faultKindsOf, type WorldName } from '../../../harness/doors/basics.ts';
+import { type FaultKind, faultKindsOf, type WorldName } from '../../../harness/doors/basics.ts';
 import { isInNamespaces, whyNoNamespaces } from '../../../harness/doors/running.ts';
 import { requireWorld } from '../../../harness/doors/simulation.ts';
 import { shellWord } from '../../../harness/doors/store.ts';
@@ -69,7 +69,7 @@ export async function testJob(
 ): Promise<Job> {
   const isZooKeeper = path === undefined && asked.connect !== undefined;
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
-  for (const line of file === undefined ? [] : strayOptions(file)) shell.progress.line(line);
+  for (const line of file === undefined ? [] : strayExports(file)) shell.progress.line(line);
   const given = withQuickLook(asked, file);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
@@ -170,15 +170,20 @@ function requestOf(
   return { ...request, nemesis, nodes: nodes.length, running };
 }
 
-/** Warnings for exports that look like options. They are not refused, because another file may import them. */
-function strayOptions({ path, options, others }: SystemFile): string[] {
+/** Warnings for exports that look like options, and for unlisted faults. They are not refused, because another file may import them. */
+function strayExports({ path, options, others, workloads }: SystemFile): string[] {
+  const listed = [...workloads.values()].flatMap(({ system }) => [...faultKindsOf(system).keys()]);
   const isStray = (name: string): boolean =>
     name !== 'workload' && Object.hasOwn(testOptions, name) && !Object.hasOwn(options, name);
   return Object.entries(others).flatMap(([name, value]) => {
     const members = typeof value === 'object' ? Object.keys(value ?? {}) : [];
     const isOption = isStray(name) && typeof value !== 'function';
+    const warning = `Warning: ${path} exports \`${name}\`, which is ignored.`;
+    const fault = value as Partial<FaultKind> | undefined;
+    if (fault?.family === 'own' && !listed.includes(`${fault.name}`))
+      return `${warning} Add the fault to \`faults\` of the system.`;
     return isOption || (members.length > 0 && members.every(isStray))
-      ? `Warning: ${path} exports \`${name}\`, which is ignored. Options belong in \`export const options = { … }\`.`
+      ? `${warning} Options belong in \`export const options = { … }\`.`
       : [];
   });
 }

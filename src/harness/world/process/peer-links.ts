@@ -3,6 +3,7 @@
 import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { System } from '../../interfaces/system.ts';
 import type { WireTap } from '../../messages/wire-tap/wire-tap.ts';
+import { HarnessError } from '../../support/harness-error.ts';
 import { DELAY_PROBE_MS, type LinkDefect } from '../real/bad-links.ts';
 import { LinkProxy } from '../real/link-proxy.ts';
 import { probeLink } from '../real/probes.ts';
@@ -36,6 +37,13 @@ export class PeerLinks implements PeerNetwork {
     const links: DirectedLink[] = [];
     // Without a probe no cut could be verified, so that nothing is gained by proxies.
     const [, ...names] = system.linkProbe === undefined ? [] : Object.keys(system.ports);
+    const { port } = system.linkProbe ?? {};
+    if (port !== undefined && peers.length > 1 && !names.includes(port))
+      throw new HarnessError(
+        'definition-invalid',
+        `\`linkProbe\` names the port ${JSON.stringify(port)}, at which the nodes do not dial each other`,
+        'Name one of `ports`, but not the first, which is that of the clients.',
+      );
     for (const { node: from } of peers) {
       for (const { node: to, ports } of peers) {
         if (to === from) continue;
