@@ -99,7 +99,10 @@ function judgeSetFull(
   const finalReads = operations.filter((one) => one.f === read && isMarkedFinal(one));
   const lost = new Set<Element>();
   const sizes: number[] = [];
-  for (const last of new Set([...answeredFinalReads(findings, finalReads), ...reads.slice(-1)])) {
+  const answered = answeredFinalReads(findings, finalReads);
+  // An earlier read may lag, so it cannot stand in for final reads that got no answer.
+  const newest = finalReads.length > 0 && answered.length === 0 ? [] : reads.slice(-1);
+  for (const last of new Set([...answered, ...newest])) {
     const missing = judgeLastRead(findings, elements, last);
     for (const element of missing) lost.add(element);
     sizes.push(missing.length);

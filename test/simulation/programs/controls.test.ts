@@ -19,6 +19,7 @@ describe('sabotage never passes', () => {
   test.for(titled(sized(shareOf(sabotageRows), sabotageRows)))('%s', async ([, row]) => {
     const { verdict, sentence } = await simulateRow(row);
     expect(verdict, sentence).not.toBe('pass');
+    expect(sentence).toMatch(row.sentence);
   });
 });
 

@@ -42,6 +42,16 @@ test.each([
     /^Unavailable: node 2 stopped serving acquire .* × acquire: timeout/,
   ],
   [
+    // The last reads that succeeded came before the worker had finished its jobs.
+    {
+      system: 'set',
+      sabotage: { f: 'read', how: 'throws', when: 'from some call on' },
+      ...{ ...QUIET, timeLimitMs: 10_000 },
+    },
+    'violation',
+    /^Unavailable: node \d stopped serving read/,
+  ],
+  [
     { system: 'register', hangingOpens: 1000, ...QUIET },
     'violation',
     /node 2 never answered: .*NotConnected \(`open` had not ended\)/,

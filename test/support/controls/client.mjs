@@ -18,10 +18,10 @@ async function work(db) {
 
 export async function start({ id, db: { host, port } }) {
   await untilStarted();
-  // Damage needs a file. Nothing reads this one.
-  appendFileSync('data/starts', 'started\n');
   const db = link(host, port);
   const orRefused = (f) => async (value) => {
+    // Damage needs a file that the workload has written. Nothing reads this one.
+    appendFileSync('data/calls', `${f}\n`);
     if (!(await db.call(f, value))) throw new Refused('no');
   };
   operations = sabotaged(id, {

@@ -2,6 +2,7 @@
  * The two tables of controls. A row has the name of a system of control.mjs, and may have:
  *
  *   sabotage        `how` and `when` the operation `f`, or each one, goes wrong on `node`, or on each one
+ *   sentence        the pattern of the verdict's sentence under that sabotage
  *   script          the faults. Without it and `hasNoFaults` they are those of a default run of `timeLimitMs`
  *   members         further members of the workload
  *   startMs         a node needs so long for each restart; `serviceStartMs` is the same for the service
@@ -48,6 +49,19 @@ function* sabotages(system) {
 const isLikeReplica = ({ node, f, how, when }) =>
   node && f && f !== 'read' && how === 'throws' && when === WHENS[0];
 
+/** The verdict has to name what the sabotage broke. An operation that never succeeds may also be a mistake of the test. */
+function sentenceFor(system, { f, how, when }) {
+  if (FAILURES.includes(how)) {
+    const mayNeverSucceed = f && (when === WHENS[0] || (f === 'release' && when === WHENS[2]));
+    return mayNeverSucceed
+      ? /^Unavailable|^The run did not test|^The run proves nothing: none of/
+      : /^Unavailable/;
+  }
+  if (system !== 'set') return /^Not linearizable/;
+  if (how === 'returns nothing') return /^Undecided: .*answers a list, not nothing/;
+  return how === 'repeats its effect' ? /^Duplicate/ : /^Acknowledged write lost/;
+}
+
 export const sabotageRows = Object.keys(operations).flatMap((system) =>
   [...sabotages(system)].flatMap((kind) =>
     WHENS.flatMap((when) =>
@@ -63,6 +77,7 @@ export const sabotageRows = Object.keys(operations).flatMap((system) =>
           traits,
           system,
           sabotage,
+          sentence: sentenceFor(system, sabotage),
           ...run,
         };
       }),
