@@ -55,6 +55,15 @@ test('a workload may be exported twice, stray options, faults and waits get a wa
   expect(exitCode).toBe(0);
 });
 
+test('a warning during a simulated run does not change its trace', async () => {
+  const app =
+    'let calls = 0; export function flaky() { if (++calls % 9 === 0) throw new Error(); }';
+  const text =
+    "export const workload = make('a', { draw: () => ({ f: 'flaky' }) }, { isRefusal: async () => false });";
+  const { exitCode, output } = await run(text, { app, world: 'simulation' });
+  expect([exitCode, output]).toEqual([0, expect.stringContaining('not true or false')]);
+});
+
 test('a `linkProbe` that could verify no cut is refused', async () => {
   const system = "{ ports: { client: 1, peer: 2 }, linkProbe: { port: 'peers', text: '' } }";
   const { exitCode, output } = await run(`export const workload = make('a', {}, ${system});`, {

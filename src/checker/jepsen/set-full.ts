@@ -239,9 +239,13 @@ function judgeLastRead(
     present === undefined
       ? 'it was never read, so it may also be stuck on its way, as a job in a queue can be'
       : `last seen by ${operationText(present)}`;
+  const lacksFinal = read.invoke.op !== undefined && !isMarkedFinal(read);
+  const advice = lacksFinal
+    ? ". No final read ran: add final: [{ f: 'read' }] to the workload"
+    : '';
   const message =
     `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
-    `and ${operationText(read)} does not list it; ${seen}`;
+    `and ${operationText(read)} does not list it; ${seen}${advice}`;
   const story = lost.slice(0, MAX_LISTED).map((one) => `lost: ${operationText(one.add)}`);
   if (lost.length > MAX_LISTED) {
     story.push(

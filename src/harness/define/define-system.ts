@@ -5,7 +5,7 @@
 
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
-import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
+import { CANCELLED, FAILED_ASSERTION, PROGRAM_FAILED } from '../history/outcome.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
@@ -22,6 +22,7 @@ import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
+import { isFailedAssertion } from './function-check.ts';
 import { moduleClient, originOf, requireStarted } from './module-client.ts';
 import {
   checkClient,
@@ -432,6 +433,8 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   // A module is the system under test, so its TypeError is no mistake of the test.
   const origin = originOf(error);
   if (origin !== undefined) return { code, isDefinite: false, reason: origin };
+  if (isFailedAssertion(error))
+    return { code: FAILED_ASSERTION, isDefinite: false, reason: firstLineOf(error) };
   return isMistake(error) ? undefined : { code, isDefinite: false };
 }
 
@@ -452,5 +455,8 @@ function codeOf(error: unknown): string {
     const { code } = cause as NodeJS.ErrnoException;
     if (typeof code === 'string') return code;
   }
-  return (messageOf(error).split('\n')[0] ?? '').slice(0, MAX_CODE_CHARACTERS) || 'error';
+  return firstLineOf(error);
 }
+
+const firstLineOf = (error: unknown): string =>
+  (messageOf(error).split('\n')[0] ?? '').slice(0, MAX_CODE_CHARACTERS) || 'error';

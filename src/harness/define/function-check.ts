@@ -1,4 +1,5 @@
 /** Runs a function of `check`. It either returns the results of checkers, or asserts and returns nothing. */
+import { promiseHooks } from 'node:v8';
 import { AssertionError } from '../../base/assert.ts';
 import { withoutColours } from '../../base/plain-text.ts';
 import {
@@ -10,10 +11,10 @@ import {
 } from '../../checker/doors/results.ts';
 import { anomalyOf } from '../judge/assertions.ts';
 import type { Assertion } from '../output/assertion-line.ts';
-import { withAssertions } from './own-assertions.ts';
+import { forbidBroken, withAssertions } from './own-assertions.ts';
 
 /** Node's `assert`, Chai and vitest throw the first kind, and Jest's `expect` the second. Our own assertions are about Umpire. */
-const isFailedAssertion = (error: unknown): error is Error =>
+export const isFailedAssertion = (error: unknown): error is Error =>
   error instanceof Error &&
   !(error instanceof AssertionError) &&
   (error.name === 'AssertionError' || 'matcherResult' in error);
@@ -30,6 +31,9 @@ export function runCheck(
   const before = assertions.length;
   const broken = (): Assertion[] =>
     assertions.slice(before).filter(({ state }) => state === 'broken');
+  // An assertion in an async callback would reject a promise that the check may never look at.
+  const promises: Promise<unknown>[] = [];
+  const stopHook = promiseHooks.onInit((promise) => void promises.push(promise));
   try {
     found = withAssertions(assertions, () => within(unseen, () => check(operations)));
   } catch (error) {
@@ -49,12 +53,16 @@ export function runCheck(
         anomalies,
       },
     ];
-  }
-  if (found instanceof Promise) {
-    found.catch(() => {});
-    throw new TypeError('it must not be async: read the data in an operation of `final`');
+  } finally {
+    stopHook();
+    for (const promise of promises) promise.catch(() => {});
   }
   if (broken().length > 0) return [brokenIn(common, broken())];
+  forbidBroken(assertions.slice(before));
+  if (found instanceof Promise || promises.length > 0)
+    throw new TypeError(
+      'it must not be async, and neither must its callbacks: read the data in an operation of `final`',
+    );
   const passed: CheckResult = {
     ...common,
     verdict: 'pass',
@@ -66,6 +74,10 @@ export function runCheck(
     .flat()
     .flatMap((one) => (one as Composed | undefined)?.results ?? (one as CheckResult))
     .map((one) => (typeof one === 'object' && one !== null ? { ...one } : one));
+  if (results.some((one) => typeof one !== 'object'))
+    throw new TypeError(
+      '`check` must return the results of checkers, or assert and return nothing',
+    );
   if (results.length === 0) throw new TypeError('it returned no result');
   const dropped = [...unseen].map(
     ({ verdict, summary = verdict }): CheckResult => ({

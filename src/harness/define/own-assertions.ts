@@ -23,4 +23,6 @@ export function withAssertions<T>(found: Assertion[], work: () => T): T {
 export function forbidBroken(found: readonly Assertion[], advice = ''): void {
   const broken = found.find(({ state }) => state === 'broken');
   if (broken !== undefined) throw new Error(describeBroken(broken) + advice);
+  const unread = found.find(({ state }) => state === 'unreadable');
+  if (unread !== undefined) throw new Error(`an assertion cannot be read: ${unread.message}`);
 }

@@ -1,5 +1,6 @@
 /** Warns of members that a definition has and the harness does not read. The compiler does not see files that `umpire test` loads. */
 import { nearest } from '../../base/nearest.ts';
+import { outside } from '../world/programs/guest.ts';
 
 /**
  * Returns a function that prints one warning for each unknown member, however often it is called. Call it when the
@@ -27,7 +28,8 @@ export function memberWarner<Definition extends object>(
 
 const printed = new Set<string>();
 
+/** In a simulation the warning is no output of the run, because a second run of the seed would lack it. */
 export function warnOnce(sentence: string): void {
-  if (!printed.has(sentence)) process.stderr.write(`Warning: ${sentence}\n`);
+  if (!printed.has(sentence)) outside(() => process.stderr.write(`Warning: ${sentence}\n`));
   printed.add(sentence);
 }

@@ -19,6 +19,9 @@ export interface Ending {
   readonly problem?: string;
 }
 
+/** The code of node:assert. The failed assertions of other libraries get it too. */
+export const FAILED_ASSERTION = 'ERR_ASSERTION';
+
 export const NETWORK_ERRORS: ReadonlySet<string> = new Set([
   ...['ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'EPIPE'],
   ...['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ENETDOWN', 'EADDRNOTAVAIL'],

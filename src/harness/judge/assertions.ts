@@ -2,11 +2,13 @@
 import { counted } from '../../base/counted.ts';
 import { type Anomaly, type Checker, formatTime } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
+import { FAILED_ASSERTION, unknownOutcomeOf } from '../history/outcome.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import { type Assertion, describeBroken } from '../output/assertion-line.ts';
+import { errorsIn } from './workload-mistakes.ts';
 
 const GOAL = 'assertion ';
 const LISTED_MAX = 20;
@@ -72,15 +74,24 @@ export const assertions: Checker<Evidence> = {
   },
 };
 
+/** A client may assert that a status is 200, which faults break. So a pass only mentions operations that failed in this way. */
+function thrownNotes({ history }: Evidence): string[] {
+  const errors = errorsIn(history.filter((one) => unknownOutcomeOf(one) === FAILED_ASSERTION));
+  const advice =
+    'That counts as "may have happened". For a violation, use `always` of umpire/assert';
+  return errors === '' ? [] : [`operations threw failed assertions: ${errors}. ${advice}`];
+}
+
 /** A line is only lost if it is overwritten between two readings of the file, so a pass just mentions it. */
 export function assertionNotes(evidence: Evidence): string[] {
-  return factsOf(evidence)
+  const overwritten = factsOf(evidence)
     .notes('assertion')
     .filter(({ value }) => value.state === 'overwritten')
     .map(
       ({ value }) =>
         `the file of assertions ${whereIs(value)} ${value.message} during the run, so lines may be missing`,
     );
+  return [...thrownNotes(evidence), ...overwritten];
 }
 
 export function assertionGoals({ mustReach = [] }: Workload, evidence: Evidence): Goal[] {

@@ -160,6 +160,6 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
     (others.length === 0
       ? ''
       : `${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either. `) +
-    "If a node may stay unavailable, add progressMs: 'never' to the workload"
+    `If it only needs longer, raise \`progressMs\` of the workload. If it may stay unavailable, give the system kind: (id) => ({ progress: id !== ${node} })`
   );
 }

@@ -52,6 +52,11 @@ test.each([
     /^Unavailable: node \d stopped serving read/,
   ],
   [
+    { system: 'set', workMs: 400, ...QUIET, members: { final: [] } },
+    'violation',
+    /^Acknowledged write lost: .* No final read ran/,
+  ],
+  [
     { system: 'register', hangingOpens: 1000, ...QUIET },
     'violation',
     /node 2 never answered: .*NotConnected \(`open` had not ended\)/,

@@ -49,7 +49,10 @@ export async function runAndPrintJob(
   await enterWorld(world ?? 'process');
   const where = world === undefined ? '' : ` in the world ${world}`;
   const other = isSeedGiven(options.seed) ? 'given' : 'new';
-  const origin = first === undefined ? other : 'from the sources; later jobs draw new ones';
+  const origin =
+    first === undefined
+      ? other
+      : 'from the sources; after a pass or a violation, jobs draw new ones';
   shell.progress.line(
     `Testing Umpire's ZooKeeper server ${readVersion()}${where}; seed ${seed} (${origin})`,
   );

@@ -64,6 +64,21 @@ describe('an assertion', () => {
     expect(write).not.toHaveBeenCalled();
   });
 
+  test.each([
+    [(all) => all.forEach(async () => assert.fail('lost')), /^Undecided: .*must not be async/],
+    [() => always(Promise.resolve(false), 'm'), /^Undecided: .*its condition is a promise/],
+    [() => always(() => false, 'm'), /^Undecided: .*its condition is a function/],
+    [() => always('it holds', false), /^Undecided: .*its message comes before its condition/],
+  ])('that could never fail is refused: %s', async (check, sentence) => {
+    expect(await sentenceOf({ check })).toMatch(sentence);
+  });
+
+  test('of node:assert in an operation is named by a pass', async () => {
+    const add = (_, { value }) => assert(value % 9 > 0, 'it is odd');
+    const { result } = await run({ operations: { add } });
+    expect(result.reasons.join()).toMatch(/add: ERR_ASSERTION \(it is odd\).*use `always`/);
+  });
+
   test('in a model or in draw is a mistake if it is broken', async () => {
     const check = defineModel({ name: 'own', init: 0, step: () => always(false, 'it holds') ?? 0 });
     expect(await sentenceOf({ check })).toMatch(
