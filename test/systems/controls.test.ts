@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { FAULT_GOAL } from '../../src/harness/judge/goals.ts';
+import { whyNoTool } from '../../src/harness/world/namespace/link-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
@@ -13,7 +14,12 @@ import { sized } from '../support/setup/size.ts';
 
 const isReal = ({ world }) => world !== 'simulation';
 const underFaults = faultRows.filter(isReal);
-const share = shareOf(underFaults, ({ world, script }) => [world, script[0].forMs]);
+/** Many kernels lack that module, and CI allows no skip. */
+const needsNetem = ({ world, script }) => world === 'container' && script[0].fault === 'slow-links';
+const share = shareOf(
+  underFaults.filter((row) => !needsNetem(row)),
+  ({ world, script }) => [world, script[0].forMs],
+);
 const rows = [...troubleRows.filter(isReal), ...sized(share, underFaults)];
 let sandbox: Promise<Sandbox> | undefined;
 
@@ -29,6 +35,10 @@ const hasOnlyMissedFault = ({ checks, goals }) => {
 describe.concurrent('a correct system passes', () => {
   test.for(rows.map((row) => [row.title, row]))('%s', async ([, row], { expect, skip }) => {
     const isInContainers = row.world === 'container';
+    skip(
+      needsNetem(row) && whyNoTool('netem') !== undefined,
+      'it needs the kernel module sch_netem',
+    );
     skip(isInContainers && engineMissing !== undefined, engineMissing);
     if (isInContainers) sandbox ??= openSandbox();
     const image = isInContainers ? (await sandbox).images.base : undefined;
