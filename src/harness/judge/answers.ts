@@ -4,6 +4,7 @@ import { nodeWord } from '../../base/node-word.ts';
 import {
   type CheckResult,
   Findings,
+  field,
   formatTime,
   type Operation,
 } from '../../checker/doors/results.ts';
@@ -197,7 +198,11 @@ export function checkAnswers(
     isTrusted ? asked.flatMap(({ invoke }) => invoke.client ?? []) : [],
   )) {
     const own = asked.filter(({ invoke }) => invoke.client === client);
-    if (!isStarved(own)) continue;
+    // The first operation may only report that the session has expired during a fault. It was no attempt then.
+    const first = own[0]?.completion;
+    const hasExpired = first?.type === 'fail' && field(first, 'endsClient') === true;
+    const attempts = hasExpired && !isAnswered(first) ? own.slice(1) : own;
+    if (!isStarved(attempts)) continue;
     report(
       'client-without-answers',
       own,
