@@ -120,12 +120,13 @@ function judgeSetFull(
     const fate = lost.has(element) ? 'lost' : fateOf(element);
     counts[fate]++;
     if (fate === 'neverRead') unread.push(element);
-    if (fate !== 'stable') continue;
-    const delayMs = delayOf(element);
+    const delayMs = fate === 'lost' ? undefined : delayOf(element);
     if (delayMs === undefined) continue;
+    // A linearizable set may not miss a known element, whether or not a later read shows it.
+    if (isLinearizable) reportStale(findings, element);
+    if (fate !== 'stable') continue;
     counts.stale++;
     delaysMs.push(delayMs);
-    if (isLinearizable) reportStale(findings, element);
   }
   if (counts.stale > 0 && !isLinearizable) findings.count('stale elements', counts.stale);
   if (counts.neverRead > 0) findings.count('elements never read', counts.neverRead);

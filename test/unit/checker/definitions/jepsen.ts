@@ -100,7 +100,9 @@ const setFull = (isLinearizable: boolean): Definition => ({
         .flatMap(answer)
         .every((value) => lists(read, value as number));
     const finals = finalsOf(operations);
-    const due = isLinearizable ? reads : [...reads.slice(-1), ...lastOfEachNode(finals)];
+    // A read that may lag does not stand in for final reads that got no answer.
+    const newest = unlessUnread(finals) === 'pass' ? reads.slice(-1) : [];
+    const due = isLinearizable ? reads : [...newest, ...lastOfEachNode(finals)];
     return reads.every(isHonest) && due.every(isComplete) ? unlessUnread(finals) : 'violation';
   },
 });
