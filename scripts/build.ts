@@ -6,6 +6,7 @@
  *   dist/server/main.js and other programs that workers, processes and containers run: one file each
  *   dist/patches.json   the bugs of the zoo, as changes of those programs
  *   dist/seed.txt       the seed of the first short job, which is a hash of the sources
+ *   dist/compiler/      TypeScript's compiler, for projects that have none
  *   dist/report/        script and style of the report page
  *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
  *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
@@ -14,7 +15,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { type BuildOptions, build, type OutputFile } from 'esbuild';
+import { type BuildOptions, build, type OutputFile, transform } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
 import {
   BUILT_PATCHES,
@@ -27,6 +28,7 @@ import {
 import { projectRoot } from '../src/build/installation.ts';
 import { exportedModules, moduleSources } from '../src/build/modules.ts';
 import { NODE_NEEDED } from '../src/build/node-version.ts';
+import { BUILT_COMPILER } from '../src/build/typescript-project.ts';
 import { BUILT_SEED, sourcesSeed } from '../src/build/umpire-version.ts';
 import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
@@ -36,6 +38,8 @@ import { keepReachable } from './reachable-types.ts';
 
 /** It is built into dist/server, which is the context of docker/server/Dockerfile. */
 const IMAGE_CLIENT = 'src/cli/zk-cli.ts';
+
+const COMPILER = join(projectRoot, 'node_modules/typescript/lib/typescript.js');
 
 const programs = [
   IMAGE_CLIENT,
@@ -89,6 +93,14 @@ function withRequire({ path, text }: OutputFile): { path: string; text: string }
   return { path, text: hasHelpers ? requireForCommonJs + text : text };
 }
 
+/** The compiler looks for the declarations of the language beside itself. */
+async function buildCompiler(): Promise<void> {
+  const { code } = await transform(readFileSync(COMPILER, 'utf8'), { minify: true });
+  write(BUILT_COMPILER, code);
+  const library = 'lib.es5.d.ts';
+  write(join(BUILT_COMPILER, '..', library), readFileSync(join(COMPILER, '..', library), 'utf8'));
+}
+
 /** The programs and the report's page are bundled elsewhere, so this follows the imports of all entry points again. */
 async function listLibraries(): Promise<void> {
   const { metafile } = await build({
@@ -97,7 +109,7 @@ async function listLibraries(): Promise<void> {
     metafile: true,
   });
   const inputs = Object.keys(metafile.inputs).map((input) => resolve(projectRoot, input));
-  const libraries = bundledLibraries(inputs);
+  const libraries = bundledLibraries([...inputs, COMPILER]);
   const licenses = licensesOf(libraries);
   for (const file of ['dist/licenses.txt', 'dist/server/licenses.txt']) write(file, licenses);
   write('dist/sbom.cdx.json', sbomOf(libraries));
@@ -154,6 +166,7 @@ try {
   buildTypes();
   await buildExports();
   await buildPrograms();
+  await buildCompiler();
   await listLibraries();
   const { script, style } = pageAssets();
   write(builtAssets.script, script);

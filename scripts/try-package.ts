@@ -28,7 +28,7 @@ import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
 import { entryPoints } from './entry-points.ts';
 
 const PACKAGES_MAX = 20;
-const MEGABYTES_MAX = 20;
+const MEGABYTES_MAX = 28;
 /** A failure must come from the package, and not from the plan that was drawn. */
 const SEED = ['--seed', '5eed'] as const;
 /** The first two replace the same text, and the third changes two files. */

@@ -53,7 +53,8 @@ function report(
   sink.seen.add(key);
   const site = { stack: '' };
   Error.captureStackTrace(site, caller);
-  const [, file = '', line = 0] = /^ +at (?:.*? \()?(.+):(\d+):\d+\)?$/m.exec(site.stack) ?? [];
+  const [, file = '', line = 0] =
+    /^ +at (?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/m.exec(site.stack) ?? [];
   const checked = {
     ...{ hit: true, must_hit: type !== 'Unreachable', condition },
     ...{ id: String(message), message: String(message), display_type: type },

@@ -3,7 +3,7 @@
  * modules lie side by side in `dist` (scripts/build.ts).
  */
 import { readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -15,6 +15,14 @@ export const projectRoot = isBuilt ? dirname(here) : join(here, '../..');
 
 /** The folder of the bundles, if this code runs from one: `dist`, or the one that a clone keeps (modules.ts). */
 export const bundleFolder = import.meta.filename?.endsWith('.js') ? import.meta.dirname : undefined;
+
+const ownFolders = [bundleFolder ?? 'src', ...(bundleFolder ? [] : ['spec', 'workloads'])].map(
+  (folder) => resolve(projectRoot, folder) + sep,
+);
+
+/** True for the path of a file from which this copy of Umpire runs. */
+export const isOwnFile = (file: string): boolean =>
+  ownFolders.some((folder) => file.startsWith(folder));
 
 export function readVersion(): string {
   const manifest = readFileSync(join(projectRoot, 'package.json'), 'utf8');

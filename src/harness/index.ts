@@ -1,6 +1,7 @@
 /** The documented names of `umpire/harness`: systems, workloads, plans and runs. */
 
 export type { Prng } from '../base/prng.ts';
+export type { ModuleClient, TypedModule } from './define/checked-names.ts';
 export type { ClientCommand, CommandClient } from './define/command-client.ts';
 export { type ConformsToOptions, conformsTo } from './define/conforms-to.ts';
 export { defineFault, type FaultDefinition, type Strike } from './define/define-fault.ts';
@@ -9,6 +10,7 @@ export {
   type DefinedSystem,
   defineSystem,
   type ModuleDefinition,
+  type ModuleStart,
   type Node,
   Refused,
   type Role,

@@ -1,10 +1,11 @@
 /** `umpire init` and `umpire test` as a newcomer uses them: in a folder that has nothing of this project. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { type Finished, runDecided, runUmpire } from '../support/cli/command-line.ts';
 
+const EXAMPLE = join(import.meta.dirname, '../../examples/key-value-store');
 const folder = mkdtempSync(join(tmpdir(), 'umpire-test-command-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -42,12 +43,12 @@ const mistakes: Readonly<Record<string, readonly [string, string]>> = {
   'a system that cannot be opened': [
     "import { defineSystem } from 'umpire/harness';\n" +
       "export const system = defineSystem({ name: 'kv', ports: {}, program: () => ({}) });",
-    'the system kv has no `open` (file://',
+    'the system kv has no `open` (/',
   ],
   'a workload without a check': [
     "import { defineWorkload } from 'umpire/harness';\n" +
       "export const workload = defineWorkload({}, { name: 'set', draw: () => {}, operations: {} });",
-    'the workload set has no `check` (file://',
+    'the workload set has no `check` (/',
   ],
   'a workload that throws': ['const text: string = null!;\ntext.trim();', 'that-throws.ts:2'],
 };
@@ -63,11 +64,12 @@ test.each(Object.keys(mistakes))('names the mistake in a file with %s', async (n
 });
 
 test('an error that a client library throws into the event loop does not end the run', async () => {
-  const text = readFileSync(join(import.meta.dirname, '../../examples/key-value-store/umpire.ts'));
+  const text = readFileSync(join(EXAMPLE, 'umpire.ts'));
   const open = `open: (node) => {
     setTimeout(() => { throw new Error('socket closed'); }, 100);
     return node;
   },`;
+  cpSync(join(EXAMPLE, 'kv-server.mjs'), join(folder, 'kv-server.mjs'));
   writeFileSync(join(folder, 'loud.ts'), String(text).replace('open: (node) => node,', open));
   const { exitCode, output } = await decided('test', 'loud.ts', '--nemesis', 'none', ...short);
   expect(output).toContain("the client does not handle an error, for example by client.on('error'");
@@ -76,7 +78,12 @@ test('an error that a client library throws into the event loop does not end the
 });
 
 test('a running cluster needs a workload that removes earlier data', async () => {
-  const { output, exitCode } = await umpire('test', 'umpire.ts', '--connect', '127.0.0.1:1');
+  const { output, exitCode } = await umpire(
+    'test',
+    join(EXAMPLE, 'umpire.ts'),
+    '--connect',
+    '127.0.0.1:1',
+  );
   expect(output).toContain('has no setup');
   expect(exitCode).toBe(5);
   const apart = await umpire('test', 'umpire.ts', '--kill', 'true');

@@ -68,9 +68,10 @@ function plainObject(value: object, plain: (part: unknown) => unknown): unknown 
   const members = Object.entries(value).filter(
     ([, member]) => !['undefined', 'function', 'symbol'].includes(typeof member),
   );
-  // The content of a Response or a WeakMap is hidden. It must not pass for an empty object.
-  if (members.length === 0 && type !== 'Object' && !ArrayBuffer.isView(value))
-    return `[object ${type}]`;
+  // The content of a Response, a WeakMap or of private fields is hidden. It must not pass for an empty object.
+  const kind = type === 'Object' ? Object.getPrototypeOf(value)?.constructor?.name || type : type;
+  if (members.length === 0 && kind !== 'Object' && !ArrayBuffer.isView(value))
+    return `[object ${kind}]`;
   return Object.fromEntries(members.map(([name, member]) => [name, plain(member)]));
 }
 

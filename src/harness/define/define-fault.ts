@@ -25,9 +25,9 @@ export interface Strike<Port extends string = string> {
 }
 
 /** The argument of `defineFault`. */
-export interface FaultDefinition<Port extends string = string> {
+export interface FaultDefinition<Port extends string = string, Name extends string = string> {
   /** For `--nemesis`, scripts and reports: letters, digits and dashes. */
-  readonly name: string;
+  readonly name: Name;
   /** One sentence for `umpire list`. */
   readonly title?: string;
   /** The victims. Default: `any`, which is one node that runs. */
@@ -77,9 +77,9 @@ const members = {
  * });
  * ```
  */
-export function defineFault<Port extends string = string>(
-  definition: FaultDefinition<Port>,
-): FaultKind {
+export function defineFault<Port extends string = string, Name extends string = string>(
+  definition: FaultDefinition<Port, Name>,
+): FaultKind & { readonly name: Name } {
   const { name, title = 'a fault of the test file' } = definition;
   const subject = name === undefined ? 'a fault' : `the fault ${name}`;
   requireMembers(subject, definition, ['name', 'start', 'verify']);

@@ -21,6 +21,7 @@ import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
+import type { FaultsOf, ModuleClient, Observed, TypedModule } from './checked-names.ts';
 import { type ClientCommand, ClientProcess, type CommandClient } from './command-client.ts';
 import { isFailedAssertion } from './function-check.ts';
 import { moduleClient, originOf, requireStarted } from './module-client.ts';
@@ -121,9 +122,10 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   readonly linkProbe?: { readonly port: Port; readonly text: string };
 }
 
-/** A system whose clients are known by their type. */
-export interface DefinedSystem<Client> extends System {
+/** A system whose clients are known by their type. `Fault` has the names of its own faults and of those of its services. */
+export interface DefinedSystem<Client, Fault extends string = string> extends System {
   readonly library: ClientLibrary<Client>;
+  readonly faults?: readonly (FaultKind & { readonly name: Fault })[];
 }
 
 /** `compose` and `nodes` take the place of `program`. */
@@ -138,22 +140,30 @@ export interface ComposeDefinition<Port extends string = string> {
   readonly ports?: Readonly<Record<Port, number>>;
 }
 
+/** The argument of a module's `start`: its node, all nodes, and the access to each service, as in `ModuleStart<{ db: ServiceAccess }>`. */
+export type ModuleStart<Uses = object, Port extends string = string> = Node<Port> & {
+  readonly nodes: readonly Node<Port>[];
+} & Uses;
+
 /** `module` takes the place of `program` and `open`. */
-export interface ModuleDefinition<Port extends string = string> {
+export interface ModuleDefinition<Port extends string = string, Uses = object, Exports = unknown> {
   /**
    * The path of a JavaScript or TypeScript module, from the test file. Each node loads it, and awaits its export
-   * `start({ id, host, ports, dial, nodes, ...uses })` if there is one. The other exported functions are the operations, and
-   * get `(value, key)`.
+   * `start({ id, host, ports, dial, nodes, ...uses })` if there is one. The other exported functions, and the methods of its
+   * default export, are the operations. They get `(value, key)`.
    */
-  readonly module: string;
+  readonly module: TypedModule<Exports>;
   /** Default: the name of the module's file. */
   readonly name?: string;
   /** Only nodes that dial each other need ports. */
   readonly ports?: Readonly<Record<Port, number>>;
-  readonly environment?: Readonly<Record<string, string>>;
+  /** Variables beside those of the harness. A function gets the argument of `start`, so it can pass on the address of a service. */
+  readonly environment?: Variables | ((node: ModuleStart<Uses, Port>) => Variables);
   /** As in other systems. `node.invoke({ f })` calls a function of the module. */
   role?(node: Node<Port> & CommandClient, all: readonly Node<Port>[]): Promise<Role | undefined>;
 }
+
+type Variables = Readonly<Record<string, string>>;
 
 type WithNodes<Client, Port extends string, Uses, Without extends string> =
   | Omit<SystemDefinition<Client, Port, Uses>, Without>
@@ -164,6 +174,8 @@ type AnyDefinition<Client, Port extends string, Uses> = SystemDefinition<Client,
   Partial<ComposeDefinition<Port>> & { readonly client?: ClientCommand };
 
 type OfPrograms = 'name' | 'ports' | 'program' | 'image' | 'open' | 'close' | 'role';
+type OfModules = keyof ModuleDefinition | Exclude<keyof SystemDefinition<unknown>, OfPrograms>;
+type OfAny = keyof AnyDefinition<unknown, string, object>;
 
 export { Refused };
 
@@ -216,24 +228,44 @@ const programMembers = {
  * });
  * ```
  */
-export function defineSystem<Client, const Port extends string, Uses = object>(
-  definition: SystemDefinition<Client, Port, Uses>,
-): DefinedSystem<Client>;
+export function defineSystem<
+  Client,
+  const Port extends string,
+  Uses = object,
+  Member extends keyof SystemDefinition<Client> = keyof SystemDefinition<Client>,
+  Own extends string = string,
+>(
+  definition: SystemDefinition<Client, Port, Uses> & Observed<Member, Own>,
+): DefinedSystem<Client, FaultsOf<Uses, Member, Own>>;
 /** The same for nodes that are a module, whose exported functions are the operations. */
-export function defineSystem<const Port extends string = never, Uses = object>(
-  definition: ModuleDefinition<Port> &
-    Omit<SystemDefinition<CommandClient, Port, Uses>, OfPrograms>,
-): DefinedSystem<CommandClient>;
+export function defineSystem<
+  const Port extends string = never,
+  Uses = object,
+  Exports = unknown,
+  Member extends OfModules = OfModules,
+  Own extends string = string,
+>(
+  definition: ModuleDefinition<Port, Uses, Exports> &
+    Omit<SystemDefinition<CommandClient, Port, Uses>, OfPrograms> &
+    Observed<Member, Own>,
+): DefinedSystem<
+  unknown extends Exports ? CommandClient : ModuleClient<Exports>,
+  FaultsOf<Uses, Member, Own>
+>;
 /** The same for the services of a Compose file, and for a `client` that is a program in any language. */
 export function defineSystem<
   Client = CommandClient,
   const Port extends string = 'client',
   Uses = object,
+  Member extends OfAny = OfAny,
+  Own extends string = string,
 >(
-  definition:
+  definition: (
     | WithNodes<Client, Port, Uses, never>
-    | (WithNodes<Client, Port, Uses, 'open' | 'close'> & { readonly client: ClientCommand }),
-): DefinedSystem<Client>;
+    | (WithNodes<Client, Port, Uses, 'open' | 'close'> & { readonly client: ClientCommand })
+  ) &
+    Observed<Member, Own>,
+): DefinedSystem<Client, FaultsOf<Uses, Member, Own>>;
 export function defineSystem<Client, const Port extends string, Uses = object>(
   given: object,
 ): DefinedSystem<Client> {
@@ -451,7 +483,7 @@ const MAX_CODE_CHARACTERS = 100;
 
 /** A code where the error has one, else the beginning of its message. */
 function codeOf(error: unknown): string {
-  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+  for (let cause = error; cause instanceof Object; cause = (cause as Error).cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (typeof code === 'string') return code;
   }

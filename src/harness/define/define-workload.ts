@@ -27,6 +27,7 @@ import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { checkArgument, type Rule, whole } from '../world/programs/script-arguments.ts';
+import type { CheckedScript } from './checked-names.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
@@ -73,8 +74,15 @@ type Operations<Client, Drawn extends Draft> = {
   ) => unknown;
 };
 
+type CallOf<Client extends CommandClient> = Parameters<Client['invoke']>[0];
+
 /** The second argument of `defineWorkload`. */
-export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends Draft> {
+export interface WorkloadDefinition<
+  Client,
+  Drawn extends Draft,
+  Final extends Draft,
+  Named extends string = string,
+> {
   readonly name: string;
   /** Prepares the data before the first operation. If it fails, it runs again on the next node, so it must be repeatable. */
   setup?(client: Client): unknown;
@@ -123,7 +131,7 @@ export interface WorkloadDefinition<Client, Drawn extends Draft, Final extends D
    */
   readonly operations: Operations<Client, Drawn | Final>;
   /** These faults run in this order instead of drawn ones, unless `--nemesis` is given. */
-  readonly script?: readonly ScriptStep[];
+  readonly script?: readonly ScriptStep<Named>[];
   /** A model that the operations of each key must follow, a function that judges all operations or asserts, `conformsTo`, or a list of them. */
   readonly check: Check | readonly Check[];
 }
@@ -180,11 +188,22 @@ export function defineWorkload<
   Client,
   const Drawn extends Draft,
   const Final extends Draft = never,
->(system: DefinedSystem<Client>, definition: WorkloadDefinition<Client, Drawn, Final>): Workload;
+  Fault extends string = string,
+  Named extends string = string,
+>(
+  system: DefinedSystem<Client, Fault>,
+  definition: WorkloadDefinition<Client, Drawn, Final, Named> & CheckedScript<Named, Fault>,
+): Workload;
 /** In a system with `client` or `module`, `operations` can be left out. The program then gets each operation as it is drawn. */
-export function defineWorkload(
-  system: DefinedSystem<CommandClient>,
-  definition: Omit<WorkloadDefinition<CommandClient, Draft, Draft>, 'operations'>,
+export function defineWorkload<
+  Client extends CommandClient,
+  const Drawn extends CallOf<Client>,
+  Fault extends string = string,
+  Named extends string = string,
+>(
+  system: DefinedSystem<Client, Fault>,
+  definition: Omit<WorkloadDefinition<Client, Drawn, CallOf<Client>, Named>, 'operations'> &
+    CheckedScript<Named, Fault>,
 ): Workload;
 export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>(
   system: DefinedSystem<Client>,
@@ -225,6 +244,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     );
   }
   const warn = memberWarner<typeof definition>(`the workload ${name}`, members);
+  const mayBeRead = (f: string): boolean => staysVoid(f, system.module !== undefined);
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
   const ofOutput = checks.filter(isOutputCheck);
@@ -291,7 +311,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         return end === undefined ? answer : Promise.resolve(answer).finally(end);
       });
       if (value !== undefined) return { type: 'ok', value: storable(f, value) };
-      const isVoid = (drawn ?? null) !== null && staysVoid(f, system.module !== undefined);
+      const isVoid = (drawn ?? null) !== null && mayBeRead(f);
       return isVoid ? { type: 'ok', isVoid } : { type: 'ok' };
     },
     final: () => finals,
@@ -306,7 +326,9 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     progress: progressMs === 'never' ? undefined : { withinMs: progressMs },
     owedKinds: Object.keys(operations),
     ...(forwards && { requiresPlannedKinds: true }),
-    mistakes: (history) => [...new Set(checks.flatMap((one) => mistakesIn(history, one)))],
+    mistakes: (history) => [
+      ...new Set(checks.flatMap((one) => mistakesIn(history, one, mayBeRead))),
+    ],
     readsOutput: ofOutput.length > 0,
     goals: (evidence) => ofOutput.flatMap((one) => one.goals(evidence)),
     checkers: checks.map((one) => ({ ...checkerOf(one), toleratesStalls: true })),

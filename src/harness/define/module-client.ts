@@ -1,5 +1,5 @@
 /** The client of a node that is a module. It throws the module's errors again, with their classes, messages and stacks. */
-import type { CallModule, ModuleCall, ThrownError } from '../interfaces/module-calls.ts';
+import type { CallModule, ModuleCall, Thrown } from '../interfaces/module-calls.ts';
 import { placesIn } from '../output/places.ts';
 import { NotConnectedError, RECONNECT_MS } from '../world/real/library-client.ts';
 import type { CommandClient } from './command-client.ts';
@@ -54,7 +54,9 @@ export async function requireStarted(call: CallModule): Promise<void> {
 }
 
 /** A class of the module's own lives in another process. So it becomes one with the same name, below the nearest known class. */
-function rebuilt({ classes, name, message, stack, fields, cause }: ThrownError): Error {
+function rebuilt(thrown: Thrown): unknown {
+  if ('value' in thrown) return thrown.value;
+  const { classes, name, message, stack, fields, cause } = thrown;
   const [own = 'Error'] = classes;
   const Base =
     [name, ...classes].map((one) => known.get(one)).find((one) => one && one !== Error) ?? Error;

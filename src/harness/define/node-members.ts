@@ -124,9 +124,9 @@ export function withoutModule(given: object): {
   readonly definition: object;
 } {
   const { module, environment = {}, ...others } = given as Readonly<Record<string, unknown>>;
-  if (typeof module !== 'string' || module === '' || typeof environment !== 'object') {
+  if (typeof module !== 'string' || module === '' || Object(environment) !== environment) {
     throw invalid(
-      '`module` of a system must be a path, and its `environment` an object',
+      '`module` of a system must be a path, and its `environment` an object or a function',
       "Write, for example, module: './app.mjs', environment: { MODE: 'fast' }.",
     );
   }
@@ -143,8 +143,11 @@ export function withoutModule(given: object): {
   }
   const program = (self: object, nodes: object, used: object): NodeProgram => {
     const access = services.map((one) => [one, Reflect.get(used, one)]);
-    const start = JSON.stringify({ ...self, nodes, ...Object.fromEntries(access) });
-    return { command: [], environment: { ...environment, [MODULE_START]: start } };
+    const start = { ...self, nodes, ...Object.fromEntries(access) };
+    const variables: unknown = typeof environment === 'function' ? environment(start) : environment;
+    if (typeof variables !== 'object' || variables instanceof Promise)
+      throw new TypeError('`environment` must give an object of texts, such as { URL: db.url }');
+    return { command: [], environment: { ...variables, [MODULE_START]: JSON.stringify(start) } };
   };
   return {
     module,

@@ -7,9 +7,9 @@ export type ScriptTarget = number | readonly number[] | 'leader' | 'follower' | 
  * One fault of a script. It begins when the step before it is healed. A timed step, which has `atMs`, `when` or `withOperation`,
  * does not depend on the steps before it. The outer steps of a script are all timed, or none is.
  */
-export interface ScriptStep {
+export interface ScriptStep<Fault extends string = string> {
   /** The name of a built-in fault, or of one in `faults` of the system. */
-  readonly fault: string;
+  readonly fault: Fault;
   /**
    * Default: drawn, as without a script. With `when`, `reporter` is the node that took the protocol step, and `partner` is the
    * node that its events named last.
@@ -41,7 +41,7 @@ export interface ScriptStep {
    */
   readonly forMs?: number;
   /** Steps that begin one after the other while this fault holds. The last may outlast it. */
-  readonly during?: readonly ScriptStep[];
+  readonly during?: readonly ScriptStep<Fault>[];
   /** With false it begins even if the system does not serve again yet. A timed step waits only with true. Steps of `during` never wait. */
   readonly awaitsService?: boolean;
 }

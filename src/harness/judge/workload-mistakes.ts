@@ -19,7 +19,11 @@ export function mayBeMisconfigured({ system: servers, zoo }: Plan, system: Syste
 }
 
 /** `check`: a model, or a function that may use any words. */
-export function mistakesIn(history: readonly HistoryEntry[], check: unknown): readonly string[] {
+export function mistakesIn(
+  history: readonly HistoryEntry[],
+  check: unknown,
+  isRead: (f: string) => boolean = (f) => READING.test(f),
+): readonly string[] {
   const entries = history.filter(({ process }) => process !== 'nemesis');
   const model = typeof check === 'function' ? undefined : (check as Model);
   const silence = nothingSucceeded(entries);
@@ -30,7 +34,7 @@ export function mistakesIn(history: readonly HistoryEntry[], check: unknown): re
     ...otherTypes(entries),
     ...unconverted(entries, model),
     ...unreturnedReads(entries),
-    ...hiddenAnswers(entries),
+    ...hiddenAnswers(entries.filter(({ f }) => isRead(f) || f === 'generate')),
     ...neverConverted(entries),
   ];
 }
@@ -179,8 +183,9 @@ function unreturnedReads(entries: readonly HistoryEntry[]): readonly string[] {
 /** A write may return the Response of `fetch`, because no checker looks at it. A read has to return the content. */
 function hiddenAnswers(entries: readonly HistoryEntry[]): readonly string[] {
   for (const { type, f, value } of entries) {
-    if (type !== 'ok' || typeof value !== 'string' || !READING.test(f)) continue;
-    const name = /^\[object (?!Object)(\w+)\]$/.exec(value)?.[1];
+    const [first] = Array.isArray(value) ? value : [value];
+    if (type !== 'ok' || typeof first !== 'string') continue;
+    const name = /^\[object (?!Object\])(\w+)\]$/.exec(first)?.[1];
     if (name !== undefined) return [`${f} returns a ${name}: return its content as plain data`];
   }
   return [];

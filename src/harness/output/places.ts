@@ -1,8 +1,8 @@
 /** Finds the lines of source that a stack trace names. */
-import { join, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { isAbsolute, join, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
+import { originalOf, pathOf } from '../../build/source-maps.ts';
 
 export interface Place {
   readonly file: string;
@@ -11,7 +11,7 @@ export interface Place {
 }
 
 /** A frame of JavaScript, or the place of an assertion. */
-const FRAME = /^\s*at (?:async )?(?:.*? \()?(.+?):(\d+)(?::\d+)?\)?(?: \{)?$/;
+const FRAME = /^\s*at (?:async )?(?:.*? \((?=.*\)(?: \{)?$))?(.+?):(\d+)(?::(\d+))?\)?(?: \{)?$/;
 const OWN = (bundleFolder ?? join(projectRoot, 'src')) + sep;
 const OWN_LIBRARY = /node_modules[\\/](dockerode|docker-modem|testcontainers)[\\/]/;
 const PYTHON_FRAME = /^\s+File "(.+)", line (\d+)/;
@@ -20,9 +20,13 @@ const PYTHON_FRAME = /^\s+File "(.+)", line (\d+)/;
 export function placesIn(lines: readonly string[]): Place[] {
   const matching = (pattern: RegExp): Place[] =>
     lines.flatMap((text) => {
-      const [, file = '', line] = pattern.exec(text) ?? [];
+      const [, file = '', line, column = 1] = pattern.exec(text) ?? [];
       if (line === undefined || file.startsWith('node:') || pathOf(file).startsWith(OWN)) return [];
-      return { file: pathOf(file), line: Number(line) };
+      const place = { file: pathOf(file), line: Number(line) };
+      // The loader has already led the places in TypeScript to their sources.
+      const mayHaveMap = /\.[cm]?js$/.test(place.file) && isAbsolute(place.file);
+      const original = mayHaveMap && originalOf({ ...place, column: Number(column) });
+      return original ? { file: original.file, line: original.line } : place;
     });
   return [...matching(FRAME), ...matching(PYTHON_FRAME).reverse()];
 }
@@ -41,12 +45,4 @@ export function describeUnhandled(error: unknown): string {
   if (files.length > 0 && files.every(isOwn))
     return `Umpire's own code has thrown an error; please report it: ${text}`;
   return `an error was not handled, and its stack does not show whose it is. If it is the client's, handle it, ${remedy}. Otherwise please report it: ${text}`;
-}
-
-function pathOf(file: string): string {
-  try {
-    return fileURLToPath(file);
-  } catch {
-    return file;
-  }
 }

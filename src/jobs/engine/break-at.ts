@@ -3,9 +3,8 @@
  * breakpoints through a session of its own, so the program is not changed, and the debugger sees an ordinary pause.
  */
 import type { Debugger, Session } from 'node:inspector';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { bundleFolder, projectRoot } from '../../build/installation.ts';
+import { isOwnFile } from '../../build/installation.ts';
+import { originalOf, pathOf } from '../../build/source-maps.ts';
 import { CLIENTS, type SourceLines } from '../../harness/doors/basics.ts';
 import { inspector } from '../../harness/doors/running.ts';
 
@@ -20,7 +19,6 @@ export interface Moment {
 
 /** The conditions of the breakpoints use this global. */
 const GLOBAL = '$$umpireBreak';
-const OWN = `${pathToFileURL(bundleFolder ?? join(projectRoot, 'src')).href}/`;
 
 export class BreakAt {
   hasStopped = false;
@@ -88,21 +86,24 @@ export class BreakAt {
   /** Puts a breakpoint on each statement of a file of the user, and on those in the line of the finding. */
   #cover(session: Session, { scriptId, url }: Debugger.ScriptParsedEventDataType): void {
     const { place } = this.#moment;
-    const line = place && url === pathToFileURL(place.file).href ? place.line - 1 : undefined;
-    const isOfUser =
-      url.startsWith('file:') && !url.includes('/node_modules/') && !url.startsWith(OWN);
-    if (!isOfUser && line === undefined) return;
-    const end = isOfUser ? undefined : { scriptId, lineNumber: (line as number) + 1 };
-    let start = { scriptId, lineNumber: isOfUser ? 0 : (line as number), columnNumber: 0 };
+    const file = pathOf(url);
+    const isOfPlace = place !== undefined && file === place.file;
+    const isOfUser = url.startsWith('file:') && !url.includes('/node_modules/') && !isOwnFile(file);
+    if (!isOfUser && !isOfPlace) return;
+    let start = { scriptId, lineNumber: 0, columnNumber: 0 };
     // One answer has at most 1,000 locations.
     for (;;) {
       const { locations } = ask<Debugger.GetPossibleBreakpointsReturnType>(
         session,
         'Debugger.getPossibleBreakpoints',
-        { start, end },
+        { start },
       );
       for (const { lineNumber, columnNumber } of locations) {
-        const condition = `${GLOBAL}.isDue(${lineNumber === line})`;
+        const running = { file, line: lineNumber + 1, column: (columnNumber ?? 0) + 1 };
+        const source = originalOf(running) ?? running;
+        const isPlace = source.line === place?.line && source.file === place.file;
+        if (!isOfUser && !isPlace) continue;
+        const condition = `${GLOBAL}.isDue(${isPlace})`;
         // V8 refuses a second breakpoint at one location, which does no harm.
         session.post('Debugger.setBreakpoint', {
           location: { scriptId, lineNumber, columnNumber },

@@ -17,7 +17,7 @@ export async function serve({ file }: { readonly file: string }): Promise<void> 
 async function fileEngine(file: string): Promise<Engine> {
   const { workloads } = await loadSystemFile(file);
   const aliases = new Map<string, string | object>();
-  const { exports } = typeScriptHooks().data;
+  const { exports } = typeScriptHooks();
   for (const { specifier } of exportedModules()) {
     const url = exports[specifier] as string;
     aliases.set(specifier, SHARED.test(specifier) ? await import(url) : fileURLToPath(url));

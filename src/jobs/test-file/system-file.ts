@@ -1,8 +1,10 @@
 /** Loads a file that describes a system and its workloads, and tests it with them. */
 
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
+import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
+import { translateAll } from '../../build/typescript-sources.ts';
 import {
   faultKinds,
   HarnessError,
@@ -127,6 +129,15 @@ function requireModule({ module }: System, path: string): void {
   });
 }
 
+function prepareModule({ module }: System, folder: string): void {
+  try {
+    if (module !== undefined) translateAll(realpathSync(resolve(folder, module)));
+  } catch (error) {
+    const [what, why] = [`The module ${module} cannot be loaded.`, messageOf(error)];
+    throw new UsageError({ code: 'module-broken', what, why, next: 'Correct it.' });
+  }
+}
+
 /** Only the Compose file of a system says which services it has. */
 async function withServiceFaults(
   workloads: readonly Workload[],
@@ -181,6 +192,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
         );
       }
       replacements(system.simulatedModules, folder);
+      prepareModule(system, folder);
       const world = new ProgramWorld({ plan, system, folder, loadSystem: async () => system });
       world.checkCommands();
       return world;
@@ -195,6 +207,7 @@ export function testbedOf({ path, workloads }: Pick<SystemFile, 'path' | 'worklo
           `it exports ${[...workloads.keys()].join(', ')}`,
         );
       }
+      prepareModule(found.system, folder);
       const options = {
         cluster,
         seed,

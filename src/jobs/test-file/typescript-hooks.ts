@@ -1,49 +1,139 @@
 /**
- * Hooks for Node's module loader, which runs them in a thread of its own. With them a file of the user may be
- * TypeScript on every supported Node.js, and `umpire/…` means this very copy of the package.
+ * Hooks for Node's two module loaders. With them a file of the user may be TypeScript on every supported Node.js, and `umpire/…`
+ * means this very copy of the package. Node runs the hooks of `import` in a thread of their own.
  */
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import type { InitializeHook, LoadHook, ResolveHook } from 'node:module';
-import { fileURLToPath } from 'node:url';
-import { transform } from 'sucrase';
+import { readFileSync } from 'node:fs';
+import Module, {
+  type InitializeHook,
+  isBuiltin,
+  type LoadHook,
+  type ResolveHook,
+} from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { withOriginalPlaces } from '../../build/source-maps.ts';
+import {
+  isTypeScriptFile,
+  sourceFor,
+  translate,
+  translateRequired,
+} from '../../build/typescript-sources.ts';
 
 export interface HookData {
+  /** The address of this module. */
+  readonly url: string;
   /** The modules of this package, by the names and addresses under which users import them. */
   readonly exports: Readonly<Record<string, string>>;
   /** Sources below these addresses have their own loader. */
   readonly own: readonly string[];
 }
 
-let known: HookData = { exports: {}, own: [] };
+let known: HookData = { url: '', exports: {}, own: [] };
 
 export const initialize: InitializeHook<HookData> = (data) => {
   known = data;
 };
 
+function isForeign(url: string): boolean {
+  return url.startsWith('file:') && !known.own.some((folder) => url.startsWith(folder));
+}
+
 export const resolve: ResolveHook = async (specifier, context, next) => {
   const url = known.exports[specifier];
   if (url !== undefined) return { url, format: 'module', shortCircuit: true };
   const { parentURL = '' } = context;
-  if (!/^\.\.?\//.test(specifier) || !isForeign(parentURL)) return await next(specifier, context);
-  // As bundlers do: `./client` and `./client.js` mean client.ts where only that exists.
-  const target = new URL(specifier, parentURL);
-  const names = [target.href, `${target.href}.ts`, target.href.replace(/\.js$/, '.ts')];
-  const found = names.find((name) => /\.\w+$/.test(name) && existsSync(fileURLToPath(name)));
-  return await next(known.exports[found ?? ''] ?? found ?? specifier, context);
+  if (isBuiltin(specifier) || !isForeign(parentURL)) return await next(specifier, context);
+  const source = (when: 'before' | 'after'): string | undefined => {
+    const file = sourceFor(when, specifier, fileURLToPath(parentURL), 'import');
+    return file && pathToFileURL(file).href;
+  };
+  const first =
+    source('before') ??
+    (/^\.\.?\//.test(specifier) ? new URL(specifier, parentURL).href : specifier);
+  try {
+    return await next(known.exports[first] ?? first, context);
+  } catch (error) {
+    const second = source('after');
+    if (second === undefined) throw error;
+    return await next(second, context);
+  }
 };
 
 export const load: LoadHook = async (url, context, next) => {
-  if (!/\.m?ts$/.test(url) || !isForeign(url)) return await next(url, context);
-  const filePath = fileURLToPath(url);
-  const { code } = transform(await readFile(filePath, 'utf8'), {
-    transforms: ['typescript'],
-    disableESTransforms: true,
-    filePath,
-  });
-  return { format: 'module', source: code, shortCircuit: true };
+  const file = isForeign(url) ? fileURLToPath(url) : '';
+  const asModule = (source: string) => ({ format: 'module', source, shortCircuit: true }) as const;
+  if (file.endsWith('.json') && context.importAttributes.type === undefined) {
+    const value: unknown = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+    return asModule(importedForm(file, Array.isArray(value) ? [] : Object.keys(value ?? {}), []));
+  }
+  if (!isTypeScriptFile(file)) return await next(url, context);
+  const { code, isCommonJs, names, stars } = translate(file);
+  if (!isCommonJs) return asModule(code);
+  if (names.length + stars.length === 0) return { format: 'commonjs', shortCircuit: true };
+  return asModule(importedForm(file, names, stars));
 };
 
-function isForeign(url: string): boolean {
-  return url.startsWith('file:') && !known.own.some((folder) => url.startsWith(folder));
+/** An ES module with the exports of a required file. Node.js could not find their names in the text of that file. */
+function importedForm(file: string, names: readonly string[], stars: readonly string[]): string {
+  const path = JSON.stringify(file);
+  const hasDefault = names.includes('default') && /\.tsx?$/.test(file);
+  return [
+    "import { createRequire } from 'node:module';",
+    `const all = createRequire(${path})(${path});`,
+    `const first = all${hasDefault ? '.default' : ''}; export { first as default };`,
+    ...names
+      .filter((name) => name !== 'default')
+      .map((name) => JSON.stringify(name))
+      .map((name, at) => `const $${at} = all[${name}]; export { $${at} as ${name} };`),
+    ...stars.map((specifier) => `export * from ${JSON.stringify(specifier)};`),
+  ].join('\n');
+}
+
+interface Required {
+  readonly filename?: string | null;
+  _compile(code: string, file: string, format: string): void;
+}
+
+/** Node.js 20 has no documented hooks for `require`. */
+const commonJs = Module as unknown as {
+  _resolveFilename(specifier: string, parent?: Required, ...rest: unknown[]): string;
+  readonly _extensions: Record<string, (module: Required, file: string) => void>;
+};
+
+/** Adds the hooks to this thread. Its stacks then show the places of the sources. */
+export function install(data: HookData): void {
+  known = data;
+  Module.register(data.url, { data });
+  const isOfUser = (file: string): boolean => isForeign(pathToFileURL(file).href);
+  const { _resolveFilename: resolveFilename, _extensions: extensions } = commonJs;
+  commonJs._resolveFilename = (specifier, parent, ...rest) => {
+    const url = known.exports[specifier];
+    if (url !== undefined) return fileURLToPath(url);
+    const from = parent?.filename;
+    const source = (when: 'before' | 'after'): string | undefined =>
+      from && !isBuiltin(specifier) && isOfUser(from)
+        ? sourceFor(when, specifier, from, 'require')
+        : undefined;
+    try {
+      return resolveFilename.call(Module, source('before') ?? specifier, parent, ...rest);
+    } catch (error) {
+      const second = source('after');
+      if (second === undefined) throw error;
+      return second;
+    }
+  };
+  for (const ending of ['.ts', '.tsx', '.cts', '.mts']) {
+    const usual = extensions[ending];
+    extensions[ending] = (module, file) => {
+      if (usual !== undefined && !isOfUser(file)) return usual(module, file);
+      const { code, isCommonJs } = translateRequired(file);
+      module._compile(code, file, isCommonJs ? 'commonjs' : 'module');
+    };
+  }
+  // Packages that load a folder of plugins ask this before they import TypeScript.
+  Object.defineProperty(process.features, 'typescript', {
+    value: 'transform',
+    enumerable: true,
+    configurable: true,
+  });
+  Error.prepareStackTrace = withOriginalPlaces(Error.prepareStackTrace);
 }

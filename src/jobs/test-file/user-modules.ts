@@ -1,15 +1,15 @@
 /** Lets this process, its workers and its children load the modules of a user, also in TypeScript. */
 import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
-import { register } from 'node:module';
 import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
+import { shareTranslations } from '../../build/typescript-sources.ts';
 import { type Assertion, collectAssertions, forbidBroken } from '../../harness/doors/programs.ts';
-import { temporaryFolder } from '../../harness/doors/store.ts';
+import { placesIn, SCRATCH, temporaryFolder } from '../../harness/doors/store.ts';
 import { UsageError } from '../summary/errors.ts';
-import type { HookData } from './typescript-hooks.ts';
+import { type HookData, install } from './typescript-hooks.ts';
 
 const addressOf = (path: string): string => pathToFileURL(resolve(projectRoot, path)).href;
 const sources = [bundleFolder ?? 'dist', 'src', 'spec'].map((folder) => `${addressOf(folder)}/`);
@@ -29,8 +29,8 @@ let isRegistered = false;
 export function useTypeScript(): void {
   if (isRegistered) return;
   isRegistered = true;
-  const { url, data } = typeScriptHooks();
-  register(url, { data });
+  shareTranslations(process.env[SCRATCH]);
+  install(typeScriptHooks());
 }
 
 /** Returns the exports of a user's file. `code` is that of the error if the file cannot be loaded. */
@@ -57,26 +57,20 @@ export async function importUserFile(
   }
 }
 
-/** In a file of this package, or of another one. */
-function isOfPackage(place: string): boolean {
-  return place.includes('/node_modules/') || isOwnModule(place);
-}
-
 /** The message, and the place in the user's file where the stack names one. */
 export function whyBroken(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
-  const places = thrown.stack?.match(/file:\/\/[^\s)]+\.m?[jt]s:\d+(:\d+)?/g) ?? [];
-  const place = places.find((one) => !isOfPackage(one));
+  const places = placesIn(thrown.stack?.split('\n') ?? []);
+  const place = places.find(({ file }) => !/[\\/]node_modules[\\/]/.test(file));
   const isInside = thrown.message.includes('.ts') || place === undefined;
-  return isInside ? thrown.message : `${thrown.message} (${place})`;
+  return isInside ? thrown.message : `${thrown.message} (${place.file}:${place.line})`;
 }
 
 /** Node.js with the same abilities, for a program of the user. */
 export function typeScriptLauncher(): readonly string[] {
-  const { url, data } = typeScriptHooks();
-  const text =
-    "import { register } from 'node:module';" +
-    `register(${JSON.stringify(url)}, { data: ${JSON.stringify(data)} });`;
+  shareTranslations(process.env[SCRATCH]);
+  const data = typeScriptHooks();
+  const text = `import { install } from ${JSON.stringify(data.url)}; install(${JSON.stringify(data)});`;
   const imports = [
     // Without a bundle the hooks themselves are TypeScript.
     ...(bundleFolder === undefined ? [import.meta.resolve('tsx')] : []),
@@ -85,7 +79,7 @@ export function typeScriptLauncher(): readonly string[] {
   return [process.execPath, ...imports.flatMap((module) => ['--import', module])];
 }
 
-export function typeScriptHooks(): { readonly url: string; readonly data: HookData } {
+export function typeScriptHooks(): HookData {
   const exports = exportedModules().flatMap(({ specifier, name, source }) =>
     // In a clone, a file may also import an entry point by its path.
     [specifier, addressOf(source)].map((key) => [key, moduleAddress(source, name)] as const),
@@ -93,10 +87,8 @@ export function typeScriptHooks(): { readonly url: string; readonly data: HookDa
   const folders = bundleFolder === undefined ? ['src', 'spec', 'workloads'] : [];
   return {
     url: moduleAddress('src/jobs/test-file/typescript-hooks.ts'),
-    data: {
-      exports: Object.fromEntries(exports),
-      own: folders.map((folder) => `${addressOf(folder)}/`),
-    },
+    exports: Object.fromEntries(exports),
+    own: folders.map((folder) => `${addressOf(folder)}/`),
   };
 }
 

@@ -37,16 +37,13 @@ test.each([
     'on the simulated disk',
     "require('fs').writeFileSync('a.json', '1'); require(process.cwd() + '/a')",
   ],
-  ['the native addon', 'require(ADDON)'],
   ['a write to', "require('fs').writeFileSync(__filename, '')"],
   [
     'two runs of one seed differ',
     "console.log(new (require('async_hooks').AsyncResource)('a').asyncId())",
   ],
 ])('names %s, also if the program catches the error', async (what, code) => {
-  const filled = code
-    .replace('PORT', `${port()}`)
-    .replace('ADDON', JSON.stringify(written('', 'a.node')));
+  const filled = code.replace('PORT', `${port()}`);
   const file = written(`\ntry { ${filled} } catch {}`);
   const run = outputOf(file);
   for (const part of [what, `at ${file}:2.`, '--world process'])

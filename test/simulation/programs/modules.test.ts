@@ -66,13 +66,38 @@ test.each(Object.entries(graphs))('%s', async (_, sources) => {
   expect(await runInSimulation('', main)).toEqual(real);
 });
 
+test('decorators in JavaScript are refused', async () => {
+  await expect(outputOf(written('@sealed\nclass A {}'))).rejects.toThrow(
+    'only TypeScript may have',
+  );
+});
+
+const loadingAddon = (onError) =>
+  outputOf(
+    written(
+      `try { require(${JSON.stringify(written('', 'a.node'))}) } catch (error) { ${onError} }`,
+    ),
+  );
+
+test('a program that can do without its addon runs', async () => {
+  expect(await loadingAddon('console.log(error.code)')).toEqual([
+    expect.stringMatching(/does not get the native addon .*\nERR_DLOPEN_FAILED$/),
+  ]);
+});
+
 test.each([
-  ['decorators', '@sealed\nexport class A {}'],
-  ['decorators', 'class A { constructor(@inject() b: string) {} }'],
-  ['a namespace with values', 'namespace N {\n  export const x = 1;\n}'],
-  ['a namespace with values', '/** A. */ namespace N.M { export function f() {} }'],
-])('TypeScript with %s is refused', async (name, source) => {
-  await expect(outputOf(written(source, 'app.ts'))).rejects.toThrow(`uses ${name} in`);
+  'throw error',
+  'process.exit(1)',
+  "setTimeout(() => { throw new Error('no driver', { cause: error }) }, 10)",
+])('a program that needs its addon is refused: %s', async (onError) => {
+  await expect(loadingAddon(onError)).rejects.toThrow(/uses the native addon .*--world process/);
+});
+
+test('createRequire of a folder searches that folder', async () => {
+  const file = written('module.exports = 7', 'seven.cjs');
+  const folder = JSON.stringify(file.replace('seven.cjs', ''));
+  const main = written(`console.log(require('module').createRequire(${folder})('./seven.cjs'))`);
+  expect(await outputOf(main)).toEqual(['7']);
 });
 
 test('namespaces of types, and text that looks like one, run', async () => {

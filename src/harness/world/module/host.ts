@@ -1,74 +1,103 @@
 /** The node's end of the calls to a module. It runs in the process of the node, which may be a simulated one. */
 import { messageOf } from '../../../base/thrown.ts';
-import { jsonText, parseJson, plainValue } from '../../../checker/doors/results.ts';
+import { UNTRANSLATED } from '../../../build/typescript-project.ts';
+import { plainValue } from '../../../checker/doors/results.ts';
 import {
   MODULE_START,
   type ModuleCall,
   type ModuleReply,
-  type ThrownError,
+  type Thrown,
 } from '../../interfaces/module-calls.ts';
+import { crossesWhole, lineOf, messageIn } from './channel.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
+type Method = (...args: unknown[]) => unknown;
 
 const CAUSES_MAX = 5;
 /** So many different errors of one life go to its log, with their stacks. */
 const LOGGED_MAX = 20;
+const BUILT_IN: readonly unknown[] = [null, Object.prototype, Function.prototype, Error.prototype];
 
-/** Starts the module, and resolves with the function that takes the lines of the harness. */
+export async function startModule(namespace: Exports): Promise<void> {
+  await methodOf(namespace, 'start')?.(JSON.parse(process.env[MODULE_START] ?? '{}'));
+}
+
+/** Starts the module, and resolves with the function that takes the lines of the harness. `onThrown` sees each error of a call. */
 export async function hostModule(
   namespace: Exports,
   send: (line: string) => void,
+  onThrown: (thrown: unknown) => void = () => {},
 ): Promise<(line: string) => void> {
-  const functions = functionsOf(namespace);
-  await functions.get('start')?.(JSON.parse(process.env[MODULE_START] ?? '{}'));
-  functions.delete('start');
+  await startModule(namespace);
   const logged = new Set<string>();
 
   async function answer({ f, key, value }: ModuleCall): Promise<ModuleReply> {
     if (f === undefined) return { type: 'returned' };
-    const run = functions.get(f);
+    const run = f === 'start' ? undefined : methodOf(namespace, f);
     if (run === undefined) {
-      const others = [...functions.keys()].join(', ') || 'none';
+      const others = operationsOf(namespace).join(', ') || 'none';
       return { type: 'mistake', text: `the module exports no operation ${f}. It has: ${others}` };
     }
     try {
       return returned(f, await run(value, key));
     } catch (thrown) {
-      const error = describe(thrown);
-      const kind = `${f} ${error.name} ${/^ +at .*/m.exec(error.stack)}`;
+      onThrown(thrown);
+      const { code, stack = messageOf(thrown) } = Object(thrown) as NodeJS.ErrnoException;
+      if (code === UNTRANSLATED) return { type: 'mistake', text: messageOf(thrown) };
+      if (typeof thrown === 'function' || typeof thrown === 'symbol')
+        return { type: 'mistake', text: `${f} threw a ${typeof thrown}; throw an Error or data` };
+      const kind = `${f} ${/^\w*/.exec(stack)} ${/^ +at .*/m.exec(stack)}`;
       if (logged.size < LOGGED_MAX && !logged.has(kind))
-        process.stderr.write(`${f} threw ${error.stack}\n`);
+        process.stderr.write(`${f} threw ${stack}\n`);
       if (logged.size < LOGGED_MAX) logged.add(kind);
-      return { type: 'threw', error };
+      return { type: 'threw', error: describe(thrown) };
     }
   }
 
-  send('{}');
+  send(lineOf({}));
   return (line) => {
-    const { id, ...call } = parseJson(line) as ModuleCall & { readonly id: number };
+    const { id, ...call } = messageIn(line) as ModuleCall & { readonly id: number };
     // An error of this host must not end the process, because that would count as a crash of the node.
     const failed = (error: unknown): string => {
       const text = `Umpire could not pass on the result of ${call.f}: ${messageOf(error)}`;
-      return jsonText({ type: 'mistake', text, id });
+      return lineOf({ type: 'mistake', text, id });
     };
     void answer(call)
-      .then((reply) => jsonText({ ...reply, id }))
+      .then((reply) => lineOf({ ...reply, id }))
       .catch(failed)
       .then(send);
   };
 }
 
-/** The functions of a CommonJS module may be only in its default export. */
-function functionsOf(namespace: Exports): Map<string, (...args: unknown[]) => unknown> {
-  const owners = [Object(namespace.default) as Exports, namespace];
-  return new Map(
-    owners.flatMap((owner) =>
-      Object.entries(owner).flatMap(([name, value]) =>
-        typeof value === 'function' && name !== 'default' ? [[name, value.bind(owner)]] : [],
-      ),
-    ),
+/** An object and the prototypes of its classes, without those of the language. */
+const chainOf = (object: object): object[] =>
+  BUILT_IN.includes(object) ? [] : [object, ...chainOf(Object.getPrototypeOf(object))];
+
+const membersOf = (object: object): string[] =>
+  [...new Set(chainOf(object).flatMap((one) => Object.getOwnPropertyNames(one)))].filter(
+    (name) => name !== 'constructor',
   );
+
+/** The functions may belong to the default export, such as an instance. CommonJS may have a default export within that one. */
+function ownersIn(namespace: Exports): Exports[] {
+  const first = Object(namespace.default) as Exports;
+  return [namespace, first, Object(first.default)];
 }
+
+/** It is looked up at each call, because `start` may assign it. */
+function methodOf(namespace: Exports, name: string): Method | undefined {
+  if (name === 'default' || name === 'constructor') return undefined;
+  const owner = ownersIn(namespace).find(
+    (one) =>
+      chainOf(one).some((part) => Object.hasOwn(part, name)) && one[name] instanceof Function,
+  );
+  return (owner?.[name] as Method | undefined)?.bind(owner);
+}
+
+const operationsOf = (namespace: Exports): string[] =>
+  [...new Set(ownersIn(namespace).flatMap(membersOf))].filter(
+    (name) => name !== 'start' && methodOf(namespace, name) !== undefined,
+  );
 
 function returned(f: string, value: unknown): ModuleReply {
   try {
@@ -78,19 +107,29 @@ function returned(f: string, value: unknown): ModuleReply {
   }
 }
 
-function describe(thrown: unknown, depth = 0): ThrownError {
+function describe(thrown: unknown, depth = 0): Thrown {
+  if (!(thrown instanceof Error) && crossesWhole(thrown)) return { value: thrown };
   const error = Object(thrown) as Partial<Error>;
-  const classes: string[] = [];
-  for (let one = error; one instanceof Error; one = Object.getPrototypeOf(one))
-    classes.push(Object.getPrototypeOf(one).constructor.name);
-  const fields = Object.entries(typeof thrown === 'object' ? error : {}).filter(
-    ([, value]) => ['string', 'boolean'].includes(typeof value) || Number.isFinite(value),
+  const classes = chainOf(error).flatMap((one) =>
+    Object.hasOwn(one, 'constructor') ? one.constructor.name : [],
   );
-  const message = messageOf(thrown);
-  const { name = 'Error', stack = message, cause } = error;
+  const { name = 'Error', message = messageOf(thrown), stack = message, cause } = error;
+  const fields = membersOf(error)
+    .filter((one) => !['name', 'message', 'stack', 'cause'].includes(one))
+    .flatMap((one) => fieldOf(error, one));
   return {
-    ...{ classes, name: String(name), message, stack: String(stack) },
+    ...{ classes, name: String(name), message: String(message), stack: String(stack) },
     fields: Object.fromEntries(fields),
     ...(cause !== undefined && depth < CAUSES_MAX && { cause: describe(cause, depth + 1) }),
   };
+}
+
+/** A member that cannot pass as it is passes as data. A method is left out, and so is a live object such as a socket. */
+function fieldOf(error: object, name: string): [string, unknown][] {
+  try {
+    const value: unknown = Reflect.get(error, name);
+    return [[name, crossesWhole(value) ? value : plainValue(value)]];
+  } catch {
+    return [];
+  }
 }

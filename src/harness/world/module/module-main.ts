@@ -2,14 +2,24 @@
 
 import { Socket } from 'node:net';
 import { pathToFileURL } from 'node:url';
+import { withoutOwnFrames } from '../../../build/source-maps.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
-import { hostModule } from './host.ts';
+import { hostModule, startModule } from './host.ts';
 
-const harness = new Socket({ fd: 3, allowHalfOpen: true });
-harness.on('error', () => {});
-// The harness ends its side before SIGTERM, so that a module that closes all that it has can exit.
-harness.on('end', () => harness.unref());
+/** The module may start this program again, as `cluster.fork()` does. That process finds the file here, and takes no calls. */
+const FILE = 'UMPIRE_MODULE';
 
-const namespace = await import(pathToFileURL(process.argv[2] as string).href);
-const receive = await hostModule(namespace, (line) => harness.write(`${line}\n`));
-readJsonLines(harness, receive);
+Error.prepareStackTrace = withoutOwnFrames(Error.prepareStackTrace);
+const isFirst = process.env[FILE] === undefined;
+// The module must not take the file for an argument of its own.
+const file = process.env[FILE] ?? (process.argv.pop() as string);
+process.env[FILE] = file;
+const load = (): Promise<Record<string, unknown>> => import(pathToFileURL(file).href);
+
+if (isFirst) {
+  const harness = new Socket({ fd: 3, allowHalfOpen: true });
+  harness.on('error', () => {});
+  // The harness ends its side before SIGTERM, so that a module that closes all that it has can exit.
+  harness.on('end', () => harness.unref());
+  readJsonLines(harness, await hostModule(await load(), (line) => harness.write(`${line}\n`)));
+} else await startModule(await load());

@@ -1,11 +1,12 @@
-/** Compiles a module once into a function that each start of a program evaluates anew. Lines keep their numbers. */
+/** Compiles a module once into a function that each start of a program evaluates anew. Lines keep their numbers, but not those of TypeScript. */
 
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { initSync, parse } from 'es-module-lexer';
-import { transform } from 'sucrase';
+import { untranslated } from '../../../build/typescript-project.ts';
+import { isTypeScriptFile, translate } from '../../../build/typescript-sources.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { EsModule, type ModuleShape } from './es-module.ts';
 import type { AnyFunction } from './patches.ts';
@@ -22,9 +23,6 @@ export interface Compiled {
   readonly digest: string;
 }
 
-/** The file has syntax that another loader would translate. The message names it. */
-export class Untranslated extends Error {}
-
 const SCOPE = ['global', 'globalThis', '$mport'];
 const cache = new Map<string, { readonly stamp: string; readonly compiled: Compiled }>();
 
@@ -34,9 +32,11 @@ export function compileFile(file: string): Compiled {
   const cached = cache.get(file);
   if (cached?.stamp === stamp) return cached.compiled;
   const source = readFileSync(file, 'utf8').replace(/^\uFEFF?(#!.*)?/, '');
-  const digest = createHash('sha256').update(source).digest('hex');
+  // The options of the compiler are a part of the program.
+  const plain = isTypeScriptFile(file) ? translate(file).code.replace(/^#!.*/, '') : source;
+  const digest = createHash('sha256').update(plain).digest('hex');
   try {
-    const compiled = { ...compile(file, source), digest };
+    const compiled = { ...compile(file, source, plain), digest };
     cache.set(file, { stamp, compiled });
     return compiled;
   } catch (error) {
@@ -44,17 +44,18 @@ export function compileFile(file: string): Compiled {
   }
 }
 
-function compile(file: string, source: string): Omit<Compiled, 'digest'> {
+function compile(file: string, source: string, plain: string): Omit<Compiled, 'digest'> {
   if (file.endsWith('.json'))
     return commonJs(
       file,
       `try { module.exports = JSON.parse(${JSON.stringify(source)}) } catch (error) { error.message = __filename + ': ' + error.message; throw error }`,
     );
-  const plain = /\.[cm]?ts$/.test(file) ? withoutTypes(file, source) : source;
   const code = withOwnImport(file, plain) + (isInspected() ? sourceMapOf(file, source) : '');
-  if (/\.c[jt]s$/.test(file)) return commonJs(file, code);
+  if (isTypeScriptFile(file))
+    return translate(file).isCommonJs ? commonJs(file, code) : esModule(file, code);
+  if (file.endsWith('.cjs')) return commonJs(file, code);
   const isModule =
-    /\.m[jt]s$/.test(file) || manifestOf(file).type === 'module' || code.includes('$mport_meta');
+    file.endsWith('.mjs') || manifestOf(file).type === 'module' || code.includes('$mport_meta');
   if (isModule) return esModule(file, code);
   try {
     return commonJs(file, code);
@@ -62,19 +63,6 @@ function compile(file: string, source: string): Omit<Compiled, 'digest'> {
     // Node also detects an ES module by its syntax.
     return esModule(file, code);
   }
-}
-
-/** Sucrase would keep decorators, and drop a namespace with all its values. */
-function withoutTypes(filePath: string, source: string): string {
-  const strip = (text: string): string =>
-    transform(text, { transforms: ['typescript'], disableESTransforms: true, filePath }).code;
-  const code = strip(source);
-  // With its body in a plain block, a namespace of types still leaves nothing.
-  const opened = source.replace(/(?<!declare\s+)\b(namespace|module) +[\w$.]+\s*\{/g, '$&}{');
-  const bare = (text: string): string => text.replace(/\/\*.*?\*\/|\/\/[^\n]*|[\s{};]/gs, '');
-  if (opened !== source && bare(strip(opened)) !== bare(code))
-    throw new Untranslated('a namespace with values');
-  return code;
 }
 
 function wrap(filename: string, head: string, body: string): Compiled['instantiate'] {
@@ -87,10 +75,12 @@ function wrap(filename: string, head: string, body: string): Compiled['instantia
   return compileFunction(code, SCOPE, { filename, lineOffset }) as Compiled['instantiate'];
 }
 
-/** A debugger shows the file as it was written. The map is that of equal lines, and a file that has one keeps its own. */
+/** A debugger shows the file as it was written. JavaScript gets the map of equal lines, unless it has one of its own. */
 function sourceMapOf(file: string, source: string): string {
   if (/^\/\/# sourceMappingURL=/m.test(source)) return '';
-  const mappings = `AAAA${';AACA'.repeat(source.split('\n').length - 1)}`;
+  const mappings: string = isTypeScriptFile(file)
+    ? JSON.parse(translate(file).map).mappings
+    : `AAAA${';AACA'.repeat(source.split('\n').length - 1)}`;
   const sources = [pathToFileURL(file).href];
   const map = JSON.stringify({
     version: 3,
@@ -132,9 +122,8 @@ function esModule(file: string, source: string): Omit<Compiled, 'digest'> {
 
 function explained(error: unknown, file: string, source: string): unknown {
   if (!(error instanceof SyntaxError) || file.endsWith('.json')) return error;
-  if (/\.[jt]sx$/.test(file)) return new Untranslated('JSX');
-  if (/(^|[(,{])\s*@[\w$]/m.test(source)) return new Untranslated('decorators');
-  if (/\.[cm]?ts$/.test(file))
-    return new Untranslated(`TypeScript that needs a compiler (${error.message})`);
+  if (file.endsWith('.jsx')) return untranslated(file, 'only a .tsx file may have JSX');
+  if (!isTypeScriptFile(file) && /(^|[(,{])\s*@[\w$]/m.test(source))
+    return untranslated(file, 'only TypeScript may have decorators');
   return error.message.includes(file) ? error : new SyntaxError(`${error.message} in ${file}`);
 }

@@ -1,6 +1,12 @@
 /** Points the globals and the shared parts of Node at the running guest. Other code still gets the real ones. */
 
 import process from 'node:process';
+import {
+  plainStack,
+  type StackFormat,
+  withOriginalPlaces,
+  withoutOwnFrames,
+} from '../../../build/source-maps.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { BroadcastChannel } from './broadcast-channel.ts';
 import { randomFraction, webcrypto } from './crypto.ts';
@@ -9,7 +15,7 @@ import { isShared, shareClasses } from './extensions.ts';
 import { settings } from './file-paths.ts';
 import { patchFiles } from './fs.ts';
 import { ownGlobals, trackGlobals } from './global-object.ts';
-import { guest, perGuest, refuse, runningGuest } from './guest.ts';
+import { guest, outside, perGuest, refuse, runningGuest } from './guest.ts';
 import { patchHttp } from './http.ts';
 import { patchCompression } from './internals.ts';
 import { fetchModule } from './loader.ts';
@@ -241,6 +247,18 @@ function patchDefinitions(patches: Patches): void {
   }
 }
 
+/** The stacks of a program show its sources, and no frames of the simulator. */
+function patchStacks(patches: Patches): void {
+  const usual = Error.prepareStackTrace ?? plainStack;
+  const value: StackFormat = (error, sites) => {
+    const { sources } = runningGuest()?.site ?? {};
+    if (sources === undefined) return usual(error, sites);
+    const format = withoutOwnFrames(withOriginalPlaces(usual, (file) => sources.has(file)));
+    return outside(() => format(error, sites));
+  };
+  patches.define(Error, 'prepareStackTrace', { writable: true, value });
+}
+
 export function patchGlobals(patches: Patches): void {
   pinTimeZone(patches);
   patchVariables(patches);
@@ -264,6 +282,7 @@ export function patchGlobals(patches: Patches): void {
   // Node's own modules use the real `process`.
   patches.method(process, 'cwd', () => settings().cwd);
   patchErrors(patches);
+  patchStacks(patches);
   // Node gives most of its warnings once in a real process, so they would depend on earlier runs.
   const warn = patches.method(process, 'emitWarning', (warning, type): void => {
     if (/MaxListenersExceeded|TimeoutOverflow/.test(`${type ?? warning}`)) warn(warning, type);

@@ -37,6 +37,8 @@ export interface Surroundings extends Stage {
   readonly hosts: Map<string, string>;
   /** The digests of the loaded modules, by path. */
   readonly sources: Map<string, string>;
+  /** The variables of the host that programs have read, with their values. */
+  readonly variables: Map<string, string>;
   /** They run after the simulation. */
   readonly cleanups: Set<Action>;
   readonly hooks: HookGuard;
@@ -167,6 +169,8 @@ export class Guest {
   #openLine = '';
   #doom: { effectsLeft: number; readonly strike: Action } | undefined;
 
+  #addon: { readonly message: string; readonly atUs: number } | undefined;
+
   constructor(options: GuestOptions) {
     const { site, name, start } = options;
     this.options = options;
@@ -238,6 +242,22 @@ export class Guest {
     }
   }
 
+  /** Returns the error of Node.js for an addon that cannot be loaded. Many packages then take a path in plain JavaScript. */
+  denyAddon(file: string): Error {
+    const message = `the native addon ${file}, which cannot be simulated`;
+    this.write(`umpire: the program does not get ${message}\n`);
+    this.#addon = { message, atUs: this.site.queue.nowUs };
+    return Object.assign(new Error(`cannot load ${message}`), { code: 'ERR_DLOPEN_FAILED' });
+  }
+
+  /** Ends the run without a verdict if the program could not do without an addon. `isAtOnce`: any failure in that moment counts. */
+  failIfAddon(error: unknown, isAtOnce = false): void {
+    const { message, atUs } = this.#addon ?? {};
+    if (message === undefined) return;
+    if ((isAtOnce && atUs === this.site.queue.nowUs) || inspect(error).includes('native addon'))
+      this.site.refuse(`${this.options.name} uses ${message}`);
+  }
+
   /** Ends the run without a verdict if the simulator is the cause of an error. */
   failIfOwn(error: unknown): void {
     const { name, isScript } = this.options;
@@ -277,6 +297,7 @@ export class Guest {
   }
 
   exit(exit: ProgramExit): void {
+    if (exit.code !== 0) this.failIfAddon(exit.reason, true);
     if (this.options.isResident) {
       this.options.onExit(exit);
       return;

@@ -5,8 +5,10 @@ import { isBuiltin, createRequire as realRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
+import { UNTRANSLATED } from '../../../build/typescript-project.ts';
+import { type Condition, isTypeScriptFile } from '../../../build/typescript-sources.ts';
 import { builtin } from './builtins.ts';
-import { type Compiled, commonJs, compileFile, Untranslated, withOwnImport } from './compile.ts';
+import { type Compiled, commonJs, compileFile, withOwnImport } from './compile.ts';
 import { HOME } from './file-paths.ts';
 import { adoptUndeclared, globalObject } from './global-object.ts';
 import { guest, outside, perGuest, refuse } from './guest.ts';
@@ -15,7 +17,7 @@ import { type Exports, Linked, type Reader } from './linking.ts';
 import type { AnyFunction } from './patches.ts';
 import { processObject } from './process-object.ts';
 import { refusal } from './refusals.ts';
-import { type Condition, resolveModule } from './resolve.ts';
+import { resolveModule } from './resolve.ts';
 
 interface CommonModule {
   readonly filename: string;
@@ -64,14 +66,16 @@ function compiledOf(file: string): Compiled {
     throw Object.assign(new Error(`No such built-in module: ${file}`), {
       code: 'ERR_UNKNOWN_BUILTIN_MODULE',
     });
-  if (file.endsWith('.node')) refuse(`the native addon ${file}`);
+  if (file.endsWith('.node')) throw guest().denyAddon(file);
   if (file.startsWith('data:')) refuse('a module in a data: URL');
   try {
     const compiled = outside(() => compileFile(file));
     guest().site.sources.set(file, compiled.digest);
     return compiled;
   } catch (error) {
-    throw error instanceof Untranslated ? refuse(`${error.message} in ${file}`) : error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === UNTRANSLATED) guest().site.fail(message, 'Correct it, or compile the file first.');
+    throw error;
   }
 }
 
@@ -114,7 +118,9 @@ const moduleClass = perGuest((): object => {
 });
 
 function createRequire(from: string | URL): AnyFunction {
-  const file = `${from}`.startsWith('file:') ? fileURLToPath(from) : `${from}`;
+  const path = `${from}`.startsWith('file:') ? fileURLToPath(from) : `${from}`;
+  // Node.js also puts this name behind a folder.
+  const file = /[\\/]$/.test(path) ? join(path, 'noop.js') : path;
   const { required, main = '' } = registry();
   const resolve = (specifier: string, options?: { paths?: string[] }): string =>
     options?.paths === undefined
@@ -206,8 +212,9 @@ function linkCommonJs(module: Linked, id: string): void {
     ))
       if (Object.prototype.propertyIsEnumerable.call(exports, name))
         values.set(name, get ? () => exports[name] : () => value);
-    for (const name of values.set('default', () => exports).keys())
-      module.readers.set(name, () => values.get(name)?.());
+    // TypeScript that is written as an ES module keeps its own default export, as on real nodes.
+    if (!(/\.tsx?$/.test(id) && values.has('default'))) values.set('default', () => exports);
+    for (const name of values.keys()) module.readers.set(name, () => values.get(name)?.());
   };
   module.isOpen = isFile(id);
   if (!module.isOpen) void module.evaluate();
@@ -236,7 +243,7 @@ function link(id: string): Linked {
   const exchange = (exports: [string, Reader][]): Reader[] => {
     for (const [name, reader] of exports) module.readers.set(name, reader);
     try {
-      return module.link(/\.[cm]?ts$/.test(file));
+      return module.link(isTypeScriptFile(file));
     } catch (error) {
       // An asynchronous generator would turn it into a rejection.
       module.outcome = { error };

@@ -37,7 +37,7 @@ export function placeInProgram(): string | undefined {
   // The frames below the event loop are those of the harness.
   const [ofGuest = ''] = deepStack().split('#enter');
   const places = Array.from(
-    ofGuest.matchAll(/^ +at (?:.*? \()?(.+:\d+):\d+\)?$/gm),
+    ofGuest.matchAll(/^ +at (?:.*? \((?=.*\)$))?(.+:\d+):\d+\)?$/gm),
     ([, place = '']) => place,
   ).filter((place) => !['node:', ...OWN_FOLDERS].some((start) => place.startsWith(start)));
   const [first] = places;

@@ -76,6 +76,12 @@ export const environment = perGuest((owner): object => {
     ([, value]) => value !== undefined,
   );
   return new Proxy(Object.fromEntries(given.map(([name, value]) => [name, `${value}`])), {
+    get(target, name: string): unknown {
+      const value = target[name];
+      if (typeof value === 'string' && value === real.env[name] && !owner.options.isResident)
+        owner.site.variables.set(name, value);
+      return value;
+    },
     set(target, name, value): boolean {
       if (name === 'TZ') setTimeZone(`${value}`);
       return Reflect.set(target, name, `${value}`);
@@ -96,7 +102,8 @@ export const processObject = perGuest((owner) => {
   owner.events.on('warning', (warning) => owner.write(`(node:${pid}) ${warning}\n`));
   const own = watching({
     ...processFigures,
-    ...{ version, versions, release, features, config, arch, execPath, pid },
+    ...{ version, versions, release, config, arch, execPath, pid },
+    features: { ...features, typescript: 'transform' },
     platform: PLATFORM,
     [Symbol.toStringTag]: 'process',
     title: 'node',

@@ -351,7 +351,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   }
 
   environment(): Readonly<Record<string, string>> {
-    return versionsOf(this.#site.sources);
+    return versionsOf(this.#site.sources, this.#site.variables);
   }
 
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {

@@ -1,19 +1,21 @@
-/** Finds the file of a module by Node's rules. As in test files, `./a` and `./a.js` may also mean `./a.ts`. */
+/** Finds the file of a module by Node's rules, and by those of TypeScript as on real nodes. */
 
-import { existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { realpathSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
+import { type Condition, sourceFor } from '../../../build/typescript-sources.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { resolveRequired } from './internals.ts';
-
-export type Condition = 'import' | 'require';
 
 const found = new Map<string, string>();
 
 export function resolveModule(specifier: string, from: string, condition: Condition): string {
   const key = `${condition}\0${from}\0${specifier}`;
-  const file = found.get(key) ?? search(specifier, from, condition);
+  const file =
+    found.get(key) ??
+    sourceFor('before', specifier, from, condition) ??
+    search(specifier, from, condition);
   found.set(key, file);
   return file;
 }
@@ -25,9 +27,9 @@ function search(specifier: string, from: string, condition: Condition): string {
     const url = moduleResolve(specifier, pathToFileURL(from), conditions);
     return url.protocol === 'file:' && url.search + url.hash === '' ? fileURLToPath(url) : url.href;
   } catch (error) {
-    const typed = resolve(dirname(from), specifier.replace(/(?:\.([cm]?)js)?$/, '.$1ts'));
-    if (specifier.startsWith('.') && existsSync(typed)) return typed;
-    throw error;
+    const source = sourceFor('after', specifier, from, condition);
+    if (source === undefined) throw error;
+    return source;
   }
 }
 

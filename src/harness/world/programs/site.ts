@@ -65,6 +65,7 @@ export class Site implements Surroundings {
   readonly aliases: Aliases;
   readonly hosts = new Map<string, string>();
   readonly sources = new Map<string, string>();
+  readonly variables: Map<string, string> = new Map();
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;

@@ -1,4 +1,4 @@
-/** Names what a replay depends on beside Umpire: Node.js, the locale, and the packages and files that were loaded. */
+/** Names what a replay depends on beside Umpire: Node.js, the locale, and the packages, files and variables that were read. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -20,8 +20,13 @@ export function manifestOf(file: string): Manifest {
   return manifest;
 }
 
-/** `sources`: the digests of modules, by path. */
-export function versionsOf(sources: ReadonlyMap<string, string>): Versions {
+/** `sources`: the digests of modules, by path. A variable may hold a secret, so only a short hash of it is stored. */
+export function versionsOf(
+  sources: ReadonlyMap<string, string>,
+  variables: ReadonlyMap<string, string> = new Map(),
+): Versions {
+  const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const read = Array.from(variables, ([name, value]) => `${name}#${hashOf(value).slice(0, 2)}`);
   const packages = new Set<string>();
   for (const file of sources.keys()) {
     const root = /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
@@ -33,10 +38,8 @@ export function versionsOf(sources: ReadonlyMap<string, string>): Versions {
     'Node.js': process.version,
     locale: new Intl.Collator().resolvedOptions().locale,
     packages: [...packages].sort().join(', ') || 'none',
-    'program files': createHash('sha256')
-      .update([...sources.values()].sort().join())
-      .digest('hex')
-      .slice(0, 12),
+    'program files': hashOf([...sources.values()].sort().join()).slice(0, 12),
+    ...(read.length > 0 && { variables: read.sort().join(', ') }),
   };
 }
 
@@ -47,7 +50,7 @@ export function changedVersions(then: Versions = {}, now: Versions = {}): string
       .split(', ')
       .filter((one) => !other.split(', ').includes(one))
       .join(', ') || 'none';
-  return Object.keys(now)
+  return Object.keys({ ...then, ...now })
     .filter((name) => then[name] !== now[name])
     .map(
       (name) => `${name} (${only(then[name], now[name])} then, ${only(now[name], then[name])} now)`,

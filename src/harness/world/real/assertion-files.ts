@@ -7,6 +7,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { field, textField } from '../../../checker/doors/results.ts';
 import { type Assertion, assertionOf, membersOf, recordsIn } from '../../output/assertion-line.ts';
 import { fieldsOfLine } from '../../output/json-line.ts';
+import { placesIn } from '../../output/places.ts';
 import { openFlagsOf } from './process-state.ts';
 
 /** In the directory of a node. */
@@ -108,9 +109,15 @@ export class AssertionFiles {
       file.seen.add(record);
       file.language = languageIn(record) ?? file.language;
       const assertion = isRest ? undefined : assertionOf(record, file.language);
-      if (assertion !== undefined) this.#take(file.source, assertion);
+      if (assertion !== undefined) this.#take(file.source, atItsSource(assertion));
     }
   }
+}
+
+/** A program that is not a module runs without Umpire's loader, so its places may be those of compiled files. */
+function atItsSource(assertion: Assertion): Assertion {
+  const [source] = placesIn([`at ${assertion.place}`]);
+  return source ? { ...assertion, place: `${source.file}:${source.line}` } : assertion;
 }
 
 /** A process that writes at its old offset into an emptied file leaves a gap of zero bytes. */

@@ -113,6 +113,16 @@ describe('an operation that returns nothing', () => {
     expect(await sentenceOf({ operations: { lookUp }, check }, MODULE)).toMatch(LOST);
   });
 
+  test('is a mistake if it is an object with only private fields', async () => {
+    class Id {
+      #value = 1;
+      value = undefined;
+      get = () => this.#value;
+    }
+    const sentence = await sentenceOf({ operations: { lookUp: () => new Id() } }, MODULE);
+    expect(sentence).toMatch(/lookUp returns a Id: return its content/);
+  });
+
   test('may have any name if no check depends on its answer', async () => {
     const members = { operations: { deposit() {} }, check: (all) => assert(all[0].invoke.value) };
     expect(await sentenceOf(members, MODULE)).toMatch(PASSED);

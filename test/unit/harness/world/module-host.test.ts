@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { lineOf, messageIn } from '../../../../src/harness/world/module/channel.ts';
 import { hostModule } from '../../../../src/harness/world/module/host.ts';
 
 async function replyTo(thrown) {
@@ -6,7 +7,7 @@ async function replyTo(thrown) {
   const fail = () => {
     throw thrown;
   };
-  (await hostModule({ fail }, (line) => lines.push(JSON.parse(line))))('{"id":1,"f":"fail"}');
+  (await hostModule({ fail }, (line) => lines.push(messageIn(line))))(lineOf({ id: 1, f: 'fail' }));
   await expect.poll(() => lines).toHaveLength(2);
   return lines[1];
 }
