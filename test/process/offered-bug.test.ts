@@ -14,12 +14,11 @@ test('the bug that init offers is found; the stored run can be judged and replay
   const file = join(folder, 'umpire.ts');
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace('hasBug = false', 'hasBug = true'));
-  // A crash may come when no write is at risk. This plan has six.
   const broken = await runDecided(
     folder,
-    'test --world process --seed 5eed --time-limit 15s --nemesis kill-all'.split(' '),
+    'test --world process --seed 5eed --time-limit 5s --nemesis kill-all'.split(' '),
   );
-  expect(broken.output).toContain('found by the checker linearizability');
+  expect(broken.output).toContain('found by the checker unique-ids');
   expect(broken.exitCode).toBe(1);
   const checked = await umpire('check', 'store/latest');
   expect(checked.output).toContain('checked again: still violation');

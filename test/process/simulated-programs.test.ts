@@ -1,4 +1,4 @@
-/** `umpire test --world simulation` and `replay`, on the store of `umpire init` with a crash planted in it. */
+/** `umpire test --world simulation` and `replay`, on the example of a store with a crash planted in it. */
 import { appendFileSync, cpSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';

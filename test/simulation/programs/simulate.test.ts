@@ -84,7 +84,7 @@ test('reads a shell script only if it just starts Node', () => {
     expect(() => launch(script)).toThrow('cannot be simulated');
 });
 
-test('the store of `umpire init` keeps its writes, and starts from a torn log', async () => {
+test('the example of a store keeps its writes, and starts from a torn log', async () => {
   const file = new URL('../../../examples/key-value-store/kv-server.mjs', import.meta.url);
   for (const files of [{}, { 'data/log': '["/y","1"]\n["/x",' }]) {
     await simulate({ runs: 5 }, async (sim) => {

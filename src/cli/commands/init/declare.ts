@@ -5,7 +5,7 @@ import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 
 export function declareInit(program: Command, act: Act): void {
   output(program.command('init'))
-    .description('write a file to start from, with a small server that it tests')
+    .description('write a file to start from, with a small module that it tests')
     .argument('[file]', 'where to write it, or a Compose file to write it for', DEFAULT_SYSTEM_FILE)
     .action((file: string, options: OutputOptions) =>
       act(async (shell) => (await import('./init-command.ts')).initCommand(file, shell), options),

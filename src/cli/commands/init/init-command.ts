@@ -1,4 +1,4 @@
-/** `umpire init`: a file to start from, with a small server that it tests. */
+/** `umpire init`: a file to start from, with a small module that it tests. */
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -11,8 +11,8 @@ import { EnvironmentError, shownPath, UsageError } from '../../../jobs/doors/sum
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
 
-const EXAMPLE = join(projectRoot, 'examples/key-value-store');
-const SERVER = 'kv-server.mjs';
+const EXAMPLE = join(projectRoot, 'examples/ids');
+const MODULE = 'ids.ts';
 
 function requireNew(file: string, next: string): void {
   if (!existsSync(file)) return;
@@ -45,10 +45,12 @@ async function initForCompose(compose: string, shell: Shell): Promise<number> {
 
 export async function initCommand(path: string, shell: Shell): Promise<number> {
   if (/\.ya?ml$/.test(path)) return await initForCompose(path, shell);
-  const server = join(dirname(path), SERVER);
-  for (const file of [path, server])
+  const isPlain = path.endsWith('js');
+  const name = isPlain ? 'ids.mjs' : MODULE;
+  const module = join(dirname(path), name);
+  for (const file of [path, module])
     requireNew(file, `Name another file: ${commandLine('init', 'my-system/umpire.ts')}`);
-  const why = whyUnfit(path);
+  const why = whyUnfit(path, name);
   if (why !== undefined) {
     throw new UsageError({
       code: 'bad-file-name',
@@ -57,19 +59,24 @@ export async function initCommand(path: string, shell: Shell): Promise<number> {
       next: `Name another file: ${commandLine('init', shellWord(join(dirname(path), path.endsWith('js') ? 'umpire.mjs' : 'umpire.ts')))}`,
     });
   }
-  const typed = readFileSync(join(EXAMPLE, 'umpire.ts'), 'utf8');
-  const example = path.endsWith('js') ? withoutTypes(typed) : typed;
-  write(path, example.replace('umpire test umpire.ts', `umpire test ${basename(path)}`));
-  write(server, readFileSync(join(EXAMPLE, SERVER), 'utf8'));
+  const textOf = (file: string): string => {
+    const typed = readFileSync(join(EXAMPLE, file), 'utf8');
+    return isPlain ? withoutTypes(typed).replace(`./${MODULE}`, `./${name}`) : typed;
+  };
+  write(
+    path,
+    textOf('umpire.ts').replace('umpire test umpire.ts', `umpire test ${basename(path)}`),
+  );
+  write(module, textOf(MODULE));
   shell.print(`wrote   ${path}: what is tested, and how`);
-  shell.print(`        ${server}: a small key-value store`);
+  shell.print(`        ${module}: the module that each node runs`);
   shell.print(`next    ${commandLine('test', shellWord(shownPath(path)))}`);
-  shell.printJson({ files: [path, server] });
+  shell.printJson({ files: [path, module] });
   return 0;
 }
 
-function whyUnfit(path: string): string | undefined {
-  if (basename(path) === SERVER) return 'The server that it tests gets this name.';
+function whyUnfit(path: string, module: string): string | undefined {
+  if (basename(path) === module) return 'The module that it tests gets this name.';
   if (!/\.m?[jt]s$/.test(path)) return 'Its name must end in .ts, .mts, .mjs or .js.';
   if (!path.endsWith('.js') || !isCommonJs(dirname(resolve(path)))) return undefined;
   return 'It is an ES module, but package.json declares .js files to be CommonJS.';
@@ -86,8 +93,11 @@ function isCommonJs(folder: string): boolean {
 
 function withoutTypes(source: string): string {
   const { code } = transform(source, { transforms: ['typescript'], disableESTransforms: true });
-  // An imported type leaves its comma behind.
-  return code.replace(/, *\} from/g, ' } from');
+  // An imported type leaves its comma or its line behind, and a cast its space.
+  return code
+    .replace(/, *\} from/g, ' } from')
+    .replace(/\n{3,}/g, '\n\n')
+    .replaceAll(' ,', ',');
 }
 
 function write(path: string, text: string): void {

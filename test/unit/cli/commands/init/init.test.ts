@@ -25,7 +25,7 @@ test.each([
   expect(checked.status, checked.stderr).toBe(0);
 });
 
-test.each(['t/umpire.js', 'umpire.cjs', 'umpire.cts', 'tests', 'kv-server.mjs'])(
+test.each(['t/umpire.js', 'umpire.cjs', 'umpire.cts', 'tests', 'ids.ts'])(
   '%s is refused in a CommonJS package, and nothing is written',
   async (name) => {
     const folder = project('commonjs');
