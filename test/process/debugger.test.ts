@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { allGeneratedPositionsFor, originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { runUmpire } from '../support/cli/command-line.ts';
@@ -55,14 +56,21 @@ async function debugged(folder, words, atStop) {
   return { output, stops, signal };
 }
 
+const mapOf = (script) => new TraceMap(atob(script.sourceMapURL.split(',')[1]));
+
+/** The line that a debugger shows. */
+function lineOf({ location: { lineNumber, columnNumber } }, script) {
+  return originalPositionFor(mapOf(script), { line: lineNumber + 1, column: columnNumber }).line;
+}
+
 test('the command of the report stops at the broken assertion, and the trace stays the same', async () => {
   const { folder, report } = await stored('test umpire.mjs --workload assert');
   expect(report).toMatch(/<mark> +20 +always\(MODE/);
   const words = /replay (?:-- )?([^<"]* --inspect --break-at [^<"]*)/.exec(report)[1].split(' ');
   const { output, stops } = await debugged(folder, words, async ({ read, frame, script }) => ({
-    line: frame.location.lineNumber + 1,
+    line: lineOf(frame, script),
     values: [await read('count'), await read('own.id'), await read('typeof always')],
-    source: JSON.parse(atob(script.sourceMapURL.split(',')[1])).sourcesContent[0],
+    source: mapOf(script).sourcesContent[0],
   }));
   const source = readFileSync(join(folder, 'counter.ts'), 'utf8');
   expect(stops).toEqual([{ line: 20, values: [5, Number(words.at(-1)), 'function'], source }]);
@@ -74,9 +82,18 @@ test('--break-at stops once in one node, a breakpoint follows, and --logs prints
   const words = ['store/latest', '--break-at', '500ms', '--node', '2', '--logs'];
   const { output, stops } = await debugged(folder, words, async ({ ask, read, frame, script }) => {
     const condition = 'count === 4 && own.id === 1';
-    await ask('Debugger.setBreakpointByUrl', { url: script.url, lineNumber: 27, condition });
+    const [at] = allGeneratedPositionsFor(mapOf(script), {
+      source: script.url,
+      line: 28,
+      column: 0,
+    });
+    await ask('Debugger.setBreakpointByUrl', {
+      url: script.url,
+      lineNumber: at.line - 1,
+      condition,
+    });
     const ms = await read('Date.now() - Date.UTC(2026, 0, 1)');
-    return { line: frame.location.lineNumber + 1, node: await read('own.id'), ms };
+    return { line: lineOf(frame, script), node: await read('own.id'), ms };
   });
   expect(stops).toMatchObject([
     { line: 19, node: 2 },

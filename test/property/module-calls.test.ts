@@ -78,7 +78,7 @@ test('the methods of an exported instance are operations, also those that `start
   }
   const client = await clientOf({ default: new (class extends Base {})() });
   expect(await Promise.all(['size', 'late'].map((f) => client.invoke({ f })))).toEqual([7, 8]);
-  await expect(client.invoke({ f: 'toString' })).rejects.toThrow('It has: late, size');
+  await expect(client.invoke({ f: 'toString' })).rejects.toThrow('It has: size, late');
 });
 
 test.each([

@@ -5,6 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
+import { originalOf, pathOf } from '../../build/source-maps.ts';
 import { shareTranslations } from '../../build/typescript-sources.ts';
 import { type Assertion, collectAssertions, forbidBroken } from '../../harness/doors/programs.ts';
 import { placesIn, SCRATCH, temporaryFolder } from '../../harness/doors/store.ts';
@@ -60,7 +61,13 @@ export async function importUserFile(
 /** The message, and the place in the user's file where the stack names one. */
 export function whyBroken(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
-  const places = placesIn(thrown.stack?.split('\n') ?? []);
+  // Node.js puts the place of a missing export in front of the stack.
+  const [, file, line] = /^(file:.+):(\d+)\n/.exec(thrown.stack ?? '') ?? [];
+  const head = file === undefined ? [] : [{ file: pathOf(file), line: Number(line), column: 1 }];
+  const places = [
+    ...head.map((one) => originalOf(one) ?? one),
+    ...placesIn(thrown.stack?.split('\n') ?? []),
+  ];
   const place = places.find(({ file }) => !/[\\/]node_modules[\\/]/.test(file));
   const isInside = thrown.message.includes('.ts') || place === undefined;
   return isInside ? thrown.message : `${thrown.message} (${place.file}:${place.line})`;

@@ -19,7 +19,7 @@ const LOGGED_MAX = 20;
 const BUILT_IN: readonly unknown[] = [null, Object.prototype, Function.prototype, Error.prototype];
 
 export async function startModule(namespace: Exports): Promise<void> {
-  await methodOf(namespace, 'start')?.(JSON.parse(process.env[MODULE_START] ?? '{}'));
+  await functionsOf(namespace).get('start')?.(JSON.parse(process.env[MODULE_START] ?? '{}'));
 }
 
 /** Starts the module, and resolves with the function that takes the lines of the harness. `onThrown` sees each error of a call. */
@@ -29,13 +29,16 @@ export async function hostModule(
   onThrown: (thrown: unknown) => void = () => {},
 ): Promise<(line: string) => void> {
   await startModule(namespace);
+  // `start` may have assigned some of them.
+  const functions = functionsOf(namespace);
+  functions.delete('start');
   const logged = new Set<string>();
 
   async function answer({ f, key, value }: ModuleCall): Promise<ModuleReply> {
     if (f === undefined) return { type: 'returned' };
-    const run = f === 'start' ? undefined : methodOf(namespace, f);
+    const run = functions.get(f);
     if (run === undefined) {
-      const others = operationsOf(namespace).join(', ') || 'none';
+      const others = [...functions.keys()].join(', ') || 'none';
       return { type: 'mistake', text: `the module exports no operation ${f}. It has: ${others}` };
     }
     try {
@@ -79,25 +82,20 @@ const membersOf = (object: object): string[] =>
   );
 
 /** The functions may belong to the default export, such as an instance. CommonJS may have a default export within that one. */
-function ownersIn(namespace: Exports): Exports[] {
+function functionsOf(namespace: Exports): Map<string, Method> {
   const first = Object(namespace.default) as Exports;
-  return [namespace, first, Object(first.default)];
+  const functions = new Map<string, Method>();
+  for (const owner of [Object(first.default) as Exports, first, namespace])
+    for (const holder of chainOf(owner).reverse())
+      for (const name of Object.getOwnPropertyNames(holder)) {
+        // An export may be a getter. That of a class is not an operation, and may throw.
+        const value: unknown =
+          holder === owner ? owner[name] : Object.getOwnPropertyDescriptor(holder, name)?.value;
+        if (typeof value === 'function' && name !== 'default' && name !== 'constructor')
+          functions.set(name, value.bind(owner));
+      }
+  return functions;
 }
-
-/** It is looked up at each call, because `start` may assign it. */
-function methodOf(namespace: Exports, name: string): Method | undefined {
-  if (name === 'default' || name === 'constructor') return undefined;
-  const owner = ownersIn(namespace).find(
-    (one) =>
-      chainOf(one).some((part) => Object.hasOwn(part, name)) && one[name] instanceof Function,
-  );
-  return (owner?.[name] as Method | undefined)?.bind(owner);
-}
-
-const operationsOf = (namespace: Exports): string[] =>
-  [...new Set(ownersIn(namespace).flatMap(membersOf))].filter(
-    (name) => name !== 'start' && methodOf(namespace, name) !== undefined,
-  );
 
 function returned(f: string, value: unknown): ModuleReply {
   try {
