@@ -232,3 +232,17 @@ test.each(
     new Set(['a.mts:8']),
   );
 });
+
+test("the manual's import of the assertions counts under test, and does nothing without Umpire", async () => {
+  const page = readFileSync(join(projectRoot, 'docs/reference/test-file.md'), 'utf8');
+  const folder = written({
+    'a.mjs': `${/^.*await import\('umpire\/assert'\).*$/m.exec(page)?.[0]}
+      export const ping = () => always(false, 'it holds');
+      if (process.argv[2] === 'alone') console.log(ping() ?? 'nothing');`,
+    'umpire.mjs': testFile('./a.mjs'),
+  });
+  const alone = execFileSync(process.execPath, ['a.mjs', 'alone'], { cwd: folder });
+  expect(`${alone}`).toBe('nothing\n');
+  for (const world of WORLDS)
+    expect((await run(folder, world)).output).toMatch(/VIOLATION +Assertion broken.*it holds/);
+});

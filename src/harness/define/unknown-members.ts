@@ -11,17 +11,13 @@ export function memberWarner<Definition extends object>(
   known: Readonly<Record<keyof Definition, true>>,
 ): (definition: Definition) => void {
   const names = Object.keys(known);
-  const seen = new Set<string>(names);
   return (definition) => {
     for (const name of Object.keys(definition ?? {})) {
-      if (seen.has(name)) continue;
-      seen.add(name);
+      if (names.includes(name)) continue;
       const near = names.find((one) => one.startsWith(name)) ?? nearest(name, names);
       const help =
         near === undefined ? `There are: ${names.join(', ')}.` : `Did you mean \`${near}\`?`;
-      process.stderr.write(
-        `Warning: ${subject} has the unknown member \`${name}\`, which is ignored. ${help}\n`,
-      );
+      warnOnce(`${subject} has the unknown member \`${name}\`, which is ignored. ${help}`);
     }
   };
 }

@@ -67,6 +67,7 @@ describe('an assertion', () => {
   test.each([
     [(all) => all.forEach(async () => assert.fail('lost')), /^Undecided: .*must not be async/],
     [() => always(Promise.resolve(false), 'm'), /^Undecided: .*its condition is a promise/],
+    [(all) => all.map(() => false), /^Undecided: .*must return the results/],
     [() => always(() => false, 'm'), /^Undecided: .*its condition is a function/],
     [() => always('it holds', false), /^Undecided: .*its message comes before its condition/],
   ])('that could never fail is refused: %s', async (check, sentence) => {
