@@ -7,6 +7,8 @@ export interface Translated {
   /** The source map, as JSON. */
   readonly map: string;
   readonly isCommonJs: boolean;
+  /** An export may change after the file has run. */
+  readonly hasVariables: boolean;
   /** The names of its exports, and the specifiers of `export *`. */
   readonly names: readonly string[];
   readonly stars: readonly string[];
@@ -14,7 +16,12 @@ export interface Translated {
   readonly imports: readonly string[];
 }
 
-type Trait = 'ES module' | 'CommonJS' | 'test file' | 'namespace import' | 'parameter decorator';
+type Trait =
+  | 'top-level await'
+  | 'CommonJS'
+  | 'test file'
+  | 'namespace import'
+  | 'parameter decorator';
 
 const OF_TEST_FILES = /^.umpire\/(harness|checker|services|spec).$/;
 
@@ -22,8 +29,7 @@ function traitsOf({ ts }: Project, source: TypeScript.SourceFile): ReadonlySet<T
   const traits = new Set<Trait>();
   const visit = (node: TypeScript.Node, isTopLevel: boolean): void => {
     const awaits = ts.isAwaitExpression(node) || node.kind === ts.SyntaxKind.AwaitKeyword;
-    if ((awaits && isTopLevel) || (ts.isMetaProperty(node) && node.name.text === 'meta'))
-      traits.add('ES module');
+    if (awaits && isTopLevel) traits.add('top-level await');
     else if (ts.isImportClause(node) && OF_TEST_FILES.test(node.parent.moduleSpecifier.getText())) {
       if (!/^type\s/.test(node.getText())) traits.add('test file');
     } else if (ts.isNamespaceImport(node)) traits.add('namespace import');
@@ -50,7 +56,7 @@ function isCommonJsFile(
   const { ts, config } = project;
   const traits = traitsOf(project, source);
   if (source.fileName.endsWith('.cts')) return true;
-  if (traits.has('ES module')) return false;
+  if (traits.has('top-level await')) return false;
   if (isRequired) return true;
   const options = { moduleResolution: ts.ModuleResolutionKind.Node16 };
   const format = ts.getImpliedNodeFormatForFile(source.fileName, undefined, ts.sys, options);
@@ -114,6 +120,21 @@ function programWith(
   return program;
 }
 
+const META =
+  "({ url: require('node:url').pathToFileURL(__filename).href, filename: __filename, dirname: __dirname, " +
+  "resolve: (name) => new URL(name[0] === '.' ? name : require.resolve(name), require('node:url').pathToFileURL(__filename)).href })";
+
+/** As in tsx, CommonJS has `import.meta` too. The compiler would leave it as it is. */
+function withMeta({ ts }: Project): TypeScript.TransformerFactory<TypeScript.SourceFile> {
+  return (context) => {
+    const visit = (node: TypeScript.Node): TypeScript.Node =>
+      ts.isMetaProperty(node) && node.name.text === 'meta'
+        ? ts.factory.createIdentifier(META)
+        : ts.visitEachChild(node, visit, context);
+    return (source) => ts.visitEachChild(source, visit, context);
+  };
+}
+
 /** Throws an error with the code `UNTRANSLATED` for a mistake in the file or in its tsconfig.json. `isRequired` asks for CommonJS, if possible. */
 export function emitFile(file: string, isRequired: boolean): Translated {
   const project = projectOf(file);
@@ -142,10 +163,11 @@ export function emitFile(file: string, isRequired: boolean): Translated {
   const [mistake] = program.getSyntacticDiagnostics(source);
   if (mistake !== undefined) throw untranslated(file, describeDiagnostic(ts, mistake));
   const written = { code: '', map: '' };
-  program.emit(source, (name, text) => {
+  const write = (name: string, text: string): void => {
     if (name.endsWith('.map')) written.map = text;
     else written.code = text.replace(/\/\/# sourceMappingURL=.*\s*$/, '');
-  });
+  };
+  program.emit(source, write, undefined, false, { after: isCommonJs ? [withMeta(project)] : [] });
   if (written.map === '') throw untranslated(file, 'it has only declarations');
   const exported = program.getTypeChecker().getSymbolAtLocation(source)?.exports?.values() ?? [];
   const names = Array.from(exported, ({ name }) => name).filter(
@@ -158,5 +180,8 @@ export function emitFile(file: string, isRequired: boolean): Translated {
   const imports = ts
     .preProcessFile(written.code, true, true)
     .importedFiles.map((one) => one.fileName);
-  return { ...written, isCommonJs, names, stars, imports };
+  const hasVariables = source.statements
+    .filter(ts.isVariableStatement)
+    .some(({ declarationList }) => (declarationList.flags & ts.NodeFlags.Const) === 0);
+  return { ...written, isCommonJs, hasVariables, names, stars, imports };
 }

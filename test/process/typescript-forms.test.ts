@@ -153,6 +153,19 @@ test.each(WORLDS)(
   },
 );
 
+test.each(WORLDS)(
+  'an uncaught error has only lines of the source, in the world %s',
+  async (world) => {
+    const folder = written({
+      'a.ts': "export const ping = () => 1;\nthrow new Error('no address');",
+      'tsconfig.json': '{}',
+      'umpire.mjs': testFile('./a.ts'),
+    });
+    const { exitCode, output } = await run(folder, world);
+    expect([exitCode, ...new Set(output.match(/a\.ts:\d+/g))], output).toEqual([5, 'a.ts:2']);
+  },
+);
+
 test('both worlds give a module the same arguments and variables', async () => {
   const folder = written({
     'a.mjs': `const { OWN, PATH } = process.env;

@@ -15,6 +15,9 @@ declare const EXPORTS: unique symbol;
  */
 export type TypedModule<Exports> = string & { readonly [EXPORTS]?: Exports };
 
+/** The compiler infers a drawn value as read-only. */
+type Drawn<Value> = Value | { readonly [Key in keyof Value]: Drawn<Value[Key]> };
+
 type CallsOf<Owner> = {
   [F in Exclude<keyof Owner & string, 'start' | 'default'>]: Owner[F] extends (
     ...args: infer Arguments
@@ -22,7 +25,7 @@ type CallsOf<Owner> = {
     ? {
         readonly f: F;
         readonly key?: string;
-        readonly value?: Arguments extends readonly [] ? unknown : Arguments[0];
+        readonly value?: Arguments extends readonly [] ? unknown : Drawn<Arguments[0]>;
       }
     : never;
 }[Exclude<keyof Owner & string, 'start' | 'default'>];

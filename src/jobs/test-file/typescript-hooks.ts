@@ -2,6 +2,7 @@
  * Hooks for Node's two module loaders. With them a file of the user may be TypeScript on every supported Node.js, and `umpire/…`
  * means this very copy of the package. Node runs the hooks of `import` in a thread of their own.
  */
+import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import Module, {
   type InitializeHook,
@@ -72,24 +73,29 @@ export const load: LoadHook = async (url, context, next) => {
   return asModule(importedForm(file, names, stars));
 };
 
-/** An ES module with the exports of a required file. Node.js could not find their names in the text of that file. */
+/** It gets a message when a translated CommonJS file assigns one of its exports. */
+const ASSIGNED = 'umpire:assigned';
+
+/** An ES module with the exports of a required file. Node.js could not find their names, and would not follow their changes. */
 function importedForm(file: string, names: readonly string[], stars: readonly string[]): string {
   const path = JSON.stringify(file);
   const hasDefault = names.includes('default') && /\.tsx?$/.test(file);
+  const named = names.filter((name) => name !== 'default').map((name) => JSON.stringify(name));
   return [
+    "import { subscribe } from 'node:diagnostics_channel';",
     "import { createRequire } from 'node:module';",
     `const all = createRequire(${path})(${path});`,
     `const first = all${hasDefault ? '.default' : ''}; export { first as default };`,
-    ...names
-      .filter((name) => name !== 'default')
-      .map((name) => JSON.stringify(name))
-      .map((name, at) => `const $${at} = all[${name}]; export { $${at} as ${name} };`),
+    ...named.map((name, at) => `let $${at}; export { $${at} as ${name} };`),
+    `const copy = () => { ${named.map((name, at) => `$${at} = all[${name}];`).join(' ')} };`,
+    `copy(); subscribe('${ASSIGNED}', copy);`,
     ...stars.map((specifier) => `export * from ${JSON.stringify(specifier)};`),
   ].join('\n');
 }
 
 interface Required {
   readonly filename?: string | null;
+  exports: object;
   _compile(code: string, file: string, format: string): void;
 }
 
@@ -97,6 +103,15 @@ interface Required {
 const commonJs = Module as unknown as {
   _resolveFilename(specifier: string, parent?: Required, ...rest: unknown[]): string;
   readonly _extensions: Record<string, (module: Required, file: string) => void>;
+};
+
+const assigned = channel(ASSIGNED);
+const announcing: ProxyHandler<object> = {
+  set(exports, name, value): boolean {
+    const isSet = Reflect.set(exports, name, value);
+    assigned.publish(name);
+    return isSet;
+  },
 };
 
 /** Adds the hooks to this thread. Its stacks then show the places of the sources. */
@@ -125,7 +140,8 @@ export function install(data: HookData): void {
     const usual = extensions[ending];
     extensions[ending] = (module, file) => {
       if (usual !== undefined && !isOfUser(file)) return usual(module, file);
-      const { code, isCommonJs } = translateRequired(file);
+      const { code, isCommonJs, hasVariables } = translateRequired(file);
+      if (isCommonJs && hasVariables) module.exports = new Proxy(module.exports, announcing);
       module._compile(code, file, isCommonJs ? 'commonjs' : 'module');
     };
   }

@@ -14,6 +14,7 @@ const FIELD = `class Base { constructor(row: object) { Object.assign(this, row);
   class Account extends Base { balance!: number; }
   export const ping = () => new Account({ balance: 7 }).balance ?? 'reset';`;
 const SEVEN = 'export const ping = () => 7;';
+const COUNTER = 'export let count = 1; export const add = () => ++count;';
 /** It stands for reflect-metadata. */
 const METADATA = `export const seen: string[] = [];
   Object.assign(Reflect, { metadata: (key: string, type: any) => () => {
@@ -211,6 +212,25 @@ export const forms = [
     'b.ts': `${SEVEN} export const eight: number = 8;`,
     'tsconfig.json': '{}',
   }),
+  form('`import.meta` in a file that another one imports', [2, true, true], {
+    'a.ts': "export { ping } from './b';",
+    'b.ts': `import { count, add } from './c';
+      export const ping = () => (count < 2 && add(), [count, import.meta.url.endsWith('/b.ts'), import.meta.filename.endsWith('b.ts')]);`,
+    'c.ts': COUNTER,
+    'tsconfig.json': config({ module: 'esnext', moduleResolution: 'bundler' }),
+  }),
+  form(
+    'a variable that changes after an ES module has imported it',
+    [2, 2],
+    {
+      'a.ts': `import { count, add } from './c.js'; import { same } from './d.js';
+        await add(); export const ping = () => [count, same];`,
+      'c.ts': COUNTER,
+      'd.ts': "export { count as same } from './c.js';",
+      'tsconfig.json': config({ module: 'esnext', target: 'es2022', moduleResolution: 'bundler' }),
+    },
+    'tsc',
+  ),
   form('JSX', ['b', 7], {
     'a.tsx':
       'const h = (tag: string, _: unknown, child: number) => [tag, child]; export const ping = () => <b>{7}</b>;',

@@ -211,7 +211,7 @@ function linkCommonJs(module: Linked, id: string): void {
       Object.getOwnPropertyDescriptors(exports ?? {}),
     ))
       if (Object.prototype.propertyIsEnumerable.call(exports, name))
-        values.set(name, get ? () => exports[name] : () => value);
+        values.set(name, get || isTypeScriptFile(id) ? () => exports[name] : () => value);
     // TypeScript that is written as an ES module keeps its own default export, as on real nodes.
     if (!(/\.tsx?$/.test(id) && values.has('default'))) values.set('default', () => exports);
     for (const name of values.keys()) module.readers.set(name, () => values.get(name)?.());

@@ -14,7 +14,7 @@ const existing = [...faultKinds.values(), ...postgres().faults('db'), ...zookeep
 const TEXT = `
 import { defineFault, defineSystem, defineWorkload, type DefinedSystem, type ModuleStart, type ScriptStep, type TypedModule } from 'umpire/harness';
 import { postgres, type ServiceAccess, zookeeper } from 'umpire/services';
-type Exports = { start(node: ModuleStart<{ db: ServiceAccess }>): void; add(value: number): void; read(): number[]; limit: number };
+type Exports = { start(node: ModuleStart<{ db: ServiceAccess }>): void; add(value: number): void; read(): number[]; cas(pair: [number, number[]]): void; limit: number };
 const own = defineFault({ name: 'compact', start() {}, verify: () => true });
 const typed = defineSystem({
   module: './a.ts' as TypedModule<Exports>,
@@ -26,6 +26,7 @@ const usual = { name: 'a', check() {} };
 const reads = { ...usual, draw: () => ({ f: 'read' as const }) };
 defineWorkload(typed, { ...usual, draw: (random, id) => (random.chance(5) ? { f: 'add', value: id } : { f: 'read' }), final: [{ f: 'read' }] });
 defineWorkload(typed, { ...usual, draw: () => ({ f: 'read' }), script: ${JSON.stringify([...existing, { fault: 'compact' }])} });
+defineWorkload(typed, { ...usual, draw: (_, id) => ({ f: 'cas', value: [id, [id]] }) });
 // @ts-expect-error
 defineWorkload(typed, { ...usual, draw: () => ({ f: 'ad' }) });
 // @ts-expect-error
