@@ -1,6 +1,7 @@
 /** `umpire/services`: services that a system under test depends on, for `uses` of `defineSystem`. */
 
 export type { ServiceFault } from '../harness/doors/basics.ts';
+export type { SimulatedServer } from '../systems/services/controls.ts';
 export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
 export { type RedisOptions, redis } from '../systems/services/redis.ts';
 export {

@@ -12,6 +12,7 @@ import { messageOf } from '../base/thrown.ts';
 import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
 import { gapIn } from '../harness/doors/basics.ts';
 import { type DockerHost, findEngine, openDockerHost } from '../harness/doors/containers.ts';
+import { whyNoStepper } from '../harness/doors/programs.ts';
 import {
   faketimeLibrary,
   namespaceLinks,
@@ -57,6 +58,7 @@ export async function examineHost(storeDirectory: string): Promise<Finding[]> {
     faketime(),
     namespaces(),
     disks(),
+    steppedServers(),
     ...links(),
     iptables(),
     ...(await containers()),
@@ -143,6 +145,17 @@ function disks(): Finding {
     what: obstacle?.why ?? 'this user can open /dev/fuse',
     purpose: 'power loss and other disk faults of real nodes; without root only in namespaces',
     ...(obstacle === undefined ? {} : { remedy: obstacle.remedy }),
+  };
+}
+
+function steppedServers(): Finding {
+  const why = whyNoStepper();
+  return {
+    name: 'simulated servers',
+    isFound: why === undefined,
+    isNeeded: false,
+    what: why ?? 'the scheduler is compiled, and gets its namespaces',
+    purpose: 'simulation: postgres() and redis() on the simulated clock',
   };
 }
 

@@ -54,7 +54,15 @@ export {
 } from '../interfaces/scenario.ts';
 export type { ScriptStep } from '../interfaces/script-step.ts';
 export { type Choices, demand, type Search, type Subject } from '../interfaces/search.ts';
-export type { HostAndPort, ServiceLink, ServiceProgram } from '../interfaces/service-program.ts';
+export {
+  type HostAndPort,
+  PRELOAD,
+  type ReadChunk,
+  type ServiceChange,
+  type ServiceLink,
+  type ServiceProgram,
+  type SteppedProgram,
+} from '../interfaces/service-program.ts';
 export type { AnsweringSystem, ClientCore, System, SystemGoal } from '../interfaces/system.ts';
 export type {
   DamageRules,

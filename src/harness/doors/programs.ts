@@ -15,3 +15,5 @@ export {
   whole,
 } from '../world/programs/script-arguments.ts';
 export { type Simulation, tryScript } from '../world/programs/simulate.ts';
+export { installationOf } from '../world/stepped/installation.ts';
+export { whyNoStepper } from '../world/stepped/stepper.ts';

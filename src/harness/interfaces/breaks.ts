@@ -28,6 +28,12 @@ const MAX_PIECES = 12;
 /** The time between two pieces, so that the receiver reads them one by one. */
 export const PIECE_MS = 2;
 
+/** The first write that a chunk acknowledges, or false if there is none. Undefined if the protocol is not known. */
+export type AcknowledgedWrite =
+  | { readonly text: string; readonly kind: string }
+  | false
+  | undefined;
+
 /** How a fault ends a connection. */
 export interface Severance {
   /** So many bytes of the present message still arrive. */
@@ -61,18 +67,19 @@ export class Breaks {
   }
 
   /** Returns true if a message that is known as no reply to a write has to pass. */
-  sparesRead(): boolean {
+  #sparesRead(): boolean {
     if (this.order.how !== 'lose-reply' || !this.prefersWrites) return false;
     return this.broken.length === 0 || !this.#prng.chance(READS_PER_MILLE);
   }
 
   /** Returns true if the connection has to end in the place of a message. A reply comes from the end that accepted. */
-  takes(connection: object, isReply: boolean, nowMs: number, write = ''): boolean {
+  takes(connection: object, isReply: boolean, nowMs: number, write?: AcknowledgedWrite): boolean {
     const { how, percent } = this.order;
+    if (write === false && this.#sparesRead()) return false;
     if (how === 'fragment' || how === 'half-open') return false;
     if (how === 'lose-reply' && !isReply) return false;
     if (how === 'truncate' && !isReply && !this.#prng.chance(REQUESTS_PER_MILLE)) return false;
-    const kind = how === 'lose-reply' ? write : '';
+    const kind = how === 'lose-reply' && write ? write.kind : '';
     const dueMs = (this.#lastMs.get(kind) ?? -Infinity) + BREAK_EVERY_MS;
     if (!this.#older.has(connection) && nowMs < dueMs) return false;
     if (!this.#prng.chance(10 * percent)) return false;
@@ -109,8 +116,8 @@ export class Breaks {
   }
 
   /** Counts a connection that goes on although the fault has met its bytes. */
-  disturb(connection: object): void {
-    if (!this.#disturbed.has(connection)) this.broken.push('');
+  disturb(connection: object, lost = ''): void {
+    if (!this.#disturbed.has(connection)) this.broken.push(lost);
     this.#disturbed.add(connection);
   }
 }

@@ -1,5 +1,7 @@
 /** A service that is one program with one port. Its faults act on this, whether it is real or simulated. */
-import type { Breaks } from './breaks.ts';
+import type { MessageText } from '../messages/message-trace.ts';
+import type { AcknowledgedWrite, Breaks } from './breaks.ts';
+import type { NodeProgram } from './node-program.ts';
 import type { Done } from './primitives.ts';
 
 export interface HostAndPort {
@@ -41,4 +43,30 @@ export interface ServiceTarget {
 export interface ServiceProgram extends ServiceTarget, HostAndPort {
   linkOf(node: number): ServiceLink & HostAndPort;
   failure(): string | undefined;
+}
+
+/** Reads the next bytes of one connection. `texts` has the messages that end in them. */
+export type ReadChunk = (
+  bytes: Uint8Array,
+  isRequest: boolean,
+) => { readonly texts: readonly MessageText[]; readonly write: AcknowledgedWrite };
+
+/** If this variable is set, a command has to replace itself by its server, with the value in LD_PRELOAD. */
+export const PRELOAD = 'UMPIRE_PRELOAD';
+
+/** A real server that runs on the simulated clock. */
+export interface SteppedProgram {
+  readonly port: number;
+  /** This shell script prints the version in its last line, or fails with the reason. */
+  readonly versionScript: string;
+  /** This shell script fills the folder `data`. Its result is kept for all runs of the same version. */
+  readonly installScript?: string;
+  /** The server shuts down at this signal. */
+  readonly stopSignal: 'SIGTERM' | 'SIGINT';
+  program(self: HostAndPort): NodeProgram;
+  reader(): ReadChunk;
+  /** Rejects while the server does not serve. */
+  ping?(at: HostAndPort): Promise<unknown>;
+  /** Runs once, before the nodes start. */
+  prepare?(at: HostAndPort): Promise<unknown>;
 }

@@ -9,7 +9,7 @@ import type { ClusterSpec } from '../plan/plan.ts';
 import { allEnded } from '../support/all-ended.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
-import type { ServiceProgram } from './service-program.ts';
+import type { ServiceProgram, SteppedProgram } from './service-program.ts';
 
 /** A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. */
 export interface ServiceEnd {
@@ -43,6 +43,8 @@ export interface ServiceSite {
   addMachine(name: string, onExit: (reason: string) => void, narration?: Narration): ServiceMachine;
   /** Present where the nodes are Node programs. */
   addProgram?(name: string, port: number, programAt: (host: string) => NodeProgram): ServiceProgram;
+  /** Present in the same sites. It throws if this host cannot run the server. */
+  addServer?(name: string, program: SteppedProgram): ServiceProgram;
   schedule(delayMs: number, action: () => void): void;
   /** The answer is empty if the connection was refused or closed, and undefined if it stayed silent. */
   askText(
@@ -156,7 +158,8 @@ export class UsedServices {
     const look = (index: number, polls: number): void => {
       const [name, service] = waiting[index] ?? [];
       if (service === undefined) done();
-      else if (polls > MAX_POLLS) done(this.failure() ?? `the service ${name} does not serve`);
+      else if (polls > MAX_POLLS || service.failure() !== undefined)
+        done(this.failure() ?? `the service ${name} does not serve`);
       else {
         service.isServing((isServing) =>
           site.schedule(POLL_MS, () => look(isServing ? index + 1 : index, polls + 1)),

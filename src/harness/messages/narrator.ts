@@ -12,7 +12,7 @@ export type Narrator<Text = string> = (
 
 /** How a message trace shows the connections that a machine of a service accepts. */
 export interface Narration {
-  narrator(): Narrator;
+  narrator(): Narrator<string | MessageText>;
   /** Set for a proxy, which the trace shows as a part of the link. */
   readonly proxy?: {
     /** The name of the machine behind a port. */

@@ -1,6 +1,15 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
-import type { HostAndPort, NodeProgram, Parser } from '../../harness/doors/basics.ts';
+import {
+  describeMessage,
+  type HostAndPort,
+  type MessageText,
+  narrateAny,
+  type Parser,
+  type ReadChunk,
+  type SteppedProgram,
+  StreamParser,
+} from '../../harness/doors/basics.ts';
 
 /** Receives what the parsers of one connection read. */
 export interface Listener {
@@ -15,17 +24,28 @@ export const MOST_REQUESTS = 10_000;
 /** The parser of replies returns if it can no longer match them with their requests. Any reply then counts as a write. */
 export type Protocol = (listener: Listener) => readonly [requests: Parser, replies: Parser];
 
-export interface ServiceDescription {
-  /** Its port where it has an address of its own. */
-  readonly port: number;
+/** Without `ping`, its port has to accept connections. `port` is for where it has an address of its own. */
+export interface ServiceDescription
+  extends Pick<SteppedProgram, 'port' | 'program' | 'ping' | 'prepare'> {
   readonly image: string | undefined;
-  /** A simulation may try to run its program. */
-  readonly mayBeSimulated?: true;
+  /** Present for a real server that can run on the simulated clock. Any other service is simulated as a Node program. */
+  readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
-  program(self: HostAndPort): NodeProgram;
   urlOf(at: HostAndPort): string;
-  /** Rejects while the server does not serve. Default: its port has to accept connections. */
-  ping?(at: HostAndPort): Promise<unknown>;
-  /** Runs once, before the nodes start. */
-  prepare?(at: HostAndPort): Promise<unknown>;
+}
+
+/** Follows one connection. */
+export function readerOf(protocol: Protocol | undefined): ReadChunk {
+  const texts: MessageText[] = [];
+  const writes: { text: string; kind: string }[] = [];
+  const parsers = protocol?.({
+    message: (text, fields) => texts.push(describeMessage(text, fields)),
+    acknowledged: (write, kind) => writes.push({ text: describeMessage(write).text, kind }),
+  }).map((parser) => new StreamParser(parser));
+  return (bytes, isRequest) => {
+    if (parsers === undefined) texts.push(describeMessage(narrateAny(bytes, isRequest).join()));
+    else parsers[isRequest ? 0 : 1]?.push(bytes);
+    const write = writes.splice(0)[0] ?? (parsers?.[1]?.hasEnded === false ? false : undefined);
+    return { texts: texts.splice(0), write };
+  };
 }

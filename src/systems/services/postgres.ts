@@ -1,7 +1,8 @@
 /** PostgreSQL as a service that an application under test uses. */
-import type { UsedService } from '../../harness/doors/basics.ts';
+import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { MOUNT } from '../../harness/doors/running.ts';
+import type { SimulatedServer } from './controls.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { runScript } from './postgres-script.ts';
 import {
@@ -21,22 +22,28 @@ export interface PostgresOptions extends CommonServiceOptions {
   readonly settings?: Readonly<Record<string, string | number>>;
 }
 
-/**
- * Distributions keep the server out of the PATH. After a kill, the pid in the lock file may belong to another process. SIGTERM
- * becomes the fast shutdown that service managers use, because the server would otherwise wait for all clients to leave.
- */
-const START = `set -e
+/** Distributions keep the server out of the PATH. */
+const FIND = `set -e
 for folder in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin /opt/homebrew/opt/postgresql*/bin; do usual=$folder:$usual; done
 PATH=$PATH:$usual/usr/local/bin
 if ! command -v initdb >/dev/null; then
   echo 'error: PostgreSQL is not installed. Run apt-get install postgresql, or give postgres() an image.' >&2
   exit 1
-fi
+fi`;
+
+const INSTALL = `${FIND}
 if [ ! -e "$PGDATA" ]; then
   initdb --no-sync --auth=trust --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
   echo 'host all all all trust' >>"$PGDATA/pg_hba.conf"
-fi
+fi`;
+
+/**
+ * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
+ * because the server would otherwise wait for all clients to leave.
+ */
+const START = `${INSTALL}
 rm -f "$PGDATA/postmaster.pid"
+[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' "$@"
 postgres -k '' "$@" &
 trap 'kill -INT $!; wait $!; exit' TERM
 wait $!`;
@@ -50,7 +57,9 @@ wait $!`;
  * export const uses = { db: postgres({ schema: 'CREATE TABLE charges (order_id INT)' }) };
  * ```
  */
-export function postgres(options: PostgresOptions = {}): UsedService<ServiceAccess> {
+export function postgres(
+  options: PostgresOptions = {},
+): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('postgres', options, { ...COMMON_RULES, schema: TEXT, settings: SETTINGS });
   const { image, schema = '', settings = {} } = options;
   const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
@@ -58,6 +67,11 @@ export function postgres(options: PostgresOptions = {}): UsedService<ServiceAcce
   return describedService(options, {
     port: 5432,
     protocol: postgresProtocol,
+    stepped: {
+      versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
+      installScript: INSTALL,
+      stopSignal: 'SIGINT',
+    },
     program: ({ host, port }) => ({
       command: ['sh', '-c', START, 'sh', ...flags, '-h', host, '-p', `${port}`],
       environment: { PGDATA: `${image === undefined ? '.' : MOUNT}/data/main` },

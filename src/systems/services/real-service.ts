@@ -1,29 +1,24 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
 import { messageOf } from '../../base/thrown.ts';
 import {
-  describeMessage,
   diskSetting,
   type HostAndPort,
-  type MessageText,
   type NodeAddress,
-  narrateAny,
   type ServiceLink,
   type ServiceProgram,
   type ServiceRun,
-  StreamParser,
 } from '../../harness/doors/basics.ts';
 import {
   defineSystem,
   type Follower,
   LinkProxy,
-  type Passage,
   ProcessWorld,
   type RealWorld,
   roundTripMs,
 } from '../../harness/doors/running.ts';
 import { awaitServing } from '../../harness/doors/simulation.ts';
 import { makeImageWorld } from '../../jobs/doors/tasks.ts';
-import type { Protocol, ServiceDescription } from './description.ts';
+import { type Protocol, readerOf, type ServiceDescription } from './description.ts';
 
 const START_MS = 120_000;
 /** A server that is killed at the end may leave shared memory behind. */
@@ -171,24 +166,19 @@ export function follower(
   { name, recorder, nowUs }: ServiceRun,
   onData: () => void,
 ): Follower {
-  const texts: MessageText[] = [];
-  const writes: Passage['write'][] = [];
-  const parsers = protocol?.({
-    message: (text, fields) => texts.push(describeMessage(text, fields)),
-    acknowledged: (write, kind) => writes.push({ text: describeMessage(write).text, kind }),
-  }).map((parser) => new StreamParser(parser));
+  const read = readerOf(protocol);
   return (direction, chunk) => {
     const isRequest = direction === 'forward';
     onData();
-    if (typeof chunk === 'string') texts.push({ text: chunk });
-    else if (parsers === undefined)
-      texts.push(describeMessage(narrateAny(chunk, isRequest).join()));
-    else parsers[isRequest ? 0 : 1]?.push(chunk);
+    const { texts, write } =
+      typeof chunk === 'string'
+        ? { texts: [{ text: chunk }], write: false as const }
+        : read(chunk, isRequest);
     if (recorder.messages.length > MESSAGES_MAX) recorder.messages.splice(0, MESSAGES_MAX / 2);
     const link = isRequest ? { from: node, to: name } : { from: name, to: node };
-    const messages = texts.splice(0).map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));
+    const messages = texts.map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));
     return {
-      write: writes.splice(0)[0] ?? (parsers?.[1]?.hasEnded === false ? false : undefined),
+      write,
       passed(): void {
         for (const message of messages) message.arrivedUs = nowUs() + 1;
       },

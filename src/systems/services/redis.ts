@@ -1,7 +1,8 @@
 /** Redis as a service that an application under test uses. */
-import type { UsedService } from '../../harness/doors/basics.ts';
+import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { askText, MOUNT } from '../../harness/doors/running.ts';
+import type { SimulatedServer } from './controls.ts';
 import { redisProtocol } from './redis-protocol.ts';
 import {
   COMMON_RULES,
@@ -19,17 +20,24 @@ export interface RedisOptions extends CommonServiceOptions {
 
 const DURABLE = { appendonly: 'yes', appendfsync: 'always' };
 
-/** A power loss can tear the last command. The server then does not start until an operator has cut it off. */
-const START = `if ! command -v redis-server >/dev/null; then
+const FIND = `for name in redis valkey ''; do ! command -v "$name"-server >/dev/null 2>&1 || break; done
+if [ -z "$name" ]; then
   echo 'error: Redis is not installed. Run apt-get install redis-server, or give redis() an image.' >&2
   exit 1
-fi
-cd "$1/data" || exit
-for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo y | redis-check-aof --fix "$file"; done
-exec redis-server ../redis.conf`;
+fi`;
 
 /**
- * A real Redis server beside the system under test.
+ * A power loss can tear the last command. The server then does not start until an operator has cut it off. The allocator starts its
+ * thread in a way that the simulation cannot follow.
+ */
+const START = `${FIND}
+cd "$1/data" || exit
+for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo y | $name-check-aof --fix "$file"; done
+[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec $name-server ../redis.conf --jemalloc-bg-thread no
+exec $name-server ../redis.conf`;
+
+/**
+ * A real Redis server beside the system under test. If the host has only Valkey, that runs.
  *
  * @example
  * ```ts
@@ -37,12 +45,13 @@ exec redis-server ../redis.conf`;
  * export const uses = { queue: redis({ settings: { appendfsync: 'everysec' } }) };
  * ```
  */
-export function redis(options: RedisOptions = {}): UsedService<ServiceAccess> {
+export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('redis', options, { ...COMMON_RULES, settings: SETTINGS });
   const { image, settings } = options;
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
+    stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
     program({ host, port }) {
       const all = { ...DURABLE, 'protected-mode': 'no', ...settings, bind: host, port };
       const lines = Object.entries(all).map(

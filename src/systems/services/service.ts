@@ -1,21 +1,27 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
+import { messageOf } from '../../base/thrown.ts';
 import {
   type NodeProgram,
+  type Resume,
   SERVICE_FAULTS,
   type ServiceFault,
   type ServiceProgram,
+  type SteppedProgram,
   serviceFault,
   type UsedService,
 } from '../../harness/doors/basics.ts';
 import {
   checkArgument,
   checkOptionsBy,
+  installationOf,
   RULES,
   type Rule,
   whole,
+  whyNoStepper,
 } from '../../harness/doors/programs.ts';
-import type { ServiceDescription } from './description.ts';
+import { controlsOf, type SimulatedServer } from './controls.ts';
+import { readerOf, type ServiceDescription } from './description.ts';
 import { startService } from './real-service.ts';
 
 /** How one node reaches a service. */
@@ -68,7 +74,7 @@ export const COMMON_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = 
  * export const uses = { bank: service({ program: ({ host, port }) => ({ command: ['bank', `${host}:${port}`] }) }) };
  * ```
  */
-export function service(options: ServiceOptions): UsedService<ServiceAccess> {
+export function service(options: ServiceOptions): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('service', options, {
     ...COMMON_RULES,
     program: RULES.condition,
@@ -77,7 +83,6 @@ export function service(options: ServiceOptions): UsedService<ServiceAccess> {
   checkArgument('program of service()', options.program, RULES.condition);
   return describedService(options, {
     port: options.port ?? 8000,
-    mayBeSimulated: true,
     program: (self) => options.program(self),
     urlOf: ({ host, port }) => `http://${host}:${port}`,
   });
@@ -86,8 +91,17 @@ export function service(options: ServiceOptions): UsedService<ServiceAccess> {
 export function describedService(
   { image, faults = SERVICE_FAULTS }: CommonServiceOptions,
   description: Omit<ServiceDescription, 'image'>,
-): UsedService<ServiceAccess> {
-  const { port, program, urlOf, mayBeSimulated } = description;
+): UsedService<ServiceAccess, SimulatedServer> {
+  const { port, program, urlOf, protocol } = description;
+  const stepped = description.stepped && {
+    ...description,
+    ...description.stepped,
+    reader: () => readerOf(protocol),
+  };
+  const whyNotSimulated = (): string | undefined => {
+    if (image !== undefined) return 'an `image` cannot be simulated';
+    return stepped && whyNotStepped(stepped);
+  };
   const accessTo =
     (server: ServiceProgram) =>
     (node: number): ServiceAccess => {
@@ -99,8 +113,7 @@ export function describedService(
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)
         return 'network namespaces have no route to its container';
-      if (world !== 'simulation' || (mayBeSimulated && image === undefined)) return undefined;
-      return 'it is a real server, and an imitation would hide bugs';
+      return world === 'simulation' ? whyNotSimulated() : undefined;
     },
     async start(host, _, run) {
       if (run === undefined)
@@ -109,12 +122,26 @@ export function describedService(
       return { ...server, accessOf: accessTo(server) };
     },
     simulate(site, name) {
-      const server = site.addProgram?.(name, port, (host) => program({ host, port }));
-      if (server === undefined)
-        throw new TypeError(
-          'a script starts a Node program with spawn(). A real server needs a test file and --world process',
-        );
-      return { ...server, accessOf: accessTo(server), controls(): void {} };
+      const why = whyNotSimulated();
+      if (why !== undefined) throw new Error(`${why}. A test file can run it with --world process`);
+      const server = stepped
+        ? site.addServer?.(name, stepped)
+        : site.addProgram?.(name, port, (host) => program({ host, port }));
+      if (server === undefined) throw new TypeError('it is simulated only beside Node programs');
+      const controls = (resume: Resume): SimulatedServer =>
+        controlsOf(server, urlOf(server), site, resume);
+      return { ...server, accessOf: accessTo(server), controls };
     },
   };
+}
+
+function whyNotStepped(program: SteppedProgram): string | undefined {
+  try {
+    const why = whyNoStepper();
+    if (why !== undefined) return `to run on the simulated clock, ${why}`;
+    installationOf(program);
+    return undefined;
+  } catch (error) {
+    return messageOf(error).replace(/\.$/, '');
+  }
 }

@@ -20,6 +20,8 @@ export interface LossChances {
   readonly tornPerMille: number;
 }
 
+export const USUAL_CHANCES: LossChances = { lostPerMille: 300, tornPerMille: 300 };
+
 export type DataChange =
   | { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly sizeBytes: number };

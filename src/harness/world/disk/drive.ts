@@ -2,11 +2,9 @@
 import { Prng } from '../../../base/prng.ts';
 import type { DamageKind } from '../../interfaces/world.ts';
 import { copyInto, type Difference, dataByPath, differences } from './copies.ts';
-import type { CrashRules, LossChances } from './crash-model.ts';
+import { type CrashRules, USUAL_CHANCES } from './crash-model.ts';
 import { chooseDamage, type Damage, describeDamage } from './damage.ts';
 import { FileSystem } from './file-system.ts';
-
-const CHANCES: LossChances = { lostPerMille: 300, tornPerMille: 300 };
 
 /** What a fault did to the files. */
 export interface Harm {
@@ -41,7 +39,7 @@ export class Drive {
 
   losePower(seed: number): Harm {
     const before = this.#copy(this.files);
-    this.files.losePower(new Prng(seed), CHANCES);
+    this.files.losePower(new Prng(seed), USUAL_CHANCES);
     const lost = differences(before, this.files);
     const paths = lost.map(({ path }) => path).join(', ');
     const text =

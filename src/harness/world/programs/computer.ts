@@ -1,7 +1,7 @@
 /** A simulated machine with an address, a wall clock and a disk, and one Node process on it. Several computers can share a machine. */
 import { posix } from 'node:path';
 import type { Prng } from '../../../base/prng.ts';
-import type { CrashRules } from '../disk/crash-model.ts';
+import { type CrashRules, USUAL_CHANCES } from '../disk/crash-model.ts';
 import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
 import { HOME, nameOf } from './file-paths.ts';
@@ -18,8 +18,6 @@ export interface ComputerOptions
 
 /** `argv` begins with the absolute path of the file. */
 export type Launch = Pick<GuestOptions, 'argv' | 'environment'>;
-
-const LOSS_CHANCES = { lostPerMille: 300, tornPerMille: 300 };
 
 export class Computer {
   readonly machine: Machine;
@@ -112,7 +110,7 @@ export class Computer {
         sharer.guest?.end();
         sharer.guest = undefined;
       }
-      this.files.losePower(this.#losses, LOSS_CHANCES);
+      this.files.losePower(this.#losses, USUAL_CHANCES);
       this.#site.network.powerOff(this.machine);
     }, done);
   }

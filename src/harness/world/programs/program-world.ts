@@ -140,7 +140,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       const site = new ProgramServiceSite(
         this.#site,
         this.#computers.map(({ machine }) => machine),
-        (line) => this.output.add(CLIENTS, this.nowNs(), line),
+        (name, line) => this.output.add(CLIENTS, this.nowNs(), `${name}: ${line}`),
       );
       this.used.simulate(system.uses, site, (unserved) => {
         if (unserved !== undefined) return done(unserved);
@@ -351,7 +351,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   }
 
   environment(): Readonly<Record<string, string>> {
-    return versionsOf(this.#site.sources, this.#site.variables);
+    return versionsOf(this.#site.sources, this.#site.variables, this.#site.servers);
   }
 
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {

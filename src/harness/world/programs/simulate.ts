@@ -12,7 +12,6 @@ import {
   UsedServices,
 } from '../../interfaces/used-services.ts';
 import { ASSERTION_MARK, assertionsIn, describeBroken } from '../../output/assertion-line.ts';
-import { SimulatedServiceSite } from '../simulation/service-site.ts';
 import { Audit } from './audit.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
@@ -20,6 +19,7 @@ import { patchGlobals } from './globals.ts';
 import { type Guest, outside } from './guest.ts';
 import { replacements } from './resolve.ts';
 import { CheckedPrng, checkArgument, checkOptions, RULES } from './script-arguments.ts';
+import { ProgramServiceSite } from './simulated-service.ts';
 import { Site } from './site.ts';
 import { computerOf, type SimulatedProgram, spawnProgram } from './spawned.ts';
 import { sleep } from './timers.ts';
@@ -206,6 +206,7 @@ function runScript<T>(
     onExit: ({ reason }) => reporter.fail(`the script ended: ${reason}`),
   }).startResident();
   const used = new UsedServices();
+  const use = serviceStarter(main, new ProgramServiceSite(site, [], reporter.print), used);
   const programs: SimulatedProgram[] = [];
   const finish = (value: T): void => {
     const late = programs
@@ -219,7 +220,7 @@ function runScript<T>(
     }
   };
   main.post(() => {
-    Promise.resolve(simulationOf(main, reporter, used, programs))
+    Promise.resolve(simulationOf(main, reporter, use, programs))
       .then(script)
       .then(finish, reporter.fail);
   });
@@ -238,7 +239,7 @@ function runScript<T>(
     value: end.value,
     traceHash: site.hash.hex(),
     simulatedMs: queue.nowUs / 1000,
-    versions: versionsOf(site.sources),
+    versions: versionsOf(site.sources, undefined, site.servers),
   };
 }
 
@@ -260,8 +261,11 @@ function withSeed(thrown: unknown, seed: string, lines: readonly string[]): Erro
   });
 }
 
-function serviceStarter(main: Guest, used: UsedServices): Simulation['use'] {
-  const site = new SimulatedServiceSite(main.site);
+function serviceStarter(
+  main: Guest,
+  site: ProgramServiceSite,
+  used: UsedServices,
+): Simulation['use'] {
   let count = 0;
   return async <Controls>(service: ServiceStarter<unknown, Controls>) => {
     if (typeof service?.simulate !== 'function') {
@@ -292,7 +296,7 @@ function pathOf(file: string | URL): string {
 function simulationOf(
   main: Guest,
   reporter: Reporter,
-  used: UsedServices,
+  use: Simulation['use'],
   programs: SimulatedProgram[],
 ): Simulation {
   const { hosts } = main.site;
@@ -304,7 +308,7 @@ function simulationOf(
       checkArgument('the time of sleep()', ms, RULES.delay);
       return sleep(ms);
     },
-    use: serviceStarter(main, used),
+    use,
     async until(condition, withinMs = 60_000) {
       checkArgument('the condition of until()', condition, RULES.condition);
       checkArgument('the limit of until()', withinMs, RULES.limit);
@@ -325,7 +329,8 @@ function simulationOf(
         throw new TypeError(
           'with `beside` the machine exists already: leave out `host` and `disk`',
         );
-      const host = beside?.machine.name ?? options.host ?? `n${hosts.size}`;
+      const machines = new Set(programs.map(({ address }) => address)).size;
+      const host = beside?.machine.name ?? options.host ?? `n${machines + 1}`;
       const hostname = host.toLowerCase();
       if (beside === undefined && hosts.has(hostname))
         throw new Error(`the host name ${host} is taken: choose another`);

@@ -1,23 +1,35 @@
-/** Runs the Node program of a service on a simulated machine. The network itself has the faults of its links. */
+/** Runs the Node program or the real server of a service on a simulated machine. The network itself has the faults of its links. */
 
+import { messageOf } from '../../../base/thrown.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
-import type { HostAndPort, ServiceLink, ServiceProgram } from '../../interfaces/service-program.ts';
+import type {
+  HostAndPort,
+  ServiceLink,
+  ServiceProgram,
+  SteppedProgram,
+} from '../../interfaces/service-program.ts';
 import type { Machine } from '../simulation/network.ts';
 import { SimulatedServiceSite } from '../simulation/service-site.ts';
+import { SteppedServer } from '../stepped/stepped-server.ts';
 import { launchOf } from './command.ts';
 import { Computer } from './computer.ts';
+import type { Guest } from './guest.ts';
 import { runMain } from './loader.ts';
 import type { Site } from './site.ts';
 import { ask } from './test-process.ts';
 
 const SILENCE_MS = 20;
+const PING_MS = 500;
+const PREPARE_MS = 600_000;
 
 export class ProgramServiceSite extends SimulatedServiceSite {
   readonly #site: Site;
   readonly #nodes: readonly Machine[];
-  readonly #print: (line: string) => void;
+  readonly #print: (name: string, line: string) => void;
+  /** It runs the questions to real servers. */
+  #operator: Guest | undefined;
 
-  constructor(site: Site, nodes: readonly Machine[], print: (line: string) => void) {
+  constructor(site: Site, nodes: readonly Machine[], print: (name: string, line: string) => void) {
     super(site);
     this.#site = site;
     this.#nodes = nodes;
@@ -30,25 +42,18 @@ export class ProgramServiceSite extends SimulatedServiceSite {
     const computer = new Computer(this.#site, {
       name: `the service ${name}`,
       hostname: `${name}-1`,
-      print: (line) => this.#print(`${name}: ${line}`),
+      print: (line) => this.#print(name, line),
       onExit({ reason }): void {
         failure ??= `it ended: ${reason}`;
       },
     });
     const { machine } = computer;
-    const { network } = this.#site;
     const program = programAt(machine.address);
     const launch = launchOf(program);
     computer.install(program.files);
     computer.start(launch, runMain);
     return {
-      host: machine.address,
-      port,
-      linkOf: (node) => this.#link(this.#nodes[node - 1] as Machine, machine, port),
-      users: (done) =>
-        done(
-          this.#nodes.flatMap((one, index) => (network.hasDialled(one, machine) ? index + 1 : [])),
-        ),
+      ...this.#placeOf(machine, port),
       change: (change, done) => {
         const { action } = change;
         if (action === 'power-loss') return computer.losePower(done);
@@ -71,6 +76,72 @@ export class ProgramServiceSite extends SimulatedServiceSite {
         this.schedule(0, () => done(isServing));
       },
       failure: () => failure,
+    };
+  }
+
+  addServer(name: string, program: SteppedProgram): ServiceProgram {
+    const site = this.#site;
+    const machine = this.plugIn(name, {
+      narrator() {
+        const read = program.reader();
+        return (...chunk) => read(...chunk).texts;
+      },
+    });
+    const print = (line: string): void => this.#print(name, line);
+    const server = new SteppedServer({ site, name, machine, program, print });
+    site.servers.add(server.version);
+    const own = { name: 'the operator', hostname: 'operator', print, onExit(): void {} };
+    this.#operator ??= new Computer(site, own).startResident();
+    const operator = this.#operator;
+    const at = { host: machine.address, port: program.port };
+    const ping = (): unknown => program.ping?.(at);
+    let isPrepared = false;
+    const prepare = (done: (isServing: boolean) => void): void =>
+      ask(
+        operator,
+        PREPARE_MS,
+        () => program.prepare?.(at),
+        (answer) => {
+          isPrepared = true;
+          server.disk.flushAll();
+          if ('error' in answer) server.failure ??= messageOf(answer.error);
+          done(server.failure === undefined);
+        },
+      );
+    return {
+      ...this.#placeOf(machine, program.port),
+      change: (change, done) => server.change(change, done),
+      refuse: () => server.refuse(),
+      // A server that is down or busy starting answers at once, with an error.
+      isPaused: (done) =>
+        ask(
+          operator,
+          PING_MS,
+          () => Promise.allSettled([ping()]),
+          (answer) => done('error' in answer),
+        ),
+      isServing: (done) =>
+        ask(operator, PING_MS, ping, (answer) => {
+          if ('error' in answer || isPrepared) done('value' in answer);
+          else prepare(done);
+        }),
+      failure: () => server.failure,
+    };
+  }
+
+  #placeOf(
+    machine: Machine,
+    port: number,
+  ): Pick<ServiceProgram, 'host' | 'port' | 'linkOf' | 'users'> {
+    const { network } = this.#site;
+    return {
+      host: machine.address,
+      port,
+      linkOf: (node) => this.#link(this.#nodes[node - 1] as Machine, machine, port),
+      users: (done) =>
+        done(
+          this.#nodes.flatMap((one, index) => (network.hasDialled(one, machine) ? index + 1 : [])),
+        ),
     };
   }
 

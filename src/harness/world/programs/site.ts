@@ -66,6 +66,8 @@ export class Site implements Surroundings {
   readonly hosts = new Map<string, string>();
   readonly sources = new Map<string, string>();
   readonly variables: Map<string, string> = new Map();
+  /** The versions of the real servers in this run. */
+  readonly servers: Set<string> = new Set();
   readonly cleanups = new Set<() => void>();
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;

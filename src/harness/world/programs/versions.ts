@@ -1,4 +1,4 @@
-/** Names what a replay depends on beside Umpire: Node.js, the locale, and the packages, files and variables that were read. */
+/** Names what a replay depends on beside Umpire: Node.js, the locale, real servers, and the packages, files and variables that were read. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -24,6 +24,7 @@ export function manifestOf(file: string): Manifest {
 export function versionsOf(
   sources: ReadonlyMap<string, string>,
   variables: ReadonlyMap<string, string> = new Map(),
+  servers: ReadonlySet<string> = new Set(),
 ): Versions {
   const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
   const read = Array.from(variables, ([name, value]) => `${name}#${hashOf(value).slice(0, 2)}`);
@@ -39,6 +40,7 @@ export function versionsOf(
     locale: new Intl.Collator().resolvedOptions().locale,
     packages: [...packages].sort().join(', ') || 'none',
     'program files': hashOf([...sources.values()].sort().join()).slice(0, 12),
+    ...(servers.size > 0 && { servers: [...servers].sort().join(', ') }),
     ...(read.length > 0 && { variables: read.sort().join(', ') }),
   };
 }

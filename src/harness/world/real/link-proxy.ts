@@ -11,7 +11,7 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import { DelayLine } from './delay-line.ts';
 
@@ -33,8 +33,7 @@ type Stalled = { readonly kind: 'end' } | { readonly kind: 'reset' };
 
 /** What a reader of the protocol knows about one chunk. */
 export interface Passage {
-  /** The first write that it acknowledges, or false if there is none. Undefined if the protocol is not known. */
-  readonly write: { readonly text: string; readonly kind: string } | false | undefined;
+  readonly write: AcknowledgedWrite;
   /** Called when it is passed on. */
   passed(): void;
 }
@@ -178,14 +177,13 @@ export class LinkProxy {
 
   /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
   #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: Passage['write']): boolean {
-    const { text = '', kind = '' } = write || {};
+    const { text = '' } = write || {};
     for (const breaks of this.#breaks) {
       if (breaks.silences(link)) {
         breaks.disturb(link);
         return true;
       }
-      if (write === false && breaks.sparesRead()) continue;
-      if (!breaks.takes(link, pipe.sink === link.dialler, performance.now(), kind)) continue;
+      if (!breaks.takes(link, pipe.sink === link.dialler, performance.now(), write)) continue;
       this.#sever(link, breaks, { text, chunk, pipe });
       return true;
     }

@@ -13,7 +13,7 @@
 
 import type { Prng, RandomStreams } from '../../../base/prng.ts';
 import { copyBytes } from '../../../base/slab.ts';
-import { type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
+import { type AcknowledgedWrite, type Breaks, PIECE_MS } from '../../interfaces/breaks.ts';
 import type { Narration } from '../../messages/narrator.ts';
 import type { ConnectionTap } from '../../messages/wire-tap/wire-tap.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -181,11 +181,15 @@ export class Network {
 
   /** Called before data of this socket arrives. A fault may break the connection in its place. */
   offerToBreaks(sender: Socket, bytes: Uint8Array): void {
+    const write = sender.writeIn?.(bytes);
     if (this.#breaking.size === 0) return;
     const { dialler } = sender;
     for (const [breaks, covers] of this.#breaking) {
-      if (covers(sender) && breaks.takes(dialler, sender !== dialler, this.queue.nowUs / 1000))
-        sender.sever(breaks, bytes);
+      if (
+        covers(sender) &&
+        breaks.takes(dialler, sender !== dialler, this.queue.nowUs / 1000, write)
+      )
+        sender.sever(breaks, bytes, write ? write.text : '');
     }
   }
 
@@ -421,6 +425,8 @@ export class Socket {
   acceptor: ((self: Socket) => SocketOwner | undefined) | undefined;
   /** Sees what this end sends. */
   tap: ((bytes: Uint8Array) => void) | undefined;
+  /** Sees what this end has sent just before it arrives. It is set where the protocol is known. */
+  writeIn: ((bytes: Uint8Array) => AcknowledgedWrite) | undefined;
   #peer: Socket | undefined;
   /** 0 at the accepting end. */
   dialledPort = 0;
@@ -443,6 +449,8 @@ export class Socket {
   #isReadingPaused = false;
   /** The fault that has broken the connection. No data arrives from then on. */
   #severedBy: Breaks | undefined;
+  /** The write whose reply it has taken, if that is known. */
+  #lostWrite = '';
   /** The FIN that this fault has sent in the name of this end. */
   #faultsFin: Segment | undefined;
 
@@ -595,12 +603,13 @@ export class Socket {
   }
 
   /** The network sends a reset or a FIN to both ends. `bytes`: the data of this end that was about to arrive. */
-  sever(breaks: Breaks, bytes?: Uint8Array): void {
+  sever(breaks: Breaks, bytes?: Uint8Array, lostWrite = ''): void {
     const { passedBytes, isOrderly } = breaks.severance(bytes?.length);
     if (bytes !== undefined && passedBytes > 0)
       this.#deliver({ kind: 'data', bytes: bytes.subarray(0, passedBytes) });
     for (const end of [this, this.#peer as Socket]) {
       end.#severedBy = breaks;
+      end.#lostWrite = lostWrite;
       end.#faultsFin = isOrderly ? { kind: 'fin' } : undefined;
       end.#transmit(end.#faultsFin ?? { kind: 'reset' });
     }
@@ -775,7 +784,7 @@ export class Socket {
     this.#output.length = 0;
     this.#network.forget(this);
     if (wasEnded) return;
-    if (this.dialledPort !== 0) this.#severedBy?.disturb(this);
+    if (this.dialledPort !== 0) this.#severedBy?.disturb(this, this.#lostWrite);
     owner?.closed(reason, code);
   }
 }

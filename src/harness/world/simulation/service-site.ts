@@ -37,7 +37,7 @@ export class SimulatedServiceSite implements ServiceSite {
     narration?: Narration,
   ): ServiceMachine {
     const stage = this.#stage;
-    const machine = this.#plugIn(name, narration);
+    const machine = this.plugIn(name, narration);
     const sid = FIRST_ID + this.#count;
     const disk = new SimulatedDisk({
       queue: stage.queue,
@@ -85,14 +85,14 @@ export class SimulatedServiceSite implements ServiceSite {
   }
 
   readonly askText: ServiceSite['askText'] = ({ host, port }, text, timeoutMs, done) => {
-    this.#observer ??= this.#plugIn('service observer');
+    this.#observer ??= this.plugIn('service observer');
     askWord(this.#stage.network, { from: this.#observer, host, port }, text, timeoutMs, (end) => {
       if (end.kind === 'answered') done(end.text);
       else done(end.kind === 'refused' || end.isHungUp === true ? '' : undefined);
     });
   };
 
-  #plugIn(name: string, narration?: Narration): Machine {
+  protected plugIn(name: string, narration?: Narration): Machine {
     const number = ++this.#count;
     const address = `127.200.${number >> 8}.${number & 0xff}`;
     const machine: Machine = { name, address, isPowered: true, listeners: new Map(), narration };

@@ -115,7 +115,8 @@ export class SocketTracer {
       return narrateDecoded(decodeWire, port);
     }
     const narrate = remote.narration?.narrator() ?? narrateAny;
-    return (...chunk) => narrate(...chunk).map((text) => describeMessage(text));
+    return (...chunk) =>
+      narrate(...chunk).map((one) => (typeof one === 'string' ? describeMessage(one) : one));
   }
 
   /** Returns the messages for which this is the last hop. */

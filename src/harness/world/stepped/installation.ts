@@ -1,0 +1,59 @@
+/** The version of a server, and the files with which each of its runs begins. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { deserialize, serialize } from 'node:v8';
+import type { SteppedProgram } from '../../interfaces/service-program.ts';
+import { lastWordOf } from '../../output/last-words.ts';
+import { keptFile } from './kept-files.ts';
+import { filesBelow } from './server-disk.ts';
+import { describeFailure, NOWHERE, Stepper } from './stepper.ts';
+
+export interface Installation {
+  readonly version: string;
+  /** A folder has no bytes, and comes before its entries. */
+  readonly files: readonly (readonly [path: string, bytes?: Uint8Array])[];
+}
+
+const INSTALL_MS = 120_000;
+const known = new Map<string, Installation>();
+
+/** Throws if the server is not installed. */
+export function installationOf(program: SteppedProgram): Installation {
+  const { versionScript, installScript = '' } = program;
+  const key = JSON.stringify([versionScript, installScript, process.env.PATH]);
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', versionScript], { encoding: 'utf8' });
+  if (status !== 0) throw new Error(lastWordOf(stderr.trim().split('\n')).replace(/^error: /, ''));
+  const install = (path: string): void => writeFileSync(path, serialize(installed(program)));
+  const files =
+    installScript && deserialize(readFileSync(keptFile('files', [stdout, installScript], install)));
+  const installation = { version: stdout.trim().split('\n').at(-1) as string, files: files || [] };
+  known.set(key, installation);
+  return installation;
+}
+
+function installed(program: SteppedProgram): Installation['files'] {
+  const command = ['sh', '-c', program.installScript as string];
+  const stepper = new Stepper(NOWHERE, { ...program.program(NOWHERE), command }, INSTALL_MS);
+  try {
+    writeFiles(stepper.folder, []);
+    const records = stepper.exchange(0, [{ kind: 'start' }]);
+    const end = records.find(({ kind }) => kind === 'ended' || kind === 'failed');
+    if (end?.kind === 'failed') throw new Error(`its installation ${describeFailure(end)}`);
+    const log = records.map(({ bytes }) => bytes).join('');
+    if (end?.value !== 0) throw new Error(lastWordOf(log.trim().split('\n')));
+    return Array.from(filesBelow(stepper.folder, 'data'), ([path, stats]) =>
+      stats.isFile() ? [path, readFileSync(`${stepper.folder}/${path}`)] : [path],
+    );
+  } finally {
+    stepper.close();
+  }
+}
+
+export function writeFiles(folder: string, files: Installation['files']): void {
+  for (const [path, bytes] of [['data'] as const, ...files]) {
+    if (bytes === undefined) mkdirSync(`${folder}/${path}`, 0o700);
+    else writeFileSync(`${folder}/${path}`, bytes, { mode: 0o600 });
+  }
+}

@@ -1,0 +1,57 @@
+/** Keeps results that take seconds to make, by a hash of their inputs. Some are programs, so only this user may write their folder. */
+import { createHash } from 'node:crypto';
+import { existsSync, linkSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import process from 'node:process';
+import { threadId } from 'node:worker_threads';
+
+const DRAFT = 'draft-';
+/** No work takes so long. An older draft is that of a process that was killed. */
+const DRAFT_MS = 600_000;
+
+function isPrivate(folder: string): boolean {
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    const found = lstatSync(folder);
+    return (
+      found.isDirectory() && found.uid === process.geteuid?.() && (found.mode & 0o222) === 0o200
+    );
+  } catch {
+    return false;
+  }
+}
+
+function keptFolder(): string {
+  const usual = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'umpire');
+  const found = [usual, join(tmpdir(), `umpire-cache-${process.geteuid?.()}`)].find(isPrivate);
+  if (found !== undefined) return found;
+  throw new Error(`it needs a folder that only this user can write, such as ${usual}`);
+}
+
+/** Returns the path of the result. `make` writes it to the given path, unless it is kept already. */
+export function keptFile(
+  name: string,
+  inputs: readonly string[],
+  make: (path: string) => void,
+): string {
+  const folder = keptFolder();
+  const hash = createHash('sha256').update(inputs.join('\0')).digest('hex');
+  const path = join(folder, `${name}-${hash.slice(0, 20)}`);
+  if (existsSync(path)) return path;
+  for (const old of readdirSync(folder).filter((one) => one.startsWith(DRAFT))) {
+    const { mtimeMs = 0 } = lstatSync(join(folder, old), { throwIfNoEntry: false }) ?? {};
+    if (mtimeMs < Date.now() - DRAFT_MS) rmSync(join(folder, old), { force: true });
+  }
+  const draft = join(folder, `${DRAFT}${process.pid}-${threadId}-${name}`);
+  try {
+    make(draft);
+    // If several processes have made it, all use the first result.
+    linkSync(draft, path);
+  } catch (error) {
+    if (!existsSync(path)) throw error;
+  } finally {
+    rmSync(draft, { force: true });
+  }
+  return path;
+}

@@ -1,0 +1,193 @@
+/** A real server as a machine of the simulated network. It runs only in steps, which take no simulated time. */
+import { constants } from 'node:os';
+import type { Prng } from '../../../base/prng.ts';
+import type { ServiceChange, SteppedProgram } from '../../interfaces/service-program.ts';
+import type { Surroundings } from '../programs/guest.ts';
+import type { Scheduled } from '../simulation/event-queue.ts';
+import type { Accept, Machine } from '../simulation/network.ts';
+import { installationOf, writeFiles } from './installation.ts';
+import { ServerConnection } from './server-connection.ts';
+import { ServerDisk } from './server-disk.ts';
+import { describeFailure, type Order, Stepper, type StepRecord } from './stepper.ts';
+
+export interface SteppedServerOptions {
+  readonly site: Surroundings;
+  readonly name: string;
+  readonly machine: Machine;
+  readonly program: SteppedProgram;
+  print(line: string): void;
+}
+
+const FIRST_PORT = 1024;
+const LAST_PORT = 65_535;
+const LAST_LINES = 10;
+
+export class SteppedServer {
+  readonly version: string;
+  readonly disk: ServerDisk;
+  /** Set if it has ended by itself. */
+  failure: string | undefined;
+  isRunning = false;
+  readonly #options: SteppedServerOptions;
+  readonly #stepper: Stepper;
+  readonly #prng: Prng;
+  /** By the ports of their clients. */
+  readonly #connections = new Map<number, ServerConnection>();
+  readonly #withOrders = new Set<ServerConnection>();
+  readonly #orders: Order[] = [];
+  readonly #lastLines: string[] = [];
+  readonly #decoder = new TextDecoder();
+  #openLine = '';
+  #lastPort = LAST_PORT;
+  #isPaused = false;
+  #isStepDue = false;
+  #timer: Scheduled | undefined;
+  /** Set while it has been asked to end. */
+  #onStopped: (() => void) | undefined;
+
+  constructor(options: SteppedServerOptions) {
+    const { site, name, machine, program } = options;
+    const { version, files } = installationOf(program);
+    const launch = program.program({ host: machine.address, port: program.port });
+    const stepper = new Stepper({ host: machine.address, port: program.port }, launch);
+    site.cleanups.add(() => stepper.close());
+    const texts = Object.entries(launch.files ?? {}).map(
+      ([path, text]) => [path, Buffer.from(text)] as const,
+    );
+    writeFiles(stepper.folder, [...files, ...texts]);
+    this.version = version;
+    this.disk = new ServerDisk(stepper.folder);
+    this.#options = options;
+    this.#stepper = stepper;
+    this.#prng = site.streams.stream(`server/${name}`);
+    this.#start();
+  }
+
+  change(change: ServiceChange, done: () => void): void {
+    const { action } = change;
+    if (action === 'kill' || action === 'power-loss') {
+      this.#stop('graceMs' in change ? change.graceMs : undefined, () => {
+        if (action === 'power-loss') this.disk.losePower(this.#prng);
+        done();
+      });
+      return;
+    }
+    if (action !== 'start') this.#isPaused = action === 'pause';
+    else if (!this.isRunning) this.#start();
+    this.#stepSoon();
+    this.#options.site.queue.after(0, done);
+  }
+
+  /** Until then the machine of a stopped server accepts connections and resets them, as the links of a real one do. */
+  refuse(): void {
+    if (!this.isRunning) this.#options.machine.listeners.clear();
+  }
+
+  #start(): void {
+    const { machine, program } = this.#options;
+    this.isRunning = true;
+    machine.listeners.set(program.port, this.#accept);
+    this.#order({ kind: 'start', value: this.#prng.int(0, 2 ** 31) });
+  }
+
+  #stop(graceMs: number | undefined, done: () => void): void {
+    const { site, program } = this.#options;
+    const kill = (): void => {
+      this.#isPaused = false;
+      this.#order({ kind: 'signal', value: constants.signals.SIGKILL });
+    };
+    const limit = site.queue.after((graceMs ?? 0) * 1000, kill);
+    const before = this.#onStopped;
+    this.#onStopped = () => {
+      limit.cancel();
+      before?.();
+      site.queue.after(0, done);
+    };
+    if (!this.isRunning) this.#ended(0);
+    else if (graceMs !== undefined)
+      this.#order({ kind: 'signal', value: constants.signals[program.stopSignal] });
+  }
+
+  readonly #accept: Accept = (socket) => {
+    if (!this.isRunning) return undefined;
+    do this.#lastPort = this.#lastPort === LAST_PORT ? FIRST_PORT : this.#lastPort + 1;
+    while (this.#connections.has(this.#lastPort));
+    const id = this.#lastPort;
+    const connection = new ServerConnection(id, socket, this.#options.program.reader(), (own) => {
+      this.#withOrders.add(own);
+      this.#stepSoon();
+    });
+    this.#connections.set(id, connection);
+    return connection;
+  };
+
+  #order(order: Order): void {
+    this.#orders.push(order);
+    this.#stepSoon();
+  }
+
+  /** All events of one moment go into one step. */
+  #stepSoon(): void {
+    if (!this.#isStepDue) this.#stepAt(0);
+    this.#isStepDue = true;
+  }
+
+  #stepAt(timeUs: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#options.site.queue.at(timeUs, () => this.#step());
+  }
+
+  #step(): void {
+    this.#isStepDue = false;
+    if (this.#isPaused) return;
+    const { site } = this.#options;
+    const ofConnections = [...this.#withOrders].flatMap((one) => one.takeOrders());
+    this.#withOrders.clear();
+    const orders = [...this.#orders.splice(0), ...ofConnections];
+    const records = this.#stepper.exchange(site.epochMs * 1000 + site.queue.nowUs, orders);
+    for (const record of records) this.#take(record);
+    for (const { kind, id = 0 } of orders) if (kind === 'close') this.#connections.delete(id);
+    for (const { kind, id } of records) if (kind === 'data') this.#connections.get(id)?.pump();
+  }
+
+  #take(record: StepRecord): void {
+    const { kind, id, value, bytes } = record;
+    const { site, name } = this.#options;
+    if (kind === 'log') this.#print(bytes);
+    else if (kind === 'ended') this.#ended(value);
+    else if (kind === 'failed') {
+      this.#isPaused = true;
+      site.fail(
+        `the service ${name} ${describeFailure(record)}, so it cannot be simulated`,
+        `It is ${this.version}. Use --world process.`,
+      );
+    } else if (kind === 'idle') {
+      if (!this.#isStepDue && Number.isSafeInteger(value))
+        this.#stepAt(value - site.epochMs * 1000);
+    } else {
+      if (kind === 'data') {
+        site.hash.value([site.queue.nowUs, id, bytes]);
+        site.witness(`the service ${name}`, 'reply');
+      }
+      this.#connections.get(id)?.take(record);
+      if (kind === 'close') this.#connections.delete(id);
+    }
+  }
+
+  #ended(code: number): void {
+    const onStopped = this.#onStopped;
+    this.isRunning = false;
+    this.#onStopped = undefined;
+    if (onStopped !== undefined) onStopped();
+    else this.failure ??= [`it ended with exit code ${code}`, ...this.#lastLines].join('\n    ');
+  }
+
+  #print(bytes: Uint8Array): void {
+    const lines = (this.#openLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
+    this.#openLine = lines.pop() as string;
+    for (const line of lines) {
+      this.#options.print(line);
+      if (this.#lastLines.push(line) > LAST_LINES) this.#lastLines.shift();
+    }
+  }
+}
