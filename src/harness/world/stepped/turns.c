@@ -6,7 +6,7 @@
 #include <sys/time.h>
 
 #define OF_THREAD static __thread __attribute__((tls_model("initial-exec")))
-enum { AHEAD_US = 100, RETRY_US = 20 };
+enum { AHEAD_US = 100, RETRY_US = 20, MOST_COMPARISONS = 400 };
 OF_THREAD int me;
 /* The thread is interrupted after so many comparisons. With 0 it runs until it waits. */
 OF_THREAD int budget;
@@ -40,7 +40,7 @@ static sigset_t blockSignals(void) {
 static bool awaitTurn(const sigset_t *mask) {
   struct slot *own = &shared()->slots[me];
   while (!__atomic_exchange_n(&own->hasTurn, 0, __ATOMIC_ACQUIRE)) syscall(SYS_futex, &own->hasTurn, FUTEX_WAIT, 0, NULL);
-  budget = own->pid != shared()->slots[0].pid && drawBelow(2) ? drawMagnitude(1, 10) : 0;
+  budget = own->pid != shared()->slots[0].pid && drawBelow(2) ? 1 + drawBelow(MOST_COMPARISONS) : 0;
   if (own->alarmUs <= shared()->nowUs) own->alarmUs = NEVER, raise(SIGALRM);
   sigset_t pending;
   sigpending(&pending);
@@ -103,7 +103,7 @@ int setitimer(__itimer_which_t which, const struct itimerval *timer, struct itim
 
 /* Real processes overlap at any instruction. Servers call this function all the time, so it lets others run within a request. */
 int memcmp(const void *left, const void *right, size_t size) {
-  if (budget > 0 && --budget == 0) sleepFor(drawMagnitude(20, 7));
+  if (budget > 0 && --budget == 0) sleepFor(drawMagnitude(60, 6));
   const unsigned char *a = left, *b = right;
   for (; size > 0; size--, a++, b++) if (*a != *b) return *a - *b;
   return 0;

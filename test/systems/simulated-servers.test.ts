@@ -1,0 +1,194 @@
+/** PostgreSQL and Redis on the simulated clock answer as the real ones do, and the same way each time. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { simulate } from '../../src/entry/harness.ts';
+import { postgres, redis } from '../../src/entry/services.ts';
+import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
+import { sized } from '../support/setup/size.ts';
+
+const [CASES, WRITER] = ['cases', 'writer'].map((name) =>
+  join(import.meta.dirname, `../support/servers/${name}.mjs`),
+);
+const OF_SNAPSHOTS = [
+  'write skew',
+  'ids that commit out of order',
+  'two single statements',
+  'two single statements without a flush',
+];
+const servers = [
+  {
+    make: postgres,
+    answers: {
+      'read committed': [
+        'lost update',
+        'read skew',
+        'read skew within a function',
+        ...OF_SNAPSHOTS,
+      ],
+      'repeatable read': OF_SNAPSHOTS,
+      serializable: ['ids that commit out of order'],
+      deadlock: ['40P01', 'done'],
+      timeout: '57014',
+      cancel: '57014',
+      'large values': [true, true],
+      'back pressure': 200,
+      notify: 'hello',
+      'parallel workers': [2, 20],
+      clock: [true, true],
+    },
+  },
+  {
+    make: redis,
+    answers: {
+      'redis races': ['lost update', 'a short lease ends', 'the later pop wins'],
+      'redis pipeline': [2000, true],
+      'redis half close': '+PONG\r\n',
+      'redis rewrite': 'ok',
+    },
+  },
+].map((one) => ({ ...one, name: one.make.name }));
+
+async function printed(sim, file, args, environment = {}) {
+  const program = sim.spawn(file, args, { environment });
+  await sim.until(() => program.exit ?? (file === WRITER && program.output[0]), 3_000_000);
+  return program.output.map((line) => JSON.parse(line));
+}
+
+const simulated = (make, names, options = {}, environment = {}) =>
+  simulate(options, async (sim) =>
+    printed(sim, CASES, [(await sim.use(make())).url, ...names], environment),
+  );
+
+const byName = (names, answers) => Object.fromEntries(names.map((name, at) => [name, answers[at]]));
+
+test.each(servers)(
+  'simulated, $name has the known answers and anomalies',
+  async ({ make, answers }) => {
+    const names = Object.keys(answers);
+    for (const { value } of await simulated(make, names, { runs: sized(1, 10) }))
+      expect(byName(names, value)).toEqual(answers);
+  },
+);
+
+// Whether real processes meet in a narrow race depends on the host. The large size gives them enough rounds.
+test.each(servers)('real, $name has the same ones', async ({ make, answers }) => {
+  const used = new UsedServices();
+  onTestFinished(() => used.stop());
+  await used.start({ db: make() }, '127.0.0.1', 1, {
+    seed: '1',
+    cluster: { nodes: 1 },
+    print() {},
+    nowUs: () => 0,
+    isOver: () => false,
+  });
+  const names = Object.keys(answers);
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [CASES, used.get('db').accessOf(1).directUrl, ...names],
+    {
+      env: { ROUNDS: sized('20', '2000') },
+    },
+  );
+  const found = byName(
+    names,
+    stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  );
+  for (const [name, expected] of Object.entries(answers)) {
+    const isOfRaces = /^(read committed|repeatable read|serializable|redis races)$/.test(name);
+    const due =
+      isOfRaces && sized(true, false)
+        ? expected.filter((one) => found[name].includes(one))
+        : expected;
+    expect(found[name], name).toEqual(due);
+  }
+});
+
+test.each(servers)('a seed repeats on $name, and another one differs', async ({ make, name }) => {
+  const names = [
+    'random values',
+    ...(name === 'redis' ? ['redis races', 'redis rewrite'] : ['read committed', 'deadlock']),
+  ];
+  const runs = () => simulated(make, names, { runs: sized(2, 100) }, { ROUNDS: '3' });
+  const first = await runs();
+  expect(await runs()).toEqual(first);
+  expect(new Set(first.map(({ value }) => JSON.stringify(value[0]))).size).toBe(first.length);
+  expect(first[0].versions.servers).toMatch(/(PostgreSQL|Redis|Valkey).*\d+\.\d+/);
+});
+
+const schema = 'CREATE TABLE numbers (n INT)';
+
+test.each([
+  ['postgres', {}, 'losePower', false],
+  ['postgres', { wal_sync_method: 'open_datasync' }, 'losePower', false],
+  ['postgres', { synchronous_commit: 'off' }, 'losePower', true],
+  ['redis', {}, 'losePower', false],
+  ['redis', { appendfsync: 'everysec' }, 'kill', false],
+  ['redis', { appendfsync: 'everysec' }, 'losePower', true],
+])(
+  '%s with %j: at %s, acknowledged writes may be lost: %s',
+  async (name, settings, fault, mayLose) => {
+    const runs = await simulate({ runs: sized(3, 30) }, async (sim) => {
+      const server = await sim.use(
+        name === 'redis' ? redis({ settings }) : postgres({ schema, settings }),
+      );
+      const acknowledged = printed(sim, WRITER, [server.url, 'add']);
+      await sim.sleep(sim.random.int(1200, 1700));
+      await server[fault]();
+      await server.start();
+      return {
+        sent: (await acknowledged)[0],
+        kept: (await printed(sim, WRITER, [server.url, 'count']))[0],
+      };
+    });
+    const counts = runs.map(({ value }) => value);
+    expect(
+      counts.some(({ sent, kept }) => kept < sent),
+      JSON.stringify(counts),
+    ).toBe(mayLose);
+    // Flushed writes stay, and only the last one may be there without its answer.
+    for (const { sent, kept } of counts)
+      expect(kept > 50 && kept <= sent + 1, `${kept} of ${sent}`).toBe(true);
+  },
+);
+
+test('keep-alive frees the lock of a machine without power after ten simulated minutes', async () => {
+  const [{ value }] = await simulate({}, async (sim) => {
+    const settings = {
+      tcp_keepalives_idle: 540,
+      tcp_keepalives_interval: 20,
+      tcp_keepalives_count: 3,
+    };
+    const { url } = await sim.use(postgres({ settings }));
+    const holder = sim.spawn(WRITER, [url, 'lock']);
+    await sim.until(() => holder.output[0]);
+    await holder.losePower();
+    const startMs = Date.now();
+    await printed(sim, WRITER, [url, 'lock']);
+    return Math.round((Date.now() - startMs) / 1000);
+  });
+  expect(value).toBe(600);
+});
+
+test.each([
+  [postgres({ schema: 'SELEC 1' }), /its `schema` failed at line 1 with ERROR 42601/],
+  [
+    postgres({ settings: { misspelt: 1 } }),
+    /ended with exit code 1\n.*unrecognized configuration parameter "misspelt"/,
+  ],
+  [
+    postgres({ schema: "COPY (SELECT 1) TO PROGRAM 'true'" }),
+    /the service s1 starts a shell command, so it cannot be simulated/,
+  ],
+  [
+    redis({ settings: { replicaof: '127.0.0.1 1' } }),
+    /the service s1 opens a connection itself, so it cannot be simulated/,
+  ],
+  [redis({ image: 'redis:7' }), /an `image` cannot be simulated/],
+])('a server that cannot run is named as the cause: %#', async (service, sentence) => {
+  await expect(simulate({}, (sim) => sim.use(service))).rejects.toThrow(sentence);
+});
