@@ -65,7 +65,8 @@ test.each([
   ['needs-service --world process', 0, 'node 1 ended at its start during db-kill'],
   ['bootstrap --nemesis none', 0, '✓ PASS'],
   ['wrong-schema --nemesis none', 5, 'its `schema` failed at line 1 with ERROR 42601'],
-  ['wrong-schema --world simulation', 5, 'Use --world namespace'],
+  ['wrong-schema --world simulation', 5, 'its `schema` failed at line 1 with ERROR 42601'],
+  ['images --world simulation', 5, 'an `image` cannot be simulated'],
   ['images --world namespace', 5, 'Use --world process'],
 ])('--workload %s exits with %i', async (options, code, text) => {
   const { output, exitCode } = await runStack(LISTS, `--nodes 1 --workload ${options}`);

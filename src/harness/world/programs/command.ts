@@ -1,13 +1,27 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
+import process from 'node:process';
+import { ASSERTION_FILE } from '../../../assertions/sink.ts';
+import { TRANSLATIONS } from '../../../build/typescript-sources.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import type { Launch } from './computer.ts';
+import { HOME } from './file-paths.ts';
 
 /** Options of Node that change nothing in a simulation. */
 const IDLE_OPTION =
   /^--(no-warnings|no-deprecation|enable-source-maps|experimental-(strip|transform)-types|max-[a-z-]+-size=\d+|import=tsx)$/;
+
+const OF_WORLD = {
+  ...{ HOME, TMPDIR: `${HOME}/tmp`, NODE_OPTIONS: '', TZ: undefined },
+  ...{ [ASSERTION_FILE]: undefined, [TRANSLATIONS]: undefined },
+};
+
+/** The programs of a test file inherit the variables of the harness, as on real nodes, except those of the world. */
+export function withInherited(environment: Launch['environment']): Launch['environment'] {
+  return { ...process.env, ...OF_WORLD, ...environment };
+}
 
 /** Undefined if the script does more than to start one program with literal arguments. */
 function wordsOfScript(script: string): readonly string[] | undefined {
@@ -47,5 +61,5 @@ export function launchOf({ command, files = {}, environment = {} }: NodeProgram)
   if (!isAbsolute(file) || ![file, `${file}.js`].some((path) => existsSync(path))) {
     throw refused(`A simulation needs the absolute path of an existing file, and got "${file}".`);
   }
-  return { argv, environment };
+  return { argv, environment: withInherited(environment) };
 }

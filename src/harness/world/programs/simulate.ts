@@ -336,10 +336,10 @@ function simulationOf(
         throw new Error(`the host name ${host} is taken: choose another`);
       const name = beside === undefined ? host : `${host}#${beside.sharers.length + 1}`;
       const path = outside(() => pathOf(file));
-      const launch = launchOf({ command: ['node', path, ...args.map(String)], environment });
+      const launch = launchOf({ command: ['node', path, ...args.map(String)] });
       const program = spawnProgram(
         main,
-        { ...launch, files },
+        { ...launch, environment, files },
         {
           name,
           beside,

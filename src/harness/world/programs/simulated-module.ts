@@ -1,20 +1,11 @@
 /** A simulated node that is a module. Its calls pass between two event loops, and not through the network. */
-import process from 'node:process';
-import { ASSERTION_FILE } from '../../../assertions/sink.ts';
-import { TRANSLATIONS } from '../../../build/typescript-sources.ts';
 import { ModuleChannel } from '../module/channel.ts';
 import { hostModule } from '../module/host.ts';
 import { moduleCommand } from '../module/module-command.ts';
+import { withInherited } from './command.ts';
 import type { Computer, Launch } from './computer.ts';
-import { HOME } from './file-paths.ts';
 import type { Guest } from './guest.ts';
 import { importModule } from './loader.ts';
-
-/** A module inherits the variables of the harness, as on a real node, except these. */
-const OF_WORLD = {
-  ...{ HOME, TMPDIR: `${HOME}/tmp`, NODE_OPTIONS: '', TZ: undefined },
-  ...{ [ASSERTION_FILE]: undefined, [TRANSLATIONS]: undefined },
-};
 
 export class SimulatedModule {
   readonly channel = new ModuleChannel();
@@ -37,7 +28,7 @@ export class SimulatedModule {
     };
     const launch = {
       argv: moduleCommand(this.#file, []).slice(-2, -1),
-      environment: { ...process.env, ...OF_WORLD, ...environment },
+      environment: withInherited(environment),
     };
     const main = async (): Promise<void> => {
       receive = await hostModule(await importModule(this.#file), send, (thrown) =>

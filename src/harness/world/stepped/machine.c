@@ -11,9 +11,9 @@
 #define ALSO(alias64, name) extern typeof(name) alias64 __attribute__((alias(#name)))
 enum { KEEP_IDLE_SECONDS = 7200, RANDOM_BYTES = 4096 };
 
-ssize_t getrandom(void *bytes, size_t size, unsigned flags) {
+ssize_t getrandom(void *bytes, size_t size, UNUSED unsigned flags) {
   for (size_t at = 0; at < size; at++) ((char *)bytes)[at] = drawBelow(256);
-  return (void)flags, size;
+  return size;
 }
 int getentropy(void *bytes, size_t size) { return getrandom(bytes, size, 0) < 0; }
 int RAND_bytes(unsigned char *bytes, int size) { return getrandom(bytes, size, 0) == size; }
@@ -42,22 +42,26 @@ FILE *fopen(const char *path, const char *mode) {
 ALSO(open64, open);
 ALSO(fopen64, fopen);
 
-int getrusage(__rusage_who_t who, struct rusage *usage) { return (void)who, memset(usage, 0, sizeof *usage), 0; }
-int uname(struct utsname *names) { return *names = (struct utsname){ .sysname = "Linux", .release = "6", .machine = "simulated" }, 0; }
+int getrusage(UNUSED __rusage_who_t who, struct rusage *usage) {
+  memset(usage, 0, sizeof *usage);
+  return 0;
+}
+int uname(struct utsname *names) {
+  *names = (struct utsname){ .sysname = "Linux", .release = "6", .machine = "simulated" };
+  return 0;
+}
 extern long __sysconf(int name);
 long sysconf(int name) { return name == _SC_PHYS_PAGES ? (8L << 30) / getpagesize() : __sysconf(name); }
 
 int socket(int family, int type, int protocol) {
-  if (family == AF_INET && (type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) == SOCK_STREAM) family = AF_UNIX, protocol = 0;
-  return syscall(SYS_socket, family, type, protocol);
+  bool isTcp = family == AF_INET && (type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) == SOCK_STREAM;
+  return syscall(SYS_socket, isTcp ? AF_UNIX : family, type, isTcp ? 0 : protocol);
 }
 int bind(int fd, const struct sockaddr *address, socklen_t size) {
   struct sockaddr_un local = unixAddress(address);
   return address->sa_family == AF_INET ? syscall(SYS_bind, fd, &local, UNIX_BYTES) : syscall(SYS_bind, fd, address, size);
 }
-int connect(int fd, const struct sockaddr *address, socklen_t size) {
-  return (void)fd, (void)address, (void)size, refuse("opens a connection itself"), -1;
-}
+int connect(UNUSED int fd, UNUSED const struct sockaddr *address, UNUSED socklen_t size) { refuse("opens a connection itself"); }
 
 /* Makes a system call that returns an address, and turns that back into one of the internet. */
 static int withAddress(long call, int fd, struct sockaddr *address, socklen_t *size, int flags) {
@@ -128,7 +132,7 @@ int fsync(int fd) {
   return 0;
 }
 int fdatasync(int fd) { return fsync(fd); }
-int syncfs(int fd) { return (void)fd, refuse("flushes its whole file system"), -1; }
+int syncfs(UNUSED int fd) { refuse("flushes its whole file system"); }
 
 /* The offset -1 means the position of the descriptor. */
 ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t offset) {

@@ -58,14 +58,25 @@ static void watch(int id, int operation) {
 }
 
 static void closeConnection(int id) {
-  if (connections[id].fd > 0) close(connections[id].fd);
+  close(connections[id].fd);
   connections[id].fd = 0;
 }
 
-/* Takes the bytes that the server has sent. `writer` is the process that has just run, or 0. */
+static void reportClose(int id, bool isReset) {
+  emit(CLOSE, id, isReset, NULL, 0);
+  closeConnection(id);
+}
+
+static int byId(const void *left, const void *right) {
+  return (int)((const struct epoll_event *)left)->data.u32 - (int)((const struct epoll_event *)right)->data.u32;
+}
+
+/* Takes the bytes that the server has sent. `writer` is the process that has just run, or 0. Killed processes close in any order. */
 static void collect(int writer) {
   static struct epoll_event ready[MOST_FILES];
-  for (int at = 0, count = epoll_wait(events, ready, MOST_FILES, 0); at < count; at++) {
+  int count = epoll_wait(events, ready, MOST_FILES, 0);
+  if (count > 1) qsort(ready, count, sizeof *ready, byId);
+  for (int at = 0; at < count; at++) {
     int id = ready[at].data.u32;
     struct connection *one = &connections[id];
     ssize_t size = 1;
@@ -77,9 +88,19 @@ static void collect(int writer) {
       pass(DATA, id, size);
     }
     bool hasRoom = one->isFull && ready[at].events & EPOLLOUT;
-    if (hasRoom) one->isFull = false, emit(ROOM, id, 0, NULL, 0);
-    if (size == 0 || (size < 0 && errno != EAGAIN)) emit(CLOSE, id, size < 0, NULL, 0), closeConnection(id);
+    if (hasRoom) emit(ROOM, id, 0, NULL, 0);
+    one->isFull &= !hasRoom;
+    if (size == 0 || (size < 0 && errno != EAGAIN)) reportClose(id, size < 0);
     else if (hasRoom || one->credit <= 0) watch(id, EPOLL_CTL_MOD);
+  }
+}
+
+/* With 0 it frees all. */
+static void freeSlots(int pid) {
+  for (struct slot *one = memory.slots; one < memory.slots + memory.slotCount; one++) {
+    if (pid != 0 && one->pid != pid) continue;
+    if (one->endFd > 0) close(one->endFd);
+    one->pid = one->endFd = 0;
   }
 }
 
@@ -88,9 +109,10 @@ static void endServer(void) {
   kill(-1, SIGKILL);
   waitpid(memory.slots[0].pid, &status, 0);
   while (wait(NULL) > 0);
+  freeSlots(0);
   memory.slotCount = 0;
   collect(0);
-  for (int id = 0; id < 1 << 16; id++) if (connections[id].fd > 0) emit(CLOSE, id, 1, NULL, 0), closeConnection(id);
+  for (int id = 0; id < 1 << 16; id++) if (connections[id].fd > 0) reportClose(id, true);
   passLog();
   emit(ENDED, 0, WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), NULL, 0);
 }
@@ -99,7 +121,9 @@ static void failAsStuck(int pid) {
   clockid_t clock;
   struct timespec used[2] = { 0 };
   clock_getcpuclockid(pid, &clock);
-  for (int i = 0; i < 2; i++) clock_gettime(clock, &used[i]), poll(NULL, 0, 5 * SLICE_MS);
+  clock_gettime(clock, &used[0]);
+  sleep(1);
+  clock_gettime(clock, &used[1]);
   fail(memcmp(&used[0], &used[1], sizeof *used) ? "computes for too long" : "waits in a call that Umpire does not know", 0);
 }
 
@@ -107,13 +131,13 @@ static void failAsStuck(int pid) {
 static void giveTurn(struct slot *one) {
   int pid = one->pid;
   if (++turns > MOST_TURNS) fail("never comes to rest", 0);
-  struct pollfd ends[] = { { DONE_FD, POLLIN, 0 }, { syscall(SYS_pidfd_open, pid, 0), POLLIN, 0 }, { 0, POLLRDHUP, 0 } };
-  require(ends[1].fd >= 0 || errno == ESRCH, "needs Linux 5.3 or newer, and a free descriptor");
+  if (one->endFd == 0) one->endFd = syscall(SYS_pidfd_open, pid, 0);
+  require(one->endFd > 0 || errno == ESRCH, "needs Linux 5.3 or newer, and a free descriptor");
+  struct pollfd ends[] = { { DONE_FD, POLLIN, 0 }, { one->endFd, POLLIN, 0 }, { 0, POLLRDHUP, 0 } };
   one->isDue = false;
   __atomic_store_n(&one->hasTurn, 1, __ATOMIC_RELEASE);
   syscall(SYS_futex, &one->hasTurn, FUTEX_WAKE, 1, NULL);
   while (ends[1].fd >= 0 && poll(ends, 3, SLICE_MS) <= 0) if ((waitedMs += SLICE_MS) > limitMs) failAsStuck(pid);
-  close(ends[1].fd);
   if (ends[2].revents) _exit(0);
   if (memory.hasStrayThread) fail("starts a thread in a way that Umpire does not know", 0);
   if (ends[0].revents) eventfd_read(DONE_FD, &(eventfd_t){ 0 });
@@ -121,7 +145,7 @@ static void giveTurn(struct slot *one) {
   else {
     /* This call takes the kernel's lock of the process list, so the parent has its SIGCHLD afterwards. */
     waitid(P_ALL, 0, &(siginfo_t){ 0 }, WEXITED | WNOHANG | WNOWAIT);
-    for (int i = 0; i < memory.slotCount; i++) if (memory.slots[i].pid == pid) memory.slots[i].pid = 0;
+    freeSlots(pid);
     wake(0, false);
   }
   collect(pid);
@@ -152,7 +176,9 @@ static void startServer(char **command, uint64_t seed) {
   require(pid >= 0, "cannot be started");
   if (pid == 0) {
     while (!__atomic_exchange_n(&memory.slots[0].hasTurn, 0, __ATOMIC_ACQUIRE)) sched_yield();
-    dup2(open("/dev/null", O_RDONLY), 0), dup2(logFd, 1), dup2(logFd, 2);
+    dup2(open("/dev/null", O_RDONLY), 0);
+    dup2(logFd, 1);
+    dup2(logFd, 2);
     execvp(command[0], command);
     _exit(127);
   }
@@ -168,7 +194,7 @@ static void openConnection(int id, int64_t credit, const char *host) {
   require(fd >= 0, "has too many connections");
   connections[id] = (struct connection){ .fd = fd, .credit = credit };
   setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(int){ SOCKET_BYTES }, sizeof(int));
-  if (bind(fd, (void *)&from, UNIX_BYTES) || connect(fd, (void *)&to, UNIX_BYTES)) return emit(CLOSE, id, 1, NULL, 0), closeConnection(id);
+  if (bind(fd, (void *)&from, UNIX_BYTES) || connect(fd, (void *)&to, UNIX_BYTES)) return reportClose(id, true);
   watch(id, EPOLL_CTL_ADD);
   wake(memory.slots[0].pid, false);
   settle();

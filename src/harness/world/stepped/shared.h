@@ -37,8 +37,8 @@ enum kind {
 /* `size` bytes follow. The id of a connection is the port of its client. */
 struct record { uint16_t kind, id; uint32_t size; double value; };
 
-/* One thread. Without `awaited` it waits for its descriptors. */
-struct slot { int pid, hasTurn; bool isDue; const void *awaited; int64_t wakeUs, alarmUs; };
+/* One thread. Without `awaited` it waits for its descriptors. `endFd` tells the scheduler of the end of its process. */
+struct slot { int pid, endFd, hasTurn; bool isDue; const void *awaited; int64_t wakeUs, alarmUs; };
 
 /* It fills whole pages, because the scheduler maps it over a variable. */
 struct __attribute__((aligned(1 << 16))) shared {
@@ -55,6 +55,7 @@ struct __attribute__((aligned(1 << 16))) shared {
   char outbox[OUTBOX_BYTES];
 };
 
+#define UNUSED __attribute__((unused))
 /* A server may have the same names. */
 #define HIDDEN __attribute__((visibility("hidden")))
 
@@ -93,4 +94,4 @@ static inline struct sockaddr_un unixAddress(const void *internet) {
 /* The two parts of the library share these. */
 HIDDEN int64_t drawMagnitude(int64_t least, int doublings);
 HIDDEN void sleepFor(int64_t us);
-HIDDEN void refuse(const char *what);
+HIDDEN _Noreturn void refuse(const char *what);

@@ -165,10 +165,8 @@ export class SteppedServer {
       if (!this.#isStepDue && Number.isSafeInteger(value))
         this.#stepAt(value - site.epochMs * 1000);
     } else {
-      if (kind === 'data') {
-        site.hash.value([site.queue.nowUs, id, bytes]);
-        site.witness(`the service ${name}`, 'reply');
-      }
+      site.hash.value([site.queue.nowUs, kind, id, value, bytes]);
+      site.witness(`the service ${name}`, 'answer');
       this.#connections.get(id)?.take(record);
       if (kind === 'close') this.#connections.delete(id);
     }

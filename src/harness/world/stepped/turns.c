@@ -6,7 +6,7 @@
 #include <sys/time.h>
 
 #define OF_THREAD static __thread __attribute__((tls_model("initial-exec")))
-enum { AHEAD_US = 100, RETRY_US = 20, MOST_COMPARISONS = 400 };
+enum { AHEAD_US = 100, RETRY_US = 20, MOST_COMPARISONS = 64 };
 OF_THREAD int me;
 /* The thread is interrupted after so many comparisons. With 0 it runs until it waits. */
 OF_THREAD int budget;
@@ -41,7 +41,10 @@ static bool awaitTurn(const sigset_t *mask) {
   struct slot *own = &shared()->slots[me];
   while (!__atomic_exchange_n(&own->hasTurn, 0, __ATOMIC_ACQUIRE)) syscall(SYS_futex, &own->hasTurn, FUTEX_WAIT, 0, NULL);
   budget = own->pid != shared()->slots[0].pid && drawBelow(2) ? 1 + drawBelow(MOST_COMPARISONS) : 0;
-  if (own->alarmUs <= shared()->nowUs) own->alarmUs = NEVER, raise(SIGALRM);
+  if (own->alarmUs <= shared()->nowUs) {
+    own->alarmUs = NEVER;
+    raise(SIGALRM);
+  }
   sigset_t pending;
   sigpending(&pending);
   bool isSignalled = false;
@@ -92,7 +95,10 @@ int gettimeofday(struct timeval *time, void *zone) {
   if (zone) *(struct timezone *)zone = (struct timezone){ 0, 0 };
   return 0;
 }
-time_t time(time_t *result) { return *(result ? result : &(time_t){ 0 }) = clockUs() / 1000000; }
+time_t time(time_t *result) {
+  if (result) *result = clockUs() / 1000000;
+  return clockUs() / 1000000;
+}
 
 int setitimer(__itimer_which_t which, const struct itimerval *timer, struct itimerval *before) {
   if (which != ITIMER_REAL || before || timerisset(&timer->it_interval)) refuse("uses an interval timer");
@@ -101,7 +107,7 @@ int setitimer(__itimer_which_t which, const struct itimerval *timer, struct itim
   return 0;
 }
 
-/* Real processes overlap at any instruction. Servers call this function all the time, so it lets others run within a request. */
+/* Real processes overlap at any instruction. A statement calls this function some dozen times, so others can run within it. */
 int memcmp(const void *left, const void *right, size_t size) {
   if (budget > 0 && --budget == 0) sleepFor(drawMagnitude(60, 6));
   const unsigned char *a = left, *b = right;
@@ -113,18 +119,22 @@ int memcmp(const void *left, const void *right, size_t size) {
 static bool waitsAgain(int *ready, int64_t endUs) {
   if (*ready == 0 && endUs == 0) readClock();
   if (*ready != 0 || shared()->nowUs >= endUs) return false;
-  if (park(endUs, NULL)) *ready = -1, errno = EINTR;
-  return *ready == 0;
+  if (!park(endUs, NULL)) return true;
+  *ready = -1;
+  errno = EINTR;
+  return false;
 }
 int epoll_wait(int fd, struct epoll_event *events, int most, int ms) {
-  int ready;
-  for (int64_t endUs = endOf(ms * 1000L); ready = epoll_pwait(fd, events, most, 0, NULL), waitsAgain(&ready, endUs););
-  return ready;
+  for (int64_t endUs = endOf(ms * 1000L);;) {
+    int ready = epoll_pwait(fd, events, most, 0, NULL);
+    if (!waitsAgain(&ready, endUs)) return ready;
+  }
 }
 int poll(struct pollfd *fds, nfds_t count, int ms) {
-  int ready;
-  for (int64_t endUs = endOf(ms * 1000L); ready = ppoll(fds, count, &atOnce, NULL), waitsAgain(&ready, endUs););
-  return ready;
+  for (int64_t endUs = endOf(ms * 1000L);;) {
+    int ready = ppoll(fds, count, &atOnce, NULL);
+    if (!waitsAgain(&ready, endUs)) return ready;
+  }
 }
 int select(int count, fd_set *reads, fd_set *writes, fd_set *errors, struct timeval *limit) {
   fd_set *sets[] = { reads, writes, errors }, wanted[3];
@@ -143,12 +153,13 @@ int nanosleep(const struct timespec *length, struct timespec *left) {
   if (left) *left = (struct timespec){ leftUs / 1000000, leftUs % 1000000 * 1000 };
   return ready;
 }
-int usleep(useconds_t us) { return sleepFor(us), 0; }
-unsigned sleep(unsigned seconds) { return sleepFor(seconds * 1000000L), 0; }
+int usleep(useconds_t us) { return nanosleep(&(struct timespec){ us / 1000000, us % 1000000 * 1000 }, NULL); }
 pid_t waitpid(pid_t pid, int *status, int options) {
-  int ended;
-  while (ended = wait4(pid, status, options | WNOHANG, NULL), !(options & WNOHANG) && waitsAgain(&ended, NEVER));
-  return ended;
+  for (;;) {
+    int ended = wait4(pid, status, options | WNOHANG, NULL);
+    if (ended != 0 || options & WNOHANG) return ended;
+    park(NEVER, NULL);
+  }
 }
 
 static int wakeWaiters(const void *awaited) {
@@ -186,7 +197,9 @@ int kill(pid_t pid, int number) {
   if (number != 0) wake(pid == -1 ? 0 : abs(pid), true);
   struct pollfd end = { number == SIGKILL ? syscall(SYS_pidfd_open, pid, 0) : -1, POLLIN, 0 };
   int result = syscall(SYS_kill, pid, number);
-  if (end.fd >= 0) ppoll(&end, 1, NULL, NULL), close(end.fd);
+  if (end.fd < 0) return result;
+  ppoll(&end, 1, NULL, NULL);
+  close(end.fd);
   return result;
 }
 
@@ -204,7 +217,11 @@ pid_t fork(void) {
   int slot = addSlot(0);
   budget = 0;
   pid_t pid = ((typeof(fork) *)dlsym(RTLD_NEXT, "fork"))();
-  if (pid == 0) return me = slot, awaitTurn(&mask), 0;
+  if (pid == 0) {
+    me = slot;
+    awaitTurn(&mask);
+    return 0;
+  }
   if (pid > 0) shared()->slots[slot].pid = pid;
   pthread_sigmask(SIG_SETMASK, &mask, NULL);
   return pid;
@@ -216,7 +233,7 @@ static void *runThread(void *given) {
   me = own - threads;
   awaitTurn(&own->mask);
   own->main(own->argument);
-  return refuse("ends a thread"), NULL;
+  refuse("ends a thread");
 }
 int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*main)(void *), void *argument) {
   struct thread *added = &threads[addSlot(getpid())];
@@ -227,5 +244,5 @@ int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*main
 }
 
 /* Another program would run on the real clock. */
-int system(const char *command) { return (void)command, refuse("starts a shell command"), -1; }
-FILE *popen(const char *command, const char *mode) { return (void)mode, system(command), NULL; }
+int system(UNUSED const char *command) { refuse("starts a shell command"); }
+FILE *popen(UNUSED const char *command, UNUSED const char *mode) { refuse("starts a shell command"); }

@@ -1,0 +1,164 @@
+/** Test files with PostgreSQL and Redis in the simulation, and what that needs of the host. */
+import { spawn, spawnSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { NOWHERE, Stepper } from '../../src/harness/world/stepped/stepper.ts';
+import { BUILDS, C_FOLDER } from '../../src/harness/world/stepped/stepper-tools.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
+import { commandLineArguments } from '../support/cli/programs.ts';
+import { example, newFolder, runStack } from '../support/stacks/run.ts';
+
+const CHARGES = example('payments/double-charge.ts');
+const SIMULATED = '--world simulation --nodes 1';
+
+test('a double charge repeats exactly, shrinks to one fault, and names its server', async () => {
+  const { output, folder, run, verified } = await runStack(
+    CHARGES,
+    `${SIMULATED} --nemesis db-lose-reply,db-delay --time-limit 4s`,
+  );
+  expect(output).toContain('took effect more than once');
+  expect(verified().map(({ evidence }) => evidence)).toContain('node 1 lost the reply to COMMIT');
+  const { messages } = JSON.parse(readFileSync(run.file('messages.json'), 'utf8'));
+  expect(messages).toContainEqual(
+    expect.objectContaining({ from: 'db', text: 'COMMIT', arrivedUs: null }),
+  );
+
+  const result = readFileSync(run.file('result.json'), 'utf8');
+  writeFileSync(run.file('result.json'), result.replace(/\(PostgreSQL\) \d+/, '(PostgreSQL) 9'));
+  const replayed = await runUmpire(folder, ['replay', 'store/latest', '--logs']);
+  for (const text of [
+    'REPLAYED bit by bit',
+    'db: 2026-01-01 00:00:00',
+    'servers (postgres (PostgreSQL) 9',
+  ])
+    expect(replayed.output).toContain(text);
+
+  await runUmpire(folder, ['shrink', 'store/latest', '--budget', '40s']);
+  expect(run.readPlan().faults.map(({ kind }) => kind)).toEqual(['db-lose-reply']);
+});
+
+test.each([
+  ['payments/double-charge.ts', 'db'],
+  ['jobs/done-twice.ts', 'queue'],
+])('the fixed %s passes under all faults of its service', async (file, service) => {
+  const { output, verified } = await runStack(
+    example(file),
+    `${SIMULATED} --nemesis ${service} --time-limit 6s`,
+    { FIXED: '1' },
+  );
+  expect(output).toContain('✓ PASS');
+  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(12);
+});
+
+test('the C files compile without a warning', () => {
+  for (const words of Object.values(BUILDS)) {
+    const { status, stderr } = spawnSync('cc', [...words, '-o', join(newFolder(), 'out')], {
+      cwd: C_FOLDER,
+      encoding: 'utf8',
+    });
+    expect([status, stderr]).toEqual([0, '']);
+  }
+});
+
+test.each([
+  ['sleep 60', 'waits in a call that Umpire does not know'],
+  ["sh -c 'while :; do :; done'", 'computes for too long'],
+])('`%s` never gives its turn back, and ends the step', (command, sentence) => {
+  const stepper = new Stepper(NOWHERE, { command: ['sh', '-c', `exec ${command}`] }, 1000);
+  onTestFinished(() => stepper.close());
+  const last = stepper.exchange(0, [{ kind: 'start' }]).at(-1);
+  expect([last.kind, `${last.bytes}`]).toEqual(['failed', sentence]);
+});
+
+test.each([
+  [{ CC: 'no-such-compiler' }, [], 'needs the C compiler no-such-compiler'],
+  [
+    {},
+    ['unshare', '-Ur', 'sh', '-c', 'echo 0 >/proc/sys/user/max_user_namespaces; exec "$@"', 'sh'],
+    'needs user namespaces',
+  ],
+])('with %j %j the message says what is missing', (variables, prefix, sentence) => {
+  const folder = newFolder();
+  const [program, ...words] = [
+    ...prefix,
+    process.execPath,
+    ...commandLineArguments,
+    'test',
+    CHARGES,
+    ...SIMULATED.split(' '),
+  ];
+  const env = { ...process.env, XDG_CACHE_HOME: folder, ...variables };
+  const { status, stdout, stderr } = spawnSync(program, words, {
+    cwd: folder,
+    env,
+    encoding: 'utf8',
+  });
+  expect(status).toBe(5);
+  expect((stdout + stderr).replace(/\s+/g, ' ')).toMatch(
+    new RegExp(`${sentence}.*Use --world (namespace|process)`),
+  );
+});
+
+const childrenOf = (pid) =>
+  readdirSync(`/proc/${pid}/task`)
+    .flatMap((task) => readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').split(' '))
+    .filter(Boolean);
+
+/** The processes that have this folder in their environment, as a part of the PATH. */
+const processesWith = (folder) =>
+  readdirSync('/proc').filter((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/environ`, 'latin1').includes(`:${folder}/marker`);
+    } catch {
+      return false;
+    }
+  });
+
+test('an ordinary user gets a private cache, and kill -9 leaves no process and no folder', async () => {
+  const folder = newFolder();
+  for (const name of ['', 'tmp', 'cache', 'cache/umpire']) {
+    mkdirSync(join(folder, name), { recursive: true });
+    chmodSync(join(folder, name), 0o777);
+  }
+  const user =
+    process.getuid() === 0 ? ['setpriv', '--reuid=1234', '--regid=1234', '--clear-groups'] : [];
+  const argv = ['test', CHARGES, ...SIMULATED.split(' '), '--seed', '1', '--nemesis', 'db-kill'];
+  const [program, ...words] = [...user, process.execPath, ...commandLineArguments, ...argv];
+  const env = {
+    ...process.env,
+    PATH: `${process.env.PATH}:${folder}/marker`,
+    XDG_CACHE_HOME: `${folder}/cache`,
+    TMPDIR: `${folder}/tmp`,
+  };
+  const short = spawnSync(program, [...words, '--time-limit', '2s'], {
+    cwd: folder,
+    env,
+    encoding: 'utf8',
+  });
+  expect(short.stdout, short.stderr).toContain('✓ PASS');
+  // Others may write the usual folder, so it is not used.
+  const [cache, ...others] = readdirSync(`${folder}/tmp`).filter((name) =>
+    name.startsWith('umpire-'),
+  );
+  expect([
+    readdirSync(`${folder}/cache/umpire`),
+    statSync(`${folder}/tmp/${cache}`).mode & 0o777,
+    others,
+  ]).toEqual([[], 0o700, []]);
+
+  const child = spawn(program, [...words, '--time-limit', '1h'], {
+    cwd: folder,
+    env,
+    stdio: 'ignore',
+  });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  await expect.poll(() => processesWith(folder).length).toBeGreaterThan(3);
+  const scheduler = childrenOf(child.pid).find((pid) => processesWith(folder).includes(pid));
+  expect(readFileSync(`/proc/${scheduler}/mounts`, 'utf8')).toContain('umpire /dev/shm tmpfs');
+  child.kill('SIGKILL');
+  await expect.poll(() => processesWith(folder)).toEqual([]);
+  expect(readdirSync(`${folder}/tmp`).filter((name) => name.startsWith('umpire-'))).toEqual([
+    cache,
+  ]);
+});
