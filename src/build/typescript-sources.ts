@@ -3,9 +3,8 @@
  * share the answers through a folder, so a node that starts again does not load the compiler.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import Module from 'node:module';
-import { tmpdir } from 'node:os';
 import { join, resolve, sep } from 'node:path';
 import process from 'node:process';
 import { projectRoot } from './installation.ts';
@@ -21,14 +20,6 @@ export const TRANSLATIONS = 'UMPIRE_TRANSLATIONS';
 const OWN = join(projectRoot, 'src', sep);
 
 export const isTypeScriptFile = (file: string): boolean => /\.([cm]?ts|tsx)$/.test(file);
-
-/** Call it before a thread or a process is started. The folder is made at its first use, and ends with this process. */
-export function shareTranslations(parent = tmpdir()): void {
-  if (process.env[TRANSLATIONS] !== undefined) return;
-  const folder = join(parent, `umpire-translations-${randomUUID()}`);
-  process.env[TRANSLATIONS] = folder;
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-}
 
 const answers = new Map<string, unknown>();
 

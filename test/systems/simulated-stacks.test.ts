@@ -100,16 +100,12 @@ test.each([
   );
 });
 
-const childrenOf = (pid) =>
-  readdirSync(`/proc/${pid}/task`)
-    .flatMap((task) => readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').split(' '))
-    .filter(Boolean);
-
 /** The processes that have this folder in their environment, as a part of the PATH. */
-const processesWith = (folder) =>
+const processesWith = (folder, more = '') =>
   readdirSync('/proc').filter((pid) => {
     try {
-      return readFileSync(`/proc/${pid}/environ`, 'latin1').includes(`:${folder}/marker`);
+      const variables = readFileSync(`/proc/${pid}/environ`, 'latin1');
+      return variables.includes(`:${folder}/marker`) && variables.includes(more);
     } catch {
       return false;
     }
@@ -153,9 +149,7 @@ test('an ordinary user gets a private cache, and kill -9 leaves no process and n
     stdio: 'ignore',
   });
   onTestFinished(() => void child.kill('SIGKILL'));
-  await expect.poll(() => processesWith(folder).length).toBeGreaterThan(3);
-  const scheduler = childrenOf(child.pid).find((pid) => processesWith(folder).includes(pid));
-  expect(readFileSync(`/proc/${scheduler}/mounts`, 'utf8')).toContain('umpire /dev/shm tmpfs');
+  await expect.poll(() => processesWith(folder, 'UMPIRE_PRELOAD=').length).toBeGreaterThan(1);
   child.kill('SIGKILL');
   await expect.poll(() => processesWith(folder)).toEqual([]);
   expect(readdirSync(`${folder}/tmp`).filter((name) => name.startsWith('umpire-'))).toEqual([

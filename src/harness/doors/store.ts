@@ -24,5 +24,5 @@ export {
 } from '../store/store.ts';
 export { bundleOnce, temporaryFolder } from '../support/bundles.ts';
 export { shellWord } from '../support/shell-word.ts';
-export { isDiskFull, SCRATCH } from '../support/temporary-folder.ts';
+export { isDiskFull } from '../support/temporary-folder.ts';
 export { changedVersions, versionsOf } from '../world/programs/versions.ts';

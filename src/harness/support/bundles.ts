@@ -1,5 +1,7 @@
 /** Bundles that live as long as this process, each made once. */
+import { spawn } from 'node:child_process';
 import { copyFileSync, rmSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleServer, type SourcePatch } from '../../build/bundle.ts';
@@ -11,11 +13,20 @@ import { isDiskFull, MAKE_SPACE, makeTemporaryFolder } from './temporary-folder.
 let folder: string | undefined;
 const made = new Map<string, Promise<string>>();
 
-/** It is removed when this process exits. */
+/** The input of this shell ends with this process, also after `kill -9`. Windows has no such shell. */
+function removeAfterKill(path: string): void {
+  const words = ['-c', 'read _; rm -rf "$0"', path];
+  const shell = spawn('/bin/sh', words, { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  shell.on('error', () => {}).unref();
+  (shell.stdin as Socket | null)?.unref();
+}
+
+/** It is removed when this process ends. */
 export function temporaryFolder(): string {
   if (folder === undefined) {
     const created = makeTemporaryFolder('umpire-cli-');
     process.once('exit', () => rmSync(created, { recursive: true, force: true }));
+    removeAfterKill(created);
     folder = created;
   }
   return folder;

@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
 import { originalOf, pathOf } from '../../build/source-maps.ts';
-import { shareTranslations } from '../../build/typescript-sources.ts';
+import { TRANSLATIONS } from '../../build/typescript-sources.ts';
 import { type Assertion, collectAssertions, forbidBroken } from '../../harness/doors/programs.ts';
-import { placesIn, SCRATCH, temporaryFolder } from '../../harness/doors/store.ts';
+import { placesIn, temporaryFolder } from '../../harness/doors/store.ts';
 import { UsageError } from '../summary/errors.ts';
 import { type HookData, install } from './typescript-hooks.ts';
 
@@ -24,13 +24,18 @@ export function isOwnModule(url: string): boolean {
   return sources.some((folder) => url.startsWith(folder));
 }
 
+/** Call it before a thread or a process is started. */
+function shareTranslations(): void {
+  process.env[TRANSLATIONS] ??= join(temporaryFolder(), 'translations');
+}
+
 let isRegistered = false;
 
 /** From now on this process can import TypeScript, and `umpire/…` is this very copy of the package. */
 export function useTypeScript(): void {
   if (isRegistered) return;
   isRegistered = true;
-  shareTranslations(process.env[SCRATCH]);
+  shareTranslations();
   install(typeScriptHooks());
 }
 
@@ -75,7 +80,7 @@ export function whyBroken(thrown: unknown): string {
 
 /** Node.js with the same abilities, for a program of the user. */
 export function typeScriptLauncher(): readonly string[] {
-  shareTranslations(process.env[SCRATCH]);
+  shareTranslations();
   const data = typeScriptHooks();
   const text = `import { install } from ${JSON.stringify(data.url)}; install(${JSON.stringify(data)});`;
   const imports = [
