@@ -16,14 +16,15 @@ export function sourceLines({ sources = [] }: RunResult): Html[] {
 
 /**
  * Empty for a real run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
- * stops where the node gets that request.
+ * stops where the node gets that request. For a write that was lost or repeated, that is the write and not the read that shows it.
  */
 export function debugCommands({ world, replay }: RunResult, failure: Failure): string[] {
   const { anomaly, check, operations, to } = failure;
   // The last one names the stored run, which knows the line of the finding.
   const command = replay.findLast((one) => / replay /.test(one) && !one.includes(' --times '));
   if (world !== 'simulation' || command === undefined) return [];
-  const operation = check.layer === 'protocol' ? undefined : operations.at(-1);
+  const timely = operations.findLast((one) => (one.completion ?? one.invoke).time === anomaly.time);
+  const operation = check.layer === 'protocol' ? undefined : (timely ?? operations.at(-1));
   const time = operation?.invoke.time ?? anomaly.time ?? to;
   const node = operation?.completion?.node ?? anomaly.nodes?.[0];
   const seconds = Math.floor(time / 1000) / 1e6;

@@ -461,6 +461,8 @@ function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly P
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BETWEEN_MS);
   const second = draw();
   for (const [index, { ops }] of first.entries()) {
+    // This is many times faster than the comparison that ignores the order of keys.
+    if (JSON.stringify(ops) === JSON.stringify(second[index]?.ops)) continue;
     for (const [place, op] of ops.entries()) {
       const [one, other] = [op, second[index]?.ops[place]].map(canonicalJson);
       if (one === other) continue;
