@@ -52,7 +52,8 @@ export function changedVersions(then: Versions = {}, now: Versions = {}): string
       .split(', ')
       .filter((one) => !other.split(', ').includes(one))
       .join(', ') || 'none';
-  return Object.keys({ ...then, ...now })
+  // A stored result also describes its host, on which no trace depends.
+  return Object.keys({ ...now, servers: '', variables: '' })
     .filter((name) => then[name] !== now[name])
     .map(
       (name) => `${name} (${only(then[name], now[name])} then, ${only(now[name], then[name])} now)`,
