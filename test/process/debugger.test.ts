@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
-import { newFolder } from '../support/stacks/run.ts';
+import { example, newFolder, runStack } from '../support/stacks/run.ts';
 
 const SMALL = '--world simulation --seed 1 --time-limit 2s --nemesis none --nodes 2';
 
@@ -104,6 +104,21 @@ test('--break-at stops once in one node, a breakpoint follows, and --logs prints
   for (const node of [1, 2])
     expect(output).toMatch(new RegExp(`^ +[\\d.]+ s  node ${node}  node ${node} has three$`, 'm'));
   expect(output).toContain('REPLAYED bit by bit');
+});
+
+test('beside PostgreSQL, the command of the report stops in the request that charges twice', async () => {
+  const { folder, output, run } = await runStack(
+    example('payments/double-charge.ts'),
+    '--world simulation --nodes 1 --nemesis db-lose-reply --time-limit 2s',
+  );
+  const report = readFileSync(run.file('report.html'), 'utf8');
+  const words = /replay (?:-- )?([^<"]* --inspect --break-at [^<"]*)/.exec(report)[1].split(' ');
+  const replayed = await debugged(folder, words, ({ script }) => script.url);
+  expect(replayed.stops).toEqual([expect.stringContaining('/examples/stacks/payments/')]);
+  expect(replayed.output).toContain('REPLAYED bit by bit');
+  // It is the write that was repeated, and not the final read that shows it.
+  const [, stoppedAt] = /stopped in node 1 at ([\d.]+) s/.exec(replayed.output);
+  expect(Number(stoppedAt)).toBeLessThan(Number(/at ([\d.]+) s took effect/.exec(output)[1]));
 });
 
 test('Ctrl-C ends a run that the debugger holds', async () => {

@@ -24,11 +24,6 @@ test('a double charge repeats exactly, shrinks to one fault, and names its serve
     expect.objectContaining({ from: 'db', text: 'COMMIT', arrivedUs: null }),
   );
 
-  // The debugger stops at the write that was repeated, and not at the final read.
-  const [, breakAt] = /--break-at ([\d.]+)s/.exec(readFileSync(run.file('report.html'), 'utf8'));
-  const [, endedAt] = /at ([\d.]+) s took effect/.exec(output);
-  expect(Number(breakAt)).toBeLessThan(Number(endedAt));
-
   const result = readFileSync(run.file('result.json'), 'utf8');
   writeFileSync(run.file('result.json'), result.replace(/\(PostgreSQL\) \d+/, '(PostgreSQL) 9'));
   const replayed = await runUmpire(folder, ['replay', 'store/latest', '--logs']);

@@ -2,16 +2,23 @@
 import { constants } from 'node:os';
 import type { Prng } from '../../../base/prng.ts';
 import type { ServiceChange, SteppedProgram } from '../../interfaces/service-program.ts';
-import type { Surroundings } from '../programs/guest.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
+import type { Stage } from '../simulation/host.ts';
 import type { Accept, Machine } from '../simulation/network.ts';
 import { installationOf, writeFiles } from './installation.ts';
 import { ServerConnection } from './server-connection.ts';
 import { ServerDisk } from './server-disk.ts';
 import { describeFailure, type Order, Stepper, type StepRecord } from './stepper.ts';
 
+/** The part of a simulation of programs that a server uses. */
+interface ServerSite extends Stage {
+  readonly cleanups: Set<() => void>;
+  fail(what: string, next: string): void;
+  witness(who: string, kind: string): void;
+}
+
 export interface SteppedServerOptions {
-  readonly site: Surroundings;
+  readonly site: ServerSite;
   readonly name: string;
   readonly machine: Machine;
   readonly program: SteppedProgram;
