@@ -26,7 +26,7 @@ export { NamespaceWorld } from '../world/namespace/namespace-world.ts';
 export { ProcessWorld, processSupport } from '../world/process/process-world.ts';
 export { faketimeLibrary } from '../world/real/clock-fault.ts';
 export { LagMeter } from '../world/real/lag-meter.ts';
-export { type Follower, LinkProxy, type Passage } from '../world/real/link-proxy.ts';
+export { type Follower, LinkProxy } from '../world/real/link-proxy.ts';
 export { askSocket, askText, roundTripMs } from '../world/real/probes.ts';
 export { bringTo, processState, processTree, type RunState } from '../world/real/process-state.ts';
 export { diskSupport } from '../world/real/real-disks.ts';
