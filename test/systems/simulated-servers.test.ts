@@ -156,23 +156,31 @@ test.each([
   },
 );
 
-test('keep-alive frees the lock of a machine without power after ten simulated minutes', async () => {
-  const [{ value }] = await simulate({}, async (sim) => {
-    const settings = {
-      tcp_keepalives_idle: 540,
-      tcp_keepalives_interval: 20,
-      tcp_keepalives_count: 3,
-    };
-    const { url } = await sim.use(postgres({ settings }));
-    const holder = sim.spawn(WRITER, [url, 'lock']);
-    await sim.until(() => holder.output[0]);
-    await holder.losePower();
-    const startMs = Date.now();
-    await printed(sim, WRITER, [url, 'lock']);
-    return Math.round((Date.now() - startMs) / 1000);
-  });
-  expect(value).toBe(600);
-});
+const TEN_MINUTES = {
+  tcp_keepalives_idle: 540,
+  tcp_keepalives_interval: 20,
+  tcp_keepalives_count: 3,
+};
+
+test.each([
+  [TEN_MINUTES, false, 600],
+  [{}, true, 30],
+])(
+  'keep-alive with %j frees the lock of a machine without power; it comes back: %s',
+  async (settings, comesBack, seconds) => {
+    const [{ value }] = await simulate({}, async (sim) => {
+      const { url } = await sim.use(postgres({ settings }));
+      const holder = sim.spawn(WRITER, [url, 'lock']);
+      await sim.until(() => holder.output[0]);
+      await holder.losePower();
+      const startMs = Date.now();
+      if (comesBack) setTimeout(() => holder.start(), 25_000);
+      await printed(sim, WRITER, [url, 'lock']);
+      return Math.round((Date.now() - startMs) / 1000);
+    });
+    expect(value).toBe(seconds);
+  },
+);
 
 test.each([
   [postgres({ schema: 'SELEC 1' }), /its `schema` failed at line 1 with ERROR 42601/],

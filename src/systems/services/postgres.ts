@@ -38,12 +38,18 @@ if [ ! -e "$PGDATA" ]; then
 fi`;
 
 /**
+ * A simulated node that loses its power closes no connection, so by default its transactions would keep their locks for two hours.
+ * With these probes the server notices the reboot, and still outlasts any cut.
+ */
+const PROBES = '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=10 -c tcp_keepalives_count=60';
+
+/**
  * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
  * because the server would otherwise wait for all clients to leave.
  */
 const START = `${INSTALL}
 rm -f "$PGDATA/postmaster.pid"
-[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' "$@"
+[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' ${PROBES} "$@"
 postgres -k '' "$@" &
 trap 'kill -INT $!; wait $!; exit' TERM
 wait $!`;

@@ -113,7 +113,9 @@ test('the confirmations of RESP 2 answer no command', () => {
 
 test('a frequent write does not use up the turns of another', () => {
   const breaks = new Breaks({ how: 'lose-reply', percent: 100 }, new Prng(1));
-  const taken = ['seen', 'seen', 'order'].map((kind) => breaks.takes({}, true, 0, kind));
+  const taken = ['seen', 'seen', 'order'].map((kind) =>
+    breaks.takes({}, true, 0, { text: '', kind }),
+  );
   expect(taken).toEqual([true, false, true]);
 });
 
