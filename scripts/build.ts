@@ -28,9 +28,9 @@ import {
 import { projectRoot } from '../src/build/installation.ts';
 import { exportedModules, moduleSources } from '../src/build/modules.ts';
 import { NODE_NEEDED } from '../src/build/node-version.ts';
+import { PAGE_SCRIPT, writePageAssets } from '../src/build/page-bundle.ts';
 import { BUILT_COMPILER } from '../src/build/typescript-project.ts';
 import { BUILT_SEED, sourcesSeed } from '../src/build/umpire-version.ts';
-import { builtAssets, PAGE_SCRIPT, pageAssets } from '../src/report/page-assets.ts';
 import { aimedEntries, patchesOf } from '../src/systems/zookeeper/zoo.ts';
 import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
 import { patchBetween } from './patch-between.ts';
@@ -168,9 +168,7 @@ try {
   await buildPrograms();
   await buildCompiler();
   await listLibraries();
-  const { script, style } = pageAssets();
-  write(builtAssets.script, script);
-  write(builtAssets.style, style);
+  writePageAssets(join(projectRoot, 'dist'));
   write(BUILT_SEED, sourcesSeed());
   process.stdout.write(
     'Built the package in dist. Next: npm pack, or node dist/server/main.js zoo.cfg\n',

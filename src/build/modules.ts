@@ -6,6 +6,7 @@ import type { BuildOptions, Plugin } from 'esbuild';
 import { REQUIRE } from './bundle.ts';
 import { projectRoot } from './installation.ts';
 import { keptBundle } from './kept-bundles.ts';
+import { writePageAssets } from './page-bundle.ts';
 
 interface Manifest {
   readonly name: string;
@@ -80,6 +81,6 @@ export function keptModules(): Promise<string | undefined> {
     mkdirSync(folder);
     for (const { path, contents } of built.outputFiles) writeFileSync(path, contents);
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    return Object.keys(built.metafile.inputs);
+    return [...Object.keys(built.metafile.inputs), ...writePageAssets(folder)];
   });
 }

@@ -48,7 +48,7 @@ export function hashCode(root: string, paths: readonly string[]): string {
 }
 
 function codeFiles(root: string, path: string): readonly string[] {
-  if (!path.endsWith('/')) return /(?<!\.d)\.([cm]?[jt]s|json)$/.test(path) ? [path] : [];
+  if (!path.endsWith('/')) return /(?<!\.d)\.([cm]?[jt]s|json|css)$/.test(path) ? [path] : [];
   return readdirSync(join(root, path), { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('.'))
     .flatMap((entry) => codeFiles(root, `${path}${entry.name}${entry.isDirectory() ? '/' : ''}`));

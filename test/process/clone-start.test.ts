@@ -1,6 +1,7 @@
 /** A clone runs from kept bundles, and never from one of older sources. */
 import { spawnSync } from 'node:child_process';
 import {
+  appendFileSync,
   cpSync,
   mkdirSync,
   mkdtempSync,
@@ -47,6 +48,10 @@ test('a second start makes no bundle, and an edited source runs at once', () => 
     writeFileSync(file, applyPatches(readFileSync(file, 'utf8'), [patch]));
   }
   expect(run()).toMatchObject({ status: 1, output: expect.stringContaining('EDITED') });
+
+  appendFileSync(join(clone, 'src/report/browser/style.css'), '.edited { color: red }');
+  spawnSync(process.execPath, ['scripts/start.js', 'report', 'store/latest'], { cwd: clone });
+  expect(readFileSync(join(clone, 'store/latest/report.html'), 'utf8')).toContain('.edited{');
 });
 
 test('a clone starts although its cache of bundles is full', ({ skip }) => {
