@@ -20,10 +20,22 @@ const antietcd = (program: string) =>
     open: (server) => server,
   });
 
+// The bug needs a write and a read just after a cut, so the leader is cut off several times.
+const script = Array.from({ length: 5 }, () => ({
+  fault: 'partition-one',
+  target: 'leader' as const,
+  afterMs: 1000,
+  forMs: 2500,
+}));
+const withCuts = (name: string, program: string) => ({
+  ...registers(name, antietcd(import.meta.resolve(program))),
+  script,
+});
+
 export const workloads = [
-  registers('1.1.4', antietcd(import.meta.resolve('antietcd-old/antietcd-app.js'))),
+  withCuts('1.1.4', 'antietcd-old/antietcd-app.js'),
   // Does not show them, but a server may crash when the connection returns.
-  registers('1.3.1', antietcd(import.meta.resolve('antietcd/antietcd-app.js'))),
+  withCuts('1.3.1', 'antietcd/antietcd-app.js'),
 ];
 
-export const options = { nemesis: 'partition-one', concurrency: 15, timeLimit: '15s', seed: '3d' };
+export const options = { concurrency: 15, timeLimit: '15s', seed: '3d' };
