@@ -1,5 +1,6 @@
 /** One project for each kind of test. The scripts `test` and `test:real` of package.json share them; `long` runs all. */
 import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { BriefReporter } from './test/support/setup/reporter.ts';
 import { LongestFirst } from './test/support/setup/sequencer.ts';
@@ -34,6 +35,9 @@ process.env.UMPIRE_BASE_IMAGE = 'host';
 
 // Node.js reads these certificates at each start, which takes longer than the rest of the start. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
+
+// The tests start the same programs hundreds of times. From version 22 on, Node.js keeps their compiled code here.
+process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/compiled');
 
 // Tests make runs that fail on purpose. These must not become annotations, or reach the page of a job.
 const isOnGitHub = Boolean(process.env.GITHUB_ACTIONS);

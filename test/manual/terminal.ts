@@ -22,8 +22,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { projectRoot } from '../../src/build/installation.ts';
-import type { Finished } from '../support/cli/command-line.ts';
+import { type Finished, ONE_CORE } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
+import { sized } from '../support/setup/size.ts';
 
 /** The files that git does not ignore. An empty repository lists them, so new files count, and the checkout needs no `.git`. */
 function listProjectFiles(): string[] {
@@ -105,6 +106,9 @@ export function openTerminal(): Terminal {
       PATH: `${process.env.PATH}:/usr/sbin:/sbin`,
       HOME: home,
       TMPDIR: join(home, 'tmp'),
+      // These two only save processor time.
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+      NODE_OPTIONS: sized(ONE_CORE.join(' '), undefined),
       // The marks of a page may use these two.
       CLONE: projectRoot,
       UMPIRE_TEST_BUILD: process.env.UMPIRE_TEST_BUILD,

@@ -13,7 +13,8 @@ import { sized } from '../support/setup/size.ts';
 const JOB = sized('--from-model --runs 1', '--full');
 
 test('half as a quorum refutes all three claims', async () => {
-  const job = await runMainJob('--from-model --runs 1 --zoo half-is-enough --world simulation');
+  const options = '--from-model --runs 1 --zoo half-is-enough --world simulation';
+  const job = await runMainJob(options + sized(' --nemesis partition-datacenters', ''));
   expect(Object.values(job.verdicts), job.output).toEqual(Array(3).fill('violation'));
   expect(job.output).toContain('CP: violation · No split brain: violation · 2n−1 ≡ 2n: violation');
   expect(job.result.coverage).toContainEqual(

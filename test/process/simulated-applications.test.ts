@@ -14,6 +14,7 @@ import {
 import { sized } from '../support/setup/size.ts';
 
 const SIZE = sized('--time-limit 8s', '--runs 20');
+const LENGTH = sized(' --time-limit 10s', '');
 
 test('a drawn expiry gives the naive election two leaders', async () => {
   const out = mkdtempSync(join(tmpdir(), 'umpire-application-'));
@@ -42,7 +43,7 @@ test.for(applications)('the mended $name passes under all default faults', async
 const others = applications.filter(({ name }) => name !== 'leader');
 
 test.for(others)('the naive $name fails in its first run', async ({ name, says }) => {
-  const { exitCode, output } = await simulateApplication(name, '--workload naive');
+  const { exitCode, output } = await simulateApplication(name, `--workload naive${LENGTH}`);
   expect(output).toMatch(says);
   expect(exitCode, output).toBe(1);
 });

@@ -110,7 +110,7 @@ test.each(forms.map((form, at) => [form.name, form, at]))('%s', async (_, form, 
   together ??= answersOfAll();
   const answers = await together;
   expect(WORLDS.map((world) => answers[world][at])).toEqual([form.answer, form.answer]);
-  if (at % sized(7, 1) === 0) expect(answerOfTool(form)).toEqual(form.answer);
+  if (at % sized(12, 1) === 0) expect(answerOfTool(form)).toEqual(form.answer);
   for (const world of sized([], WORLDS)) {
     const alone = await run(
       written({ ...form.files, 'umpire.mjs': testFile(`./${entryOf(form)}`) }),

@@ -11,7 +11,7 @@ export interface Finished {
   readonly output: string;
 }
 
-const ONE_CORE = ['--import', new URL('one-core.mjs', import.meta.url).href];
+export const ONE_CORE = ['--import', new URL('one-core.mjs', import.meta.url).href];
 
 /** At the small size the command sees one core, unless `hasAllCores`. */
 export function runUmpire(
