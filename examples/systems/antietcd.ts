@@ -28,14 +28,14 @@ const script = Array.from({ length: 5 }, () => ({
   forMs: 2500,
 }));
 const withCuts = (name: string, program: string) => ({
-  ...registers(name, antietcd(import.meta.resolve(program))),
+  ...registers(name, antietcd(program)),
   script,
 });
 
 export const workloads = [
-  withCuts('1.1.4', 'antietcd-old/antietcd-app.js'),
+  withCuts('1.1.4', import.meta.resolve('antietcd-old/antietcd-app.js')),
   // Does not show them, but a server may crash when the connection returns.
-  withCuts('1.3.1', 'antietcd/antietcd-app.js'),
+  withCuts('1.3.1', import.meta.resolve('antietcd/antietcd-app.js')),
 ];
 
 export const options = { concurrency: 15, timeLimit: '15s', seed: '3d' };
