@@ -13,8 +13,14 @@ export interface Finished {
 
 export const ONE_CORE = ['--import', new URL('one-core.mjs', import.meta.url).href];
 
-/** At the small size the command sees one core, unless `hasAllCores`. */
-export function runUmpire(
+/** At the small size the command sees one core, unless `hasAllCores`. It is repeated if a stall of the host left it undecided. */
+export const runUmpire = (...args: Parameters<typeof runOnce>): Promise<Finished> =>
+  decided(
+    () => runOnce(...args),
+    ({ exitCode, output }) => exitCode === 2 && output.includes('the harness itself stood still'),
+  );
+
+function runOnce(
   folder: string,
   argv: readonly string[],
   environment = {},
@@ -44,6 +50,6 @@ export const runDecided = (
   environment = {},
 ): Promise<Finished> =>
   decided(
-    () => runUmpire(folder, argv, environment),
+    () => runOnce(folder, argv, environment),
     ({ exitCode }) => exitCode === 2,
   );
