@@ -39,6 +39,9 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 // The tests start the same programs hundreds of times. From version 22 on, Node.js keeps their compiled code here.
 process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/compiled');
 
+// With its default, the garbage collector of esbuild takes a large part of the time of each bundle.
+process.env.GOGC = '400';
+
 // Tests make runs that fail on purpose. These must not become annotations, or reach the page of a job.
 const isOnGitHub = Boolean(process.env.GITHUB_ACTIONS);
 delete process.env.GITHUB_ACTIONS;

@@ -14,7 +14,7 @@ const measure = (id) =>
       '2',
       '--out',
       newFolder(),
-      ...sized(['--', '--time-limit', '20s'], []),
+      ...sized(['--', '--time-limit', '20s', '--nodes', '2', '--concurrency', '2'], []),
     ];
     const argv = ['--import', 'tsx', 'bench/published/main.ts', ...words];
     execFile(process.execPath, argv, { cwd: projectRoot }, (_, stdout, stderr) =>

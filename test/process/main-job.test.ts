@@ -108,7 +108,8 @@ const refutations = ['process', 'simulation'].flatMap((world) => [
 test.each(refutations.slice(0, sized(1, 6)))(
   '%s refutes %s in the world %s',
   async (bug, claim, world) => {
-    const job = await runMainJob(`${JOB} --zoo ${bug} --world ${world}`);
+    const faults = sized(' --nemesis partition-datacenters', '');
+    const job = await runMainJob(`${JOB}${faults} --zoo ${bug} --world ${world}`);
     expect(job.verdicts[claim], job.output).toBe('violation');
     expect(job.exitCode).toBe(1);
   },

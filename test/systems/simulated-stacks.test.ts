@@ -44,7 +44,7 @@ test.each([
 ])('the fixed %s passes under all faults of its service', async (file, service) => {
   const { output, verified } = await runStack(
     example(file),
-    `${SIMULATED} --nemesis ${service} --time-limit 6s`,
+    `${SIMULATED} --nemesis ${service} --time-limit 6s --concurrency 2`,
     { FIXED: '1' },
   );
   expect(output).toContain('✓ PASS');
@@ -143,7 +143,7 @@ test('an ordinary user gets a private cache, and kill -9 leaves no process and n
     others,
   ]).toEqual([[], 0o700, []]);
 
-  const child = spawn(program, [...words, '--time-limit', '1h'], {
+  const child = spawn(program, [...words, '--time-limit', '5m'], {
     cwd: folder,
     env,
     stdio: 'ignore',

@@ -53,7 +53,7 @@ test.each([
 ])('the fixed %s passes under all faults of its service', async (file, service) => {
   const { output, verified } = await runStack(
     example(file),
-    `--nodes 1 --nemesis ${service} --time-limit 6s`,
+    `--nodes 1 --nemesis ${service} --time-limit 6s --concurrency 2`,
     { FIXED: '1' },
   );
   expect(output).toContain('✓ PASS');
