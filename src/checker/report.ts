@@ -60,6 +60,7 @@ export class Findings {
       summary: this.#summary(verdict, items, good),
       anomalies: this.#anomalies,
       ...(this.#loss === undefined ? {} : { loss: this.#loss }),
+      ...(this.#byKind.size > 1 && { kinds: Object.fromEntries(this.#byKind) }),
       ...(this.#counted.size > 0 ? { findings } : {}),
       ...(this.#excused.size > 0 ? { excused: Object.fromEntries(this.#excused) } : {}),
       ...(details === undefined ? {} : { details }),

@@ -97,6 +97,8 @@ export interface CheckResult {
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
   readonly loss?: Loss;
+  /** The number of anomalies by kind, if there are several kinds. `anomalies` has only the first ones of each. */
+  readonly kinds?: Readonly<Record<string, number>>;
   /** Counted findings that are allowed (stale plain reads …). */
   readonly findings?: Readonly<Record<string, number>>;
   /** How many cases the checker did not hold against the system, by reason. */

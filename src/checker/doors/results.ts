@@ -20,6 +20,7 @@ export {
   pairOperations,
 } from '../pairing.ts';
 export { type Produced, within } from '../produced.ts';
+export { promiseOfCheck } from '../promises.ts';
 export { propertyOfCheck, withProperties } from '../properties.ts';
 export {
   clientOf,

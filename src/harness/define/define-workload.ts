@@ -31,6 +31,7 @@ import type { CheckedScript } from './checked-names.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
+import { withPlace } from './failing-prefix.ts';
 import { runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';
@@ -399,15 +400,15 @@ function checkerOf(check: Check): Checker<Evidence> {
     const name = check.name === '' || check.name === 'check' ? 'operations' : check.name;
     return {
       name,
-      promise:
-        name === 'operations'
-          ? 'the function `check` of the workload accepts the operations'
-          : 'the answers of all operations fit together',
+      promise: `the function \`${name === 'operations' ? 'check' : name}\` of the workload accepts the operations`,
       check: (evidence) =>
         judgeBothWays(name, factsOf(evidence).operations, (operations) =>
           judgeWithGarbled(
             name,
-            (some) => runCheck(name, check, some, assertionsOfChecks(evidence)),
+            (some) =>
+              withPlace(runCheck(name, check, some, assertionsOfChecks(evidence)), some, (prefix) =>
+                runCheck(name, check, prefix),
+              ),
             operations,
           ),
         ),

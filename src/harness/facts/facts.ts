@@ -43,6 +43,8 @@ interface Notes {
   /** A fresh client sends a request to this node after a failover. */
   readonly 'old-leader': { readonly node: number };
   readonly stuck: Stuck;
+  /** The violation for which the workload phase ended early. */
+  readonly decided: string;
   readonly unsettled: Unsettled;
   readonly assertion: Assertion & { readonly node: number };
   /** The first fault of this kind that did not run, because its links had carried nothing. */

@@ -8,6 +8,7 @@ import {
   type CheckResult,
   checkSafely,
   type HistoryEntry,
+  promiseOfCheck,
   sentenceCase,
   verdicts,
   violationsIn,
@@ -171,7 +172,8 @@ function judgeRun(
         ...withProperties(results, system.traits?.properties).map((result) => ({
           ...declared,
           ...withShortTexts(result),
-          promise,
+          // A function of a test file may return the results of any checkers.
+          promise: (result.checker === name ? undefined : promiseOfCheck(result)) ?? promise,
           layer,
           ...needed,
         })),
@@ -338,6 +340,8 @@ function findings(
     add(isMistake === true ? 'harness-error' : verdict, `${checker}: ${summary}`);
   }
   for (const problem of recording.problems) add('harness-error', problem);
+  for (const { value } of found.get('violation')?.length ? [] : factsOf(recording).notes('decided'))
+    add('unknown', `the run ended early for a violation that its end does not show: ${value}`);
   for (const fault of recording.faults) {
     const name = `fault ${fault.id} (${fault.kind})`;
     if (fault.applied !== undefined && fault.verified === undefined && fault.isMissed !== true) {

@@ -3,8 +3,9 @@
  * findings. The result of a run and its report use the same sentences.
  */
 
-import { counted } from '../../base/counted.ts';
+import { counted, formatCount } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
+import { properties } from '../../base/properties.ts';
 import {
   clientOf,
   type Finding,
@@ -51,14 +52,19 @@ export interface Scene {
   readonly faults: readonly Fault[];
 }
 
-/** `time` is the moment at which the finding showed. The scene of a lost or repeated write ends there, long before its read. */
+/**
+ * `time` is the moment at which the finding showed. The scene of a lost write ends there, long before its read. So does that of a
+ * repeated one, if a fault met its call.
+ */
 export function sceneOf(finding: Finding, run: Run, time: number): Scene {
   const { check } = finding;
   const operations = operationsOf(finding, run);
-  const ends = isAboutWrite(finding) ? [] : operations.map((one) => one.completion?.time ?? 0);
-  const from = Math.min(time, ...operations.map(({ invoke }) => invoke.time));
-  const to = Math.max(time, ...ends);
   const all = factsOf(run).timeline.faults;
+  const from = Math.min(time, ...operations.map(({ invoke }) => invoke.time));
+  const isMet = all.some(({ held }) => overlaps(held, { from, until: time }));
+  const endsAtWrite = isAboutWrite(finding) && (isMet || check.loss !== undefined);
+  const ends = endsAtWrite ? [] : operations.map((one) => one.completion?.time ?? 0);
+  const to = Math.max(time, ...ends);
   const lastLost = check.loss && timesOfLoss(check.loss, run.history).at(-1);
   const faults =
     lastLost === undefined
@@ -115,7 +121,7 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   if (cause === undefined) return [];
   const { checker, promise } = cause.check;
   const time = cause.anomaly?.time ?? operationsOf(cause, run).at(-1)?.invoke.time;
-  const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}`;
+  const found = `found by the checker ${checker}${promise === undefined ? '' : `, which checks that ${promise}`}${kindsText(cause)}`;
   const { program } = factsOf(run);
   if (program !== undefined)
     return [['the smallest program that fails:', ...program].join('\n'), found];
@@ -133,6 +139,19 @@ export function circumstancesOf(findings: readonly Finding[], run: Run): readonl
   );
   return [`the faults of the model until then: ${faults.join(', ') || 'none'}`, found];
 }
+
+/** The headline has only one kind of anomaly. */
+function kindsText({ check: { kinds = {}, loss } }: Finding): string {
+  const counts = Object.entries(kinds).map(([kind, count]) => {
+    // One anomaly stands for all writes that a read lacks.
+    const isLoss = loss !== undefined && isLossKind(kind);
+    return `${formatCount(isLoss ? loss.lost : count)} × ${kind}`;
+  });
+  return counts.length < 2 ? '' : `; it found ${counts.join(', ')}`;
+}
+
+const isLossKind = (kind: string): boolean =>
+  (properties['Acknowledged write lost'].kinds as readonly string[]).includes(kind);
 
 const SAID_MAX = 3;
 

@@ -116,6 +116,8 @@ export class Nemesis {
   readonly failedStarts: FailedStarts | undefined;
   /** The present phase of the plan. Its silence ends by the plan's clock. */
   phase: { readonly load: PlanPhase['load']; readonly silentUntilNs: number } | undefined;
+  /** See `decide`. */
+  violation: string | undefined;
   readonly #progress: ProgressWatch | undefined;
   readonly #reactions: Reactions;
   readonly #oldConnections: OldConnections;
@@ -227,8 +229,8 @@ export class Nemesis {
     );
   }
 
-  /** The workload phase begins. */
-  start(): void {
+  /** The workload phase begins. `betweenPhases` runs before each later phase of the plan, while its clock stands still. */
+  start(betweenPhases = (next: () => void): void => next()): void {
     this.#world.disks?.beginWorkload();
     this.#awaitFirstWrites();
     this.#playScript();
@@ -237,7 +239,12 @@ export class Nemesis {
     for (const { at, load, silentMs = 0 } of plan.phases?.slice(1) ?? []) {
       this.clock.schedule(at, () =>
         this.#awaitService(MIN_SERVING_LIMIT_MS, false, () => {
-          this.phase = { load, silentUntilNs: this.clock.nowNs() + silentMs * 1e6 };
+          if (this.#isOver || this.isDecided) return;
+          const resume = this.clock.stop('the checks between two phases');
+          betweenPhases(() => {
+            resume();
+            this.phase = { load, silentUntilNs: this.clock.nowNs() + silentMs * 1e6 };
+          });
         }),
       );
     }
@@ -247,8 +254,20 @@ export class Nemesis {
     }
   }
 
-  /** Further faults cannot change the verdict: a service is not back, or in a plan with phases a node has crashed or is stuck. */
+  /** The run has shown a violation for certain. No further fault begins. */
+  decide(violation: string): void {
+    if (this.violation !== undefined) return;
+    this.violation = violation;
+    if (!this.#isOver)
+      this.#recorder.add({ process: 'nemesis', type: 'info', f: 'decided', value: violation });
+  }
+
+  /**
+   * Further faults cannot change the verdict: a violation is certain, a service is not back, or in a plan with phases a node has
+   * crashed or is stuck.
+   */
   get isDecided(): boolean {
+    if (this.violation !== undefined) return true;
     if (this.#active.some(({ record }) => record.isStillStarting)) return true;
     if (this.#plan.phases === undefined) return false;
     const excusedNs = this.#world.nowNs() - EXCUSE_MS * 1e6;

@@ -28,6 +28,7 @@ import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
 import { awaitServing, bootstrap, type Modes, probeModes } from '../world/shared/ensemble.ts';
 import { noteAssertions } from './assertion-notes.ts';
+import { betweenPhases } from './between-phases.ts';
 import { awaitCatchUp } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 import { followSteps } from './follow-steps.ts';
@@ -44,6 +45,8 @@ export interface RunStatus {
   readonly operations: number;
   /** Set if operations have ended for a while, and none has succeeded. It has their errors. */
   readonly errors?: string;
+  /** Set if a violation is certain. The run then goes on to its final reads. */
+  readonly violation?: string;
   /** Kinds of the faults that are open now. */
   readonly faults: readonly string[];
   /** Estimated time to the end of the run, without judging it. */
@@ -166,7 +169,8 @@ class Interpreter {
       progress,
       problem: (text) => this.#problem(text),
     };
-    if (world.output !== undefined) noteAssertions(world.output, this.#recorder);
+    if (world.output !== undefined)
+      noteAssertions(world.output, this.#recorder, (text) => this.#nemesis.decide(text));
     world.onProblem?.((text) => this.#problem(text));
     world.disks?.onEvent((event) => this.#noteDisk(event));
     const readDurable = world.durableFiles && system.readsDurableStates?.();
@@ -179,6 +183,7 @@ class Interpreter {
 
   status(): RunStatus {
     const { entries } = this.#recorder;
+    const { violation } = this.#nemesis;
     const [startNs] = this.#workloadNs;
     const isFailing =
       startNs > 0 &&
@@ -189,6 +194,7 @@ class Interpreter {
       : '';
     return {
       ...(errors !== '' && { errors }),
+      ...(violation !== undefined && { violation }),
       waitingFor: this.#waitingFor ?? (this.#isHealing ? undefined : this.#awaitedByNemesis()),
       operations: entries.filter(({ type }) => type === 'invoke').length,
       faults: this.#nemesis.open,
@@ -422,7 +428,13 @@ class Interpreter {
     const startNs = this.#world.nowNs();
     const endNs = startNs + knobs.timeLimitMs * 1e6;
     this.#workloadNs = [startNs, endNs];
-    this.#nemesis.start();
+    const look = betweenPhases(this.#run, this.#clientNodes);
+    this.#nemesis.start((next) =>
+      look((finding) => {
+        if (finding !== undefined) this.#nemesis.decide(`${finding.property}: ${finding.message}`);
+        next();
+      }),
+    );
     this.#run.progress?.start();
     this.#noteModes();
     const { hasSingleLeader = false, failover } = this.#workload.system;

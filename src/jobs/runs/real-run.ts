@@ -1,6 +1,7 @@
 /** Runs one plan on real servers, and shows how far it is. An interrupt ends the run early. */
 
 import { counted } from '../../base/counted.ts';
+import { shortened } from '../../base/plain-text.ts';
 import type { Plan, Workload } from '../../harness/doors/basics.ts';
 import { selectMessages } from '../../harness/doors/running.ts';
 import type { RunStatus } from '../../harness/doors/simulation.ts';
@@ -36,13 +37,16 @@ export async function runForReal(
     let run = await new Promise<FinishedRun>((resolve) => {
       const settings = { now: () => Date.now(), commit, signal };
       const status = engine.runPlan(plan, world, workload, settings, resolve);
-      let hasWarned = false;
+      const said = new Set<string>();
+      const sayOnce = (words: string, text: string | undefined): void => {
+        if (text === undefined || said.has(words)) return;
+        said.add(words);
+        progress.line(`${words}${shortened(text)}`);
+      };
       timer = setInterval(() => {
         const now = status();
-        if (now.errors !== undefined && !hasWarned) {
-          hasWarned = true;
-          progress.line(`No operation has succeeded so far: ${now.errors}`);
-        }
+        sayOnce('No operation has succeeded so far: ', now.errors);
+        sayOnce('A violation is certain, so the run ends early. ', now.violation);
         const spentMs = performance.now() - startedMs;
         const share = spentMs / (spentMs + now.leftMs);
         progress.update(`${describeStatus(now)} · ${title}`, { share });

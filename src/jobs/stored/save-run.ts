@@ -190,6 +190,11 @@ export function summarizeRun(
         .map(({ name, count }) => [name, count]),
     ),
     needs: inWordsOf(run.plan, () => describeLikelihood(result)),
+    ...(result.sources && {
+      sources: result.sources.map(
+        ({ file, line, first, lines }) => `${file}:${line}  ${lines[line - first]?.trim()}`,
+      ),
+    }),
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {
       ...pathsOf(directory, { plan: 'plan.json', history: 'history.ndjson' }),

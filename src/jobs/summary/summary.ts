@@ -28,6 +28,10 @@ export interface Summary {
   readonly reached?: Readonly<Record<string, number>>;
   /** Which faults a violation needs, if this was measured. */
   readonly needs?: readonly string[];
+  /** The lines of source at which a crash or a broken assertion happened, each as `file:line  text`. */
+  readonly sources?: readonly string[];
+  /** The lines of a test that repeats a shrunk plan. */
+  readonly regressionTest?: readonly string[];
   readonly claims?: readonly Claim[];
   /** How far the servers followed the models. */
   readonly lockstep?: Claim;

@@ -5,7 +5,7 @@ import { counted } from '../../base/counted.ts';
 import { isBuilt } from '../../build/installation.ts';
 import type { Plan, WorldName } from '../../harness/doors/basics.ts';
 import { type FailedRun, shrinkSlowly, signatureOf } from '../../harness/doors/judging.ts';
-import { createRunDirectory } from '../../harness/doors/store.ts';
+import { createRunDirectory, shellWord } from '../../harness/doors/store.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import { runAll } from '../runs/run-all.ts';
@@ -50,10 +50,28 @@ export async function shrink(
     Date.now(),
   );
   const summary = summarizeRun(directory, run, context);
+  if (plan.file !== undefined && plan.running === undefined && result.verdict === 'violation')
+    return { ...summary, regressionTest: regressionTest(plan.file, summary, world) };
   const regressionOf = context.testbed.traits?.regressionOf;
   if (regressionOf === undefined || isBuilt || result.verdict !== 'violation') return summary;
   const regression = directory.write('regression.json', regressionOf(run.plan, result));
   return { ...summary, paths: { ...summary.paths, regression: shownPath(regression) } };
+}
+
+/** A store is seldom committed, so the plan is copied out of it. */
+function regressionTest(
+  file: string,
+  { paths, seed }: Summary,
+  world: WorldName,
+): readonly string[] {
+  const plan = `regression-${seed}.json`;
+  const options = `{ plan: '${plan}', world: '${world}', signal }`;
+  return [
+    `// First: cp ${shellWord(paths.plan ?? '')} ${plan}`,
+    "import { runTestFile } from 'umpire/harness';",
+    "import { test } from 'vitest';",
+    `test('${plan}', ({ signal }) => runTestFile(${JSON.stringify(file)}, ${options}), 120_000);`,
+  ];
 }
 
 /** A seed has no stored run, so its plan runs until it fails. */

@@ -15,6 +15,13 @@ import type { RunResult } from '../../harness/doors/basics.ts';
 /** The options of `umpire test`, in camel case. Times have a unit, as in `'20s'`. They replace the file's own options. */
 export interface TestFileOptions {
   readonly world?: 'simulation' | 'process' | 'namespace' | 'container';
+  /**
+   * A stored `plan.json`, which runs in place of drawn ones. Of the other options, only `world`, `times`, `out` and `verbose` go
+   * with it.
+   */
+  readonly plan?: string | URL;
+  /** With `plan`: the number of runs on real nodes. Default: 1. */
+  readonly times?: number;
   readonly workload?: string | readonly string[];
   readonly nemesis?: string | readonly string[];
   readonly without?: string | readonly string[];
@@ -82,18 +89,16 @@ const COMPLAINT_MAX = 4000;
  */
 export async function runTestFile(
   file: string | URL,
-  { environment, signal, ...options }: TestFileOptions = {},
+  { environment, signal, plan, ...options }: TestFileOptions = {},
 ): Promise<TestFileResult> {
   signal?.throwIfAborted();
   const cwd = process.cwd();
-  const path = String(file).startsWith('file:')
-    ? fileURLToPath(String(file))
-    : resolve(String(file));
+  const path = pathOf(file);
   const child = spawn(
     process.execPath,
     [
       join(projectRoot, isBuilt ? 'dist/umpire.js' : 'scripts/start.js'),
-      'test',
+      ...(plan === undefined ? ['test'] : ['replay', pathOf(plan)]),
       path,
       '--json',
       '--quiet',
@@ -154,8 +159,13 @@ export async function runTestFile(
   throw Object.assign(new Error(plainLines(lines.join('\n'))), result);
 }
 
+const pathOf = (file: string | URL): string =>
+  String(file).startsWith('file:') ? fileURLToPath(String(file)) : resolve(String(file));
+
 /** The command line has the table of the options, and refuses a name that it lacks. */
-function flagsOf(options: Omit<TestFileOptions, 'environment' | 'signal'>): readonly string[] {
+function flagsOf(
+  options: Omit<TestFileOptions, 'environment' | 'signal' | 'plan'>,
+): readonly string[] {
   return Object.entries(options)
     .filter(([, value]) => value !== undefined && value !== false)
     .map(([name, value]) => [name.replace(/[A-Z]/g, '-$&').toLowerCase(), value])

@@ -124,9 +124,10 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
     models: isVerbose || failures.length === 0 ? [] : summary.lockstep?.sentence,
     reached: goals.map(([name, count]) => `${formatCount(count)} × ${name}`),
     needs,
+    source: summary.sources,
     version: summary.serverVersion,
     ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },
-    test: paths.regression,
+    test: summary.regressionTest ?? paths.regression,
     next: isVerbose ? next : next.slice(0, failures.length > 0 ? 1 : 3),
   };
   return Object.entries(rows).flatMap(([label, values = []]) =>

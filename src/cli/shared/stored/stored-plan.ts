@@ -33,13 +33,18 @@ export async function planNamed(
       'A seed has only the digits 0 to 9 and a to f, as in 5eed-0020@0acddb.',
     );
   }
-  refuseOthers(given, { world: runOptions.world }, words, 'a stored plan');
-  return await readStoredPlan(name, options, shell);
+  const [testFile, ...more] = words;
+  refuseOthers(given, { world: runOptions.world }, more, 'a stored plan');
+  return await readStoredPlan(name, testFile, options, shell);
 }
 
-/** Reads a plan that will run again, says at once if other code stored it, and gets consent if it needs that. */
+/**
+ * Reads a plan that will run again, says at once if other code stored it, and gets consent if it needs that. `testFile`
+ * replaces the file that the plan names.
+ */
 async function readStoredPlan(
   path: string,
+  testFile: string | undefined,
   options: ConsentOptions,
   shell: Shell,
 ): Promise<StoredPlan> {
@@ -52,6 +57,16 @@ async function readStoredPlan(
   const otherVersion = noteOtherVersion(shell, umpireVersion, 'The plan may run differently.');
   refuseHiddenViolation(path);
   noteOneOfMany(path, shell);
-  await requireConsent(file.plan, path, 'run', options, shell);
-  return { path, plan: file.plan, source: await sourceOf(file.plan), earlier, otherVersion };
+  const { file: named, ...rest } = file.plan;
+  if (named === undefined)
+    refuseOthers(
+      {},
+      {},
+      testFile === undefined ? [] : [testFile],
+      'a stored plan without a test file',
+    );
+  // A file that the user names needs no consent.
+  await requireConsent(testFile === undefined ? file.plan : rest, path, 'run', options, shell);
+  const plan = testFile === undefined ? file.plan : { ...rest, file: testFile };
+  return { path, plan, source: await sourceOf(plan), earlier, otherVersion };
 }

@@ -1,0 +1,93 @@
+/** Tries the final reads of a workload, and judges their answers. These reads are not part of the history. */
+import { forAll } from '../../base/for-all.ts';
+import {
+  type CheckResult,
+  checkSafely,
+  FINAL_CLIENT_ID,
+  type HistoryEntry,
+} from '../../checker/doors/results.ts';
+import { HistoryRecorder } from '../history/history.ts';
+import { type Ending, isRefusal } from '../history/outcome.ts';
+import type { PlanOperation } from '../plan/plan.ts';
+import { ClientRunner, type RunContext } from './client-runner.ts';
+
+const CLOSE_TIMEOUT_MS = 3000;
+const TRIAL_CLIENT_ID = 2000;
+const RETRY_MS = 500;
+/** Each round may need a check of the whole history. So its pause grows to this share of the wait so far. */
+const PAUSE_SHARE = 0.1;
+/** Nodes that agree may all lag alike. Unless the workload expects that, they get so long to show it. */
+const AGREED_MS = 5000;
+
+/** One round of trial reads. */
+export interface Trial {
+  /** For each read, the endings of all nodes. */
+  readonly endings: readonly (readonly Ending[])[];
+  readonly entries: readonly HistoryEntry[];
+}
+
+export const pauseAfterMs = (waitedMs: number): number =>
+  Math.max(RETRY_MS, PAUSE_SHARE * waitedMs);
+
+/** The time without progress after which the answers count as they are. */
+export function patienceMsOf({ workload }: RunContext, isAgreed: boolean): number {
+  const { withinMs = 0, isUntilAccepted = false } = workload.catchUp ?? {};
+  return isAgreed && !isUntilAccepted ? Math.min(withinMs, AGREED_MS) : withinMs;
+}
+
+export function readEverywhere(
+  run: RunContext,
+  nodes: readonly number[],
+  reads: readonly PlanOperation[],
+  done: (trial: Trial) => void,
+): void {
+  // No process of the history has a number as high as its length.
+  const unused = run.plan.clients.length + run.recorder.entries.length;
+  const recorder = new HistoryRecorder(run.world, unused);
+  const unrecorded: RunContext = { ...run, progress: undefined, recorder };
+  const endings = reads.map(() => new Map<number, Ending>());
+  const readAt = (node: number, ended: () => void): void => {
+    const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0 };
+    const runner = new ClientRunner(unrecorded, {
+      ...options,
+      firstProcess: recorder.newProcess(),
+    });
+    const next = (index: number): void => {
+      const read = reads[index];
+      if (read === undefined) {
+        runner.close(CLOSE_TIMEOUT_MS, () => ended());
+        return;
+      }
+      runner.runOne(read, (ending) => {
+        endings[index]?.set(node, ending);
+        // A silent node would take a timeout for each further read.
+        next(ending.type === 'ok' || isRefusal(ending) ? index + 1 : reads.length);
+      });
+    };
+    next(0);
+  };
+  forAll<number, void>(nodes, readAt, () => {
+    const ordered = endings.map((own) => nodes.flatMap((node) => own.get(node) ?? []));
+    done({ endings: ordered, entries: recorder.entries });
+  });
+}
+
+/** Judges the history as if the trial reads were the final ones. */
+export function violationsWith(
+  { plan, recorder, workload }: RunContext,
+  entries: Trial['entries'],
+): readonly CheckResult[] {
+  const finals = entries.map(({ index, client = 0, ...entry }) => ({
+    ...entry,
+    index: recorder.entries.length + index,
+    client: client - TRIAL_CLIENT_ID + FINAL_CLIENT_ID,
+  }));
+  const evidence = { plan, history: [...recorder.entries, ...finals], events: new Map() };
+  return (workload.checkers ?? [])
+    .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
+    .filter(({ verdict }) => verdict === 'violation');
+}
+
+/** Some nodes may refuse a read, but not all. */
+export const areAnswers = (endings: readonly Ending[]): boolean =>
+  !endings.every(isRefusal) && endings.every((one) => one.type === 'ok' || isRefusal(one));
