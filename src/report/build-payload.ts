@@ -4,7 +4,8 @@ import { nodeWordOf } from '../base/node-word.ts';
 import { printable } from '../base/plain-text.ts';
 import { type HistoryEntry, propertyOfCheck } from '../checker/doors/results.ts';
 import type { FaultRecord, MessageTrace, RunResult } from '../harness/doors/basics.ts';
-import { isAnswered, needOf } from '../harness/doors/judging.ts';
+import { exampleOf } from '../harness/doors/basics.ts';
+import { beginningOf, isAnswered, needOf, operationText } from '../harness/doors/judging.ts';
 import { askedRoles } from './asked-roles.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';
@@ -44,6 +45,7 @@ export function buildPayload(input: ReportInput): Payload {
   const anomalies = payloadAnomalies(input, operations);
   const { spans, marks } = serverTimeline(input.events, end);
   const failure = failureOf(input);
+  const example = failure?.example;
   const found = input.result.checks.flatMap((check) => check.anomalies);
   return {
     v: PAYLOAD_VERSION,
@@ -56,6 +58,7 @@ export function buildPayload(input: ReportInput): Payload {
     marks,
     anomalies,
     main: failure === undefined ? -1 : found.indexOf(failure.anomaly),
+    example: example === undefined ? null : { ...exampleOf(example), text: operationText(example) },
     cut: failure === undefined ? null : cutOf(failure, input.result.nodes),
     messageTrace: input.messageTrace === undefined ? null : printableTrace(input.messageTrace),
     loss: payloadLoss(input),
@@ -135,6 +138,7 @@ function payloadFault(fault: FaultRecord, result: RunResult): PayloadFault {
     nodes: fault.nodes,
     requested: fault.requested,
     applied: fault.applied ?? null,
+    begun: fault.applied === undefined ? null : beginningOf(fault),
     verified: fault.verified ?? null,
     healed: fault.healed ?? null,
     healVerified: fault.healVerified ?? null,

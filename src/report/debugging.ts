@@ -1,8 +1,9 @@
 /** The parts of a report that lead from a finding to the program: its source lines, and the command for a debugger. */
 import { printable } from '../base/plain-text.ts';
-import type { RunResult } from '../harness/doors/basics.ts';
-import type { Failure } from './failure.ts';
+import { isTimed, type RunResult } from '../harness/doors/basics.ts';
+import { failureOf } from './failure.ts';
 import { type Html, html } from './html.ts';
+import type { ReportInput } from './input.ts';
 
 export function sourceLines({ sources = [] }: RunResult): Html[] {
   return sources.map(({ file, line, first, lines }) => {
@@ -15,20 +16,19 @@ export function sourceLines({ sources = [] }: RunResult): Html[] {
 }
 
 /**
- * Empty for a real run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
+ * Undefined for a real run. A finding of the nodes has its own moment. One of the clients shows only in an answer, so the command
  * stops where the node gets that request. For a write that was lost or repeated, that is the write and not the read that shows it.
  */
-export function debugCommands({ world, replay }: RunResult, failure: Failure): string[] {
-  const { anomaly, check, operations, to } = failure;
+export function debugCommandOf(input: ReportInput): string | undefined {
+  const { world, replay } = input.result;
+  const failure = world === 'simulation' && isTimed(input.plan) ? failureOf(input) : undefined;
   // The last one names the stored run, which knows the line of the finding.
   const command = replay.findLast((one) => / replay /.test(one) && !one.includes(' --times '));
-  if (world !== 'simulation' || command === undefined) return [];
-  const timely = operations.findLast((one) => (one.completion ?? one.invoke).time === anomaly.time);
-  const operation = check.layer === 'protocol' ? undefined : (timely ?? operations.at(-1));
+  if (failure === undefined || command === undefined) return undefined;
+  const { anomaly, check, example, to } = failure;
+  const operation = check.layer === 'protocol' ? undefined : example;
   const time = operation?.invoke.time ?? anomaly.time ?? to;
   const node = operation?.completion?.node ?? anomaly.nodes?.[0];
   const seconds = Math.floor(time / 1000) / 1e6;
-  return [
-    `${command} --inspect --break-at ${seconds}s${node === undefined ? '' : ` --node ${node}`}`,
-  ];
+  return `${command} --inspect --break-at ${seconds}s${node === undefined ? '' : ` --node ${node}`}`;
 }

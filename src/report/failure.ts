@@ -1,4 +1,4 @@
-/** The violation that the headline of a run names: when it showed, the faults of that time, and sentences about it. */
+/** The violation that the headline of a run names: when it showed, the faults that met it, and sentences about it. */
 
 import {
   type Anomaly,
@@ -11,9 +11,9 @@ import {
   circumstancesOf,
   describeLikelihood,
   factsOf,
-  headlineOf,
   type Scene,
   sceneOf,
+  tell,
 } from '../harness/doors/judging.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadCut } from './payload.ts';
@@ -24,6 +24,7 @@ export interface Failure extends Scene {
   readonly anomaly: Anomaly;
   /** It begins with the property, also if the stored sentence does not. */
   readonly headline: string;
+  readonly detail: string;
 }
 
 /** Undefined if the run has no violation, or none with an anomaly. */
@@ -34,13 +35,13 @@ export function failureOf(input: ReportInput): Failure | undefined {
   const { check, anomaly } = cause;
   const time = anomalyTimes(input)(anomaly);
   const run = { history, faults: result.faults };
-  return { check, anomaly, headline: headlineOf(cause, run), ...sceneOf(cause, run, time) };
+  return { check, anomaly, ...tell(cause), ...sceneOf(cause, run, time) };
 }
 
 /** The last partition into two sides that was open when the violation showed. */
-export function cutOf({ faults }: Failure, nodes: number): PayloadCut | null {
+export function cutOf({ faults, from }: Failure, nodes: number): PayloadCut | null {
   const cut = faults.findLast(
-    ({ kind, verified }) => faultKinds.get(kind)?.isTwoSided && verified !== undefined,
+    ({ kind, verified, held }) => faultKinds.get(kind)?.isTwoSided && verified !== undefined && held.until >= from,
   );
   if (cut?.applied === undefined) return null;
   const others = Array.from({ length: nodes }, (_, index) => index + 1).filter(
@@ -49,7 +50,7 @@ export function cutOf({ faults }: Failure, nodes: number): PayloadCut | null {
   return { sides: [cut.nodes, others], from: cut.applied, to: cut.healed ?? null };
 }
 
-/** Sentences: the needed faults, the faults of that time, what clients saw, and the broken promise. */
+/** Sentences: the needed faults, the faults that met it, what clients saw, and the broken promise. */
 export function reasonsOf({ result, history }: ReportInput): readonly string[] {
   const circumstances = circumstancesOf(violationsIn(result.checks), {
     history,

@@ -1,4 +1,6 @@
 /** Results → HTML, JUnit XML, Markdown and JSON. */
+
+export { debugCommandOf } from './debugging.ts';
 export type {
   PortfolioReportInput,
   PortfolioRow,

@@ -26,12 +26,10 @@ const LEVELS: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function logLines({ output, logRecords = [] }: ReportInput): PayloadLine[] {
-  return (output ?? asOutput(logRecords)).map(({ time, node, text, omitted }) => ({
-    time,
-    node,
-    ...(partsOf(fieldsOfLine(text) ?? {}) ?? { text: printable(text) }),
-    ...(omitted !== undefined && { omitted }),
-  }));
+  return (output ?? asOutput(logRecords)).map(({ text: whole, ...line }) => {
+    const text = line.source === undefined ? whole : whole.slice(`${line.source}: `.length);
+    return { ...line, ...(partsOf(fieldsOfLine(text) ?? {}) ?? { text: printable(text) }) };
+  });
 }
 
 /** The records of simulated servers get the form and the bounds of printed lines. */

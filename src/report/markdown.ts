@@ -136,11 +136,11 @@ function listed(items: readonly string[]): string[] {
 const bullets = (texts: readonly string[]): string => listed(texts).map(bullet).join('\n');
 
 function groupSection(group: FailureGroup): string {
-  const { verdict, property, count, sentence, command, shrunk } = group;
+  const { verdict, property, count, sentence, detail = '', command, shrunk } = group;
   const heading = `### ${signs[verdict]} ${escape(property)}: ${counted(count, 'run')}`;
   const size = shrunk === undefined ? [] : [`Shrunk to ${shrunk.size}.`];
   const details = bullets([...size, ...faultsOfGroup(group)]);
-  return paragraphs([heading, commands([command]), escape(sentence), details]);
+  return paragraphs([heading, commands([command]), escape(sentence), escape(detail), details]);
 }
 
 function paragraphs(parts: readonly string[]): string {

@@ -5,7 +5,7 @@
  */
 
 import type { NodeWord } from '../base/node-word.ts';
-import type { Certainty, MessageTrace } from '../harness/doors/basics.ts';
+import type { Certainty, Example, MessageTrace } from '../harness/doors/basics.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;
@@ -48,6 +48,8 @@ export interface PayloadFault {
   readonly nodes: readonly number[];
   readonly requested: number;
   readonly applied: number | null;
+  /** The time that the sentences give. */
+  readonly begun: number | null;
   readonly verified: number | null;
   readonly healed: number | null;
   readonly healVerified: number | null;
@@ -118,6 +120,8 @@ export interface PayloadLoss {
 export interface PayloadLine {
   readonly time: number;
   readonly node: number;
+  /** The service or the client program that printed it. */
+  readonly source?: string;
   /** The message of a JSON line, or all of any other line. */
   readonly text: string;
   readonly level?: string;
@@ -141,6 +145,8 @@ export interface Payload {
   readonly anomalies: readonly PayloadAnomaly[];
   /** Place of the anomaly that the headline names; −1 without one. */
   readonly main: number;
+  /** Its operation that failed, or its write that was lost. */
+  readonly example: (Example & { readonly text: string }) | null;
   /** The partition that was open when the main anomaly showed. */
   readonly cut: PayloadCut | null;
   readonly messageTrace: MessageTrace | null;

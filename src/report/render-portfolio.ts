@@ -53,12 +53,12 @@ function decisiveGroup({ failures, verdict }: PortfolioReportInput): FailureGrou
 }
 
 /** The verdict of all runs, and their failures by property. */
-function triageBanner(input: PortfolioReportInput): Html {
+function triageBanner(input: PortfolioReportInput, isTold = false): Html {
   const { failures = [], rows, verdict, sentence } = input;
   const failed = failures.reduce((sum, { count }) => sum + count, 0);
   const tally = `${formatCount(failed)} of ${counted(rows.length, 'run')} failed.`;
   return html`<div class="verdict failure ${verdict}"><h1 class="whole-job">${verdictIcon(verdict)}
-<b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, input.plantedBugs)}</div>`;
+<b>${verdictTitle(input)}.</b> ${decisiveGroup(input) === undefined ? sentence : tally}</h1>${triageList(failures, input.plantedBugs, isTold ? decisiveGroup(input) : undefined)}</div>`;
 }
 
 /** Returns the run that shows the violation, as in the report of one run. */
@@ -70,9 +70,7 @@ function failingRun(input: PortfolioReportInput): Html | undefined {
   const { workload, nodes, world } = focus.result;
   const subject = searchNameOf(focus.result) ?? counted(nodes, nodeWord());
   const which = `The first failure (${workload}, ${subject}, ${world})`;
-  const how =
-    shrunk &&
-    `, shrunk to ${shrunk.size}. Its times and ${nodeWord()}s may differ from those above.`;
+  const how = shrunk && `, shrunk to ${shrunk.size}`;
   const note = html`<span>${which}${how}</span>`;
   return html`${runBody(focus, note)}<h2 class="focus-title">All runs together</h2>`;
 }
@@ -82,7 +80,7 @@ function portfolioBody(input: PortfolioReportInput): Html {
   const { focus, rows, claims, failures = [] } = input;
   const failure = failingRun(input);
   if (failure !== undefined) {
-    return html`${triageBanner(input)}${failure}${claimCards(claims)}${folded('What was tested', '', coverageSection(rows))}
+    return html`${triageBanner(input, true)}${failure}${claimCards(claims)}${folded('What was tested', '', coverageSection(rows))}
 ${portfolioSections(input)}`;
   }
   const top =
@@ -103,7 +101,7 @@ ${folded('What the models contributed', counted(job.models.length, 'model'), mod
 ${folded('Where the time went', formatDuration(input.durationMs * 1e6), timesSection(job))}
 ${job.whyNoContainers === undefined ? '' : folded('Why no containers were used', '', html`<section><p>${job.whyNoContainers}</p></section>`)}`;
   if (failure !== undefined)
-    return html`${triageBanner(input)}${failure}${claimCards(claims)}${together}`;
+    return html`${triageBanner(input, true)}${failure}${claimCards(claims)}${together}`;
   const timeline =
     focus === undefined
       ? ''

@@ -6,10 +6,11 @@
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
+import { sentenceCase } from '../checker/doors/results.ts';
 import { hasCounted, isTimed, type RunResult } from '../harness/doors/basics.ts';
 import { factsOf, propertyOf, searchNameOf } from '../harness/doors/judging.ts';
 import { buildPayload } from './build-payload.ts';
-import { debugCommands, sourceLines } from './debugging.ts';
+import { debugCommandOf, sourceLines } from './debugging.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';
 import { formatDuration, formatTime } from './format.ts';
 import { Html, html, scriptJson } from './html.ts';
@@ -126,8 +127,9 @@ function failureHeadline(input: ReportInput, failure: Failure, note: Html): Html
 <p class="kind">${verdictIcon(verdict)}<b>${verdictTitle(result)}</b>
 ${isPlanted ? html`<span title="${plantedMeaning}">${plantedBugs.join(', ')}</span>` : ''}${note}</p>
 <h1>${propertySentence(propertyOf(result), failure.headline)}</h1>
+${failure.detail === '' ? '' : html`<p id="detail">${sentenceCase(failure.detail)}</p>`}
 <ul id="reasons">${reasonsOf(input).map((reason) => html`<li>${reason}</li>`)}</ul>
-${sourceLines(result)}${[...result.replay.slice(0, 1), ...(isTimed(input.plan) ? debugCommands(result, failure) : [])].map(commandBox)}</div>`;
+${sourceLines(result)}${[result.replay.slice(0, 1), debugCommandOf(input) ?? []].flat().map(commandBox)}</div>`;
 }
 
 export function folded(

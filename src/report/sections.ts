@@ -9,7 +9,7 @@ import {
   violationsIn,
 } from '../checker/doors/results.ts';
 import type { FaultRecord, RunResult } from '../harness/doors/basics.ts';
-import { availability, circumstancesOf, factsOf } from '../harness/doors/judging.ts';
+import { availability, circumstancesOf, explanationOf, factsOf } from '../harness/doors/judging.ts';
 import { clientLabel, formatDuration, formatShare, formatTime } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';
@@ -56,6 +56,7 @@ export function whySection(input: ReportInput): Html {
     (reason) =>
       !result.sentence.endsWith(reason) &&
       !told.includes(reason) &&
+      reason !== explanationOf(result).detail &&
       !shownMessages.some((message) => reason.endsWith(message)),
   );
   if (reasons.length === 0 && cards.length === 0) return html``;

@@ -22,7 +22,7 @@ const message = 'lost update: 2 came back after 3 had replaced it';
 /** A run with one violation in `checks`, which the headline names. */
 function failing(anomaly: Partial<Anomaly>): ReportInput {
   const input = sampleRun({ operations: 400 });
-  const found = { kind: 'lost-update', message, entries: [], ...anomaly };
+  const found = { kind: 'lost-update', message, entries: [], ...(anomaly.entries && { nodes: [1] }), ...anomaly };
   const checks: CheckResult[] = [
     {
       ...{
@@ -215,7 +215,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const player = page.locator('#messages');
     const newest = () => player.locator('p:has(+ hr)').allTextContents();
     await player.locator('summary').click();
-    await expect.poll(newest).toEqual([`8.500 s ${message}`, '8.400 s node 2 leading']);
+    await expect.poll(newest).toEqual(['8.500 s ✕ Stale read', '8.400 s node 2 leading']);
     await player.getByText('← Fault or loss').click();
     expect(await newest()).toEqual([
       `8.300 s zk-1 → node 1  ${text} (never arrived)`,
@@ -241,7 +241,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     const reasons = await page.locator('#reasons li').allTextContents();
     expect(reasons).toHaveLength(3);
     expect(reasons[2]).toContain('reads see the last write');
-    expect(reasons[0]).toMatch(/one fault was open: partition-halves of server 1 /);
+    expect(reasons[0]).toMatch(/ met partition-halves of server 1 /);
     expect(await page.locator('section:visible').count()).toBe(1);
     await page.click('text=All findings');
     expect(await page.locator('#why .message').textContent()).toBe(message);
@@ -257,11 +257,11 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
       { node: 1, time: 7 * S, text: markup },
       { node: 1, time: 13 * S, text: 'later' },
     ];
-    const result = { ...input.result, checks };
+    const faults = input.result.faults.map((fault) => ({ ...fault, nodes: [1, 2, 3] }));
+    const result = { ...input.result, checks, faults };
     const page = await open({ ...input, result, output, events: new Map() }, 400);
-    expect(await page.textContent('h1')).toMatch(
-      /^Stale read: 2 of 90 acknowledged writes are lost, .* during partition-halves of server 1/,
-    );
+    expect(await page.textContent('h1')).toBe('Stale read: 2 of 90 acknowledged writes are lost');
+    expect(await page.textContent('#reasons li')).toContain(' it met partition-halves of ');
     const lineAtMoment = () => page.locator('#logs p:has(b):has(~ hr)').last().textContent();
     expect(await lineAtMoment()).toBe(`7.000 s server 1 ${markup}`);
     // The anomaly itself is at 1 s, and the partition begins after 7 s.
@@ -294,7 +294,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
     ]);
     expect(await page.textContent('#logs')).not.toContain('line=0');
     await page.getByRole('button', { name: 'earlier lines' }).click();
-    expect(await page.textContent('#logs p')).toBe('7.650 s partition-halves of server 1 begins');
+    expect(await page.textContent('#logs p')).toBe('7.500 s partition-halves of server 1 begins');
     await page.selectOption('#logs select', 'server 1');
     await page.getByLabel('debug lines').check();
     expect(await before()).toEqual([
@@ -307,9 +307,7 @@ describe.skipIf(chromiumPath === undefined)('the report of a violation', () => {
   it('does not blame a fault that was over', async () => {
     const page = await open(failing({ time: 15 * S }), 1200);
     const [faults] = await page.locator('#reasons li').allTextContents();
-    expect(faults).toMatch(
-      /^At 15\.000 s no fault was open; the last one before was partition-halves/,
-    );
+    expect(faults).toMatch(/^No fault met .*15\.000 s.* partition-halves/);
     expect(await page.locator('.side').count()).toBe(0);
     await page.close();
   });

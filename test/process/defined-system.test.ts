@@ -190,7 +190,7 @@ describe.each([
     lockWorkload,
     /^Not linearizable: processes \d+ and \d+ held the lock at the same time/,
   ],
-  ['transactions', transactionWorkload, /\(.+\)$/m],
+  ['transactions', transactionWorkload, /^(Isolation broken|Acknowledged write lost): /],
 ] as const)('%s', (_, workloadOf, sentence) => {
   test('passes, also when nodes of several processes are killed', async () => {
     const faults: Plan['faults'] = ['kill', 'pause'].map((kind, index) => ({

@@ -78,7 +78,7 @@ describe('a test of a node', () => {
   ])('names the reply if %s', async (name, answer, sentence) => {
     const result = await testOf(nodeThat(name.replaceAll(' ', '-'), answer));
     expect(result.verdict).toBe('violation');
-    expect(result.sentence).toMatch(sentence);
+    expect(result.reasons.slice(0, 2).join('. ')).toMatch(sentence);
   });
 
   test('names a node that crashes later, with its last words', async () => {

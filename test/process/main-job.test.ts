@@ -120,13 +120,14 @@ const ROUNDED_UP = '--from-model --zoo quorum-rounded-up --world simulation';
 test('a majority that does not serve during a cut breaks the rule of progress', async () => {
   const job = await runMainJob(`${ROUNDED_UP} --nemesis partition`);
   expect(JSON.stringify(job.result.job.modelRuns)).toContain('not during the cut');
-  expect(job.result.failures[0].sentence).toContain('although a quorum without a fault ran');
+  const [{ sentence, detail }] = job.result.failures;
+  expect(`${sentence} ${detail}`).toContain('although a quorum without a fault ran');
 });
 
 test('no run that passed answers for a job whose violation is in a pattern', async () => {
   const job = await runMainJob(`${ROUNDED_UP} --nemesis crash`);
   expect(job.verdicts['quorum-tolerance'], job.output).toBe('violation');
-  expect(job.result.failures[0].circumstance).toMatch(/^at \S+ s one fault was open: pattern/);
+  expect(job.result.failures[0].circumstance).toMatch(/ met pattern/);
   const faults = job.result.failures[0].circumstance.match(/\(.*?\)/g);
   expect(faults).toEqual([...new Set(faults)]);
   const expectAnswer = async (text, exitCode) => {

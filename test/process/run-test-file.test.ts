@@ -41,10 +41,11 @@ test('a loss in namespaces rejects, and keeps the logs and the files of another 
     world: 'namespace',
     environment: { LOSES: '1', NODE_USER: '4321' },
   });
-  expect(message).toContain(`VIOLATION  ${sentence}\n  · the lost data`);
+  expect(message).toContain(`VIOLATION  ${sentence}\n  · on node 1, element`);
+  expect(message).toContain('it met kill-all of nodes 1 and 3');
   expect(message).toContain(`\nreport  ${report}\nseed    1\nreplay  npm run replay -- 1@`);
   expect(sentence).toMatch(
-    /^Acknowledged write lost: [\d,]+ of [\d,]+ acknowledged writes are lost, .* kill-all of nodes 1 and 3/,
+    /^Acknowledged write lost: [\d,]+ of [\d,]+ acknowledged writes are lost$/,
   );
   const read = (name: string): string => readFileSync(join(report, '..', name), 'utf8').trim();
   expect(read('nodes/1/data/user')).toBe('4321');

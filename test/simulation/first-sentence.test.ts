@@ -6,6 +6,7 @@ import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { CommandEngine } from '../../src/main-job/testbeds/engine.ts';
 import { programFile } from '../../src/systems/zookeeper/hosts/real-worlds.ts';
 import { workloads } from '../../workloads/index.ts';
+import { toldOf } from '../support/harness/told.ts';
 
 const plan = generatePlan({
   seed: '1',
@@ -21,23 +22,24 @@ const plan = generatePlan({
 test.each([
   [
     'newleader-acked-before-epoch-saved',
-    /^Data not durable: server \d treated its current epoch 1 as saved at .*, before it was on its disk: a loss of power/,
+    /^Data not durable: server \d treated its current epoch 1 as saved at .*before it was on its disk\W+a loss of power/,
   ],
   [
     'leader-counts-itself-at-once',
-    /^Quorum rule broken: at \S+ s server \d committed 0x\w+ after ACKs of servers \d and \d, but/,
+    /^Quorum rule broken: at \S+ s server \d committed 0x\w+ after ACKs of servers \d and \d\W+but/,
   ],
   [
     'epoch-without-quorum-of-syncs',
-    /^Quorum rule broken: server \d became leader of epoch 1 at \S+ s with server \d only, which is not a quorum/,
+    /^Quorum rule broken: server \d became leader of epoch 1 at \S+ s with server \d only\W+which is not a quorum/,
   ],
   [
     'read-overtakes-own-write',
-    /^Order broken: server \d answered client \d wrongly at .*: (a reply with xid \d+, which was not due|xid \d+ was answered before)/,
+    /^Order broken: server \d answered client \d wrongly at .*(a reply with xid \d+, which was not due|xid \d+ was answered before)/,
   ],
 ])('%s', async (bug, sentence) => {
   const file = await programFile('engine', 'src/main-job/testbeds/engine.ts', [bug]);
   const { engine } = (await import(pathToFileURL(file).href)) as { engine: CommandEngine };
   const { result } = engine.simulate({ plan, keep: 'never' });
-  expect(result.sentence).toMatch(sentence);
+  expect(toldOf(result)).toMatch(sentence);
+  expect(result.sentence.split(' (with the planted')[0].split(' ').length).toBeLessThanOrEqual(25);
 });

@@ -7,6 +7,7 @@ import { aimedScenarios } from '../../src/systems/zookeeper/scenarios/aimed.ts';
 import { type Draw, planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { register, workloads } from '../../workloads/index.ts';
 import { protocol } from '../../workloads/protocol/workload.ts';
+import { toldOf } from '../support/harness/told.ts';
 
 const draw: Draw = { seed: '1', workloads, world: 'simulation' };
 const rulePlan = planOf(aimedScenarios[0], draw);
@@ -31,7 +32,7 @@ test.each([
 ])('%s notices servers with %o', (visit, wrong, sentence) => {
   const final: Workload['final'] = (params) =>
     protocol.final(params).filter(({ f }) => f === `final-${visit}`);
-  expect(run({ ...rulePlan, clients: [] }, { ...protocol, final }, wrong).sentence).toMatch(
+  expect(toldOf(run({ ...rulePlan, clients: [] }, { ...protocol, final }, wrong))).toMatch(
     sentence,
   );
 });

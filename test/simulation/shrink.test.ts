@@ -40,7 +40,9 @@ test('a shrunk run names the fault that it needs, and became certain at it', asy
   expect(describeLikelihood(run.result)).toEqual([
     expect.stringMatching(/^pause of server 1 at \S+ s is needed: 0 of 10 runs fail without it$/),
     'with it, 10 of 10 runs with other seeds fail',
-    expect.stringMatching(/^it became certain at \S+ s: 10 of 10 reruns from then on fail$/),
+    expect.stringMatching(
+      /^the failure became certain at \S+ s: 10 of 10 reruns from then on fail$/,
+    ),
   ]);
 });
 

@@ -4,6 +4,7 @@ import { runSimulated } from '../../src/harness/index.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { steadyScenario } from '../../src/systems/zookeeper/scenarios/production.ts';
+import { toldOf } from '../support/harness/told.ts';
 
 const draw = { seed: '1', workloads: engine.workloads, world: 'process' };
 const scenario = steadyScenario({ seed: '1', nemesis: [] });
@@ -73,7 +74,7 @@ test('a client that gets no credit back stops sending, and that is a violation',
     });
   };
   const { result } = simulate([], { client });
-  expect([result.verdict, result.sentence]).toEqual([
+  expect([result.verdict, toldOf(result)]).toEqual([
     'violation',
     expect.stringContaining('it had stopped sending its requests'),
   ]);

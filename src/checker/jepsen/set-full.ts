@@ -237,16 +237,14 @@ function judgeLastRead(
   const nodeName = nodeNameOf(read);
   const where = nodeName === undefined ? '' : ` on node ${nodeName}`;
   const seen =
-    present === undefined
-      ? 'it was never read, so it may also be stuck on its way, as a job in a queue can be'
-      : `last seen by ${operationText(present)}`;
+    present === undefined ? 'no read ever had it' : `last seen by ${operationText(present)}`;
   const lacksFinal = read.invoke.op !== undefined && !isMarkedFinal(read);
   const advice = lacksFinal
     ? ". No final read ran: add final: [{ f: 'read' }] to the workload"
     : '';
   const message =
     `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
-    `and ${operationText(read)} does not list it; ${seen}${advice}`;
+    `but the ${operationText(read)} does not list it; ${seen}${advice}`;
   const story = lost.slice(0, MAX_LISTED).map((one) => `lost: ${operationText(one.add)}`);
   if (lost.length > MAX_LISTED) {
     story.push(

@@ -53,7 +53,7 @@ export function takingSeed(command: Command, stored: string): Command {
       `the seed of a run, with the options that its failure printed; ${stored}`,
       LATEST,
     )
-    .argument('[file...]', 'with a seed: the test file, or the arguments of a Maelstrom node');
+    .argument('[file...]', 'the test file, or with a seed the arguments of a Maelstrom node');
 }
 
 export const redisOption = [

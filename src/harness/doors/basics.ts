@@ -32,7 +32,7 @@ export {
   type ProbeResult,
   type Steps,
 } from '../interfaces/primitives.ts';
-export type { SourceLines } from '../interfaces/result.ts';
+export type { Likelihood, Share, SourceLines } from '../interfaces/result.ts';
 export {
   type Certainty,
   type Claim,
@@ -101,6 +101,7 @@ export {
   type WorldName,
 } from '../interfaces/world.ts';
 export type { DurableFile, DurableFiles } from '../interfaces/world-capabilities.ts';
+export { type Example, exampleOf, mentionsOf, wordsOfMessage } from '../messages/mentions.ts';
 export {
   clientEndpoint,
   clientNumber,

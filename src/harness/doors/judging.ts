@@ -3,13 +3,14 @@
 export { combineWorkloads, plainName } from '../define/combine-workloads.ts';
 export { availability, isAnswered } from '../facts/answered.ts';
 export { factsOf } from '../facts/facts.ts';
-export { effectOf, type FactSource, faultsIn } from '../facts/faults.ts';
+export { effectOf, type FactSource } from '../facts/faults.ts';
 export { OWN_CLUSTER, SIMULATION } from '../facts/needs.ts';
 export { overlaps, type Span } from '../facts/spans.ts';
 export type { Partition, Timeline } from '../facts/timeline.ts';
 export { isAssertionGoal, unreachedAssertions } from '../judge/assertions.ts';
 export { type Coverage, coverageOf } from '../judge/coverage.ts';
 export {
+  explanationOf,
   type FailureGroup,
   faultsOfGroup,
   groupByProperty,
@@ -19,16 +20,19 @@ export {
 } from '../judge/failure-groups.ts';
 export { metTraffic } from '../judge/fault-notes.ts';
 export { BOUND_FAULTS_GOAL, FAULT_GOAL, goalNames, operationGoal } from '../judge/goals.ts';
+export { amountOfLoss, tell } from '../judge/headline.ts';
 export type { JobDetails, ModelContribution, ModelRun, PartTime } from '../judge/job-result.ts';
 export { checkersIn, INTERRUPTED, type Judgement, judge, operationsText } from '../judge/judge.ts';
 export { lockstepChecker, sumDriven } from '../judge/lockstep.ts';
-export { amountOfLoss, timesOfLoss } from '../judge/losses.ts';
+export { timesOfLoss } from '../judge/losses.ts';
+export { beginningOf } from '../judge/met-faults.ts';
 export { conform, type NodeStep } from '../judge/model-conformance.ts';
 export { namingPlantedBugs, withoutPlantedBugs } from '../judge/planted-bugs.ts';
 export { type RecoveryPhase, recoveryPhase } from '../judge/recovery-phase.ts';
+export { operationText, type Scene, sceneOf } from '../judge/scene.ts';
 export { searchChecker, searchNameOf } from '../judge/search.ts';
 export { TEXT_LENGTH_MAX, valueWords } from '../judge/value-words.ts';
-export { circumstancesOf, headlineOf, type Scene, sceneOf } from '../judge/violation-text.ts';
+export { circumstancesOf } from '../judge/violation-text.ts';
 export {
   type ShrinkProgress,
   type ShrinkTask,
@@ -36,6 +40,7 @@ export {
   shrinkAndExplain,
 } from '../shrink/explain.ts';
 export { describeLikelihood, neededFaults, needOf } from '../shrink/likelihood.ts';
+export { narrow, type Smallest, withFaults, withThreeTries } from '../shrink/narrow.ts';
 export { type FailedRun, type ShrinkResult, shrinkSlowly, signatureOf } from '../shrink/shrink.ts';
 export type { Word, WorldObservations } from '../tolerance/compare.ts';
 export {

@@ -13,7 +13,12 @@ export {
 export { followLatest, removeDanglingLatest } from '../store/latest-run.ts';
 export { readMessageTrace, saveMessageTrace } from '../store/message-trace-file.ts';
 export { discardNodeFiles, holdNodeFiles, storeNodeFiles } from '../store/node-files.ts';
-export { parsePlan, readPlan, readPlanFile, readShownPlan } from '../store/plan-file.ts';
+export {
+  parsePlan,
+  readPlan,
+  readPlanFile,
+  readShownPlan,
+} from '../store/plan-file.ts';
 export { identityOf, isOwnPlan, ORIGIN_FILE, outsideOf } from '../store/plan-origin.ts';
 export { JOB_SHAPE, RUN_LINE, RUN_RESULT } from '../store/run-lines.ts';
 export {
@@ -23,6 +28,7 @@ export {
   RunDirectory,
 } from '../store/store.ts';
 export { bundleOnce, temporaryFolder } from '../support/bundles.ts';
+export { keepServiceData, keptServices, SERVICES } from '../support/service-files.ts';
 export { shellWord } from '../support/shell-word.ts';
-export { isDiskFull } from '../support/temporary-folder.ts';
+export { isDiskFull, makeTemporaryFolder } from '../support/temporary-folder.ts';
 export { changedVersions, versionsOf } from '../world/programs/versions.ts';

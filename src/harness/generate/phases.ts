@@ -124,7 +124,13 @@ class PhaseWriter {
       groups.find((group) => group.some((kind) => kind.name === name));
     const firsts = usual.filter((kind) => (groupOf(kind.name)?.[0] ?? kind) === kind);
     const drawn = mix(firsts, lengthMs, round);
-    this.phases.push({ at: this.#atMs, load: 'steady' });
+    // A run is judged between its phases, and a shrink begins with one of them. So a long mix is divided.
+    for (
+      let atMs = 0;
+      atMs === 0 || atMs + MIXED_MS / 2 < lengthMs;
+      atMs = Math.max(MIXED_MS, 2 * atMs)
+    )
+      this.phases.push({ at: this.#atMs + atMs, load: 'steady' });
     for (const fault of drawn) {
       const chain = this.#prng.shuffle(groupOf(fault.kind) ?? []).map(({ name }) => name);
       const id = round === 0 ? fault.id : `${fault.id}r${round}`;

@@ -65,6 +65,8 @@ export interface SteppedProgram {
   readonly stopSignal: 'SIGTERM' | 'SIGINT';
   program(self: HostAndPort): NodeProgram;
   reader(): ReadChunk;
+  /** This shell script opens a copy of the folder `data` beside it. */
+  openScript?(): string;
   /** Rejects while the server does not serve. */
   ping?(at: HostAndPort): Promise<unknown>;
   /** Runs once, before the nodes start. */

@@ -73,7 +73,9 @@ export interface ServiceRun {
   readonly cluster: ClusterSpec;
   /** The report shows these messages, and the printed lines. */
   readonly recorder: MessageRecorder;
-  print(line: string): void;
+  print(line: string, name?: string): void;
+  /** When the service stops, it leaves its data below this folder. */
+  readonly keptIn?: string | undefined;
   nowUs(): number;
   isOver(): boolean;
 }
@@ -136,7 +138,7 @@ export class UsedServices {
 
   #printerOf(name: string): ServiceRun['print'] {
     return (line) => {
-      this.#print?.(`${name}: ${line}`);
+      this.#print?.(line, name);
       const log = `${this.logs.get(name) ?? ''}${line}\n`;
       this.logs.set(name, log.length > LOG_CHARACTERS ? `…${log.slice(-LOG_CHARACTERS / 2)}` : log);
     };

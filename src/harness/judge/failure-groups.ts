@@ -2,6 +2,7 @@
 import type { Property } from '../../base/properties.ts';
 import { type Verdict, verdicts, violationsIn } from '../../checker/doors/results.ts';
 import type { RunResult } from '../interfaces/result.ts';
+import { tell } from './headline.ts';
 
 /** The failed runs of one property, as the terminal, the report and `result.json` show them. */
 export interface FailureGroup {
@@ -12,7 +13,8 @@ export interface FailureGroup {
   readonly sentence: string;
   readonly seed: string;
   readonly command: string;
-  /** For a violation, the faults of its time. */
+  /** For a violation, the data that its sentence leaves out, and the faults that met it. */
+  readonly detail?: string;
   readonly circumstance?: string;
   /** The directory of the first run, below that of the job. */
   readonly run?: string;
@@ -32,7 +34,7 @@ export interface ShrunkFailure {
   readonly needs: readonly string[];
 }
 
-/** The needed faults of a group, or the faults near its first failure if none were measured. */
+/** The needed faults of a group, or the faults that met its first failure if none were measured. */
 export function faultsOfGroup({ shrunk, circumstance }: FailureGroup): readonly string[] {
   if (shrunk !== undefined && shrunk.needs.length > 0) return shrunk.needs;
   return circumstance === undefined ? [] : [circumstance];
@@ -52,6 +54,22 @@ type Judged = Pick<RunResult, 'verdict' | 'checks'>;
 export function propertyOf({ verdict, checks }: Judged): string {
   const cause = verdict === 'violation' ? violationsIn(checks)[0] : undefined;
   return cause?.property ?? otherProperties[verdict];
+}
+
+/** The data below the headline of a violation, and the faults that met it. */
+export function explanationOf({
+  verdict,
+  checks,
+  reasons,
+}: Pick<RunResult, 'verdict' | 'checks' | 'reasons'>): Pick<
+  FailureGroup,
+  'detail' | 'circumstance'
+> {
+  const [cause] = verdict === 'violation' ? violationsIn(checks) : [];
+  if (cause === undefined) return {};
+  const { detail } = tell(cause);
+  const circumstance = reasons[detail === '' ? 1 : 2];
+  return { ...(detail && { detail }), ...(circumstance && { circumstance }) };
 }
 
 /** True if the run makes its job fail, whatever the other runs do. These may make up for a run that is not exercised. */

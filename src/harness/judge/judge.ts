@@ -237,7 +237,11 @@ function judgeRun(
     verdict,
     sentence: sentenceOf(verdict, reasons, checks, recording),
     // The end of a service may be the cause, so it follows the first finding.
-    reasons: [...all.slice(0, 1), ...serviceEnds.map(({ text }) => text), ...all.slice(1)],
+    reasons: all.toSpliced(
+      verdict === 'violation' ? 3 : 1,
+      0,
+      ...serviceEnds.map(({ text }) => text),
+    ),
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),
     goals,

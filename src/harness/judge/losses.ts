@@ -1,20 +1,32 @@
 /**
- * Relates lost writes to the faults of a run. A fault loses writes that were acknowledged before it or during it, so the
- * last lost write points at it. This is nearness in time, and no proof of a cause.
+ * Relates lost writes to the faults of a run. The writes that one node lost in a row form a gap between two that survived. A fault
+ * counts for a gap if it met that node at the beginning of the gap or at its end.
  */
 
 import { counted, formatCount } from '../../base/counted.ts';
+import { nodeWord } from '../../base/node-word.ts';
 import {
   formatTime,
   type HistoryEntry,
   type Loss,
-  serversOf,
+  type Operation,
 } from '../../checker/doors/results.ts';
-import { type Fault, faultsIn } from '../facts/faults.ts';
-import type { FaultRecord } from '../interfaces/result.ts';
+import type { Fault } from '../facts/faults.ts';
+import { spanOf } from '../facts/spans.ts';
+import { faultList, faultsThatMet, lastToEnd, placeOf } from './met-faults.ts';
 
-/** A fault that follows a write so closely is named even if another one was open. */
-const SOON_NS = 1e9;
+export interface Gap {
+  /** In the order of their acknowledgements. */
+  readonly writes: readonly [Operation, ...Operation[]];
+  /** These may have broken the node. */
+  readonly opening: readonly Fault[];
+  /** These may have taken what the node had not stored or sent yet. */
+  readonly closing: readonly Fault[];
+  /** Without any of those, the last fault that met the node. */
+  readonly earlier: readonly Fault[];
+}
+
+export const faultsOf = ({ opening, closing }: Gap): readonly Fault[] => [...opening, ...closing];
 
 /** The times of the acknowledgements, ascending. */
 export function timesOfLoss(
@@ -25,78 +37,89 @@ export function timesOfLoss(
   return entries.flatMap((index) => times.get(index) ?? []).sort((a, b) => a - b);
 }
 
-/** The newest fault that was held at that time, and the next one. If there is neither, the last one of the run. */
-export function faultsNear(time: number, faults: readonly Fault[]): readonly Fault[] {
-  const all = faults
-    .filter(({ isMissed }) => isMissed !== true)
-    .sort((a, b) => a.applied - b.applied);
-  const open = all.findLast(({ held }) => held.from < time && time <= held.until);
-  const next = all.find(({ applied }) => applied >= time);
-  const isSoon = next !== undefined && next.applied - time <= SOON_NS;
-  // A deposed leader may acknowledge writes until it hears of the heal.
-  const recent = all.findLast(({ healed = time }) => healed < time && time - healed <= SOON_NS);
-  const earlier =
-    open ?? (isSoon && next.applied - time < time - (recent?.healed ?? 0) ? undefined : recent);
-  if (earlier !== undefined) return isSoon ? [earlier, next] : [earlier];
-  return next === undefined ? all.slice(-1) : [next];
-}
+const endOf = (operation: Operation): number => spanOf(operation).until;
 
-/** A fault of clients has no servers. */
-export const faultName = ({ kind, nodes }: FaultRecord): string =>
-  nodes.length === 0 ? kind : `${kind} of ${serversOf(nodes)}`;
-
-export function amountOfLoss({ lost, acknowledged, isPartial }: Loss): string {
-  const where = isPartial === true ? ' on at least one node' : '';
-  return `${formatCount(lost)} of ${formatCount(acknowledged)} acknowledged writes ${lost === 1 ? 'is' : 'are'} lost${where}`;
-}
-
-/** The message of a finding without its own count of the loss, to follow `lossHeadline`. */
-export function lossExample(message: string): string {
-  return message.replace(/^[\d,]+ of [\d,]+ \w+ lost(?: (on .+?))?[;:] /, (_, where?: string) =>
-    where === undefined ? '' : `${where}, `,
-  );
-}
-
-/** `129 of 369 acknowledged writes are lost, the last one written 0.012 s before kill of server 1 (at 4.940 s)` */
-export function lossHeadline(
+/** Returns the gaps in the order of their beginnings. */
+export function gapsOf(
   loss: Loss,
-  history: readonly HistoryEntry[],
-  faults: readonly FaultRecord[],
-): string {
-  const last = timesOfLoss(loss, history).at(-1);
-  if (last === undefined) return amountOfLoss(loss);
-  const near = faultsNear(last, faultsIn({ history, faults })).map((fault) => {
-    const { applied, healed = last } = fault;
-    const name = `${faultName(fault)} (at ${formatTime(applied)})`;
-    if (last <= applied) return `${formatTime(applied - last)} before ${name}`;
-    return last <= healed
-      ? `during ${name}`
-      : `${formatTime(last - healed)} after the end of ${faultName(fault)} (at ${formatTime(healed)})`;
-  });
-  if (near.length === 0) return `${amountOfLoss(loss)}, without any fault`;
-  return `${amountOfLoss(loss)}, ${loss.entries.length === 1 ? '' : 'the last one '}written ${near.join(' and ')}`;
+  operations: readonly Operation[],
+  faults: readonly Fault[],
+): readonly Gap[] {
+  const entries = new Set(loss.entries);
+  const isLost = ({ completion }: Operation): boolean => entries.has(completion?.index ?? -1);
+  const kinds = new Set(operations.filter(isLost).map(({ f }) => f));
+  const writes = operations
+    .filter((one) => isLost(one) || (one.completion?.type === 'ok' && kinds.has(one.f)))
+    .sort((a, b) => endOf(a) - endOf(b));
+  const gaps: Gap[] = [];
+  for (const node of new Set(writes.map(({ completion }) => completion?.node))) {
+    const own = writes.filter(({ completion }) => completion?.node === node);
+    for (let from = 0, to = 0; from < own.length; from = ++to) {
+      while (to < own.length && isLost(own[to] as Operation)) to++;
+      const lost = own.slice(from, to) as [Operation, ...Operation[]];
+      if (to > from) gaps.push(gapOf(lost, own[from - 1], own[to], faults));
+    }
+  }
+  return gaps.sort((a, b) => endOf(a.writes[0]) - endOf(b.writes[0]));
 }
 
-const FAULTS_SAID_MAX = 4;
+function gapOf(
+  writes: Gap['writes'],
+  before: Operation | undefined,
+  after: Operation | undefined,
+  faults: readonly Fault[],
+): Gap {
+  const [first, last] = [writes[0], writes.at(-1) as Operation];
+  const met = (from: number, until: number): readonly Fault[] =>
+    faultsThatMet(faults, placeOf(first), { from, until });
+  const from = Math.min(first.invoke.time, before === undefined ? Infinity : endOf(before));
+  const opening = met(from, endOf(first));
+  const next = met(last.invoke.time, after ? endOf(after) : Infinity).slice(
+    0,
+    after ? undefined : 1,
+  );
+  const closing = next.filter((fault) => !opening.includes(fault));
+  // A deposed leader acknowledges writes until it hears of the heal.
+  const earlier = opening.length + closing.length > 0 ? [] : lastToEnd(met(0, endOf(last)));
+  return { writes, opening, closing, earlier };
+}
 
-/** When the lost writes were acknowledged, and how many of them near each fault. */
-export function spreadOfLoss(times: readonly number[], faults: readonly Fault[]): string {
-  const counts = new Map<Fault, number>();
-  for (const time of times) {
-    const fault = faultsNear(time, faults).at(-1);
-    if (fault !== undefined) counts.set(fault, (counts.get(fault) ?? 0) + 1);
+const KINDS_SAID_MAX = 4;
+
+/** The gap of the example, and the kinds of faults at all gaps. */
+export function describeGaps(
+  { writes, opening, closing, earlier }: Gap,
+  gaps: readonly Gap[],
+): string {
+  const [first, last] = [writes[0], writes.at(-1) as Operation].map((one) =>
+    formatTime(endOf(one)),
+  );
+  const [node] = placeOf(writes[0]).nodes;
+  const who = node === undefined ? 'the system' : `${nodeWord()} ${node}`;
+  const when = first === last ? `at ${first}` : `from ${first} to ${last}`;
+  const lost =
+    writes.length === 1
+      ? `${who} acknowledged that write ${when}`
+      : `${counted(writes.length, 'write')} in a row are lost, which ${who} acknowledged ${when}`;
+  const met = [
+    ...(opening.length === 0 ? [] : [`at the first one it met ${faultList(opening)}`]),
+    ...(closing.length === 0
+      ? []
+      : [`before its next surviving write it met ${faultList(closing)}`]),
+  ].join(', and ');
+  const before =
+    earlier.length === 0 ? '' : `, and the last one that did was ${faultList(earlier)}`;
+  const text = `${lost}; ${met || `no fault met it then${before}`}`;
+  if (gaps.length === 1) return text;
+  const counts = new Map<string, number>();
+  for (const gap of gaps) {
+    const kinds = new Set(faultsOf(gap).map(({ kind }) => kind));
+    for (const kind of kinds.size === 0 ? ['no fault'] : kinds)
+      counts.set(kind, (counts.get(kind) ?? 0) + 1);
   }
-  const [first, last] = [times[0], times.at(-1)].map((time = 0) => formatTime(time));
-  const when = `the lost data was acknowledged ${first === last ? `at ${last}` : `between ${first} and ${last}`}`;
-  if (counts.size === 0) return `${when}; no fault was injected in this run`;
   const said = [...counts]
     .sort(([, a], [, b]) => b - a)
-    .slice(0, FAULTS_SAID_MAX)
-    .map(
-      ([fault, count]) =>
-        `${formatCount(count)} near ${faultName(fault)} (at ${formatTime(fault.applied)})`,
-    );
-  if (counts.size > said.length)
-    said.push(`the rest near ${counted(counts.size - said.length, 'other fault')}`);
-  return `${when}: ${said.join('; ')}`;
+    .slice(0, KINDS_SAID_MAX)
+    .map(([kind, count]) => `${formatCount(count)} met ${kind}`);
+  return `${text}. Writes were lost at ${formatCount(gaps.length)} such places, of which ${said.join(', ')}`;
 }

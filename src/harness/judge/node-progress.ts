@@ -17,11 +17,8 @@ import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { requiredKinds, type Workload } from '../interfaces/workload.ts';
-import { faultName } from './losses.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
-/** The first call without an answer may begin a moment before the fault that hits it. */
-const IN_FLIGHT_NS = 0.1e9;
 const IF_REFUSAL =
   'If the node rejects it by design, accept that error in `isRefusal`, or give the system `role`';
 
@@ -121,32 +118,22 @@ export function unservedNotes(run: Run): string[] {
 function describe({ what, node, first, calls }: Stuck, time: number, evidence: Evidence): string {
   const { history, plan } = evidence;
   const invoke = history[first] as HistoryEntry;
-  const before = factsOf(evidence).timeline.faults.filter(
-    ({ requested }) => requested <= invoke.time + IN_FLIGHT_NS,
-  );
-  const fault =
-    before.findLast(({ nodes }) => nodes.length === 0 || nodes.includes(node)) ?? before.at(-1);
-  const hitNs = Math.max(invoke.time, fault?.applied ?? 0);
-  const cause = (timeNs: number): string =>
-    fault
-      ? `${timeNs < hitNs ? 'just before' : 'after'} ${faultName(fault)} (at ${formatTime(fault.applied)})`
-      : 'before any fault';
   const calmNs = time - (plan.knobs.progressMs ?? 0) * 1e6;
   const calm = `although no fault was open after ${formatTime(calmNs)}`;
   if (what === 'call') {
     const more = calls > 1 ? `, like ${counted(calls - 1, 'other call')}` : '';
     return (
-      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)}, ${cause(invoke.time)}, and had not ended at ${formatTime(time)}${more}, ${calm}. ` +
-      `If it may wait for ever, add mayHang: ['${invoke.f}'] to the workload`
+      `a call of ${invoke.f} to node ${node} began at ${formatTime(invoke.time)} and never ended: it was still open at ${formatTime(time)}${more}, ${calm}. ` +
+      `If the program promises no end of this call, add mayHang: ['${invoke.f}'] to the workload`
     );
   }
   const isOwn = (one: HistoryEntry): boolean =>
     one.node === node && (what === 'node' || one.f === invoke.f);
   const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
-  const since = `at ${formatTime(hitNs)}, ${cause(hitNs)}`;
+  const since = `at ${formatTime(invoke.time)}`;
   const none = `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors})`;
   if (what === 'operation')
-    return `node ${node} stopped serving ${invoke.f} ${since}, and ${none}. ${IF_REFUSAL}`;
+    return `node ${node} stopped serving ${invoke.f} ${since}: ${none}. ${IF_REFUSAL}`;
   const ends = history.filter(
     (one) =>
       one.node !== undefined && one.time > calmNs && one.time <= time && one.type !== 'invoke',
@@ -156,7 +143,7 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
     .sort();
   const hasAnswered = history.some((one) => isOwn(one) && one.time <= time && isAnswered(one));
   return (
-    `node ${node} ${hasAnswered ? `stopped answering ${since}, and` : 'never answered:'} ${none}. ` +
+    `node ${node} ${hasAnswered ? `stopped answering ${since}` : 'never answered a call'}: ${none}. ` +
     (others.length === 0
       ? ''
       : `${others.length === 1 ? 'Node' : 'Nodes'} ${others.join(', ')} gave no answers either. `) +

@@ -13,6 +13,8 @@ export interface OutputLine {
   /** Nanoseconds on the world's clock. */
   readonly time: number;
   readonly text: string;
+  /** The service or the client program that printed it. The text begins with this name. */
+  readonly source?: string;
   /** So many lines of this node were left out before this one. */
   readonly omitted?: number;
 }
@@ -44,10 +46,10 @@ export class TimedOutput {
     return this.#whole;
   }
 
-  add(node: number, time: number, line: string): void {
-    const text = withoutColours(line);
+  add(node: number, time: number, line: string, source?: string): void {
+    const text = withoutColours(source === undefined ? line : `${source}: ${line}`);
     if (this.onAssertion === undefined || !text.includes(ASSERTION_MARK))
-      this.#keep(node, time, text);
+      this.#keep(node, time, text, source);
     else for (const assertion of assertionsIn(text)) this.addAssertion(node, time, assertion);
   }
 
@@ -57,7 +59,7 @@ export class TimedOutput {
       this.#keep(node, time, `umpire: ${describeBroken(assertion)}`);
   }
 
-  #keep(node: number, time: number, text: string): void {
+  #keep(node: number, time: number, text: string, source?: string): void {
     const lines = this.#byNode.get(node) ?? [];
     this.onLine?.(text, node, time);
     if (this.#whole !== undefined) {
@@ -66,7 +68,12 @@ export class TimedOutput {
       else this.#whole.lines.push({ node, time, text });
     }
     const json = text.length > LINE_LENGTH ? shortenedJsonLine(text) : undefined;
-    lines.push({ node, time, text: json ?? shortened(text, LINE_LENGTH) });
+    lines.push({
+      node,
+      time,
+      text: json ?? shortened(text, LINE_LENGTH),
+      ...(source && { source }),
+    });
     this.#byNode.set(node, lines.length > LINES_PER_NODE ? thinned(lines) : lines);
   }
 

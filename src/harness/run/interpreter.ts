@@ -20,6 +20,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
+import { tell } from '../judge/headline.ts';
 import { errorsIn, mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
@@ -431,7 +432,7 @@ class Interpreter {
     const look = betweenPhases(this.#run, this.#clientNodes);
     this.#nemesis.start((next) =>
       look((finding) => {
-        if (finding !== undefined) this.#nemesis.decide(`${finding.property}: ${finding.message}`);
+        if (finding !== undefined) this.#nemesis.decide(tell(finding).headline);
         next();
       }),
     );

@@ -5,6 +5,8 @@
 import { violationsIn } from '../../checker/doors/results.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
+import { sceneOf } from '../judge/scene.ts';
+import { exampleOf, MENTIONS_MAX, mentionsOf, wordsOfMessage } from '../messages/mentions.ts';
 import {
   MessageRecorder,
   type MessageTrace,
@@ -19,6 +21,8 @@ const AFTER_US = 5_000_000;
 /** The messages of so long before the end of a run may still be under way, and would look lost. */
 const UNDER_WAY_US = 200_000;
 const MESSAGES_MAX = 6000;
+/** So many more may show the way of the example, and the end of its scene. */
+const EXAMPLE_MAX = 2000;
 /** The messages of this time around the violation come first, and may exceed `MESSAGES_MAX`. */
 const CLOSE = { beforeUs: 2_500_000, afterUs: 500_000, max: 20_000 };
 
@@ -38,15 +42,25 @@ export function withMessageTrace(
     : { ...recording, messageTrace, programFilm: asProgramFilm(messageTrace) };
 }
 
-/** Of too many messages it keeps those nearest to the violation and the faults. */
+/** Of too many messages it keeps those nearest to the violation, to the way of its example, and to the faults. */
 export function selectMessages(
   { messages: recorded, cuts, nodeNames }: MessageRecorder,
   result: Pick<RunResult, 'checks' | 'faults'>,
   { history, durationNs }: Pick<Recording, 'history' | 'durationNs'>,
 ): MessageTrace {
-  const violationUs = (timeOfViolation(result.checks, history) ?? durationNs) / 1000;
+  const [cause] = violationsIn(result.checks);
+  const shownNs = timeOfViolation(result.checks, history) ?? durationNs;
+  const scene = cause && sceneOf(cause, { history, faults: result.faults }, shownNs);
+  const example = scene?.example && exampleOf(scene.example);
+  const violationUs = Math.min(shownNs, example?.to ?? shownNs) / 1000;
+  const marked = [...(example ? mentionsOf(example, recorded, wordsOfMessage) : [])].slice(
+    0,
+    MENTIONS_MAX,
+  );
+  // The example may travel long after its call, as a job does that leaves its queue.
+  const sceneUs = [violationUs, (scene?.to ?? 0) / 1000, ...marked.map(({ sentUs }) => sentUs)];
   const endUs = Math.max(violationUs, durationNs / 1000 - UNDER_WAY_US);
-  const toUs = Math.min(endUs, violationUs + AFTER_US);
+  const toUs = Math.min(endUs, Math.max(...sceneUs) + AFTER_US);
   const faultsUs = result.faults
     .flatMap(({ applied, verified }) => [applied, verified])
     .flatMap((ns) => (ns === undefined ? [] : [ns / 1000]));
@@ -63,6 +77,7 @@ export function selectMessages(
   const far = all.filter((message) => !isClose(message));
   const kept = new Set([
     ...close,
+    ...nearest(far, sceneUs, example === undefined ? 0 : EXAMPLE_MAX),
     ...nearest(far, [violationUs, ...faultsUs], MESSAGES_MAX - close.length),
   ]);
   const messages = all.filter((message) => kept.has(message));

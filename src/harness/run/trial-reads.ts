@@ -1,5 +1,6 @@
 /** Tries the final reads of a workload, and judges their answers. These reads are not part of the history. */
 import { forAll } from '../../base/for-all.ts';
+import { inWordsOf } from '../../base/node-word.ts';
 import {
   type CheckResult,
   checkSafely,
@@ -84,7 +85,9 @@ export function violationsWith(
   }));
   const evidence = { plan, history: [...recorder.entries, ...finals], events: new Map() };
   return (workload.checkers ?? [])
-    .flatMap((checker) => checkSafely(checker.name, (known) => checker.check(known), evidence))
+    .flatMap((checker) =>
+      inWordsOf(plan, () => checkSafely(checker.name, (known) => checker.check(known), evidence)),
+    )
     .filter(({ verdict }) => verdict === 'violation');
 }
 

@@ -68,6 +68,6 @@ export function describeCertainty(
   const fromNs = curve.findLast((point) => point.time < time && isOpen(point))?.time ?? time;
   const { failed = 0, runs = 0 } = curve.find((point) => point.time === time) ?? {};
   return pending === undefined && time - fromNs > FINEST_NS
-    ? `it became certain between ${formatTime(fromNs)} and ${formatTime(time)}: ${failed} of ${runs} later reruns fail`
-    : `it became certain at ${formatTime(pending?.applied ?? time)}: ${failed} of ${runs} reruns from then on fail`;
+    ? `the failure became certain between ${formatTime(fromNs)} and ${formatTime(time)}: ${failed} of ${runs} later reruns fail`
+    : `the failure became certain at ${formatTime(pending?.applied ?? time)}: ${failed} of ${runs} reruns from then on fail`;
 }

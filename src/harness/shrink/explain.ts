@@ -18,6 +18,8 @@ export interface ShrinkTask {
   readonly budgetMs: number;
   /** More time, which is kept for the explanation as far as that needs it. 0: no explanation. */
   readonly likelihoodMs?: number;
+  /** Both times together are at least so many times as long as the first run. */
+  readonly runsMin?: number;
 }
 
 export interface ShrunkPlan extends ShrinkResult {
@@ -46,14 +48,15 @@ const RECORDING_RUNS = 3;
 const STEP_SPARE_MS = 1_000;
 
 export function shrinkAndExplain(
-  { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS }: ShrinkTask,
+  { plan, budgetMs, likelihoodMs = LIKELIHOOD_MS, runsMin = 0 }: ShrinkTask,
   simulate: Simulate,
   report?: ShrinkProgress,
   lockstep?: Lockstep,
 ): ShrunkPlan {
-  const endMs = Date.now() + budgetMs + likelihoodMs;
+  const startMs = Date.now();
   let smallest = simulate(plan);
   const first = smallest.result;
+  const endMs = startMs + Math.max(budgetMs + likelihoodMs, runsMin * first.durationMs);
   let known: ShrunkPlan = { plan, tries: 0, isMinimal: false, first };
   if (first.verdict !== 'violation') return known;
   const note: ShrinkProgress = (news) => {

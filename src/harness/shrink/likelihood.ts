@@ -1,6 +1,7 @@
 /** How likely a plan fails, and how likely without each of its faults. This shows which faults a violation needs. */
-import { formatTime, serversOf, violationsIn } from '../../checker/doors/results.ts';
+import { formatTime, violationsIn } from '../../checker/doors/results.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../interfaces/result.ts';
+import { beginningOf, faultName } from '../judge/met-faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeCertainty } from './certainty.ts';
 
@@ -30,7 +31,9 @@ export function* likelihoods(
   }
 }
 
-type Explained = Pick<RunResult, 'likelihood' | 'certainty' | 'faults' | 'checks'>;
+type Explained = Pick<RunResult, 'likelihood' | 'certainty' | 'faults' | 'checks'> & {
+  readonly world?: string;
+};
 
 /** Undefined if the fault was not measured, or if the plan fails about as often without it. */
 export function needOf(fault: FaultRecord, { likelihood, checks }: Explained): string | undefined {
@@ -60,10 +63,16 @@ export function describeLikelihood(result: Explained): readonly string[] {
     return `${nameOf(fault)} ${needOf(fault, result)}: ${why}`;
   });
   const { failed, runs } = likelihood.plan;
-  const usual = `${failed} of ${runs} runs with other seeds fail`;
+  const isReal = (result.world ?? 'simulation') !== 'simulation';
+  const usual = `${failed} of ${runs} ${isReal ? 'repeats' : 'runs with other seeds'} fail`;
+  if (isReal && runs === 0) return ['the shrink ended before its result was repeated'];
+  if (faults.length > 0 && Object.keys(likelihood.without).length === 0)
+    return [`its faults were not tried one by one; ${usual}`];
   // Each of several faults may stand in for another one. The kill of the final phase is never left out.
   const isFree =
-    hasFailed && faults.length <= 1 && faults.every(({ id }) => id in likelihood.without);
+    hasFailed &&
+    Object.keys(likelihood.without).length <= 1 &&
+    faults.every(({ id }) => id in likelihood.without);
   const none = isFree ? 'no fault is needed' : 'no single fault was found to be needed';
   return [
     ...needs,
@@ -74,8 +83,6 @@ export function describeLikelihood(result: Explained): readonly string[] {
   ];
 }
 
-/** `kill of server 2 at 3.210 s`; a fault of clients has no servers. */
-function nameOf({ kind, nodes, applied, requested }: FaultRecord): string {
-  const where = nodes.length === 0 ? '' : ` of ${serversOf(nodes)}`;
-  return `${kind}${where} at ${formatTime(applied ?? requested)}`;
-}
+/** `kill of server 2 at 3.210 s` */
+const nameOf = (fault: FaultRecord): string =>
+  `${faultName(fault)} at ${formatTime(beginningOf(fault))}`;

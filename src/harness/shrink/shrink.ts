@@ -4,25 +4,27 @@
  */
 
 import { deltaDebug } from '../../base/delta-debug.ts';
-import { type HistoryEntry, violationsIn } from '../../checker/doors/results.ts';
+import { property } from '../../base/properties.ts';
+import { violationsIn } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/workload.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanOperation } from '../plan/plan.ts';
+import { type FailedRun, narrow, type Smallest } from './narrow.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {
   const cause = violationsIn(result.checks)[0];
   const kind = cause === undefined ? '' : `${cause.check.checker}/${cause.anomaly?.kind}`;
-  return `${result.verdict}:${kind}`;
+  // All crashes have one kind, so the class of the error has to tell them apart.
+  const isCrash = cause?.property === property('Crash');
+  const [error = ''] = (isCrash && /\b(?:[A-Z]\w*)?Error\b/.exec(cause.message)) || [];
+  return `${result.verdict}:${kind}${error && `/${error}`}`;
 }
 
-export interface FailedRun {
-  readonly result: RunResult;
-  readonly history: readonly HistoryEntry[];
-}
+export type { FailedRun };
 
 export interface ShrinkResult {
   readonly plan: Plan;
@@ -64,11 +66,6 @@ export async function shrinkSlowly(
   return step.value;
 }
 
-interface Smallest {
-  plan: Plan;
-  run: FailedRun;
-}
-
 function* isStillFailing(smallest: Smallest, candidate: Plan): Search<boolean> {
   const run = yield candidate;
   if (run === undefined) return false;
@@ -82,7 +79,7 @@ function* smallerPlans(
   mayGoOn: MayGoOn,
   lockstep?: Lockstep,
 ): Search<ShrinkResult> {
-  const urgent = [endEarlier, leaveOutFaults];
+  const urgent = [narrowPhases, endEarlier, leaveOutFaults];
   let stages = [...urgent, leaveOutOperations, leaveOutFaults, endEarlier];
   if (lockstep !== undefined) stages = [() => leaveOutSteps(smallest, lockstep)];
   if (smallest.plan.search !== undefined) stages = [simplifyChoices];
@@ -95,6 +92,17 @@ function* smallerPlans(
     }
   }
   return { plan: smallest.plan, tries, isMinimal: true };
+}
+
+/** A run with many phases is long, and most of its bugs need only one of them. */
+function* narrowPhases(smallest: Smallest): Search<void> {
+  if ((smallest.plan.phases?.length ?? 0) <= 2) return;
+  const search = narrow(smallest);
+  for (let step = search.next(); step.done !== true; ) {
+    let hasFailed = false;
+    for (const plan of step.value) hasFailed ||= yield* isStillFailing(smallest, plan);
+    step = search.next(hasFailed);
+  }
 }
 
 /** A run ends at the step that fails, so the later ones are left out without a try. */

@@ -1,6 +1,7 @@
 /** Holds the directories of a failed run's nodes in a temporary folder, until the run is stored. */
-import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { copyFiles } from '../support/copy-files.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 
 /** Shrinking makes hundreds of failed runs. Only the first and the newest ones keep their files. */
@@ -12,11 +13,10 @@ function discardAll(): void {
   for (const folder of held) discardNodeFiles(folder);
 }
 
-/** Returns an empty folder. It is removed at the end of the process, unless it was stored. */
-export function holdNodeFiles(): string {
+/** Returns the folder, by default an empty one. It is removed at the end of the process, unless it was stored. */
+export function holdNodeFiles(folder = makeTemporaryFolder('umpire-files-')): string {
   const [, second] = held;
   if (held.size >= HELD_MAX && second !== undefined) discardNodeFiles(second);
-  const folder = makeTemporaryFolder('umpire-files-');
   if (held.size === 0) process.on('exit', discardAll);
   held.add(folder);
   return folder;
@@ -36,26 +36,8 @@ export function storeNodeFiles(folder: string, target: string): boolean {
     renameSync(folder, target);
   } catch {
     // The store is on another file system.
-    copy(folder, target);
+    copyFiles(folder, target);
   }
   discardNodeFiles(folder);
   return true;
-}
-
-function copy(folder: string, target: string): void {
-  const filter = (path: string): boolean => {
-    const stats = lstatSync(path);
-    return stats.isFile() || stats.isDirectory() || stats.isSymbolicLink();
-  };
-  try {
-    cpSync(folder, target, {
-      recursive: true,
-      verbatimSymlinks: true,
-      preserveTimestamps: true,
-      filter,
-    });
-  } catch (error) {
-    rmSync(target, { recursive: true, force: true });
-    throw error;
-  }
 }

@@ -43,6 +43,8 @@ export interface SimulationRun {
   readonly secondTraceHash?: string | null;
   readonly recording?: Recording;
   readonly serialized?: SerializedRecording;
+  /** See `FinishedRun`. The caller has to hold or remove it. */
+  readonly nodeFiles?: string;
 }
 
 export interface Engine {

@@ -1,6 +1,6 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
 
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { MessageRecorder, Plan, System, Workload } from '../../harness/doors/basics.ts';
 import {
   type Aliases,
@@ -10,6 +10,7 @@ import {
   replacements,
 } from '../../harness/doors/programs.ts';
 import { traceHashOf } from '../../harness/doors/running.ts';
+import { makeTemporaryFolder, SERVICES } from '../../harness/doors/store.ts';
 import type { Say } from './debugging.ts';
 import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
 
@@ -21,6 +22,12 @@ export function programEngine(
 ): Engine {
   const audited = new Set<string>();
   let audit: Audit | undefined;
+  /** The run that records the messages of a violation also keeps the data of its services. */
+  let nodeFiles: string | undefined;
+  const servicesFolder = (): string => {
+    nodeFiles ??= makeTemporaryFolder('umpire-files-');
+    return join(nodeFiles, SERVICES);
+  };
 
   function simulated(outer: Workload): Workload {
     // Each run evaluates the file anew. Operations and checkers may share its variables, so both come from that instance.
@@ -39,7 +46,7 @@ export function programEngine(
         loadSystem,
         folder: dirname(file),
         aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
-        ...(recorder === undefined ? { audit } : { recorder }),
+        ...(recorder === undefined ? { audit } : { recorder, servicesFolder }),
       });
     return {
       ...outer,
@@ -73,5 +80,12 @@ export function programEngine(
     }
   }
 
-  return { ...engine, simulate };
+  return {
+    ...engine,
+    simulate(task, say) {
+      nodeFiles = undefined;
+      const run = simulate(task, say);
+      return nodeFiles === undefined ? run : { ...run, nodeFiles };
+    },
+  };
 }

@@ -4,6 +4,7 @@ import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError, type Plan, type WorldName } from '../../harness/doors/basics.ts';
 import { isInspected, lostRun } from '../../harness/doors/running.ts';
+import { holdNodeFiles } from '../../harness/doors/store.ts';
 import type { Say } from '../engine/debugging.ts';
 import {
   type Engine,
@@ -78,6 +79,7 @@ export async function* runAll<Task extends RunTask>(
     try {
       const asked = { plan, commit, keep, isTwice, isInert, isLazy, debugging: debug?.debugging };
       const { serialized, ...run } = await used.call('simulate', asked, say, signal);
+      if (run.nodeFiles !== undefined) holdNodeFiles(run.nodeFiles);
       return { ...run, ...(serialized && { recording: lazyRecording(serialized) }), plan };
     } catch (error) {
       if (error instanceof HarnessError || (used.isClosed && !signal.aborted)) throw error;

@@ -5,6 +5,7 @@ import { commandLine } from '../../build/installation.ts';
 import { type ArgumentsFor, isTimed, type RunResult } from '../../harness/doors/basics.ts';
 import {
   describeLikelihood,
+  explanationOf,
   type FailureGroup,
   isFailure,
   propertyOf,
@@ -69,17 +70,20 @@ export function saveFailures(
     isMinimal,
     needs: isTimed(plan)
       ? inWordsOf(plan, () => describeLikelihood(run.result))
-      : [[`shrunk to ${sizeOf(plan)}`, ...run.result.reasons.slice(1, 2)].join('; ')],
+      : [
+          [`shrunk to ${sizeOf(plan)}`, explanationOf(run.result).circumstance ?? []]
+            .flat()
+            .join('; '),
+        ],
   });
   const failures = groups.map(({ property, results, shrunk }): FailureGroup => {
     const [first] = results;
-    const { verdict, sentence, seed, reasons } = first;
-    const circumstance = verdict === 'violation' ? reasons[1] : undefined;
+    const { verdict, sentence, seed } = first;
     const run = many.kept.find(({ result }) => isSameRun(result, first));
     return {
       ...{ verdict, property, count: results.length, sentence, seed },
       command: commandLine('replay', argumentsFor(first)),
-      ...(circumstance && { circumstance }),
+      ...explanationOf(first),
       ...(shrunk && { shrunk: saveShrunk(shrunk, property) }),
       ...(run && { run: save(run) }),
     };

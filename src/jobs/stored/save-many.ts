@@ -18,7 +18,7 @@ import type { Summary } from '../summary/summary.ts';
 import { limitsOf } from '../summary/unjudged.ts';
 import { writeRows } from './job-rows.ts';
 import { isSameRun, saveFailures, type TriagedRuns } from './save-failures.ts';
-import { countsOf, nodePathsOf, pathsOf, saveOrSay, serverVersionOf } from './save-run.ts';
+import { countsOf, leadsOf, nodePathsOf, pathsOf, saveOrSay, serverVersionOf } from './save-run.ts';
 import type { StoredJob } from './stored-jobs.ts';
 import { writeStoredReports } from './stored-reports.ts';
 
@@ -128,6 +128,9 @@ function saveMany(
     ...(job?.lockstep && { lockstep: job.lockstep }),
     ...(job?.searches && { searches: job.searches }),
     exitCode,
+    ...(decisive &&
+      shown &&
+      leadsOf(directory.file(decisive.path), { ...shown, result: decisive.result })),
     paths: {
       ...pathsOf(directory, focus === undefined ? {} : { plan: `${focus.path}/plan.json` }),
       ...(decisive &&

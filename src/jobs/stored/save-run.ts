@@ -1,6 +1,6 @@
 /** Saves a finished run with its report, and summarizes it. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inWordsOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -17,11 +17,14 @@ import {
 import { describeLikelihood } from '../../harness/doors/judging.ts';
 import {
   isDiskFull,
+  keptServices,
   type RunDirectory,
   type RunFiles,
+  SERVICES,
   shellWord,
   storeNodeFiles,
 } from '../../harness/doors/store.ts';
+import { debugCommandOf } from '../../report/index.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { exitCodeOf } from '../summary/exit-code.ts';
@@ -137,10 +140,16 @@ function saveNodeFiles(
   { nodeFiles, result }: FinishedRun,
 ): Partial<RunResult> {
   const target = directory.file('nodes');
+  if (nodeFiles === undefined) return {};
   try {
-    return nodeFiles !== undefined && storeNodeFiles(nodeFiles, target)
-      ? { nodeFiles: shownPath(target) }
-      : {};
+    storeNodeFiles(join(nodeFiles, SERVICES), directory.file(SERVICES));
+    const notes = keptServices(directory.path).flatMap(({ name, note }) =>
+      note === undefined ? [] : `the data of ${name} was not kept: ${readFileSync(note, 'utf8')}`,
+    );
+    const reasons = [...result.reasons, ...notes];
+    return storeNodeFiles(nodeFiles, target)
+      ? { reasons, nodeFiles: shownPath(target) }
+      : { reasons };
   } catch (error) {
     return {
       reasons: [...result.reasons, `the files of the nodes could not be kept: ${messageOf(error)}`],
@@ -161,6 +170,30 @@ export function nodePathsOf(
       .filter(([, folder]) => existsSync(join(run, folder)))
       .map(([name, folder]) => [name, shownPath(join(run, folder))]),
   );
+}
+
+/** What leads from a failure to its cause. `path` is the directory of the run. */
+export function leadsOf(
+  path: string,
+  { plan, result, recording }: FinishedRun,
+): Pick<Summary, 'sources' | 'openCommands' | 'debugCommand'> {
+  const sources = (result.sources ?? []).map(
+    ({ file, line, first, lines }) => `${file}:${line}  ${lines[line - first]?.trim()}`,
+  );
+  const openCommands = keptServices(path).flatMap(({ script, data }) => {
+    const kept = script ?? data;
+    return kept === undefined
+      ? []
+      : `${script === undefined ? 'ls' : 'sh'} ${shellWord(shownPath(kept))}`;
+  });
+  const debugCommand =
+    plan.file &&
+    debugCommandOf({ plan, result, history: recording.history, events: recording.events });
+  return {
+    ...(sources.length > 0 && { sources }),
+    ...(openCommands.length > 0 && { openCommands }),
+    ...(debugCommand && { debugCommand }),
+  };
 }
 
 export function summarizeRun(
@@ -190,11 +223,7 @@ export function summarizeRun(
         .map(({ name, count }) => [name, count]),
     ),
     needs: inWordsOf(run.plan, () => describeLikelihood(result)),
-    ...(result.sources && {
-      sources: result.sources.map(
-        ({ file, line, first, lines }) => `${file}:${line}  ${lines[line - first]?.trim()}`,
-      ),
-    }),
+    ...leadsOf(directory.path, { ...run, result }),
     exitCode: signal.aborted ? ExitCode.interrupted : exitCodeOf(result.verdict),
     paths: {
       ...pathsOf(directory, { plan: 'plan.json', history: 'history.ndjson' }),

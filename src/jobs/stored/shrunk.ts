@@ -6,24 +6,40 @@ import type { ShrinkResult } from '../../harness/doors/judging.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import { UsageError } from '../summary/errors.ts';
 
+/** A plan that has failed alike, and has enough operations to pass after a fix. */
+export type Regression = Pick<FinishedRun, 'plan' | 'result'>;
+
 export interface ShrunkRun extends ShrinkResult {
   readonly run: FinishedRun;
+  readonly regression?: Regression;
+  /** Of the plan as it was, in simulation. */
+  readonly first?: RunResult;
 }
 
-export function sizeOf({ clients, faults, behaviour, search }: Plan): string {
+/** With the result of a run, only the part of the plan counts that was performed. */
+export function sizeOf({ clients, faults, behaviour, search }: Plan, result?: RunResult): string {
   if (search?.path !== undefined) return '1 case';
   if (search !== undefined) return search.cases ? counted(search.cases, 'case') : 'all cases';
   if (behaviour !== undefined) return counted(behaviour.steps.length, 'step');
-  const operations = clients.reduce((sum, { ops }) => sum + ops.length, 0);
-  return `${counted(faults.length, 'fault')} and ${counted(operations, 'operation')}`;
+  const planned = clients.reduce((sum, { ops }) => sum + ops.length, 0);
+  const ended =
+    result &&
+    Object.values(result.counts).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
+  const injected = Math.min(faults.length, result?.faults.length ?? Infinity);
+  return `${counted(injected, 'fault')} and ${counted(Math.min(planned, ended ?? planned), 'operation')}`;
 }
 
 /** `isInterrupted`: by the user, and not by the budget. */
-export function describeShrunk(plan: Plan, shrunk: ShrinkResult, isInterrupted = false): string {
+export function describeShrunk(
+  plan: Plan,
+  shrunk: ShrinkResult & Partial<ShrunkRun>,
+  isInterrupted = false,
+  first = shrunk.first,
+): string {
   const stop = isInterrupted ? 'interrupted' : 'stopped by the budget';
   const end = shrunk.isMinimal ? '' : `, ${stop}`;
   const runs = counted(shrunk.tries, 'run');
-  return `shrunk from ${sizeOf(plan)} to ${sizeOf(shrunk.plan)} in ${runs}${end}`;
+  return `shrunk from ${sizeOf(plan, first)} to ${sizeOf(shrunk.plan, shrunk.run?.result)} in ${runs}${end}`;
 }
 
 export function nothingToShrink({ verdict }: RunResult, where: string): UsageError {

@@ -30,6 +30,10 @@ export interface Summary {
   readonly needs?: readonly string[];
   /** The lines of source at which a crash or a broken assertion happened, each as `file:line  text`. */
   readonly sources?: readonly string[];
+  /** Commands that open the kept data of services. */
+  readonly openCommands?: readonly string[];
+  /** The command that stops a simulated failure in a debugger. */
+  readonly debugCommand?: string;
   /** The lines of a test that repeats a shrunk plan. */
   readonly regressionTest?: readonly string[];
   readonly claims?: readonly Claim[];

@@ -53,6 +53,13 @@ async function workloadOf(plan: Plan, testbed: Testbed): Promise<Workload> {
   const { workloads } = await testbed.importEngine([]);
   const workload = workloads.get(plan.workload);
   if (workload !== undefined) return workload;
+  if (plan.file !== undefined)
+    throw new HarnessError(
+      'unknown-workload',
+      `The plan needs the workload ${plan.workload}, which ${plan.file} does not export.`,
+      'Name the test file that has it after the plan.',
+      `It exports ${[...workloads.keys()].join(', ')}.`,
+    );
   throw new HarnessError(
     'unknown-workload',
     `The plan needs the workload ${plan.workload}, which this version does not have.`,

@@ -32,6 +32,8 @@ import { type FoundPlan, prepareToRun } from './plan-system.ts';
 
 /** Real servers repeat a violation in some runs only. */
 const TIMES_AFTER_VIOLATION = 10;
+/** Unless their number is given, the runs of a stored plan end within about this time. */
+const REPEATS_MS = 60_000;
 
 export interface StoredPlan extends FoundPlan {
   /** The result of its first run, if it is known. */
@@ -126,7 +128,8 @@ async function replayInSimulation(
   const reason = isNondeterministic
     ? 'one plan gave two traces with the same sources'
     : `${changes.join(' and ')} changed`;
-  progress.line(`NOT the same trace: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
+  const words = isNondeterministic ? 'NOT the same trace' : 'another trace, as expected';
+  progress.line(`${words}: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
   const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);
   return { ...summary, exitCode, reasons: [...summary.reasons, reason] };
 }
@@ -146,12 +149,15 @@ async function replayOnRealServers(
     askedTimes ?? (stopsAtFailure || earlier?.verdict === 'violation' ? TIMES_AFTER_VIOLATION : 1);
   const tasks = Array.from({ length: times }, () => ({ plan }));
   const meter = new Meter(context, times);
+  const endMs = Date.now() + REPEATS_MS;
+  const hasTimeLimit = askedTimes === undefined && !stopsAtFailure;
   meter.step();
   for await (const run of runAll(tasks, { world }, meter.context)) {
     meter.step();
     runs.push(run);
     progress.line(`run ${runs.length} of ${times}: ${run.result.verdict}. ${run.result.sentence}`);
     if (stopsAtFailure && isFailure(run.result)) break;
+    if (hasTimeLimit && Date.now() + run.result.durationMs > endMs) break;
   }
   if (runs.length === 0) signal.throwIfAborted();
   const results = runs.map(({ result }) => result);
@@ -163,7 +169,10 @@ async function replayOnRealServers(
   const words =
     `RE-RUN in ${describeWorld(world)} (not the same interleaving): ${violations} of ${runs.length} ` +
     `violated${wanted === undefined ? '' : `, ${repeated} with the same finding`}.`;
-  progress.line(words);
+  const isCut = hasTimeLimit && runs.length < times && !signal.aborted;
+  const more = isCut
+    ? ['no more runs fit into a minute: shrink the run first, or give --times']
+    : [];
   const shown = runs.find(({ result }) => result.verdict === worst) as FinishedRun;
   const summary = summarizeRun(directory, shown, context, drawn?.argumentsFor);
   const isGreen = summary.exitCode === ExitCode.pass;
@@ -172,7 +181,7 @@ async function replayOnRealServers(
   return {
     ...summary,
     ...(sentence === undefined ? {} : { verdict, sentence, exitCode: ExitCode[verdict] }),
-    reasons: [words, ...summary.reasons],
+    reasons: [words, ...more, ...summary.reasons],
     counts: { ...summary.counts, replays: runs.length, violations },
   };
 }

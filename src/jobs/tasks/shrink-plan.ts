@@ -11,20 +11,26 @@ import { nothingToShrink, type ShrunkRun, sizeOf } from '../stored/shrunk.ts';
 const EXPLAINING_SHARE = 0.6;
 export const TIMER_MAX_MS = 2 ** 31 - 1;
 
-/** Rejects with a UsageError if the plan does not end in a violation. */
+/** Rejects with a UsageError if the plan does not end in a violation. The budget grows to the time of `runsMin` first runs. */
 export async function shrinkInSimulation(
   plan: Plan,
   budgetMs: number,
   context: RunContext,
+  runsMin = 0,
 ): Promise<ShrunkRun> {
   context.progress.update(`shrinking ${sizeOf(plan)}`);
   const pool = await openPool(context, plan.zoo, 1);
   try {
-    const { first, likelihood, certainty, ...shrunk } = await shrinkWithin(pool, plan, budgetMs);
+    const { first, likelihood, certainty, ...shrunk } = await shrinkWithin(
+      pool,
+      plan,
+      budgetMs,
+      runsMin,
+    );
     if (first.verdict !== 'violation') throw nothingToShrink(first, 'in simulation');
     const run = await simulateIn(pool, shrunk.plan, context);
     const explained = { ...(likelihood && { likelihood }), ...(certainty && { certainty }) };
-    return { ...shrunk, run: { ...run, result: { ...run.result, ...explained } } };
+    return { ...shrunk, first, run: { ...run, result: { ...run.result, ...explained } } };
   } finally {
     await pool.close();
   }
@@ -35,14 +41,16 @@ async function shrinkWithin(
   pool: WorkerPool<Engine>,
   plan: Plan,
   budgetMs: number,
+  runsMin: number,
 ): Promise<ShrunkPlan> {
   const likelihoodMs = Math.ceil(EXPLAINING_SHARE * budgetMs);
-  const task = { plan, budgetMs: budgetMs - likelihoodMs, likelihoodMs };
+  const task = { plan, budgetMs: budgetMs - likelihoodMs, likelihoodMs, runsMin };
   const late = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const known = {} as ShrunkPlan;
   const take: ShrinkProgress = (news) => {
-    const leftMs = budgetMs - Object.assign(known, news).first.durationMs;
+    const { durationMs } = Object.assign(known, news).first;
+    const leftMs = Math.max(budgetMs, runsMin * durationMs) - durationMs;
     timer ??= setTimeout(() => late.abort(), Math.min(TIMER_MAX_MS, Math.max(0, leftMs)));
   };
   try {

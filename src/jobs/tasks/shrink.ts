@@ -3,46 +3,75 @@
 import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { isBuilt } from '../../build/installation.ts';
-import type { Plan, WorldName } from '../../harness/doors/basics.ts';
-import { type FailedRun, shrinkSlowly, signatureOf } from '../../harness/doors/judging.ts';
-import { createRunDirectory, shellWord } from '../../harness/doors/store.ts';
+import { ExitCode, isTimed, type Plan, type WorldName } from '../../harness/doors/basics.ts';
+import { narrow, signatureOf, withFaults } from '../../harness/doors/judging.ts';
+import { createRunDirectory, RunDirectory, shellWord } from '../../harness/doors/store.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
+import { requireInjectable } from '../plans/plan-run.ts';
 import { runAll } from '../runs/run-all.ts';
-import { summarizeRun } from '../stored/save-run.ts';
-import type { ShrunkRun } from '../stored/shrunk.ts';
-import { describeShrunk, nothingToShrink, sizeOf } from '../stored/shrunk.ts';
+import { SideBySide } from '../runs/side-by-side.ts';
+import { countsOf, summarizeRun } from '../stored/save-run.ts';
+import {
+  describeShrunk,
+  nothingToShrink,
+  type Regression,
+  type ShrunkRun,
+} from '../stored/shrunk.ts';
 import { loadRun } from '../stored/stored-run.ts';
-import { UsageError } from '../summary/errors.ts';
 import { shownPath } from '../summary/host.ts';
 import type { Summary } from '../summary/summary.ts';
 import type { JobHost } from './job-context.ts';
 import { prepareToRun } from './plan-system.ts';
 import type { StoredPlan } from './replay.ts';
 import { shrinkInSimulation, TIMER_MAX_MS } from './shrink-plan.ts';
+import { failedOf, HOPELESS_RUNS, shrinkForReal } from './shrink-real.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
+/** The default budget of a simulation holds at least so many whole runs, however busy the machine is. */
+const RUNS_MIN = 8;
 /** Real servers take their time. */
 const DEFAULT_REAL_BUDGET_MS = 300_000;
-/** On real servers a plan that can fail does not fail every time. */
-const TRIES = 2;
-/** So many runs without the violation show that the plan seldom fails. */
-const FIRST_RUNS = 6;
+/** The share of the budget in which a failure of real nodes may show in simulation too, and the seeds that it gets there. */
+const SIMULATED_SHARE = 0.15;
+const SIMULATED_SEEDS = 3;
+
+export interface ShrinkRequest {
+  readonly budgetMs?: number | undefined;
+  /** Default: where the plan ran, or the simulation if it also fails there. */
+  readonly world?: WorldName | undefined;
+}
+
+/** `first` is the run that was shrunk. Without `shrunk`, its violation did not come back in so many runs. */
+interface Attempt {
+  readonly first: FinishedRun | undefined;
+  readonly shrunk: ShrunkRun | undefined;
+  readonly runs: number;
+}
 
 export async function shrink(
   stored: StoredPlan,
-  askedMs: number | undefined,
+  { budgetMs, world: chosen }: ShrinkRequest,
   given: JobHost,
 ): Promise<Summary> {
   const { path, plan, earlier, drawn, source } = stored;
-  const asked = source.shrinksIn ?? ((drawn ?? earlier)?.world as WorldName | undefined);
+  const asked = source.shrinksIn ?? chosen ?? ((drawn ?? earlier)?.world as WorldName | undefined);
   const { context, world } = await prepareToRun(stored, asked, given);
-  const shrunk =
+  const maySimulate = plan.file !== undefined && (chosen ?? plan.running) === undefined;
+  const attempt =
     world === 'simulation'
-      ? await shrinkInSimulation(plan, askedMs ?? DEFAULT_BUDGET_MS, context)
-      : await shrinkForReal(stored, world, askedMs ?? DEFAULT_REAL_BUDGET_MS, context);
-  context.progress.line(describeShrunk(plan, shrunk, context.signal.aborted));
+      ? { first: undefined, shrunk: await simulated(plan, budgetMs, context), runs: 0 }
+      : await real(stored, world, budgetMs ?? DEFAULT_REAL_BUDGET_MS, maySimulate, context);
+  const { first, shrunk } = attempt;
+  if (shrunk === undefined) return withoutResult(stored, attempt, context);
+  context.progress.line(describeShrunk(plan, shrunk, context.signal.aborted, first?.result));
   const { run } = shrunk;
+  if (
+    first !== undefined &&
+    !shrunk.isMinimal &&
+    run.result.faults.length >= first.result.faults.length
+  )
+    context.progress.line('no fault could be left out in that time: raise --budget');
   const { result } = run;
   const directory = createRunDirectory(
     context.out,
@@ -50,97 +79,156 @@ export async function shrink(
     Date.now(),
   );
   const summary = summarizeRun(directory, run, context);
-  if (plan.file !== undefined && plan.running === undefined && result.verdict === 'violation')
-    return { ...summary, regressionTest: regressionTest(plan.file, summary, world) };
+  if (plan.file !== undefined && plan.running === undefined && result.verdict === 'violation') {
+    const kept = shrunk.regression ?? (await regressionOfSimulated(plan, shrunk, context));
+    return { ...summary, regressionTest: saveRegression(directory, plan.file, kept) };
+  }
   const regressionOf = context.testbed.traits?.regressionOf;
   if (regressionOf === undefined || isBuilt || result.verdict !== 'violation') return summary;
   const regression = directory.write('regression.json', regressionOf(run.plan, result));
   return { ...summary, paths: { ...summary.paths, regression: shownPath(regression) } };
 }
 
-/** A store is seldom committed, so the plan is copied out of it. */
-function regressionTest(
+/** A minimal plan has too few operations to pass after a fix. So its faults get the whole load of the clients again. */
+async function regressionOfSimulated(
+  whole: Plan,
+  { run, first = run.result }: ShrunkRun,
+  context: RunContext,
+): Promise<Regression> {
+  if (!isTimed(whole)) return run;
+  const faults = whole.faults.filter(({ id }) => run.plan.faults.some((one) => one.id === id));
+  const found = await firstFailing([withFaults(whole, faults)], signatureOf(run.result), context);
+  return found ?? { plan: whole, result: first };
+}
+
+/** Returns the lines of a test. The result tells a replay the world and the finding. Its trace would change with any fix. */
+function saveRegression(
+  directory: RunDirectory,
   file: string,
-  { paths, seed }: Summary,
-  world: WorldName,
+  { plan, result }: Regression,
 ): readonly string[] {
-  const plan = `regression-${seed}.json`;
-  const options = `{ plan: '${plan}', world: '${world}', signal }`;
+  const own = new RunDirectory(directory.file('regression'));
+  own.writePlan(plan);
+  own.writeResult({ ...result, traceHash: null, replay: [] });
+  const name = `regression-${plan.seed}`;
   return [
-    `// First: cp ${shellWord(paths.plan ?? '')} ${plan}`,
+    `// First: cp -R ${shellWord(shownPath(own.path))} ${name}`,
     "import { runTestFile } from 'umpire/harness';",
     "import { test } from 'vitest';",
-    `test('${plan}', ({ signal }) => runTestFile(${JSON.stringify(file)}, ${options}), 120_000);`,
+    `test('${name}', { timeout: 300_000 }, async ({ signal }) => {`,
+    `  await runTestFile(${JSON.stringify(file)}, { plan: '${name}', signal });`,
+    '});',
   ];
 }
 
-/** A seed has no stored run, so its plan runs until it fails. */
-async function firstRunOf(
-  { path, plan, drawn }: StoredPlan,
-  world: RealWorldName,
+const simulated = (
+  plan: Plan,
+  budgetMs: number | undefined,
   context: RunContext,
-): Promise<FinishedRun | undefined> {
-  if (drawn === undefined) return loadRun(path);
-  const tries = Array.from({ length: FIRST_RUNS }, () => ({ plan }));
-  for await (const run of runAll(tries, { world }, context))
-    if (run.result.verdict === 'violation') return run;
-  return undefined;
+): Promise<ShrunkRun> =>
+  shrinkInSimulation(
+    plan,
+    budgetMs ?? DEFAULT_BUDGET_MS,
+    context,
+    budgetMs === undefined ? RUNS_MIN : 0,
+  );
+
+/** The run that is under way at the end of the time is interrupted. */
+function within(limitMs: number, context: RunContext): RunContext {
+  const late = AbortSignal.timeout(Math.min(TIMER_MAX_MS, Math.ceil(limitMs)));
+  return { ...context, signal: AbortSignal.any([context.signal, late]) };
 }
 
-async function shrinkForReal(
+async function real(
   stored: StoredPlan,
   world: RealWorldName,
   budgetMs: number,
+  maySimulate: boolean,
   given: RunContext,
-): Promise<ShrunkRun> {
-  // The run that is under way at the end of the budget is interrupted.
-  const late = AbortSignal.timeout(Math.min(TIMER_MAX_MS, Math.ceil(budgetMs)));
-  const context = { ...given, signal: AbortSignal.any([given.signal, late]) };
-  const giveUp = (runs: number): UsageError => {
-    given.signal.throwIfAborted();
-    return late.aborted ? outOfBudget(budgetMs) : notRepeatable(runs);
-  };
-  const failed = await firstRunOf(stored, world, context);
-  if (failed === undefined) throw giveUp(FIRST_RUNS);
-  const { plan, result, recording } = failed;
-  const { signal, progress } = context;
-  if (result.verdict !== 'violation') throw nothingToShrink(result, 'in its first run');
-  const signature = signatureOf(result);
-  let smallest: FinishedRun | undefined;
+): Promise<Attempt> {
+  const endMs = Date.now() + budgetMs;
+  const context = within(budgetMs, given);
+  let first: FinishedRun | undefined = stored.drawn ? undefined : loadRun(stored.path);
   let runs = 0;
-  const fails = async (candidate: Plan): Promise<FailedRun | undefined> => {
-    const tries = Array.from({ length: TRIES }, () => ({ plan: candidate }));
-    for await (const run of runAll(tries, { world }, context)) {
-      runs++;
-      if (signatureOf(run.result) !== signature) continue;
-      progress.line(`still fails with ${sizeOf(candidate)}`);
-      smallest = run;
-      return { result: run.result, history: run.recording.history };
-    }
-    return undefined;
+  // A seed has no stored run, so its plan runs until it fails.
+  const tries = Array(first === undefined ? HOPELESS_RUNS : 0).fill({ plan: stored.plan });
+  for await (const run of runAll<{ plan: Plan }>(tries, { world }, context)) {
+    runs++;
+    if (run.result.verdict === 'violation') first = run;
+    if (first !== undefined) break;
+  }
+  if (first === undefined) return { first, shrunk: undefined, runs };
+  if (first.result.verdict !== 'violation') throw nothingToShrink(first.result, 'in its first run');
+  const exact =
+    maySimulate && (await failingSimulation(first, within(SIMULATED_SHARE * budgetMs, context)));
+  if (exact) {
+    given.progress.line('it also fails in simulation, where it repeats exactly');
+    const leftMs = Math.min(DEFAULT_BUDGET_MS, endMs - Date.now());
+    const shrunk = await shrinkInSimulation(exact.plan, leftMs, given);
+    return { first, shrunk: { ...shrunk, regression: exact }, runs };
+  }
+  const nodes = new SideBySide(world, signatureOf(first.result), context);
+  const shrunk = await shrinkForReal(first, nodes, endMs, context);
+  return { first, shrunk, runs: runs + nodes.runs };
+}
+
+/** Returns a short plan that fails alike in simulation, if the test can be simulated and one is found. */
+async function failingSimulation(
+  first: FinishedRun,
+  context: RunContext,
+): Promise<Regression | undefined> {
+  const plans: Plan[] = [];
+  for (const plan of narrow({ plan: first.plan, run: failedOf(first) }).next().value ?? []) {
+    // A test that cannot be simulated is shrunk on real nodes.
+    await requireInjectable(plan, 'simulation', context).then(
+      () => plans.push(plan),
+      () => {},
+    );
+  }
+  context.progress.update('trying whether it also fails in simulation');
+  // The plan without faults is the least likely one.
+  const ordered = plans.toSorted(
+    (a, b) => Number(a.faults.length === 0) - Number(b.faults.length === 0),
+  );
+  return await firstFailing(ordered, signatureOf(first.result), context);
+}
+
+/** Simulates the plans, and then those with faults again with other seeds. */
+async function firstFailing(
+  plans: readonly Plan[],
+  signature: string,
+  context: RunContext,
+): Promise<Regression | undefined> {
+  const reseeded = Array.from({ length: SIMULATED_SEEDS - 1 }, (_, turn) =>
+    plans
+      .filter(({ faults }) => faults.length > 0)
+      .map((plan) => ({ ...plan, seed: `${plan.seed}-${turn + 1}` })),
+  );
+  const tasks = [...plans, ...reseeded.flat()].map((plan) => ({ plan, keep: 'never' as const }));
+  for await (const { plan, result } of runAll(tasks, { world: 'simulation' }, context)) {
+    if (signatureOf(result) === signature) return { plan, result };
+    if (result.verdict === 'harness-error') break;
+  }
+  return undefined;
+}
+
+function withoutResult(
+  { plan, path }: StoredPlan,
+  { first, runs }: Attempt,
+  { signal }: RunContext,
+): Summary {
+  signal.throwIfAborted();
+  const sentence =
+    runs === 0
+      ? 'Nothing was shrunk: the budget ended before the first run did.'
+      : `Nothing was shrunk: in ${counted(runs, 'run')}, no smaller plan was confirmed to fail.`;
+  const reasons = [
+    ...(first === undefined ? [] : [`the stored violation stands. ${first.result.sentence}`]),
+    'real nodes take another interleaving in each run. Raise --budget, or shrink another run that has failed',
+  ];
+  const paths = first === undefined ? {} : { directory: shownPath(path) };
+  return {
+    ...{ verdict: 'unknown', exitCode: ExitCode.unknown, sentence, reasons, paths, next: [] },
+    ...{ seed: plan.seed, planHash: null, traceHash: null, counts: { ...countsOf([]), runs } },
   };
-  const mayGoOn = (): boolean => !signal.aborted && (smallest !== undefined || runs < FIRST_RUNS);
-  const first = { result, history: recording.history };
-  const shrunk = await shrinkSlowly(plan, first, fails, mayGoOn);
-  if (smallest !== undefined)
-    return { ...shrunk, isMinimal: shrunk.isMinimal && !signal.aborted, run: smallest };
-  throw giveUp(runs);
-}
-
-function outOfBudget(budgetMs: number): UsageError {
-  return new UsageError({
-    code: 'budget-too-small',
-    what: `The violation did not come back within the budget of ${budgetMs / 1000} s.`,
-    why: 'On real servers each try is a whole run.',
-    next: 'Raise --budget.',
-  });
-}
-
-function notRepeatable(runs: number): UsageError {
-  return new UsageError({
-    code: 'not-repeatable',
-    what: `The violation did not come back in ${counted(runs, 'run')} of the plan.`,
-    why: 'On real servers the same plan leads to another interleaving each time.',
-    next: 'Use a run with a violation that comes back more often.',
-  });
 }

@@ -16,11 +16,11 @@ import type { RunResult } from '../../harness/doors/basics.ts';
 export interface TestFileOptions {
   readonly world?: 'simulation' | 'process' | 'namespace' | 'container';
   /**
-   * A stored `plan.json`, which runs in place of drawn ones. Of the other options, only `world`, `times`, `out` and `verbose` go
+   * The folder `regression` of a shrunk run, or another stored run or `plan.json`. It runs in place of drawn plans. Of the other options, only `world`, `times`, `out` and `verbose` go
    * with it.
    */
   readonly plan?: string | URL;
-  /** With `plan`: the number of runs on real nodes. Default: 1. */
+  /** With `plan`: the number of runs on real nodes. Default: as for `umpire replay`. */
   readonly times?: number;
   readonly workload?: string | readonly string[];
   readonly nemesis?: string | readonly string[];

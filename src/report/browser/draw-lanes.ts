@@ -39,7 +39,7 @@ export function drawFaults(scene: Scene): void {
     scene,
     layout.faults,
     'Faults',
-    'dashed: requested · hatched: in effect · outline: healed, being verified',
+    'dashed: being injected · hatched: in effect · outline: healed, being verified',
   );
   const { from, to } = scene.view;
   const isVisible = (fault: PayloadFault): boolean =>

@@ -92,7 +92,9 @@ export function drawLosses(scene: Scene): void {
     scene,
     panel,
     'Lost writes',
-    view.isFitted ? loss.text : `${times.length} were acknowledged in this window`,
+    view.isFitted
+      ? loss.text
+      : `${times.length} ${times.length === 1 ? 'was' : 'were'} acknowledged in this window`,
   );
   const counts = new Map<number, number>();
   for (const time of times) {

@@ -3,6 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
+import { mentionsOf } from '../../harness/doors/basics.ts';
 import { formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { faultText } from './scene.ts';
@@ -11,7 +12,7 @@ const LINES_AROUND = 60;
 const MORE_LINES = 500;
 
 /** Faults and findings stand between the lines. They belong to no node, so that every filter keeps them. */
-type Row = PayloadLine & { readonly kind?: 'fault' | 'out' };
+type Row = PayloadLine & { readonly kind?: 'fault' | 'out'; readonly isExample?: boolean };
 
 export class Logs {
   readonly #root: HTMLElement;
@@ -31,10 +32,12 @@ export class Logs {
     const steps = payload.marks
       .filter(({ isLogged }) => !isLogged || payload.output.length === 0)
       .map((mark) => ({ ...mark, level: 'step' }));
-    const lines = [...payload.output, ...steps];
+    const lines = [...markedLines(payload), ...steps];
     this.#rows = [...lines, ...landmarks(payload)].sort((a, b) => a.time - b.time);
-    const nodes = [...new Set(lines.map(({ node }) => node))].sort((a, b) => a - b);
-    this.#node.append(...nodes.map((node) => new Option(nameOf(node), String(node))));
+    const choices = new Map(
+      lines.toSorted((a, b) => a.node - b.node).map((line) => [keyOf(line), nameOf(line)]),
+    );
+    this.#node.append(...Array.from(choices, ([key, name]) => new Option(name, key)));
     const hasDebug = lines.some(({ level }) => level === 'debug');
     (this.#debug.parentElement as HTMLElement).hidden = !hasDebug;
     root.hidden = lines.length === 0;
@@ -51,9 +54,9 @@ export class Logs {
     (this.#root.querySelector('output') as HTMLElement).textContent = formatTime(moment);
     const chosen = this.#node.value;
     const rows = this.#rows.filter(
-      ({ node, level, kind }) =>
-        (kind !== undefined || chosen === '' || chosen === String(node)) &&
-        (level !== 'debug' || this.#debug.checked),
+      (row) =>
+        (row.kind !== undefined || chosen === '' || chosen === keyOf(row)) &&
+        (row.level !== 'debug' || this.#debug.checked),
     );
     const next = firstIndex(rows.length, (at) => (rows[at] as Row).time > moment);
     this.#box.replaceChildren(
@@ -66,19 +69,47 @@ export class Logs {
   }
 }
 
-const nameOf = (node: number): string => (node === 0 ? 'test' : `${nodeWord()} ${node}`);
+const keyOf = ({ node, source }: Row): string => source ?? String(node);
 
-function landmarks({ faults, anomalies, main, certainty }: Payload): Row[] {
+const nameOf = ({ node, source = 'test' }: Row): string =>
+  node === 0 ? source : `${nodeWord()} ${node}`;
+
+export function markedLines({ output, example }: Payload): readonly Row[] {
+  const marked =
+    example &&
+    mentionsOf(example, output, ({ time, text, fields = '' }) => [time, `${text} ${fields}`]);
+  return output.map((line) => (marked?.has(line) ? { ...line, isExample: true } : line));
+}
+
+/** The call of the example, and the moment at which the violation shows. The headline has its words. */
+export function violationRows({
+  anomalies,
+  main,
+  example,
+}: Payload): { time: number; kind: 'out'; text: string }[] {
+  const { time, property } = anomalies[main] ?? {};
+  const call = example && {
+    time: example.from,
+    kind: 'out' as const,
+    text: `The example begins: ${example.text}`,
+  };
+  return [
+    call ?? [],
+    time === undefined ? [] : { time, kind: 'out' as const, text: `✕ ${property}` },
+  ].flat();
+}
+
+function landmarks(payload: Payload): Row[] {
+  const { faults, certainty } = payload;
   const row = (kind: 'fault' | 'out', time: number | null, text: string): Row[] =>
     time === null ? [] : [{ kind, time, node: 0, text }];
-  const anomaly = anomalies[main];
   return [
     ...faults.flatMap((fault) => [
-      ...row('fault', fault.applied, `${faultText(fault)} begins`),
+      ...row('fault', fault.begun, `${faultText(fault)} begins`),
       ...row('fault', fault.healed, `${faultText(fault)} ends`),
     ]),
     ...row('out', certainty?.time ?? null, 'The violation is certain from here on.'),
-    ...row('out', anomaly?.time ?? null, `${anomaly?.property}: ${anomaly?.message}`),
+    ...violationRows(payload).map((one) => ({ ...one, node: 0 })),
   ];
 }
 
@@ -88,7 +119,7 @@ function nearest(rows: readonly Row[], side: 'earlier' | 'later', count: number)
     side === 'later'
       ? [rows.slice(0, count), rows.slice(count)]
       : [rows.slice(-count), rows.slice(0, -count)];
-  const elements = shown.flatMap((row) => lineElements(row, nameOf(row.node)));
+  const elements = shown.flatMap((row) => lineElements(row, nameOf(row)));
   if (rest.length === 0) return elements;
   const more = make('button', counted(rest.length, `${side} line`));
   more.addEventListener('click', () => more.replaceWith(...nearest(rest, side, MORE_LINES)));
@@ -104,6 +135,7 @@ export function lineElements(row: Row, name: string): HTMLElement[] {
   if (fields) line.append(' ', make('small', fields));
   line.dataset.kind = kind ?? '';
   line.dataset.level = level ?? '';
+  line.classList.toggle('example', row.isExample === true);
   if (omitted === undefined) return [line];
   return [make('p', make('i', `… ${counted(omitted, 'line')} of ${name} left out`)), line];
 }

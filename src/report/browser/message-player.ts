@@ -3,12 +3,14 @@ import { firstIndex } from '../../base/search.ts';
 import {
   type Endpoint,
   type MessageTrace,
+  mentionsOf,
   TEST_ENDPOINT,
   type TracedMessage,
+  wordsOfMessage,
 } from '../../harness/doors/basics.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
-import { lineElements, logBox, make, scrollToMarks } from './logs.ts';
+import { lineElements, logBox, make, markedLines, scrollToMarks, violationRows } from './logs.ts';
 import { arrangeColumns, isOfTest } from './message-layout.ts';
 import { drawMoment, type Moment } from './message-stage.ts';
 import { Playback, prefersReducedMotion } from './playback.ts';
@@ -27,6 +29,7 @@ interface Row {
   readonly time: number;
   readonly kind: '' | 'late' | 'lost' | 'fault' | 'out';
   readonly text: string;
+  readonly isExample?: boolean;
 }
 
 export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: MessageTrace): void {
@@ -34,15 +37,18 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   const { payload } = scene;
   const { fromUs, toUs, nodeNames } = trace;
   const anomaly = payload.anomalies[payload.main];
-  const violationUs = Math.min(toUs, (anomaly?.time ?? Infinity) / 1000);
+  const violationUs = Math.min(
+    toUs,
+    Math.min(anomaly?.time ?? Infinity, payload.example?.to ?? Infinity) / 1000,
+  );
   const faultsUs = payload.faults
     .map(({ applied }) => (applied ?? Infinity) / 1000)
     .filter((us) => us < violationUs);
   const causeUs = Math.max(violationUs - LONGEST_US, ...faultsUs) - LEAD_US;
   const startUs = Math.max(fromUs, Math.min(causeUs, violationUs - SLOW.beforeUs));
-  const output = payload.output.filter(({ level }) => level !== 'debug');
+  const output = markedLines(payload).filter(({ level }) => level !== 'debug');
   const outputElements = (line: PayloadLine): HTMLElement[] =>
-    lineElements(line, nodeNames[line.node - 1] ?? TEST_ENDPOINT);
+    lineElements(line, nodeNames[line.node - 1] ?? line.source ?? TEST_ENDPOINT);
   const hasPrograms = trace.messages.some(({ from }) => from === TEST_ENDPOINT);
   const slider = find<HTMLInputElement>('[type=range]');
   const choice = find<HTMLSelectElement>('select');
@@ -127,7 +133,10 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   for (const button of root.querySelectorAll<HTMLButtonElement>('[name=earlier], [name=later]')) {
     button.addEventListener('click', () => {
       const stopsUs = rows
-        .filter(({ kind }) => button.value === 'any' || (kind !== '' && kind !== 'late'))
+        .filter(
+          ({ kind, isExample }) =>
+            button.value === 'any' || isExample || (kind !== '' && kind !== 'late'),
+        )
         .map(({ time }) => time / 1000);
       if (button.name === 'earlier') stopAt(stopsUs.findLast((us) => us < nowUs) ?? fromUs);
       else stopAt(stopsUs.find((us) => us > nowUs) ?? toUs);
@@ -146,30 +155,35 @@ export function playMessages(root: HTMLDetailsElement, scene: Scene, trace: Mess
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 }
 
-function listRows({ faults, anomalies, main }: Payload, trace: MessageTrace): readonly Row[] {
+function listRows(payload: Payload, trace: MessageTrace): readonly Row[] {
+  const { faults, example } = payload;
+  const marked = example && mentionsOf(example, trace.messages, wordsOfMessage);
   const name = (end: Endpoint): string =>
     typeof end === 'number' ? (trace.nodeNames[end - 1] ?? '') : end;
   const row = (time: number, kind: Row['kind'], text: string): Row => ({ time, kind, text });
-  const rows = trace.messages.map(({ from, to, text, detail = '', sentUs, arrivedUs }): Row => {
+  const rowOf = ({ from, to, text, detail = '', sentUs, arrivedUs }: TracedMessage): Row => {
     const words = `${name(from)} → ${name(to)}  ${text} ${detail}`.trimEnd();
     if (arrivedUs === null) return row(sentUs * 1000, 'lost', `${words} (never arrived)`);
     if (arrivedUs - sentUs < LATE_US) return row(sentUs * 1000, '', words);
     const duration = formatDuration((arrivedUs - sentUs) * 1000);
     return row(sentUs * 1000, 'late', `${words} (took ${duration})`);
-  });
-  for (const { kind, nodes, applied, verified, healed, evidence } of faults) {
+  };
+  const rows = trace.messages.map(
+    (one): Row => ({ ...rowOf(one), isExample: marked?.has(one) === true }),
+  );
+  for (const { kind, nodes, begun, verified, healed, evidence } of faults) {
     const fault = nodes.length === 0 ? kind : `${kind} of ${nodes.map(name).join(', ')}`;
-    if (applied !== null) rows.push(row(applied, 'fault', `${fault} begins`));
+    if (begun !== null) rows.push(row(begun, 'fault', `${fault} begins`));
     if (verified !== null) rows.push(row(verified, 'fault', `${fault} is verified: ${evidence}`));
     if (healed !== null) rows.push(row(healed, 'fault', `${fault} ends`));
   }
-  const anomaly = anomalies[main];
-  if (anomaly !== undefined) rows.push(row(anomaly.time, 'out', anomaly.message));
+  rows.push(...violationRows(payload));
   return rows.filter(({ time }) => time <= trace.toUs * 1000).sort((a, b) => a.time - b.time);
 }
 
-function rowElements({ time, kind, text }: Row): HTMLElement[] {
+function rowElements({ time, kind, text, isExample = false }: Row): HTMLElement[] {
   const row = make('p', make('time', formatTime(time)), ` ${text}`);
   row.dataset.kind = kind;
+  row.classList.toggle('example', isExample);
   return [row];
 }

@@ -26,13 +26,19 @@ export type Protocol = (listener: Listener) => readonly [requests: Parser, repli
 
 /** Without `ping`, its port has to accept connections. `port` is for where it has an address of its own. */
 export interface ServiceDescription
-  extends Pick<SteppedProgram, 'port' | 'program' | 'ping' | 'prepare'> {
+  extends Pick<SteppedProgram, 'port' | 'program' | 'ping' | 'prepare' | 'openScript'> {
   readonly image: string | undefined;
   /** Present for a real server that can run on the simulated clock. Any other service is simulated as a Node program. */
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
   urlOf(at: HostAndPort): string;
 }
+
+/** The beginning of an `openScript`. The server works on a copy, so that the kept data stays as it is. */
+export const COPY_DATA = `copy=$(mktemp -d)
+trap 'stop >/dev/null 2>&1 || :; rm -rf "$copy"' EXIT
+trap exit HUP INT TERM
+cp -R "$(dirname "$0")/data" "$copy/data"`;
 
 /** Follows one connection. */
 export function readerOf(protocol: Protocol | undefined): ReadChunk {

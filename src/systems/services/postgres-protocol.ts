@@ -1,9 +1,12 @@
-/** As much of PostgreSQL's protocol (version 3) as is needed to name statements and to recognize a commit. */
+/** As much of PostgreSQL's protocol (version 3) as is needed to name statements and rows, and to recognize a commit. */
+import { isUtf8 } from 'node:buffer';
 import { type Parser, viewOf, type Want } from '../../harness/doors/basics.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer message is skipped. */
 const HEAD_BYTES = 4096;
+/** The trace shows so many rows of a result. */
+const ROWS_MAX = 10;
 const VERSION = 3;
 /** These statements change no data, unless they have a sign of a write or call a function. */
 const READ =
@@ -40,27 +43,39 @@ const textsOf = (body: Buffer): string[] =>
     .split('\0')
     .map((text) => text.trim());
 
-/** The values of a message Bind, as far as its head has them. */
-function parametersOf(body: Buffer): Record<string, string> {
-  const values: Record<string, string> = {};
-  const countAt = (at: number): number => (at + 2 <= body.length ? body.readUInt16BE(at) : 0);
-  const formatsAt = body.indexOf(0, body.indexOf(0) + 1) + 1;
-  const valuesAt = formatsAt + 2 + 2 * countAt(formatsAt);
-  for (
-    let [number, at] = [1, valuesAt + 2];
-    number <= countAt(valuesAt) && at + 4 <= body.length;
-    number++
-  ) {
+const countIn = (body: Buffer, at: number): number =>
+  at + 2 <= body.length ? body.readUInt16BE(at) : 0;
+
+/** A list of values that begins with its length, as far as the head of its message has them. */
+function valuesIn(
+  body: Buffer,
+  from: number,
+  isBinary: (index: number, bytes: Buffer) => boolean,
+): string[] {
+  const values: string[] = [];
+  for (let at = from + 2; values.length < countIn(body, from) && at + 4 <= body.length; ) {
     const sizeBytes = body.readInt32BE(at);
     const bytes = body.subarray(at + 4, at + 4 + Math.max(0, sizeBytes));
-    // One format applies to all values, and none means text.
-    const isBinary = countAt(formatsAt + 2 * Math.min(number, countAt(formatsAt))) === 1;
-    values[`$${number}`] =
-      sizeBytes < 0 ? 'NULL' : isBinary ? `\\x${bytes.toString('hex')}` : bytes.toString();
+    const text = isBinary(values.length, bytes) ? `\\x${bytes.toString('hex')}` : bytes.toString();
+    values.push(sizeBytes < 0 ? 'NULL' : text);
     at += 4 + bytes.length;
   }
   return values;
 }
+
+function parametersOf(bind: Buffer): Record<string, string> {
+  const formatsAt = bind.indexOf(0, bind.indexOf(0) + 1) + 1;
+  const formats = countIn(bind, formatsAt);
+  // One format applies to all values, and none means text.
+  const isBinary = (index: number): boolean =>
+    countIn(bind, formatsAt + 2 * Math.min(index + 1, formats)) === 1;
+  const values = valuesIn(bind, formatsAt + 2 + 2 * formats, isBinary);
+  return Object.fromEntries(values.map((value, index) => [`$${index + 1}`, value]));
+}
+
+/** The server does not repeat the format of a prepared statement, so the bytes have to show it. */
+const rowOf = (body: Buffer): string =>
+  `(${valuesIn(body, 0, (_, bytes) => bytes.includes(0) || !isUtf8(bytes)).join(', ')})`;
 
 /** One field of a message ErrorResponse. */
 export const errorField = (body: Buffer, code: string): string | undefined =>
@@ -115,18 +130,22 @@ export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
 
   function* replies(): Parser {
     let [tag, hasFailed, hasCommitted] = ['', false, false];
+    const rows: string[] = [];
     while (isInStep) {
       const type = String.fromCharCode(...(yield { take: 1 }));
       isInStep &&= !asksEncryption || type === 'N';
       if (asksEncryption) continue;
       const body = yield* readBody();
-      if (type === 'E') {
+      if (type === 'D') {
+        if (rows.length <= ROWS_MAX) rows.push(rows.length < ROWS_MAX ? rowOf(body) : '…');
+      } else if (type === 'E') {
         hasFailed = true;
+        rows.length = 0;
         message(`ERROR ${errorField(body, 'C')}: ${errorField(body, 'M')}`);
       } else if (type === 'C') {
         [tag = ''] = textsOf(body);
         hasCommitted ||= tag === 'COMMIT' || tag === 'PREPARE TRANSACTION';
-        message(tag);
+        message(tag, rows.length === 0 ? {} : { rows: rows.splice(0).join(' ') });
       } else if (type === 'Z') {
         const write = unanswered.shift();
         // A procedure can commit before it fails.

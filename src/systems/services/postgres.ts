@@ -2,7 +2,9 @@
 import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { MOUNT } from '../../harness/doors/running.ts';
+import { shellWord } from '../../harness/doors/store.ts';
 import type { SimulatedServer } from './controls.ts';
+import { COPY_DATA } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { runScript } from './postgres-script.ts';
 import {
@@ -54,6 +56,19 @@ postgres -k '' "$@" &
 trap 'kill -INT $!; wait $!; exit' TERM
 wait $!`;
 
+/** PostgreSQL refuses to run as root. */
+const openScript = (
+  database: string,
+): string => `# Opens the kept data with psql, which gets the arguments of this script.
+${FIND}
+stop() { $as pg_ctl -D "$copy/data/main" -m immediate stop; }
+${COPY_DATA}
+rm -f "$copy/data/main/postmaster.pid"
+chmod -R go= "$copy"
+if [ "$(id -u)" = 0 ]; then chown -R nobody "$copy"; as='setpriv --reuid nobody --clear-groups'; fi
+(cd "$copy"; $as pg_ctl -D data/main -o "-k $copy -h ''" -l log -s -w start || { cat log >&2; exit 1; })
+PGDATABASE=${shellWord(database)} psql -h "$copy" -U postgres "$@"`;
+
 /**
  * A real PostgreSQL server beside the system under test. User and database are `postgres`, and any password is accepted.
  *
@@ -85,6 +100,7 @@ export function postgres(
     }),
     urlOf: ({ host, port }) =>
       `postgres://postgres@${host}:${port}/${encodeURIComponent(database)}`,
+    openScript: () => openScript(database),
     ping: (at) => runScript(at, ''),
     async prepare(at) {
       database = await runScript(at, schema).catch((cause: Error) => {

@@ -1,4 +1,6 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import {
   diskSetting,
@@ -17,6 +19,7 @@ import {
   roundTripMs,
 } from '../../harness/doors/running.ts';
 import { awaitServing } from '../../harness/doors/simulation.ts';
+import { keepServiceData, makeTemporaryFolder } from '../../harness/doors/store.ts';
 import { makeImageWorld } from '../../jobs/doors/tasks.ts';
 import { type Protocol, readerOf, type ServiceDescription } from './description.ts';
 
@@ -71,10 +74,19 @@ export async function startService(
     await new Promise((ended) =>
       world.inject({ action: 'kill', node: 1, graceMs: STOP_MS }, ended),
     );
-    await unlessFailed((done) => world.stop((_, error) => done(error)));
+    const { keptIn, name } = run;
+    const left = keptIn && makeTemporaryFolder('umpire-service-');
+    if (left) world.leaveFilesIn(left);
+    try {
+      await unlessFailed((done) => world.stop((_, error) => done(error)));
+      if (left)
+        keepServiceData(join(left, '1/data'), join(keptIn, name), description.openScript?.());
+    } finally {
+      if (left) rmSync(left, { recursive: true, force: true });
+    }
   };
   try {
-    world.output.onLine = run.print;
+    world.output.onLine = (line) => run.print(line);
     if (run.cluster[diskSetting(run.name)] === 1) world.expect(['power-loss']);
     await unlessFailed((done) => world.start(done));
     await unlessFailed((done) =>

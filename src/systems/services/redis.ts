@@ -3,6 +3,7 @@ import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { askText, MOUNT } from '../../harness/doors/running.ts';
 import type { SimulatedServer } from './controls.ts';
+import { COPY_DATA } from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';
 import {
   COMMON_RULES,
@@ -36,6 +37,19 @@ for file in appendonly.aof appendonlydir/*.manifest; do [ ! -e "$file" ] || echo
 [ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec $name-server ../redis.conf --jemalloc-bg-thread no
 exec $name-server ../redis.conf`;
 
+const OPEN = `# Opens the kept data with redis-cli, which gets the arguments of this script.
+${FIND}
+stop() { kill -9 $server; wait; }
+${COPY_DATA}
+if ls "$copy/data" | grep -q appendonly; then log=yes; else log=no; fi
+$name-server --port 0 --unixsocket "$copy/socket" --dir "$copy/data" --appendonly $log >"$copy/log" &
+server=$!
+until $name-cli -s "$copy/socket" ping 2>/dev/null | grep -q PONG; do
+  kill -0 $server 2>/dev/null || { cat "$copy/log" >&2; exit 1; }
+  sleep 0.1
+done
+$name-cli -s "$copy/socket" "$@"`;
+
 /**
  * A real Redis server beside the system under test. If the host has only Valkey, that runs.
  *
@@ -62,6 +76,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
         files: { 'redis.conf': lines.join('') },
       };
     },
+    openScript: () => OPEN,
     urlOf: ({ host, port }) => `redis://${host}:${port}`,
     async ping({ host, port }) {
       const answer = await askText(host, port, 'PING\r\nQUIT\r\n');

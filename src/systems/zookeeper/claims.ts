@@ -83,9 +83,9 @@ const cp: RunClaim = {
     majorityAcks: 'no majority acknowledged a write during a partition',
   },
   evidence: (sum) =>
-    `${counted(sum('linearizable'), 'checked operation')} were linearizable; sides without a quorum acknowledged ` +
-    `${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}, and quorums acknowledged ${formatCount(sum('majorityAcks'))}; ` +
-    `${formatCount(sum('staleReads'))} of ${counted(sum('reads'), 'read request')} (an operation may send several) were stale, as ZooKeeper allows`,
+    `${counted(sum('linearizable'), 'checked operation')} were linearizable. In partitions, sides without a quorum acknowledged ` +
+    `${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}, and quorums acknowledged ${formatCount(sum('majorityAcks'))}. ` +
+    `ZooKeeper allows stale reads, and ${formatCount(sum('staleReads'))} of ${formatCount(sum('reads'))} were stale`,
   share: (sum) =>
     `${counted(sum('linearizable'), 'operation')}, ${formatCount(sum('minorityAcks'))} of ${counted(sum('minorityWrites'), 'write')}`,
 };
@@ -99,8 +99,8 @@ const noSplitBrain: RunClaim = {
     evenSplits: 'no ensemble was split evenly for as long as an election',
   },
   evidence: (sum) =>
-    `${counted(sum('leaderChanges'), 'change')} of leader and ${counted(sum('evenSplits'), 'even split')}; ` +
-    `each of ${counted(sum('epochs'), 'epoch')} had one leader, made by a quorum`,
+    `Each of ${counted(sum('epochs'), 'epoch')} had one leader, which a quorum had elected. ` +
+    `The runs had ${counted(sum('leaderChanges'), 'change')} of leader and ${counted(sum('evenSplits'), 'even split')}`,
   share: (sum) =>
     `${formatCount(sum('leaderChanges'))} of the changes, ${formatCount(sum('evenSplits'))} of the splits`,
 };
@@ -214,10 +214,21 @@ function judgeEvenSizes({ tolerance, worlds, isShort }: ClaimEvidence): Finding 
     return { verdict: 'not-exercised', sentence };
   }
   const sizes = [...new Set(worlds.flatMap(sizesOf))].sort((a, b) => a - b);
+  const words = (source: string, own = sizesOf(source)): string => {
+    const limits = limitsOf(source, own);
+    const groups = [...new Set(limits)].map((limit = 0) => {
+      const alike = own.filter((_, index) => limits[index] === limit);
+      return `${alike.join(' and ')} servers ${alike.length === 2 ? 'both ' : ''}tolerate ${counted(limit, 'crash', 'crashes')}`;
+    });
+    return groups.join(', and ');
+  };
+  const predicted = words('model', sizes);
   const observed = worlds.map((world) => {
+    if (words(world) !== words('model', sizesOf(world)))
+      return `${placeOf(world)}, ${words(world)}`;
     const own =
-      sizesOf(world).length < sizes.length ? ` (${sizesOf(world).join(' and ')} servers)` : '';
-    return `${limitsOf(world).join(', ')} ${placeOf(world)}${own}`;
+      sizesOf(world).length < sizes.length ? ` for ${sizesOf(world).join(' and ')} servers` : '';
+    return `the runs ${placeOf(world)} show the same${own}`;
   });
   // The sizes come in pairs of 2n−1 and 2n. Agreement with the model alone does not make a pair equal.
   const areEqual = worlds.every((world) =>
@@ -225,9 +236,7 @@ function judgeEvenSizes({ tolerance, worlds, isShort }: ClaimEvidence): Finding 
   );
   return {
     verdict: areEqual ? 'pass' : 'violation',
-    sentence:
-      `The model predicts that ${sizes.join(', ')} servers tolerate ${limitsOf('model', sizes).join(', ')} crashes; ` +
-      `observed: ${observed.join(', and ')}.`,
+    sentence: `The model predicts that ${predicted}. ${sentenceCase(observed.join(', and '))}.`,
   };
 }
 

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
 import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
 import { shrinkSlowly, signatureOf } from '../../../src/harness/shrink/shrink.ts';
+import { toldOf } from '../../support/harness/told.ts';
 import { planSimulator, simulatorOf, workloadIn } from '../../support/programs/test-files.ts';
 import { ECHOES, LISTS } from '../../support/stacks/run.ts';
 
@@ -37,14 +38,14 @@ test('a correct client passes all phases, and the verdict says what met traffic'
 });
 
 test.each([
-  ['deaf', /^Unavailable: node \d stopped answering at .*, after db-/],
-  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .*, (after|just before) db-/],
+  ['deaf', /^Unavailable: node \d stopped answering at .* db-/],
+  ['forgets-calls', /^Unavailable: a call of echo to node \d began at .* never ended.* db-/],
   ['keeps-bytes', /a reply is wrong/],
   ['whole-chunks', /a reply is wrong/],
   ['ignores-end', /^Unavailable: node \d stopped answering/],
   ['gives-up', /^Unavailable: node \d stopped answering/],
 ])('the default run finds the bug %s', async (name, sentence) => {
-  expect((await runOf(name)).result.sentence).toMatch(sentence);
+  expect(toldOf((await runOf(name)).result)).toMatch(sentence);
 });
 
 test('a pause lasts until the lease of its victim has expired', async () => {
@@ -61,15 +62,12 @@ test('a pause lasts until the lease of its victim has expired', async () => {
 test.each([
   [
     'cured',
-    /^Unavailable: node 1 stopped answering at .*, after db-reset of node 1 .* no fault was open after \d/,
+    /^Unavailable: node 1 stopped answering at .* no fault was open after \d.* db-reset of node 1 /,
   ],
-  [
-    'hanging',
-    /^Unavailable: a call of echo .* (after|just before) db-lose-reply .* mayHang: \['echo'\]/,
-  ],
+  ['hanging', /^Unavailable: a call of echo .* mayHang: \['echo'\].* db-lose-reply /],
   ['must-end', /^Unavailable: a call of echo/],
 ])('%s is stuck', async (name, sentence) => {
-  expect((await runOf(name, { timeLimitMs: 3000 })).result.sentence).toMatch(sentence);
+  expect(toldOf((await runOf(name, { timeLimitMs: 3000 })).result)).toMatch(sentence);
 });
 
 test.each([

@@ -43,7 +43,7 @@ test('a check that asserts gets the operation at which it begins to fail', async
 
 test('a write that a later restart repeats names that restart', async () => {
   const { reasons } = await runOf('repeats-at-start', ['kill'], SHORT);
-  expect(reasons[1]).toMatch(/open: kill of node 1/);
+  expect(reasons[2]).toMatch(/node 1 met .*kill/);
 });
 
 test('each kind of anomaly is counted, and the checker says what it checks', async () => {

@@ -1,6 +1,7 @@
 /** What a verdict says about answers that are missing or late. */
 import { expect, test } from 'vitest';
 import { simulateRow } from '../../support/controls/run.ts';
+import { toldOf } from '../../support/harness/told.ts';
 
 const QUIET = { hasNoFaults: true, timeLimitMs: 3000, members: { progressMs: 8000 } };
 const restart = (fault, more) => ({ ...QUIET, script: [{ fault, afterMs: 4000, ...more }] });
@@ -10,7 +11,7 @@ test.each([
   [
     { system: 'register', sabotage: throwing(), ...QUIET },
     'violation',
-    /^Unavailable: node 2 never answered: none of \d+ calls .* × \w+: sabotage/,
+    /^Unavailable: node 2 never answered a call\W+none of \d+ calls .* × \w+: sabotage/,
   ],
   [
     {
@@ -19,7 +20,7 @@ test.each([
       ...restart('kill', { target: 2 }),
     },
     'violation',
-    /^Unavailable: node 2 stopped serving write at .*, after kill of node 2 .* × write: sabotage/,
+    /^Unavailable: node 2 stopped serving write at .* × write: sabotage.* kill of node 2 /,
   ],
   [
     { system: 'register', sabotage: throwing({ f: 'read' }), ...QUIET },
@@ -59,7 +60,7 @@ test.each([
   [
     { system: 'register', hangingOpens: 1000, ...QUIET },
     'violation',
-    /node 2 never answered: .*NotConnected \(`open` had not ended\)/,
+    /node 2 never answered a call.*NotConnected \(`open` had not ended\)/,
   ],
   [
     { system: 'set', workMs: 4000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
@@ -72,10 +73,8 @@ test.each([
     /^Undecided: the service was still starting 300 s after fault s1 \(db-kill\)/,
   ],
 ])('%j has the verdict %s', async (row, verdict, sentence) => {
-  expect(await simulateRow(row)).toMatchObject({
-    verdict,
-    sentence: expect.stringMatching(sentence),
-  });
+  const result = await simulateRow(row);
+  expect([result.verdict, toldOf(result)]).toEqual([verdict, expect.stringMatching(sentence)]);
 });
 
 test('a backlog that ends leaves only the true losses', async () => {

@@ -6,6 +6,7 @@ import { judgeMany } from '../../../src/jobs/runs/many-runs.ts';
 import { goalsReached } from '../../../src/jobs/runs/tally.ts';
 import { planSimulator, simulatorOf } from '../../support/programs/test-files.ts';
 import { written } from '../../support/programs/written.ts';
+import { toldOf } from '../../support/harness/told.ts';
 
 const FILE = join(import.meta.dirname, '../../support/programs/modules/umpire.mjs');
 
@@ -45,14 +46,14 @@ test.each([
   ['misspelt', /^The run proves nothing: .*exports no operation ad\. It has: add, /],
   [
     'assert',
-    /^Assertion broken: always\("the list is short"\) is false on node 1 at .* \(counter.ts:20\): {"count":5}/,
+    /^Assertion broken: always\("the list is short"\) is false on node 1 at .* \(counter.ts:20\) · {"count":5}/,
   ],
   ['negative', /^Assertion broken: unreachable\("a negative value"\) is reached on node 1/],
   ['lag', /^Acknowledged write lost/],
   ['settles', /^\d checks, 0 violations/],
   ['loses', /^Acknowledged write lost: 1 of /],
 ])('the workload %s ends as it should', async (name, sentence) => {
-  expect((await runOf(name)).result.sentence).toMatch(sentence);
+  expect(toldOf((await runOf(name)).result)).toMatch(sentence);
 });
 
 test('a call that never ends is found, also if another node is killed later', async () => {

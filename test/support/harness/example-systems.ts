@@ -7,6 +7,7 @@ import { whyNoFuse } from '../../../src/harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../../../src/harness/world/namespace/enter.ts';
 import { commandLineArguments } from '../cli/programs.ts';
 import { decidedResult } from './decided.ts';
+import { toldOf } from './told.ts';
 
 export interface ExampleSystem {
   /** In examples/systems, without its ending. */
@@ -20,7 +21,7 @@ export interface ExampleSystem {
   readonly needsNamespaces?: true;
   readonly needsFuse?: true;
   readonly verdict: 'pass' | 'violation';
-  /** Part of the first sentence of the report. */
+  /** Part of the first lines of the report. */
   readonly says: RegExp;
 }
 
@@ -46,7 +47,7 @@ const powerLoss = {
   needsNamespaces: true,
   needsFuse: true,
 } as const;
-const givesTwice = { verdict: 'violation', says: /the id \d+ was returned twice: / } as const;
+const givesTwice = { verdict: 'violation', says: /the id \d+ was returned twice/ } as const;
 const passes = { verdict: 'pass', says: /^\d+ checks, 0 violations/ } as const;
 const loses = { verdict: 'violation', says: /\blost\b/ } as const;
 const isolated = { seed: '1', needsNamespaces: true } as const;
@@ -203,6 +204,6 @@ async function runOnce(
     output += String(chunk);
   });
   await new Promise((ended) => child.once('close', ended));
-  const { verdict, sentence } = JSON.parse(output) as ExampleRun;
-  return { verdict, sentence };
+  const { verdict, sentence, reasons = [] } = JSON.parse(output);
+  return { verdict, sentence: toldOf({ verdict, sentence, reasons }) };
 }

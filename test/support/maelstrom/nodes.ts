@@ -149,34 +149,34 @@ export const pairs: readonly Pair[] = [
     workload: 'unique-ids',
     right: generating(true),
     wrong: generating(false),
-    sentence: /^Duplicate: the id \d+ was returned twice: generate by client \d of n\d at/,
+    sentence: /^Duplicate: the id \d+ was returned twice\W+generate by client \d of n\d at/,
   },
   {
     workload: 'g-set',
     right: gossiping(asValue),
     wrong: gossiping(asValue, false),
     sentence:
-      /^Acknowledged write lost: n\d does not have \d+ in its last read, at .* though n\d had answered add/,
+      /^Acknowledged write lost: n\d does not have \d+ in its last read, at [\s\S]*though n\d had answered add/,
   },
   {
     workload: 'g-counter',
     right: counting(Math.max),
     wrong: counting((mine, theirs) => mine + theirs),
     sentence:
-      /^Wrong answer: read by the final reader of n\d .* got \d+ from n\d; the acknowledged adds make \d+/,
+      /^Wrong answer: read by the final reader of n\d .* got \d+ from n\d\W+the acknowledged adds make \d+/,
   },
   {
     workload: 'pn-counter',
     right: counting((_, theirs) => theirs),
     wrong: counting(Math.max),
     sentence:
-      /^Wrong answer: read by the final reader of n\d .* got -?\d+ from n\d; the acknowledged adds make/,
+      /^Wrong answer: read by the final reader of n\d .* got -?\d+ from n\d\W+the acknowledged adds make/,
   },
   {
     workload: 'lin-kv',
     right: proxyTo('lin-kv'),
     wrong: proxyTo('seq-kv'),
-    sentence: /client \d of n\d on \d, .* fits no order of the operations/,
+    sentence: /client \d of n\d on \d, [\s\S]*fits no order of the operations/,
   },
   {
     workload: 'txn-list-append',

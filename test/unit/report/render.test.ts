@@ -91,7 +91,9 @@ describe('report page', () => {
     const page = renderPortfolioReport({ ...input, name: 'main job', failures, job });
     expect(page).toContain('<title>Acknowledged write lost: main job</title>');
     const banner = page.slice(page.indexOf('<main>'), page.indexOf('id="story"'));
-    expect(banner.match(/Acknowledged write lost:/g)).toHaveLength(2);
+    // The sentence of the first group stands once, in the story below.
+    expect(banner.match(/Acknowledged write lost:/g)).toHaveLength(1);
+    expect(banner).toContain('<b>Acknowledged write lost</b>');
     for (const text of ['5eed-0001@9f3c1a', '"shrunk/a/report.html"', '3 runs', '&lt;Split&gt;'])
       expect(banner).toContain(text);
     expect(banner).not.toContain('repeated');

@@ -23,7 +23,7 @@ export function declareReplay(program: Command, act: Act): void {
     )
     .option(
       '--times <count>',
-      'how many times on real servers; default: 10 after a violation, up to 10 for a seed, else 1',
+      'how many times on real servers; default: up to 10 in a minute after a violation, up to 10 for a seed, else 1',
     )
     .option('--logs', 'print the lines of all nodes, each with its time and node')
     .option(

@@ -13,7 +13,11 @@ import type { ShrinkOptions } from './shrink-command.ts';
 export function declareShrink(program: Command, act: Act): void {
   takingSeed(output(program.command('shrink')), 'or a run directory or a plan.json')
     .description('find the smallest plan that still fails in the same way')
-    .option('--budget <duration>', 'time limit')
+    .option('--budget <duration>', 'time limit; default: 1m in simulation, 5m on real nodes')
+    .option(
+      '--world <name>',
+      'for a test file; default: the simulation if it fails there, else where it ran',
+    )
     .option(...trustOption)
     .action((run: string, words: string[], options: ShrinkOptions & OutputOptions) =>
       act(

@@ -1,7 +1,8 @@
 /** `umpire shrink`. */
+import { worldNames } from '../../../jobs/doors/runs.ts';
 import { UsageError } from '../../../jobs/doors/summary.ts';
 import { shrink } from '../../../jobs/doors/tasks.ts';
-import { parseDuration } from '../../shared/arguments.ts';
+import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import type { ConsentOptions } from '../../shared/stored/plan-consent.ts';
@@ -9,7 +10,7 @@ import { planNamed } from '../../shared/stored/stored-plan.ts';
 
 export interface ShrinkOptions extends ConsentOptions {
   readonly budget?: string;
-  /** With a seed: the world for which its plan was drawn. */
+  /** The world in which it is shrunk. With a seed: the one for which its plan was drawn. */
   readonly world?: string;
 }
 
@@ -21,13 +22,16 @@ export async function shrinkCommand(
 ): Promise<number> {
   const { budget } = options;
   const budgetMs = budget === undefined ? undefined : parseDuration(budget, '--budget');
+  const world = worldNames.find((name) => name === options.world);
+  if (options.world !== undefined && world === undefined)
+    throw unknownName(options.world, '--world', worldNames);
   const stored = await planNamed(path, words, options, shell);
-  if (options.world !== undefined && stored.drawn === undefined) {
+  if (options.world !== undefined && stored.drawn === undefined && stored.plan.file === undefined) {
     throw new UsageError({
       code: 'options-apart',
-      what: '--world does not go with a stored plan, because its system decides where it is shrunk.',
+      what: '--world does not go with this stored plan, because its system decides where it is shrunk.',
       next: 'Leave it out.',
     });
   }
-  return printSummary(shell, await shrink(stored, budgetMs, shell));
+  return printSummary(shell, await shrink(stored, { budgetMs, world }, shell));
 }

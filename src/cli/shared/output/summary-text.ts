@@ -75,7 +75,9 @@ function groupLines(group: FailureGroup, bugs: readonly string[], hasNeeds: bool
   return [
     `${mark} ${counted(count, 'run')}  ${indented(withoutPlantedBugs(group, bugs))}`,
     `  ${command}`,
-    ...(hasNeeds ? faultsOfGroup(group) : []).map((text) => `  · ${indented(text)}`),
+    ...[group.detail ?? [], hasNeeds ? faultsOfGroup(group) : []]
+      .flat()
+      .map((text) => `  · ${indented(text)}`),
   ];
 }
 
@@ -87,7 +89,7 @@ function reasonLines(summary: Summary, { isVerbose, hidesNotes }: SummaryStyle):
   if (isVerbose === true) return lines;
   if (verdict === 'pass' && hidesNotes === true) return [];
   // The later findings of a violation mostly follow from the first ones.
-  const shown = verdict === 'violation' ? 3 : 5;
+  const shown = verdict === 'violation' ? 4 : 5;
   if (lines.length <= shown) return lines;
   return [
     ...lines.slice(0, shown),
@@ -127,6 +129,8 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
     source: summary.sources,
     version: summary.serverVersion,
     ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },
+    open: summary.openCommands,
+    debug: summary.debugCommand,
     test: summary.regressionTest ?? paths.regression,
     next: isVerbose ? next : next.slice(0, failures.length > 0 ? 1 : 3),
   };

@@ -1,6 +1,7 @@
 /** What commands say about a plan or a run that another version of Umpire stored. */
 
 import { isThisVersion, umpireVersion } from '../../../build/umpire-version.ts';
+import { isInNamespaces } from '../../../harness/doors/running.ts';
 import type { Shell } from '../shell.ts';
 
 /** Prints a line and returns it, unless `stored` is the version of this code. */
@@ -12,6 +13,7 @@ export function noteOtherVersion(
   if (isThisVersion(stored)) return undefined;
   const versions = `${stored ?? 'not recorded'} then, ${umpireVersion() ?? 'unknown'} now`;
   const note = `Stored by another version of Umpire (${versions}). ${consequence}`;
-  shell.progress.line(note);
+  // The command has said it before it started itself again in namespaces.
+  if (!isInNamespaces()) shell.progress.line(note);
   return note;
 }

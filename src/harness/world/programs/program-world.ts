@@ -44,6 +44,8 @@ export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audi
   readonly system: System;
   /** The folder of the test file. Default: the working directory. */
   readonly folder?: string;
+  /** Returns the folder in which real servers leave their data at the end. */
+  readonly servicesFolder?: () => string;
   /** Evaluates the test file in the running guest. */
   readonly loadSystem: () => Promise<System>;
 }
@@ -140,7 +142,8 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       const site = new ProgramServiceSite(
         this.#site,
         this.#computers.map(({ machine }) => machine),
-        (name, line) => this.output.add(CLIENTS, this.nowNs(), `${name}: ${line}`),
+        (name, line) => this.output.add(CLIENTS, this.nowNs(), line, name),
+        this.#options.servicesFolder,
       );
       this.used.simulate(system.uses, site, (unserved) => {
         if (unserved !== undefined) return done(unserved);

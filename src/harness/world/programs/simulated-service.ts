@@ -26,11 +26,18 @@ export class ProgramServiceSite extends SimulatedServiceSite {
   readonly #site: Site;
   readonly #nodes: readonly Machine[];
   readonly #print: (name: string, line: string) => void;
+  readonly #keptIn: (() => string) | undefined;
   /** It runs the questions to real servers. */
   #operator: Guest | undefined;
 
-  constructor(site: Site, nodes: readonly Machine[], print: (name: string, line: string) => void) {
+  constructor(
+    site: Site,
+    nodes: readonly Machine[],
+    print: (name: string, line: string) => void,
+    keptIn?: () => string,
+  ) {
     super(site);
+    this.#keptIn = keptIn;
     this.#site = site;
     this.#nodes = nodes;
     this.#print = print;
@@ -88,7 +95,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
       },
     });
     const print = (line: string): void => this.#print(name, line);
-    const server = new SteppedServer({ site, name, machine, program, print });
+    const server = new SteppedServer({ site, name, machine, program, print, keptIn: this.#keptIn });
     site.servers.add(server.version);
     const own = { name: 'the operator', hostname: 'operator', print, onExit(): void {} };
     this.#operator ??= new Computer(site, own).startResident();

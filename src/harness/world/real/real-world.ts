@@ -52,6 +52,7 @@ import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wir
 import { describeUnhandled } from '../../output/places.ts';
 import { TimedOutput } from '../../output/timed-output.ts';
 import type { ClusterSpec } from '../../plan/plan.ts';
+import { SERVICES } from '../../support/service-files.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { ListingWorld, unanswered } from '../shared/listing-world.ts';
@@ -181,6 +182,7 @@ export abstract class RealWorld extends ListingWorld implements World {
     for (const listener of this.#problemListeners) listener(describeUnhandled(error));
   };
   #network: PeerNetwork | undefined;
+  #servicesFolder: string | undefined;
   #gates: ClientGates | undefined;
   readonly #disks = new RealDisks();
   readonly disks: DiskWitness = this.#disks;
@@ -232,7 +234,8 @@ export abstract class RealWorld extends ListingWorld implements World {
     return used.start(system.uses, host, cluster.nodes, {
       seed,
       cluster,
-      print: (line) => this.output.add(CLIENTS, this.nowNs(), line),
+      print: (line, name) => this.output.add(CLIENTS, this.nowNs(), line, name),
+      keptIn: this.#servicesFolder,
       nowUs: () => Math.round(this.nowNs() / 1000),
       isOver: () => this.#isStopped,
     });
@@ -363,7 +366,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   /** `source` is a node, or the name of another program. */
   #print(source: number | string, line: string): void {
     if (typeof source === 'number') this.output.add(source, this.nowNs(), line);
-    else this.output.add(CLIENTS, this.nowNs(), `${source}: ${line}`);
+    else this.output.add(CLIENTS, this.nowNs(), line, source);
   }
 
   #clientWithCore(spec: ClientSpec, monotonicMs: () => number): WorldClient {
@@ -680,6 +683,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   }
 
   leaveFilesIn(folder: string): void {
+    this.#servicesFolder = join(folder, SERVICES);
     const { examine, compose } = this.#options.system;
     // The nodes of a Compose file keep their files in volumes.
     if (examine === undefined && compose === undefined) this.#filesFolder = folder;

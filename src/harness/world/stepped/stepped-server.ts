@@ -2,6 +2,7 @@
 import { constants } from 'node:os';
 import type { Prng } from '../../../base/prng.ts';
 import type { ServiceChange, SteppedProgram } from '../../interfaces/service-program.ts';
+import { keepServiceData } from '../../support/service-files.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { Stage } from '../simulation/host.ts';
 import type { Accept, Machine } from '../simulation/network.ts';
@@ -23,6 +24,8 @@ export interface SteppedServerOptions {
   readonly machine: Machine;
   readonly program: SteppedProgram;
   print(line: string): void;
+  /** At the end of the run, the server leaves its data below this folder. */
+  readonly keptIn?: (() => string) | undefined;
 }
 
 const FIRST_PORT = 1024;
@@ -57,7 +60,12 @@ export class SteppedServer {
     const { version, files } = installationOf(program);
     const launch = program.program({ host: machine.address, port: program.port });
     const stepper = new Stepper({ host: machine.address, port: program.port }, launch);
-    site.cleanups.add(() => stepper.close());
+    site.cleanups.add(() => {
+      const { keptIn } = options;
+      if (keptIn)
+        keepServiceData(`${stepper.folder}/data`, `${keptIn()}/${name}`, program.openScript?.());
+      stepper.close();
+    });
     const texts = Object.entries(launch.files ?? {}).map(
       ([path, text]) => [path, Buffer.from(text)] as const,
     );

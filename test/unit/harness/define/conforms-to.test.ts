@@ -114,6 +114,8 @@ test('a pass counts the unused lines, the actions and the goals', () => {
   expect(goals).toContainEqual({ name: 'lock: node 2 holds it', isOwed: false, count: 1 });
 });
 
+const messageOf = (checks) => checks.flatMap(({ anomalies }) => anomalies)[0].message;
+
 test.for([
   [
     'take',
@@ -127,8 +129,9 @@ test.for([
     'take(), but the guard "the lock is free" is false for the nearest choice, take(by=1)',
   ],
 ])('the refusal of %s is in the words of the model', ([line, words]) => {
-  const { verdict, sentence } = judged(['1 take', '2 I am ready.', `2 ${line}`]);
-  expect(sentence).toContain(`Differs from the model lock: server 2 took the step ${words}`);
+  const { verdict, sentence, checks } = judged(['1 take', '2 I am ready.', `2 ${line}`]);
+  expect(sentence).toContain('Differs from the model lock: server 2 took the step ');
+  expect(messageOf(checks)).toContain(`server 2 took the step ${words}`);
   expect(verdict).toBe('violation');
 });
 
@@ -136,7 +139,7 @@ test.for([
   ['take', 'holders is [1], since the step take(by=1) of server 1 (line 1 of its output: '],
   ['force', 'holders is [1, 2], after this step'],
 ])('the refusal of %s names the value that it read, and its origin', ([line, words]) => {
-  expect(judged(['1 take', `2 ${line}`]).sentence).toContain(`. It read that ${words}`);
+  expect(messageOf(judged(['1 take', `2 ${line}`]).checks)).toContain(`. It read that ${words}`);
 });
 
 test('a run is not exercised if it never takes an action that is not optional', () => {

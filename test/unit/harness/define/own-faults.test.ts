@@ -260,8 +260,13 @@ test.each(['leader', 'follower'] as const)('the target %s needs `role`', (target
 
 test('the sentence of a loss has one count, and calls an element so', async () => {
   const { result } = await run({ isLossy: true, script: [{ fault: 'drain' }] });
-  expect(result.sentence.match(/\d+ of \d+/g)).toHaveLength(1);
-  expect(result.sentence).toMatch(/\. On node \d, element \d+ is lost/);
+  expect(
+    result.reasons
+      .slice(0, 2)
+      .join()
+      .match(/\d+ of \d+/g),
+  ).toHaveLength(1);
+  expect(result.reasons[1]).toMatch(/^on node \d, element \d+ is lost/);
 });
 
 test('timed steps begin at their times or with their operations, in any order', async () => {

@@ -1,5 +1,6 @@
-/** The checkers count lost writes, and the headline relates them to the faults. */
+/** The checkers count lost writes, and name the faults that met them. */
 import { expect, test } from 'vitest';
+import { violationsIn } from '../../../../src/checker/findings.ts';
 import type { HistoryEntry, Operation } from '../../../../src/checker/history.ts';
 import {
   checkKafka,
@@ -9,7 +10,7 @@ import {
 } from '../../../../src/checker/index.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
 import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
-import { lossHeadline } from '../../../../src/harness/judge/losses.ts';
+import { sceneOf } from '../../../../src/harness/judge/scene.ts';
 
 type Step = readonly [f: string, value: unknown, answer?: unknown, more?: Partial<HistoryEntry>];
 
@@ -33,6 +34,7 @@ const fault = (kind: string, from: number, to: number): FaultRecord => ({
   nodes: [1],
   requested: from * 1e9,
   applied: from * 1e9,
+  verified: from * 1e9,
   healed: to * 1e9,
   evidence: '',
   overlappedOperations: 0,
@@ -79,30 +81,51 @@ test('a skipped append is lost, and a stale read has its key, value, node and ti
   expect(stale.summary).toMatch(/read "?x"? = \[1, ?2\]\) answered by server 1 at 7.000 s/);
 });
 
+/** The adds last from 0 to 1 s, from 2 to 3 s, and so on. */
+function sceneWith(kept: number[], faults: FaultRecord[]) {
+  const adds = [0, 1, 2, 3, 4, 5].map((value): Step => ['add', value]);
+  const history = historyOf([...adds, ['read', null, kept, final(1)]]);
+  const [finding] = violationsIn([checkSetFull(pairOperations(history))]);
+  return sceneOf(finding, { history, faults }, finding.anomaly.time);
+}
+
 test.each([
-  [[], 'without any fault'],
   [
-    [fault('pause', 1.5, 2.5), fault('kill', 3.1, 4)],
-    'written 0.100 s before kill of server 1 (at 3.100 s)',
-  ],
-  [[fault('cut', 2, 4), fault('kill', 9, 10)], 'written during cut of server 1 (at 2.000 s)'],
-  [
-    [fault('cut', 2, 4), fault('kill', 3.5, 5)],
-    '(at 2.000 s) and 0.500 s before kill of server 1 (at 3.500 s)',
+    'the call',
+    [fault('cut', 2.2, 2.4)],
+    'at the first one it met cut of server 1 (2.200 s to 2.400 s)',
   ],
   [
-    [fault('cut', 1, 2.9), fault('kill', 9, 10)],
-    'written 0.100 s after the end of cut of server 1 (at 2.900 s)',
+    'the node just after them',
+    [fault('kill', 5.5, 6)],
+    'before its next surviving write it met kill of server 1 (5.500 s to 6.000 s)',
   ],
-])('the headline names the faults at the last lost write: %#', (faults, end) => {
-  const text = lossHeadline(
-    { lost: 2, acknowledged: 5, entries: [3, 1] },
-    historyOf([
-      ['add', 1],
-      ['add', 2],
-    ]),
-    faults,
+  [
+    'the node twice',
+    [fault('cut', 4.5, 8), fault('kill', 5.5, 6)],
+    'before its next surviving write it met cut of server 1 (4.500 s to 8.000 s) and kill',
+  ],
+  [
+    'the node before a write that survived',
+    [fault('cut', 0.2, 0.5)],
+    'no fault met it then, and the last one that did was cut',
+  ],
+  ['another node', [{ ...fault('kill', 2, 6), nodes: [2] }], 'no fault met it then'],
+  ['the node after a write that survived', [fault('kill', 7.1, 8)], 'no fault met it then'],
+  ['no connection', [{ ...fault('reset', 2, 6), isMissed: true }], 'no fault met it then'],
+])('two writes are lost, and a fault met %s', (_, faults, words) => {
+  const { met, example } = sceneWith([0, 3, 4, 5], faults);
+  expect(met).toContain(
+    `2 writes in a row are lost, which server 1 acknowledged from 3.000 s to 5.000 s; ${words}`,
   );
-  expect(text).toMatch(/^2 of 5 acknowledged writes are lost, /);
-  expect(text.slice(-end.length)).toBe(end);
+  expect(example?.invoke.value).toBe(1);
+});
+
+test('the example stays the first lost write, and the other losses are counted by their faults', () => {
+  const { met, from, to } = sceneWith(
+    [0, 2, 4],
+    [fault('kill', 3.5, 4), fault('kill', 7.5, 8)].map((one, id) => ({ ...one, id: `${id}` })),
+  );
+  expect(met).toMatch(/3 such places, of which 2 met kill, 1 met no fault$/);
+  expect([from, to]).toEqual([2e9, 3.5e9]);
 });

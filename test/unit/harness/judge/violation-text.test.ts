@@ -37,8 +37,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
   ];
   expect(reasonsOf([vote], faults)).toEqual([
     'ZAB protocol broken: a vote',
-    'at 9.000 s one fault was open: slow-disk of server 2 (8.000 s to 10.000 s); before it came kill of server 3 ' +
-      '(1.000 s to 2.000 s), pause of server 1 (4.000 s to 4.500 s) and pause of server 1 (5.000 s to 5.500 s)',
+    'no fault met server 3 at 9.000 s, with 1 fault open elsewhere; the last one that did was kill of server 3 (1.000 s to 2.000 s)',
     'clients saw nothing wrong yet: no check of their answers failed',
     'found by the checker conformance',
   ]);
@@ -47,7 +46,7 @@ test('the property comes first, then the faults, then what clients saw', () => {
 test('a later fault is not named, and the symptom is named once', () => {
   const read = violated('zookeeper-reads', 'contract', { message: 'a read', time: 12 * S });
   expect(reasonsOf([read, vote], [fault('kill', 2, 11, 12)]).slice(1)).toEqual([
-    'no fault had been injected by 9.000 s',
+    'no fault had met server 3 by 9.000 s',
     'clients saw it as “Wrong answer” (zookeeper-reads): a read',
     'found by the checker conformance',
   ]);
@@ -118,9 +117,12 @@ test.each([
       entries: expect.arrayContaining([0, 1]),
     });
     const faults = [fault('kill', 1, 1.5, 3), fault('pause', 2, 9, 13)];
-    const [headline, near] = reasonsOf([result], faults, history);
+    const [headline, ...others] = reasonsOf([result], faults, history);
     expect(headline).toMatch(/^Duplicate: /);
-    expect(near).toMatch(/one fault was open: kill of server 1 \(1.500 s to 3.000 s\)$/);
+    expect(others.join('\n')).toMatch(
+      / of process 0 met kill of server 1 \(1.500 s to 3.000 s\)$/m,
+    );
+    expect(others.join()).not.toContain('pause');
   },
 );
 
@@ -133,4 +135,59 @@ test('the sentence of a crash has the error and its place, and the story has the
     'Crash: server 2 crashed at 1.000 s: Error: boom (main.mjs:12)',
   );
   expect(result.anomalies[0].story).toHaveLength(3);
+});
+
+const long = 'word '.repeat(30).trim();
+
+test.each([
+  ['a short message stays whole', 'x is 1: it should be 2', 'x is 1: it should be 2', undefined],
+  ['a second sentence is data', 'x is 1. Raise y', 'x is 1', 'Raise y'],
+  [
+    'a state is data',
+    'server 3 is in another state: {"a":1}',
+    'server 3 is in another state',
+    '{"a":1}',
+  ],
+  [
+    'a quotation is not divided',
+    `server 3 said this "a. b": ${long}`,
+    'server 3 said this "a. b"',
+    long,
+  ],
+  [
+    'a long clause ends before a conjunction',
+    `server 3 voted for 2, but ${long}`,
+    'server 3 voted for 2',
+    `but ${long}`,
+  ],
+  [
+    'a label says too little',
+    `x: ${long}`,
+    'the checker conformance found “any” on server 3 at 9.000 s',
+    `x: ${long}`,
+  ],
+])('the headline is one short sentence: %s', (_, message, first, detail) => {
+  const reasons = reasonsOf([
+    violated('conformance', 'protocol', { message, time: 9 * S, nodes: [3] }),
+  ]);
+  expect(reasons.slice(0, 2)).toEqual([
+    `ZAB protocol broken: ${first}`,
+    detail ?? 'no fault was injected in this run',
+  ]);
+});
+
+test('a stale read names no fault from before its latest witness', () => {
+  const history = [1, 50, 60].flatMap((second, process) => [
+    { index: 2 * process, time: second * S, process, type: 'invoke', f: 'read' },
+    { index: 2 * process + 1, time: (second + 1) * S, process, type: 'ok', f: 'read', node: 1 },
+  ]);
+  const stale = violated('linearizability', 'application', {
+    message: 'old',
+    time: 61 * S,
+    entries: [1, 3, 5],
+  });
+  const faults = [fault('pause', 1, 0.5, 1.5), fault('kill', 1, 55, 56), fault('kill', 2, 60, 61)];
+  expect(reasonsOf([stale], faults, history)[1]).toBe(
+    'no fault met the calls, but between 50.000 s and 61.000 s server 1 met kill of server 1 (55.000 s to 56.000 s)',
+  );
 });

@@ -36,3 +36,24 @@ test('a busy run keeps the whole three seconds around the violation', () => {
   const { sentUs } = kept(2500);
   expect([sentUs[0], sentUs.at(-1), sentUs.length]).toEqual([47.5 * S, 50.5 * S, 7501]);
 });
+
+test('it follows a lost write to the message that took it, long after its call', () => {
+  const recorder = new MessageRecorder();
+  for (let us = 0; us < 100 * S; us += S / 500) {
+    const text = [S, 80 * S].includes(us) ? 'job 4711' : 'job 47110';
+    recorder.add({ from: 1, to: 2 }, { text }, us, us).arrivedUs = us;
+  }
+  const history = ['invoke', 'ok'].map((type, index) => ({
+    index,
+    process: 0,
+    type,
+    f: 'add',
+    value: 4711,
+    time: (1 + index) * 1e9,
+  }));
+  const anomalies = [{ kind: 'element-lost', message: 'm', entries: [0, 1], time: 2e9 }];
+  const result = { checks: [{ checker: 'c', verdict: 'violation', anomalies }], faults: [] };
+  const { messages, toUs } = selectMessages(recorder, result, { history, durationNs: 100e9 });
+  expect(messages.filter(({ text }) => text === 'job 4711')).toHaveLength(2);
+  expect(toUs).toBe(85 * S);
+});

@@ -23,7 +23,7 @@ test.each([
 ])('the moment of a fault takes few forks: %d', (momentNs, text, forks) => {
   const known = search(({ time }) => time >= momentNs);
   expect(describeCertainty(known.at(-1) as Certainty)).toBe(
-    `it became certain at ${text}: 10 of 10 reruns from then on fail`,
+    `the failure became certain at ${text}: 10 of 10 reruns from then on fail`,
   );
   expect(known).toHaveLength(forks);
 });
@@ -48,6 +48,6 @@ test.each([true, false])('there is no moment if every fork gives %s', (isFailed)
 test('a search that is cut short names a span of at most a second', () => {
   const first = search(({ time }) => time >= 6.789e9).find(Boolean) as Certainty;
   expect(describeCertainty(first)).toBe(
-    'it became certain between 6.501 s and 7.126 s: 4 of 4 later reruns fail',
+    'the failure became certain between 6.501 s and 7.126 s: 4 of 4 later reruns fail',
   );
 });

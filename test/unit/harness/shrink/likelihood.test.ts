@@ -47,7 +47,7 @@ test('a violation is not certain before the fault that makes it so', () => {
   const result = resultOf(10, 0, [{ ...kill, applied: 3.25e9 }]);
   const certainty = { time: 3.23e9, curve: [{ time: 3.23e9, failed: 4, runs: 4 }] };
   expect(describeLikelihood({ ...result, certainty }).at(-1)).toBe(
-    'it became certain at 3.250 s: 4 of 4 reruns from then on fail',
+    'the failure became certain at 3.250 s: 4 of 4 reruns from then on fail',
   );
 });
 

@@ -44,16 +44,19 @@ test('a whole job passes, and each sentence has its sums and its worlds', () => 
   expect(verdict).toBe('pass');
   expect(claims.map(({ id }) => id)).toEqual(['cp', 'no-split-brain', 'quorum-tolerance']);
   expect(claims[0].sentence).toMatch(
-    /^1,200 checked operations.* 0 of 14 writes.* 6 of 100 read requests .*real processes: 600/,
+    /^1,200 checked operations.* 0 of 14 writes.* 6 of 100 were stale .*real processes: 600/,
   );
-  expect(claims[1].sentence).toMatch(/^4 changes of leader and 2 even splits/);
-  expect(claims[2].sentence).toMatch(/1, 1, 2, 2 in simulation, and 1, 1 on real processes/);
+  expect(claims[1].sentence).toContain('The runs had 4 changes of leader and 2 even splits');
+  expect(claims[2].sentence).toBe(
+    'The model predicts that 3 and 4 servers both tolerate 1 crash, and 5 and 6 servers both tolerate 2 crashes. ' +
+      'The runs in simulation show the same, and the runs on real processes show the same for 3 and 4 servers.',
+  );
 });
 
 test('one change of leader and one split are in the singular', () => {
   const results = [sampleResult('process', { measures: { ...measures, leaderChanges: 1 } })];
   const [, { sentence }] = judgeClaims({ results, worlds: ['process'] });
-  expect(sentence).toMatch(/^1 change of leader and 1 even split;/);
+  expect(sentence).toContain('had 1 change of leader and 1 even split (');
 });
 
 test.each([

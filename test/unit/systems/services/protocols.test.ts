@@ -51,12 +51,25 @@ test.each([
   const turns = [
     ...START,
     frame('Q', `${sql}\0`),
-    frame('D', 'COMMIT\0'.repeat(700)) + done(tag, state),
+    frame('N', 'COMMIT\0'.repeat(700)) + done(tag, state),
   ];
   expect(follow(postgresProtocol, turns)).toEqual({
     texts: [sql, tag],
     writes: isWrite ? [sql] : [],
   });
+});
+
+test('a result is shown with its first rows', () => {
+  const row = frame('D', '\0\x03\0\0\0\x02ab\xff\xff\xff\xff\0\0\0\x02\0\x07');
+  const turns = [frame('Q', 'TABLE a\0'), row + done('SELECT 1', 'I')];
+  const many = [
+    frame('Q', 'TABLE b\0'),
+    frame('D', '\0\x01\0\0\0\x017').repeat(12) + done('SELECT 12', 'I'),
+  ];
+  expect(follow(postgresProtocol, [...START, ...turns, ...many]).texts).toEqual([
+    ...['TABLE a', 'SELECT 1 (ab, NULL, \\x0007)'],
+    ...['TABLE b', `SELECT 12 ${'(7) '.repeat(10)}…`],
+  ]);
 });
 
 test('a prepared statement is shown with its values', () => {

@@ -101,15 +101,16 @@ test('a violation that is in no group has its own sentence', () => {
   expect(text).toContain('? 1,200 runs');
 });
 
-test('one failed run shows three reasons, and its complete command first', () => {
+test('one failed run shows four reasons, and its complete command first', () => {
   const reasons = ['Lost.', ...Array.from({ length: 200 }, (_, index) => `reason ${index}`)];
   const run = { ...single('violation', 'Lost.'), reasons, next: red.next };
-  expect(rowsOf(summaryText(run)).slice(1, 8)).toEqual([
+  expect(rowsOf(summaryText(run)).slice(1, 9)).toEqual([
     '✕ VIOLATION  Lost.',
     '  · reason 0',
     '  · reason 1',
     '  · reason 2',
-    '  · … and 197 more, in the report',
+    '  · reason 3',
+    '  · … and 196 more, in the report',
     '',
     'next    npm run replay -- 1-01',
   ]);

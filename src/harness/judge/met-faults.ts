@@ -1,0 +1,81 @@
+/** Finds the faults that met a call or its node. Only these may be named for a violation: nearness in time is no evidence. */
+
+import { counted } from '../../base/counted.ts';
+import {
+  formatTime,
+  type HistoryEntry,
+  type Operation,
+  serversOf,
+} from '../../checker/doors/results.ts';
+import type { Fault } from '../facts/faults.ts';
+import { overlaps, type Span } from '../facts/spans.ts';
+import type { FaultRecord } from '../interfaces/result.ts';
+
+/** The nodes and the client of a call or a finding. Without a node, any one may have taken part. */
+export interface Place {
+  readonly nodes: readonly number[];
+  readonly client?: HistoryEntry['client'];
+}
+
+export function placeOf({ invoke, completion }: Operation): Place {
+  const node = completion?.node ?? invoke.node;
+  return { nodes: node === undefined ? [] : [node], client: invoke.client };
+}
+
+/** A fault of a link reaches both of its ends. One that names no node, such as the stop of a service, reaches all. */
+function reaches({ nodes, injections, isMissed }: Fault, place: Place): boolean {
+  const isOfLinks = injections.every((one) => 'from' in one || one.action === 'break');
+  // A power loss that could lose nothing has still stopped its victim.
+  if (isMissed === true && isOfLinks && nodes.length > 0) return false;
+  const clients = injections.flatMap((one) => ('client' in one ? one.client : []));
+  if (clients.length > 0) return place.client === undefined || clients.includes(place.client);
+  const ends = [
+    ...nodes,
+    ...injections.flatMap((one) => ('from' in one ? [one.from, one.to] : [])),
+  ];
+  return ends.length * place.nodes.length === 0 || place.nodes.some((one) => ends.includes(one));
+}
+
+/** A fault acts from its request on, because its injector returns later. */
+export function faultsThatMet(
+  faults: readonly Fault[],
+  place: Place,
+  span: Span,
+): readonly Fault[] {
+  return faults.filter(
+    (fault) =>
+      overlaps({ from: fault.requested, until: fault.held.until }, span) && reaches(fault, place),
+  );
+}
+
+/** The list has one fault, or none. */
+export const lastToEnd = (faults: readonly Fault[]): readonly Fault[] =>
+  faults.toSorted((a, b) => a.held.until - b.held.until).slice(-1);
+
+/** A fault of clients has no servers. */
+export const faultName = ({ kind, nodes }: FaultRecord): string =>
+  nodes.length === 0 ? kind : `${kind} of ${serversOf(nodes)}`;
+
+const NAMED_MAX = 3;
+const SLOW_NS = 50e6;
+
+/** A fault whose injection was slow is dated by its request. */
+export const beginningOf = ({ requested, applied = requested }: FaultRecord): number =>
+  applied - requested > SLOW_NS ? requested : applied;
+
+/** Many faults are counted by their kinds. */
+export function faultList(faults: readonly Fault[]): string {
+  const kinds = [...new Set(faults.map(({ kind }) => kind))];
+  if (faults.length > NAMED_MAX) {
+    const countOf = (name: string): number => faults.filter(({ kind }) => kind === name).length;
+    return `${counted(faults.length, 'fault')} (${kinds.map((kind) => `${countOf(kind)} × ${kind}`).join(', ')})`;
+  }
+  const named = faults.map((fault) => {
+    const { healed, verified, isMissed } = fault;
+    const until = healed === undefined ? 'never healed' : `to ${formatTime(healed)}`;
+    const doubt = verified === undefined && isMissed !== true ? ', not verified' : '';
+    const event = fault.branch === undefined ? '' : ` at ${fault.branch}`;
+    return `${faultName(fault)}${event} (${formatTime(beginningOf(fault))} ${until}${doubt})`;
+  });
+  return [named.slice(0, -1).join(', '), ...named.slice(-1)].filter(Boolean).join(' and ');
+}

@@ -1,0 +1,188 @@
+/**
+ * Narrows a long run down with short ones: the phase of its first evidence alone, then one kind of its faults, then fewer and shorter
+ * ones. The clients keep their whole load and the faults keep their waits, so a result may fail again on real nodes too.
+ */
+
+import { type HistoryEntry, violationsIn } from '../../checker/doors/results.ts';
+import type { RunResult } from '../interfaces/result.ts';
+import { sceneOf } from '../judge/scene.ts';
+import type { Plan, PlanFault, PlanPhase } from '../plan/plan.ts';
+
+export interface FailedRun {
+  readonly result: RunResult;
+  readonly history: readonly HistoryEntry[];
+}
+
+export interface Smallest {
+  plan: Plan;
+  run: FailedRun;
+}
+
+/** Yields plans that may be tried together, the best first. It is resumed with true after one has failed and become the smallest. */
+export type Narrowing = Generator<readonly Plan[], void, boolean>;
+
+type Faults = readonly PlanFault[];
+
+/** The clients work for so long before the first phase, and after the last fault. */
+const MARGIN_MS = 1000;
+/** Longer times without a fault are cut to this. It is longer than the silence before an outage. */
+const GAP_MS = 2000;
+/** The clients keep operations for so much time beyond the plan, for waits and for the recovery. */
+const RESERVE_MS = 15_000;
+const LONG_MS = 1000;
+const SCALES = [1 / 8, 1 / 4, 1 / 2];
+/** Of the faults of a plan without phases, so many are tried together. */
+const GROUP_SIZE = 4;
+
+export function* narrow(smallest: Smallest): Narrowing {
+  const { plan } = smallest;
+  const [likeliest = [], ...others] = suspectedGroups(smallest);
+  const tryEach = (lists: readonly Faults[]): Plan[] => {
+    const distinct = new Map(lists.map((list) => [list.map(({ id }) => id).join(), list]));
+    return Array.from(distinct.values(), (list) => withFaults(smallest.plan, list));
+  };
+  const first = tryEach([[], suspects(smallest), kindsOf(smallest, likeliest)[0] ?? [], likeliest]);
+  // On real nodes the likeliest ones deserve a second try, before a longer run gets its first.
+  for (const batch of [first, tryEach(others), first.slice(1)])
+    if (batch.length > 0 && (yield batch)) break;
+  if (smallest.plan === plan) return;
+  for (let isSmaller = true; isSmaller; ) {
+    const lists = fewer(smallest);
+    isSmaller = lists.length > 0 && (yield tryEach(lists));
+  }
+  const { faults } = smallest.plan;
+  if (faults.some((fault) => holdOf(fault) > LONG_MS))
+    yield SCALES.map((scale) => withFaults(smallest.plan, faults, scale));
+}
+
+const holdOf = ({ heal }: PlanFault): number => (heal === 'final' ? 0 : heal.after);
+
+/** The faults that were applied, in the order of their requests. */
+function performed({ plan, run }: Smallest): Faults {
+  return run.result.faults.flatMap(({ id, applied }) =>
+    applied === undefined ? [] : plan.faults.filter((fault) => fault.id === id),
+  );
+}
+
+/** The faults that met the finding, and the time at which it showed. */
+function evidenceOf({ result, history }: FailedRun): { ids: readonly string[]; timeNs: number } {
+  const [cause] = violationsIn(result.checks);
+  const time = cause?.anomaly?.time;
+  if (cause === undefined || time === undefined) return { ids: [], timeNs: Infinity };
+  const { faults, to } = sceneOf(cause, { history, faults: result.faults }, time);
+  return { ids: faults.map(({ id }) => id), timeNs: to };
+}
+
+function suspects(smallest: Smallest): Faults {
+  const { ids } = evidenceOf(smallest.run);
+  return performed(smallest).filter(({ id }) => ids.includes(id));
+}
+
+const phaseOf = ({ phases }: Plan, { at = 0 }: PlanFault): PlanPhase | undefined =>
+  phases?.findLast((phase) => phase.at <= at);
+
+/** The faults of each phase. That of the evidence leads, and the one after it may have lost a write. The earlier ones follow. */
+function suspectedGroups(smallest: Smallest): readonly Faults[] {
+  const { plan, run } = smallest;
+  const faults = performed(smallest);
+  const { timeNs } = evidenceOf(run);
+  const last = run.result.faults.findLast(({ applied = Infinity }) => applied <= timeNs);
+  const anchor = suspects(smallest).at(-1) ?? faults.find(({ id }) => id === last?.id);
+  const place = anchor === undefined ? 0 : faults.indexOf(anchor);
+  const keyOf = (fault: PlanFault): unknown =>
+    phaseOf(plan, fault) ?? Math.floor((place - faults.indexOf(fault)) / GROUP_SIZE);
+  const [before, after] = [faults.slice(0, place + 1).reverse(), faults.slice(place + 1)];
+  const keys = [...new Set([...before, ...after].map(keyOf))];
+  return keys.map((key) => faults.filter((fault) => keyOf(fault) === key));
+}
+
+/** The faults of each kind. The kind of the evidence leads. */
+function kindsOf(smallest: Smallest, faults: Faults): readonly Faults[] {
+  const kinds = new Set([...suspects(smallest), ...faults.toReversed()].map(({ kind }) => kind));
+  return Array.from(kinds, (name) => faults.filter(({ kind }) => kind === name));
+}
+
+function fewer(smallest: Smallest): readonly Faults[] {
+  const faults = performed(smallest);
+  const { length } = faults;
+  const last = suspects(smallest).at(-1);
+  const upTo = last === undefined ? faults : faults.slice(0, faults.indexOf(last) + 1);
+  const kinds = kindsOf(smallest, faults);
+  const lists = [
+    ...(length > 1 ? [upTo.slice(-1), ...kinds, upTo.slice(-3)] : []),
+    ...(length > GROUP_SIZE
+      ? [faults.slice(length >> 1), faults.slice(0, length >> 1)]
+      : faults.map((left) => faults.filter((fault) => fault !== left))),
+  ];
+  return lists.filter((list) => list.length > 0 && list.length < length);
+}
+
+/** Returns the plan with only these of its faults, and without the time between them. `scale` shortens the long ones. */
+export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
+  const phases: PlanPhase[] = [{ at: 0, load: 'steady' }];
+  let phase: PlanPhase | undefined;
+  // The end of the faults so far, before and after the cuts.
+  let [oldMs, newMs] = [0, 0];
+  const faults = chosen
+    .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
+    .map((planned): PlanFault => {
+      const { insteadOf: _, ...fault } = planned;
+      if (fault.during !== undefined) return fault;
+      const { at = 0 } = fault;
+      const holdMs = holdOf(fault) > LONG_MS ? Math.ceil(holdOf(fault) * scale) : holdOf(fault);
+      const own = phaseOf(plan, fault);
+      if (own !== undefined && own !== phase) {
+        [phase, oldMs, newMs] = [own, own.at, newMs + MARGIN_MS];
+        const leadMs = Math.min(GAP_MS, at - own.at);
+        const silentMs = leadMs + Math.ceil(((own.silentMs ?? 0) - (at - own.at)) * scale);
+        phases.push({ at: newMs, load: own.load, ...(silentMs > leadMs && { silentMs }) });
+      }
+      const startMs = Math.max(phases.at(-1)?.at ?? 0, newMs + Math.min(GAP_MS, at - oldMs));
+      [oldMs, newMs] = [Math.max(oldMs, at + holdOf(fault)), Math.max(newMs, startMs + holdMs)];
+      return { ...fault, at: startMs, heal: fault.heal === 'final' ? 'final' : { after: holdMs } };
+    });
+  const isBound = faults.some(({ during }) => during !== undefined);
+  const timeLimitMs = isBound
+    ? plan.knobs.timeLimitMs
+    : Math.ceil(Math.max(newMs, GAP_MS)) + MARGIN_MS;
+  const waitsMs = faults.map(({ failover, takeoverMs = 0 }) => failover?.withinMs ?? takeoverMs);
+  const lengthMs = timeLimitMs + RESERVE_MS + Math.max(0, ...waitsMs);
+  const clients = plan.clients.map((client) => {
+    let dueMs = 0;
+    const isDue = ({ at, after = 0 }: Plan['clients'][number]['ops'][number]): boolean => {
+      dueMs = at ?? dueMs + after;
+      return dueMs <= lengthMs;
+    };
+    return { ...client, ops: client.ops.filter(isDue) };
+  });
+  const { omitted: _, owesFailover, ...rest } = plan;
+  const hasFailover = owesFailover === true && faults.some(({ failover }) => failover);
+  const knobs = { ...plan.knobs, timeLimitMs };
+  return {
+    ...rest,
+    knobs,
+    clients,
+    faults,
+    ...(plan.phases && { phases }),
+    ...(hasFailover && { owesFailover }),
+  };
+}
+
+/** A race may need several tries. Returns undefined unless the plan has one fault, with a time and an end of its own. */
+export function withThreeTries(plan: Plan): Plan | undefined {
+  const [fault, ...others] = plan.faults;
+  if (
+    fault?.at === undefined ||
+    fault.during !== undefined ||
+    fault.heal === 'final' ||
+    others.length > 0
+  )
+    return undefined;
+  const { id, at } = fault;
+  const later = [1, 2].map((turn) => ({
+    ...fault,
+    id: `${id}.${turn}`,
+    at: at + turn * (holdOf(fault) + MARGIN_MS),
+  }));
+  return withFaults(plan, [fault, ...later]);
+}
