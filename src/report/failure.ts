@@ -41,7 +41,8 @@ export function failureOf(input: ReportInput): Failure | undefined {
 /** The last partition into two sides that was open when the violation showed. */
 export function cutOf({ faults, from }: Failure, nodes: number): PayloadCut | null {
   const cut = faults.findLast(
-    ({ kind, verified, held }) => faultKinds.get(kind)?.isTwoSided && verified !== undefined && held.until >= from,
+    ({ kind, verified, held }) =>
+      faultKinds.get(kind)?.isTwoSided && verified !== undefined && held.until >= from,
   );
   if (cut?.applied === undefined) return null;
   const others = Array.from({ length: nodes }, (_, index) => index + 1).filter(

@@ -22,7 +22,13 @@ const message = 'lost update: 2 came back after 3 had replaced it';
 /** A run with one violation in `checks`, which the headline names. */
 function failing(anomaly: Partial<Anomaly>): ReportInput {
   const input = sampleRun({ operations: 400 });
-  const found = { kind: 'lost-update', message, entries: [], ...(anomaly.entries && { nodes: [1] }), ...anomaly };
+  const found = {
+    kind: 'lost-update',
+    message,
+    entries: [],
+    ...(anomaly.entries && { nodes: [1] }),
+    ...anomaly,
+  };
   const checks: CheckResult[] = [
     {
       ...{

@@ -114,7 +114,9 @@ test('beside PostgreSQL, the command of the report stops in the request that cha
   const report = readFileSync(run.file('report.html'), 'utf8');
   const words = /replay (?:-- )?([^<"]* --inspect --break-at [^<"]*)/.exec(report)[1].split(' ');
   const replayed = await debugged(folder, words, ({ script }) => script.url);
-  expect(replayed.stops, replayed.output).toEqual([expect.stringContaining('/examples/stacks/payments/')]);
+  expect(replayed.stops, replayed.output).toEqual([
+    expect.stringContaining('/examples/stacks/payments/'),
+  ]);
   expect(replayed.output).toContain('REPLAYED bit by bit');
   // It is the write that was repeated, and not the final read that shows it.
   const [, stoppedAt] = /stopped in node 1 at ([\d.]+) s/.exec(replayed.output);

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { simulate } from '../../../src/harness/world/programs/simulate.ts';
 import { judgeMany } from '../../../src/jobs/runs/many-runs.ts';
 import { goalsReached } from '../../../src/jobs/runs/tally.ts';
+import { toldOf } from '../../support/harness/told.ts';
 import { planSimulator, simulatorOf } from '../../support/programs/test-files.ts';
 import { written } from '../../support/programs/written.ts';
-import { toldOf } from '../../support/harness/told.ts';
 
 const FILE = join(import.meta.dirname, '../../support/programs/modules/umpire.mjs');
 
