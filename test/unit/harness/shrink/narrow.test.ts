@@ -1,6 +1,6 @@
 /** Which short runs are tried for a long one, and in which order. */
 import { expect, test } from 'vitest';
-import { narrow, withFaults } from '../../../../src/harness/shrink/narrow.ts';
+import { narrow, withFaults, withThreeTries } from '../../../../src/harness/shrink/narrow.ts';
 
 const fault = (id, at, after, more = {}) => ({
   id,
@@ -96,4 +96,11 @@ test('a substitute runs by itself, and a fault that is bound to an operation kee
   const found = withFaults({ ...plan, faults }, faults);
   expect(found.faults.some(({ insteadOf }) => insteadOf)).toBe(false);
   expect(found.clients[0].ops).toHaveLength(900);
+});
+
+test('a single fault gets three tries in a row, and several faults get none', () => {
+  const { faults, knobs } = withThreeTries(withFaults(plan, [plan.faults[2]]));
+  expect(faults.map(({ id, at }) => `${id} ${at}`)).toEqual(['r1 1100', 'r1.1 2400', 'r1.2 3700']);
+  expect(knobs.timeLimitMs).toBe(5000);
+  expect(withThreeTries(plan)).toBeUndefined();
 });
