@@ -43,17 +43,22 @@ test('PostgreSQL loses the reply to a COMMIT, and shrinking that run keeps its b
   expect(Number(count)).toBeGreaterThan(0);
 });
 
-test.each([
-  ['payments/lost-update.ts', '--nemesis none --concurrency 20', /\blost\b/],
-  [
-    'jobs/done-twice.ts',
-    '--nemesis queue-lose-reply --time-limit 7s --fault-length 5s',
-    /more than once/,
-  ],
-])('%s shows its bug', async (file, options, sentence) => {
-  const { output, exitCode } = await runStack(example(file), `--nodes 2 ${options}`);
-  expect(output).toMatch(sentence);
+test('payments/lost-update.ts shows its bug', async () => {
+  const options = '--nodes 2 --nemesis none --concurrency 20';
+  const { output, exitCode } = await runStack(example('payments/lost-update.ts'), options);
+  expect(output).toMatch(/\blost\b/);
   expect(exitCode).toBe(1);
+});
+
+test('jobs/done-twice.ts shows its bug, and so does the kept data of Redis', async () => {
+  const options = '--nodes 2 --nemesis queue-lose-reply --time-limit 7s --fault-length 5s';
+  const { output, exitCode, folder } = await runStack(example('jobs/done-twice.ts'), options);
+  expect(output).toMatch(/more than once/);
+  expect(exitCode).toBe(1);
+  const [, script] = /^open +sh (\S+)$/m.exec(output);
+  const done = execFileSync('sh', [script, 'LRANGE', 'done', '0', '-1'], { cwd: folder });
+  const jobs = `${done}`.trim().split('\n');
+  expect(jobs.length).toBeGreaterThan(new Set(jobs).size);
 });
 
 test.each([

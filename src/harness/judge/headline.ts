@@ -68,11 +68,11 @@ export function tell(finding: Finding): Told {
     ({ first }) => first !== '' && wordsIn(head + first) <= WORDS_MAX && !DATA.test(first),
   );
   return cut === undefined
-    ? { headline: head + factsOf(finding), detail: text }
+    ? { headline: head + whereFound(finding), detail: text }
     : { headline: head + cut.first, detail: text.slice(cut.first.length + cut.end.length) };
 }
 
-function factsOf({ check, anomaly }: Finding): string {
+function whereFound({ check, anomaly }: Finding): string {
   const { kind, nodes = [], time } = anomaly ?? {};
   return [
     `the checker ${check.checker}`,

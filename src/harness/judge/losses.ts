@@ -37,7 +37,7 @@ export function timesOfLoss(
   return entries.flatMap((index) => times.get(index) ?? []).sort((a, b) => a - b);
 }
 
-const endOf = (operation: Operation): number => spanOf(operation).until;
+const untilOf = (operation: Operation): number => spanOf(operation).until;
 
 /** Returns the gaps in the order of their beginnings. */
 export function gapsOf(
@@ -50,7 +50,7 @@ export function gapsOf(
   const kinds = new Set(operations.filter(isLost).map(({ f }) => f));
   const writes = operations
     .filter((one) => isLost(one) || (one.completion?.type === 'ok' && kinds.has(one.f)))
-    .sort((a, b) => endOf(a) - endOf(b));
+    .sort((a, b) => untilOf(a) - untilOf(b));
   const gaps: Gap[] = [];
   for (const node of new Set(writes.map(({ completion }) => completion?.node))) {
     const own = writes.filter(({ completion }) => completion?.node === node);
@@ -60,7 +60,7 @@ export function gapsOf(
       if (to > from) gaps.push(gapOf(lost, own[from - 1], own[to], faults));
     }
   }
-  return gaps.sort((a, b) => endOf(a.writes[0]) - endOf(b.writes[0]));
+  return gaps.sort((a, b) => untilOf(a.writes[0]) - untilOf(b.writes[0]));
 }
 
 function gapOf(
@@ -72,15 +72,15 @@ function gapOf(
   const [first, last] = [writes[0], writes.at(-1) as Operation];
   const met = (from: number, until: number): readonly Fault[] =>
     faultsThatMet(faults, placeOf(first), { from, until });
-  const from = Math.min(first.invoke.time, before === undefined ? Infinity : endOf(before));
-  const opening = met(from, endOf(first));
-  const next = met(last.invoke.time, after ? endOf(after) : Infinity).slice(
+  const from = Math.min(first.invoke.time, before === undefined ? Infinity : untilOf(before));
+  const opening = met(from, untilOf(first));
+  const next = met(last.invoke.time, after ? untilOf(after) : Infinity).slice(
     0,
     after ? undefined : 1,
   );
   const closing = next.filter((fault) => !opening.includes(fault));
   // A deposed leader acknowledges writes until it hears of the heal.
-  const earlier = opening.length + closing.length > 0 ? [] : lastToEnd(met(0, endOf(last)));
+  const earlier = opening.length + closing.length > 0 ? [] : lastToEnd(met(0, untilOf(last)));
   return { writes, opening, closing, earlier };
 }
 
@@ -92,7 +92,7 @@ export function describeGaps(
   gaps: readonly Gap[],
 ): string {
   const [first, last] = [writes[0], writes.at(-1) as Operation].map((one) =>
-    formatTime(endOf(one)),
+    formatTime(untilOf(one)),
   );
   const [node] = placeOf(writes[0]).nodes;
   const who = node === undefined ? 'the system' : `${nodeWord()} ${node}`;

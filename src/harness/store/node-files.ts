@@ -1,7 +1,7 @@
 /** Holds the directories of a failed run's nodes in a temporary folder, until the run is stored. */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { copyFiles } from '../support/copy-files.ts';
+import { moveFiles } from '../support/move-files.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 
 /** Shrinking makes hundreds of failed runs. Only the first and the newest ones keep their files. */
@@ -32,12 +32,7 @@ export function discardNodeFiles(folder: string): void {
 export function storeNodeFiles(folder: string, target: string): boolean {
   if (!existsSync(folder) || readdirSync(folder).length === 0) return false;
   mkdirSync(dirname(target), { recursive: true });
-  try {
-    renameSync(folder, target);
-  } catch {
-    // The store is on another file system.
-    copyFiles(folder, target);
-  }
+  moveFiles(folder, target);
   discardNodeFiles(folder);
   return true;
 }

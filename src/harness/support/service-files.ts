@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
-import { copyFiles } from './copy-files.ts';
+import { moveFiles } from './move-files.ts';
 
 /** The folder of all services, in a held folder and in a stored run. */
 export const SERVICES = 'services';
@@ -10,7 +10,7 @@ const SCRIPT = 'open.sh';
 const NOTE = 'not-kept.txt';
 const SIZE_MAX_MB = 256;
 
-/** Copies the folder `data` of a service that stands still. The verdict matters more, so a failure only leaves a note. */
+/** Takes the folder `data` of a service that stands still for good. The verdict matters more, so a failure only leaves a note. */
 export function keepServiceData(
   data: string,
   target: string,
@@ -23,7 +23,7 @@ export function keepServiceData(
     const sizeMb = names.reduce((sum, name) => sum + lstatSync(join(data, name)).size, 0) / 1e6;
     if (sizeMb > SIZE_MAX_MB)
       throw new Error(`it has ${Math.ceil(sizeMb)} MB, and the limit is ${SIZE_MAX_MB} MB`);
-    copyFiles(data, join(target, 'data'));
+    moveFiles(data, join(target, 'data'));
     if (openScript !== undefined) writeFileSync(join(target, SCRIPT), `${openScript}\n`);
   } catch (error) {
     if (existsSync(target)) writeFileSync(join(target, NOTE), messageOf(error));
