@@ -9,25 +9,17 @@
 
 import { type NodeWord, nodeWordOf } from '../../base/node-word.ts';
 import { RandomStreams } from '../../base/prng.ts';
-import type { TracedEvent } from '../../base/server-core.ts';
-import { field, type HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/doors/results.ts';
 import type { HistoryRecorder } from '../history/history.ts';
-import type {
-  FaultEffect,
-  FaultKind,
-  FaultSite,
-  FaultSteps,
-  HeldInjection,
-} from '../interfaces/fault-kind.ts';
+import type { FaultEffect, FaultKind, FaultSteps } from '../interfaces/fault-kind.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
-import { type Expectation, nameOf, primitives, rowOf } from '../interfaces/primitives.ts';
+import { type Expectation, nameOf, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
 import { isReading } from '../interfaces/workload.ts';
-import type { Injection, ServerExit, World } from '../interfaces/world.ts';
+import type { ServerExit, World } from '../interfaces/world.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanPhase } from '../plan/plan.ts';
-import { probeModes } from '../world/shared/ensemble.ts';
-import { injectInto } from '../world/shared/released-world.ts';
+import type { ActiveFault, Due, Mutable } from './active-fault.ts';
 import { BoundFaults } from './bound-faults.ts';
 import { FailedStarts, faultsOfServices } from './failed-starts.ts';
 import {
@@ -36,10 +28,11 @@ import {
   injects,
   laneOf,
   leavesAlive,
-  primitivesOf,
   whyNoSteps,
 } from './faults.ts';
-import { Ledger, slotOf } from './ledger.ts';
+import { Holds, whyUnmet } from './holds.ts';
+import { Injector } from './injector.ts';
+import { Ledger } from './ledger.ts';
 import { MIN_SERVING_LIMIT_MS } from './long-faults.ts';
 import { OldConnections } from './old-connections.ts';
 import { prepareSteps, runStep, verifyStep } from './own-steps.ts';
@@ -48,64 +41,19 @@ import { playScript } from './play-script.ts';
 import { type ProgressWatch, Reactions } from './reactions.ts';
 import { isSubstitute, Substitutes } from './substitutes.ts';
 import { whyLinksAreSilent } from './traffic.ts';
+import { Triggers } from './triggers.ts';
 import { describe, verify } from './verify.ts';
+import { Victims } from './victims.ts';
 
 const VERIFY_MS = 4000;
 /** A server that was killed reads its disk back before it answers. */
 const VERIFY_HEAL_MS = 15_000;
-/** How long a fault waits for a leader that it wants to strike. */
-const FIND_LEADER_MS = 3000;
-const FIND_RETRY_MS = 200;
 /** So long after a fault began, clients have done something, although they pause. */
 const MEET_MS = 200;
-/** A failing disk that began with an operation waits so long for a call that it can refuse. */
-const MEET_DISK_MS = 10_000;
 const IDLE_POLL_MS = 50;
 /** Within this time it is known whether an exit was that of a failed start. */
 const EXCUSE_MS = 3000;
 const DECIDE_POLL_MS = 200;
-const VISIT_MS = 4000;
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-
-interface ActiveFault {
-  readonly fault: PlanFault;
-  readonly kind: FaultKind | undefined;
-  readonly record: Mutable<FaultRecord>;
-  effect: FaultEffect | undefined;
-  steps?: FaultSteps | undefined;
-  /** Called once, when the present applying or healing has ended. */
-  readonly whenSettled: (() => void)[];
-  /** The injections of this fault that hold now. */
-  held: readonly HeldInjection[];
-  state: 'applying' | 'held' | 'healing' | 'done';
-  strobing: { cancel(): void } | undefined;
-  turns: number;
-  healWhenHeld: boolean;
-  /** The nodes that led when it looked for a leader to strike. */
-  leaders: readonly number[];
-  /** Lets the plan's clock run again, if the fault has stopped it for a failover. */
-  readonly resume: (() => void) | undefined;
-}
-
-/** A fault that is due. */
-interface Due {
-  readonly fault: PlanFault;
-  /** The node whose event triggered it. */
-  readonly reporter: number | undefined;
-  /** Called when it is held, or has failed. */
-  readonly begun?: () => void;
-}
-
-/** The fields of events that name another node. */
-const naming = ['leader', 'learner', 'from'] as const;
-
-interface Trigger {
-  fault: PlanFault;
-  seen: number;
-  isArmed: boolean;
-  fallback: { cancel(): void } | undefined;
-}
 
 export class Nemesis {
   readonly clock: PlanClock;
@@ -128,7 +76,10 @@ export class Nemesis {
   readonly #recorder: HistoryRecorder;
   readonly #ledger = new Ledger();
   readonly #active: ActiveFault[] = [];
-  readonly #triggers: Trigger[] = [];
+  readonly #triggers: Triggers;
+  readonly #victims: Victims;
+  readonly #injector: Injector;
+  readonly #holds: Holds;
   readonly #waiting: Due[] = [];
   readonly #due = new Set<PlanFault>();
   readonly #leftOut = new Set<PlanFault>();
@@ -137,8 +88,6 @@ export class Nemesis {
   readonly #nodes: readonly number[];
   /** The nodes that a rule may choose as victims. */
   readonly #exposed: readonly number[];
-  /** By node: the other node that its events named last. */
-  readonly #partners = new Map<number, number>();
   #substitutes: Substitutes | undefined;
   #isOver = false;
   #whenHealed: (() => void) | undefined;
@@ -184,9 +133,28 @@ export class Nemesis {
             .flatMap(({ record }) => (ofServices.includes(record.kind) ? record : [])),
         onStarted: () => this.#free(this.#waiting.splice(0)),
       });
+    const site = {
+      ...{ plan, world, recorder, kinds, clock: this.clock, streams: this.#streams },
+      ...{ ledger: this.#ledger, nodes: this.#nodes, exposed: this.#exposed, word: this.#word },
+    };
+    this.#victims = new Victims({ ...site, isOver: () => this.#isOver });
+    this.#injector = new Injector({ ...site, failedStarts: this.failedStarts });
+    this.#triggers = new Triggers({
+      world,
+      mustWait: (fault) => this.#mustWait(fault),
+      request: (due) => this.#request(due),
+    });
+    this.#holds = new Holds({
+      ...site,
+      ...{ bound: this.bound, reactions: this.#reactions, unvisited: this.unvisited },
+      heal: (active) => this.#heal(active),
+    });
     world.expect?.(plan.faults.flatMap(({ kind }) => kinds.get(kind)?.needs ?? []));
-    world.onEvent((event) => this.#observe(event));
-    world.onLoggedStep?.((node, act) => this.#reached(node, act));
+    world.onEvent((event) => {
+      this.#victims.observe(event);
+      this.#triggers.reached(event.node, event.act);
+    });
+    world.onLoggedStep?.((node, act) => this.#triggers.reached(node, act));
   }
 
   get records(): readonly FaultRecord[] {
@@ -288,7 +256,7 @@ export class Nemesis {
   /** A client's operation has succeeded on this node. */
   operationSucceeded({ op = '', f, node }: HistoryEntry): void {
     this.bound.succeeded(op);
-    if (node !== undefined && !isReading(f)) this.#reached(node, ACKNOWLEDGED);
+    if (node !== undefined && !isReading(f)) this.#triggers.reached(node, ACKNOWLEDGED);
   }
 
   /** A power loss or damage tests nothing before its victim has written, and a slow node may take seconds for that. */
@@ -318,13 +286,11 @@ export class Nemesis {
   }
 
   #schedule(planned: PlanFault): void {
-    const trigger: Trigger = { fault: planned, seen: 0, isArmed: false, fallback: undefined };
     // A substitute may wait for an event although the planned fault does not.
-    if ((planned.when ?? this.#plan.phases) !== undefined) this.#triggers.push(trigger);
+    const trigger = (planned.when ?? this.#plan.phases) && this.#triggers.add(planned);
     const begin = (fault: PlanFault): void => {
-      trigger.fault = fault;
       if (fault.when === undefined) this.#request({ fault, reporter: undefined });
-      else this.#arm(trigger);
+      else if (!this.#isOver) this.#triggers.arm(trigger ?? this.#triggers.add(fault), fault);
     };
     this.clock.schedule(planned.at ?? 0, () => {
       this.#substitutes?.choose(planned, (fault) => {
@@ -378,52 +344,8 @@ export class Nemesis {
     if (this.#isOver) return;
     // A scripted fault does not end while the clock stands still.
     const isIdle = this.#active.every(({ state, fault }) => state === 'done' || fault.isScripted);
-    const isArmed = this.#triggers.some(
-      ({ isArmed, fault }) => isArmed && fault.when?.act === ACKNOWLEDGED,
-    );
-    if (this.#active.length === this.#due.size && isIdle && !isArmed) next();
+    if (this.#active.length === this.#due.size && isIdle && !this.#triggers.awaitsWrite) next();
     else this.#world.schedule(IDLE_POLL_MS, () => this.#whenIdle(next));
-  }
-
-  #arm(trigger: Trigger): void {
-    if (this.#isOver) return;
-    trigger.isArmed = true;
-    const { withinMs } = trigger.fault.when ?? {};
-    if (withinMs === undefined) return;
-    const wait = (): void => {
-      trigger.fallback = this.#world.schedule(withinMs, () => {
-        if (this.#mustWait(trigger.fault)) wait();
-        else this.#fire(trigger);
-      });
-    };
-    wait();
-  }
-
-  #fire(trigger: Trigger, reporter?: number): void {
-    if (!trigger.isArmed) return;
-    trigger.isArmed = false;
-    trigger.fallback?.cancel();
-    this.#request({ fault: trigger.fault, reporter });
-  }
-
-  #observe(event: TracedEvent): void {
-    for (const name of naming) {
-      const other = field(event.args, name);
-      if (typeof other === 'number' && other !== event.node) this.#partners.set(event.node, other);
-    }
-    this.#reached(event.node, event.act);
-  }
-
-  /** A node has taken a protocol step. */
-  #reached(node: number, act: string): void {
-    for (const trigger of this.#triggers) {
-      const { when } = trigger.fault;
-      if (!trigger.isArmed || when === undefined || when.act !== act) continue;
-      if (when.node !== undefined && when.node !== node) continue;
-      if (this.#mustWait(trigger.fault)) continue;
-      if (++trigger.seen === when.nth)
-        this.#world.schedule(when.afterMs ?? 0, () => this.#fire(trigger, node));
-    }
   }
 
   /** True while a fault is open that it must not overlap with. */
@@ -441,10 +363,7 @@ export class Nemesis {
   /** Heals all open faults, starts no new ones, and calls back when all heals are verified. */
   healAll(done: () => void): void {
     this.#isOver = true;
-    for (const trigger of this.#triggers) {
-      trigger.isArmed = false;
-      trigger.fallback?.cancel();
-    }
+    this.#triggers.disarmAll();
     this.#whenHealed = done;
     for (const active of this.#active) this.#heal(active);
     this.#checkHealed();
@@ -532,7 +451,7 @@ export class Nemesis {
       this.#fail(active, why ?? `no fault is called ${fault.kind}`);
       return;
     }
-    this.#resolve(due, (victims, leaders = []) => {
+    this.#victims.resolve(due, (victims, leaders = []) => {
       active.leaders = leaders;
       this.#apply(active, kind, victims);
     });
@@ -574,56 +493,6 @@ export class Nemesis {
     this.#finish(active);
   }
 
-  #resolve(
-    { fault, reporter }: Due,
-    done: (victims: readonly number[], leaders?: readonly number[]) => void,
-  ): void {
-    const { target } = fault;
-    if ('nodes' in target) {
-      done(target.nodes);
-      return;
-    }
-    const prng = this.#streams.stream(`target/${fault.id}`);
-    if (target.pick === 'client' || target.pick === 'clients') {
-      const ids = this.#plan.clients.map(({ id }) => id);
-      done(ids.length === 0 || target.pick === 'clients' ? ids : [prng.pick(ids)]);
-      return;
-    }
-    if (this.#exposed.length === 0) {
-      done([]);
-      return;
-    }
-    const standing = this.#exposed.filter((node) => !this.#ledger.isStopped({ node }));
-    if (target.pick === 'all') {
-      const used = primitivesOf(this.#kinds.get(fault.kind));
-      const isOfMachines = used.some((name) => primitives[name].isOfMachine);
-      done(isOfMachines ? this.#exposed : standing);
-      return;
-    }
-    const candidates = standing.length === 0 ? this.#exposed : standing;
-    if (target.pick === 'any' || target.pick === 'reporter' || target.pick === 'partner') {
-      const partner = this.#partners.get(reporter ?? 0);
-      const wanted = { any: undefined, reporter, partner }[target.pick];
-      const isThere = wanted !== undefined && candidates.includes(wanted);
-      done([isThere ? wanted : prng.pick(candidates)]);
-      return;
-    }
-    const { pick } = target;
-    const deadlineNs = this.#world.nowNs() + FIND_LEADER_MS * 1e6;
-    const look = (): void =>
-      probeModes(this.#world, candidates, (modes) => {
-        const found = candidates.filter((sid) => modes.get(sid) === pick);
-        // Where all nodes are equal, none of them will ever lead.
-        const isEqual = [...modes.values()].includes('equal');
-        if (found.length > 0) done([prng.pick(found)], pick === 'leader' ? found : []);
-        else if (isEqual) done([prng.pick(candidates)]);
-        else if (this.#world.nowNs() < deadlineNs && !this.#isOver) {
-          this.#world.schedule(FIND_RETRY_MS, look);
-        } else done([prng.pick(candidates)]);
-      });
-    look();
-  }
-
   #apply(active: ActiveFault, kind: FaultKind, victims: readonly number[]): void {
     const { fault, record } = active;
     if (victims.length === 0 && kind.family !== 'none') {
@@ -646,7 +515,7 @@ export class Nemesis {
     const effect = kind.effect({ victims, nodes, exposed, params, prng });
     active.effect = effect;
     record.nodes = effect.nodes;
-    const steps = effect.steps?.(this.#siteOf(active));
+    const steps = effect.steps?.(this.#injector.siteOf(active));
     active.steps = steps;
     const applied = (errors: readonly string[]): void => {
       record.applied = this.#note(active, 'applied', {
@@ -657,7 +526,7 @@ export class Nemesis {
       if (errors.length > 0) record.evidence = errors.join('; ');
       this.#verifyApplied(active, effect, errors.length === 0);
     };
-    this.#injectAll(this.#exchange(active, effect.injections), (errors) => {
+    this.#injector.injectAll(this.#injector.exchange(active, effect.injections), (errors) => {
       if (steps === undefined || errors.length > 0) applied(errors);
       else this.#startSteps(active, steps, applied);
     });
@@ -678,98 +547,12 @@ export class Nemesis {
     else start(steps);
   }
 
-  /** The ledger knows the nodes that the steps stop, so other faults do not start them. */
-  #siteOf(active: ActiveFault): FaultSite {
-    const change = (node: number, wanted: Injection, done: (error?: string) => void): void => {
-      const kill = { action: 'kill', node } as const;
-      const others = active.held.filter((item) => slotOf(item) !== slotOf(kill));
-      const isStop = wanted.action === 'kill';
-      if (active.steps === undefined) done('the fault is over');
-      else if (!this.#nodes.includes(node)) done(`there is no ${this.#word} ${node}`);
-      else if (!isStop && others.length === active.held.length) {
-        done(`this fault has not stopped ${this.#word} ${node}, so it cannot start it`);
-      } else if (this.#exchange(active, isStop ? [...others, kill] : others).some(Boolean)) {
-        if (!isStop) this.failedStarts?.watch(node);
-        this.#world.inject(wanted, done);
-      } else done(isStop ? undefined : `another fault keeps ${this.#word} ${node} down`);
-    };
-    return {
-      world: this.#world,
-      cluster: this.#plan.cluster,
-      complain: (value) =>
-        this.#recorder.add({ process: 'nemesis', type: 'info', f: 'complaint', value }),
-      stopNode: (node, done) => change(node, { action: 'kill', node }, done),
-      startNode: (node, variant, done) => change(node, { action: 'start', node, variant }, done),
-    };
-  }
-
-  #injectAll(
-    injections: readonly (Injection | undefined)[],
-    done: (errors: readonly string[]) => void,
-  ): void {
-    const wanted = injections.filter((injection) => injection !== undefined);
-    const errors: string[] = [];
-    let left = wanted.length;
-    if (left === 0) {
-      this.#world.schedule(0, () => done([]));
-      return;
-    }
-    for (const injection of wanted) {
-      if (injection.action === 'start') this.failedStarts?.watch(injection.node);
-      injectInto(this.#world, injection, (error) => {
-        if (error !== undefined) errors.push(error);
-        if (--left === 0) done(errors);
-      });
-    }
-  }
-
-  /** Heals all at once, or one by one in random order if the fault requires it. */
-  #undoAll(
-    fault: PlanFault,
-    undo: readonly (Injection | undefined)[],
-    done: (errors: readonly string[]) => void,
-  ): void {
-    const staggerMs = Number(fault.params.staggerMs ?? 0);
-    if (staggerMs <= 0 || undo.length < 2) {
-      this.#injectAll(undo, done);
-      return;
-    }
-    const order = this.#streams.stream(`heal/${fault.id}`).shuffle(undo);
-    const errors: string[] = [];
-    const next = (index: number): void => {
-      this.#injectAll(order.slice(index, index + 1), (failed) => {
-        errors.push(...failed);
-        if (index + 1 >= order.length) done(errors);
-        else this.#world.schedule(staggerMs, () => next(index + 1));
-      });
-    };
-    next(0);
-  }
-
-  /** Returns the changes to carry out, so that `wanted` holds instead of the fault's current injections. */
-  #exchange(
-    active: ActiveFault,
-    wanted: readonly HeldInjection[],
-  ): readonly (Injection | undefined)[] {
-    const { id } = active.fault;
-    const slots = new Set(wanted.map(slotOf));
-    const before = new Set(active.held.map(slotOf));
-    const ended = active.held.filter((item) => !slots.has(slotOf(item)));
-    // A cut that continues is held already. A clock must be set again.
-    const begun = wanted.filter((item) => item.action === 'set-clock' || !before.has(slotOf(item)));
-    active.held = wanted;
-    return [
-      ...ended.map((item) => this.#ledger.release(id, item)),
-      ...begun.map((item) => this.#ledger.acquire(id, item)),
-    ];
-  }
-
   #strobe(active: ActiveFault, strobe: NonNullable<FaultEffect['strobe']>): void {
     active.strobing = this.#world.schedule(strobe.everyMs, () => {
       if (active.state === 'healing' || active.state === 'done') return;
       const wasHeld = active.held.length > 0;
-      const wanted = this.#exchange(active, strobe.turn(++active.turns));
-      this.#injectAll(wanted, () => {
+      const wanted = this.#injector.exchange(active, strobe.turn(++active.turns));
+      this.#injector.injectAll(wanted, () => {
         const isHeld = active.held.length > 0;
         if (isHeld !== wasHeld) this.#note(active, isHeld ? 'renewed' : 'suspended');
         this.#strobe(active, strobe);
@@ -792,7 +575,7 @@ export class Nemesis {
           .map((one) => describe(one, this.#word))
           .concat(steps?.evidence ?? [])
           .join(', ');
-        if (hasNoTarget) record.evidence = this.#whyUnmet(effect.injections) ?? '';
+        if (hasNoTarget) record.evidence = whyUnmet(this.#world, effect.injections) ?? '';
         if (steps?.isMissed === true || hasNoTarget) {
           record.isMissed = true;
           this.#note(active, 'missed', { evidence: record.evidence });
@@ -837,71 +620,15 @@ export class Nemesis {
     }
     this.#settle(active, 'held');
     if (active.healWhenHeld) this.#heal(active);
-    else if (fault.failover !== undefined) this.#holdForFailover(active, fault.failover);
+    else if (fault.failover !== undefined) this.#holds.holdForFailover(active, fault.failover);
     else if (fault.heal === 'final') {
       const done = this.#whenHeld;
       this.#whenHeld = undefined;
       done?.();
     } else if (fault.isScripted !== true) {
       const delayMs = Math.max(0, fault.heal.after - (this.#world.nowNs() - applied) / 1e6);
-      this.#world.schedule(delayMs, () => this.#healWhenMet(active));
+      this.#world.schedule(delayMs, () => this.#holds.healWhenMet(active));
     }
-  }
-
-  /** A fault of disks has met the program if it did so on one of its victims. */
-  #whyUnmet(injections: readonly HeldInjection[]): string | undefined {
-    const reasons = injections.map((injection) => this.#world.disks?.whyUnmet(injection));
-    return reasons.includes(undefined) ? undefined : reasons[0];
-  }
-
-  #healWhenMet(active: ActiveFault): void {
-    const { fault, held, record } = active;
-    const isAwaited =
-      this.bound.has(fault) &&
-      this.#whyUnmet(held.filter(({ action }) => action === 'fail-disk')) !== undefined &&
-      this.#world.nowNs() < (record.applied ?? 0) + MEET_DISK_MS * 1e6;
-    if (isAwaited) this.#world.schedule(IDLE_POLL_MS, () => this.#healWhenMet(active));
-    else if (fault.takeoverMs === undefined || active.state !== 'held') this.#heal(active);
-    else {
-      const resume = this.clock.stop(`the other nodes to go on under ${fault.kind}`);
-      this.#reactions.takeover(record.nodes, fault.takeoverMs, () => {
-        resume();
-        this.#heal(active);
-      });
-    }
-  }
-
-  #holdForFailover(
-    active: ActiveFault,
-    { withinMs, leaderlessMs }: NonNullable<PlanFault['failover']>,
-  ): void {
-    const { fault, record, leaders } = active;
-    const goOn = (waitedMs = 0): void => {
-      if (
-        record.newLeader !== undefined &&
-        leavesAlive(active.kind) &&
-        this.unvisited.has(fault) &&
-        waitedMs < VISIT_MS
-      ) {
-        this.#world.schedule(IDLE_POLL_MS, () => goOn(waitedMs + IDLE_POLL_MS));
-        return;
-      }
-      active.resume?.();
-      if (fault.heal === 'final') return;
-      const { after } = fault.heal;
-      this.#world.schedule(Math.max(after / 3, after - waitedMs), () => this.#heal(active));
-    };
-    if (leaders.length === 0) {
-      this.#world.schedule(leaderlessMs, goOn);
-      return;
-    }
-    const candidates = this.#nodes.filter((node) => !leaders.includes(node));
-    this.#reactions.newLeader(candidates, withinMs, (leader) => {
-      const seconds = ((this.#world.nowNs() - (record.applied ?? 0)) / 1e9).toFixed(1);
-      if (leader !== undefined) record.newLeader = leader;
-      record.evidence += `; ${leader === undefined ? `no other ${this.#word}` : `${this.#word} ${leader}`} led after ${seconds} s`;
-      goOn();
-    });
   }
 
   #heal(active: ActiveFault): void {
@@ -923,11 +650,11 @@ export class Nemesis {
     const undone = steps === undefined ? (active.effect as FaultEffect).injections : active.held;
     // A step that has run out of time must not stop a node later.
     active.steps = undefined;
-    this.#undoAll(fault, this.#exchange(active, []), (undoErrors) => {
+    this.#injector.undoAll(fault, this.#injector.exchange(active, []), (undoErrors) => {
       const errors = [...stepErrors, ...undoErrors];
       record.healed = this.#note(active, 'healed', errors.length > 0 ? { errors } : {});
-      const whyUnmet = this.#whyUnmet(undone);
-      if (whyUnmet !== undefined) record.whyUnmet = whyUnmet;
+      const ofDisks = whyUnmet(this.#world, undone);
+      if (ofDisks !== undefined) record.whyUnmet = ofDisks;
       const expectations = undone.flatMap((item) => this.#ledger.afterHeal(item));
       const verified = (failures: readonly string[]): void => {
         if (failures.length === 0 && errors.length === 0) {
