@@ -48,7 +48,8 @@ export type BuiltInFault =
   | `damage-${'flip' | 'truncate' | 'older' | 'wipe'}`
   | `${'' | 'client-'}clock-${'bump' | 'strobe' | 'rate'}`
   | ('client-pause' | 'client-cut' | 'cut-clients')
-  | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open');
+  | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open')
+  | ('late-reply' | 'blackhole');
 
 /** A service of the user's own may have any faults. */
 type FaultOfService<Access> = Access extends { readonly directUrl: string }

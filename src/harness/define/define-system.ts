@@ -9,6 +9,7 @@ import { CANCELLED, FAILED_ASSERTION, PROGRAM_FAILED } from '../history/outcome.
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
+import type { GroupModes } from '../interfaces/primitives.ts';
 import type { KnownError, System } from '../interfaces/system.ts';
 import type {
   ClientLibrary,
@@ -56,6 +57,12 @@ export interface Node<Port extends string = string> {
 /** `equal`: it serves, and no node leads. */
 export type Role = 'leader' | 'follower' | 'equal';
 
+/** The role of a node in a group that has a leader of its own, such as a shard. The name must stay the same after a failover. */
+export interface GroupRole {
+  readonly role: Role;
+  readonly group: string | number;
+}
+
 /** The argument of `defineSystem`. */
 export interface SystemDefinition<Client, Port extends string = string, Uses = object> {
   /** For reports and the names of run directories. */
@@ -85,9 +92,13 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   readonly faults?: readonly FaultKind[];
   /**
    * The role that a node has now. If it returns undefined, throws, or takes longer than two seconds, the node does not
-   * serve. Without this function a node is equal to the others as soon as its first port accepts connections.
+   * serve. Without this function a node is equal to the others as soon as its first port accepts connections. A node in
+   * several groups returns a list.
    */
-  role?(node: Node<Port>, all: readonly Node<Port>[]): Promise<Role | undefined>;
+  role?(
+    node: Node<Port>,
+    all: readonly Node<Port>[],
+  ): Promise<Role | GroupRole | readonly GroupRole[] | undefined>;
   /**
    * The longest time from the loss of a leader until another node leads. Some faults wait for that, for at most twice this
    * time, by default for 90 seconds. Without leaders, some faults last this long. `never`: the leader is fixed.
@@ -160,7 +171,10 @@ export interface ModuleDefinition<Port extends string = string, Uses = object, E
   /** Variables beside those of the harness. A function gets the argument of `start`, so it can pass on the address of a service. */
   readonly environment?: Variables | ((node: ModuleStart<Uses, Port>) => Variables);
   /** As in other systems. `node.invoke({ f })` calls a function of the module. */
-  role?(node: Node<Port> & CommandClient, all: readonly Node<Port>[]): Promise<Role | undefined>;
+  role?(
+    node: Node<Port> & CommandClient,
+    all: readonly Node<Port>[],
+  ): Promise<Role | GroupRole | readonly GroupRole[] | undefined>;
 }
 
 type Variables = Readonly<Record<string, string>>;
@@ -351,11 +365,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
         return 'equal';
       }
       const found = await role.call(definition, node, nodesOf(all));
-      if (found === undefined) return 'not-serving';
-      if (roles.includes(found)) return found;
-      throw new Error(
-        `role() returned ${JSON.stringify(found)}, which is not one of ${roles.join(', ')}`,
-      );
+      return found === undefined ? 'not-serving' : modeOf(found);
     },
     ...(bootstrap && {
       async bootstrap(all: readonly NodeAddress[]): Promise<boolean> {
@@ -432,6 +442,20 @@ function checkedFaults(system: string, faults: readonly FaultKind[]): readonly F
 }
 
 const roles: readonly unknown[] = ['leader', 'follower', 'equal'] satisfies Role[];
+
+function modeOf(found: Role | GroupRole | readonly GroupRole[]): Role | GroupModes {
+  if (roles.includes(found)) return found as Role;
+  const all = [found].flat() as readonly (Partial<GroupRole> | null)[];
+  const modes = new Map(all.map((one) => [`${one?.group}`, one?.role as Role]));
+  const isValid = (one: (typeof all)[number]): boolean =>
+    roles.includes(one?.role) &&
+    ['string', 'number'].includes(typeof one?.group) &&
+    one?.group !== '';
+  if (all.every(isValid) && modes.size === all.length) return Object.fromEntries(modes);
+  throw new Error(
+    `role() returned ${JSON.stringify(found)}, which is not one of ${roles.join(', ')}, or { role, group } once for each group`,
+  );
+}
 
 function acceptsConnections(
   { host, ports, isForwarded }: NodeAddress,

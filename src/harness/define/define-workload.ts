@@ -118,6 +118,16 @@ export interface WorkloadDefinition<
    */
   readonly progressMs?: number | 'never';
   /**
+   * Once `role` shows a new leader, the other nodes have to answer within so many milliseconds, while the old one is still paused or
+   * cut off. Default: `progressMs`. `never`: the system may wait for the old leader.
+   */
+  readonly failoverProgressMs?: number | 'never';
+  /**
+   * The program ends each call within so many milliseconds, with an answer or an error, whatever its connections do. The default run
+   * then has connections that go silent for good.
+   */
+  readonly callLimitMs?: number;
+  /**
    * The operations whose calls need not end, such as a wait for a message that may be lost. Default: none. If `timeoutMs` is below
    * 5000, the workload expects such losses, and the default is all.
    */
@@ -147,6 +157,8 @@ const members = {
   settleMs: true,
   timeoutMs: true,
   progressMs: true,
+  failoverProgressMs: true,
+  callLimitMs: true,
   mayHang: true,
   mustReach: true,
   pipeline: true,
@@ -222,6 +234,20 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
   if (progressMs !== 'never')
     checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1);
+  const { failoverProgressMs, callLimitMs } = definition;
+  if (failoverProgressMs !== 'never')
+    checkMilliseconds(`the workload ${name}`, 'failoverProgressMs', failoverProgressMs, 1);
+  checkMilliseconds(`the workload ${name}`, 'callLimitMs', callLimitMs, 1);
+  if (
+    progressMs === 'never' &&
+    (callLimitMs !== undefined || typeof failoverProgressMs === 'number')
+  ) {
+    throw new HarnessError(
+      'definition-invalid',
+      `progressMs: 'never' of the workload ${name} turns off the checks of \`callLimitMs\` and \`failoverProgressMs\``,
+      'Leave one of them out.',
+    );
+  }
   if (pipeline !== undefined)
     checkArgument(`pipeline of the workload ${name}`, pipeline, whole(1, 100));
   checkArgument(`pauseMs of the workload ${name}`, pauseMs, [
@@ -230,9 +256,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
   ]);
   checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], textsRule('names of operations'));
   checkArgument(`mustReach of the workload ${name}`, mustReach ?? [], textsRule('messages'));
+  const expectsLosses =
+    callLimitMs === undefined && (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS;
   const mustEnd = (f: string): boolean =>
-    system.library?.isNeverClosed === true &&
-    !(mayHang?.includes(f) ?? (timeoutMs ?? DEFAULT_TIMEOUT_MS) < DEFAULT_TIMEOUT_MS);
+    system.library?.isNeverClosed === true && !(mayHang?.includes(f) ?? expectsLosses);
   checkMilliseconds(`the workload ${name}`, 'timeoutMs', timeoutMs, 1);
   checkMilliseconds(`the workload ${name}`, 'catchUpMs', catchUpMs, 0);
   checkMilliseconds(`the workload ${name}`, 'settleMs', settleMs, 0);
@@ -324,7 +351,10 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     timeoutMs,
     pipeline,
     mustReach,
-    progress: progressMs === 'never' ? undefined : { withinMs: progressMs },
+    progress:
+      progressMs === 'never'
+        ? undefined
+        : { withinMs: progressMs, failoverMs: failoverProgressMs, callMs: callLimitMs },
     owedKinds: Object.keys(operations),
     ...(forwards && { requiresPlannedKinds: true }),
     mistakes: (history) => [

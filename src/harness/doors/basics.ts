@@ -58,6 +58,8 @@ export {
   type HostAndPort,
   PRELOAD,
   type ReadChunk,
+  type RefusalCommands,
+  type Refusals,
   type ServiceChange,
   type ServiceLink,
   type ServiceProgram,
@@ -154,6 +156,7 @@ export {
 } from '../nemesis/named-faults.ts';
 export {
   diskSetting,
+  REFUSALS,
   SERVICE_FAULTS,
   type ServiceFault,
   serviceFault,

@@ -22,6 +22,8 @@ export interface Stuck {
   /** The index of the first invocation. */
   readonly first: number;
   readonly calls: number;
+  /** Present if this fault was open, and the system had failed over under it. */
+  readonly failover?: { readonly fault: string; readonly leader: number };
 }
 
 /** The wait before the final reads has reached its upper limit, although the system made progress. */

@@ -69,6 +69,13 @@ export class NodeAnswers {
     return this.#tracks.get(`${node}`);
   }
 
+  /** A node other than `old` that has begun to lead after that time. */
+  successorOf(old: number, sinceNs: number): number | undefined {
+    return [...this.#roles.values()].find(
+      (one) => one.role === 'leader' && one.node !== old && one.sinceNs > sinceNs,
+    )?.node;
+  }
+
   /** True for writes that the node has not served in its role, and rejects as a replica does. */
   isOfReplica({ node, f, hasServed, unanswered }: Track): boolean {
     const last = unanswered.at(-1);
@@ -91,8 +98,8 @@ export class NodeAnswers {
 
   #noteRole(seen: RoleSeen): void {
     const { node, role } = seen;
-    const before = this.#roles.get(node)?.role;
-    if (role === 'not-serving' || role === before) return;
+    const { role: before, leads } = this.#roles.get(node) ?? {};
+    if (role === 'not-serving' || (role === before && `${leads}` === `${seen.leads}`)) return;
     this.#roles.set(node, before === undefined ? { ...seen, sinceNs: 0 } : seen);
     if (before === undefined) return;
     for (const track of this.#tracks.values()) {

@@ -119,6 +119,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ? drawPhases({
           ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
           kinds: sparingNodes(kinds, system, nodes),
+          mayTalk: Object.keys(system.ports).length > 0 || system.module === undefined,
           hasSpareServices: system.compose !== undefined,
         })
       : undefined;
@@ -126,10 +127,17 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     script?.faults ?? phased?.faults ?? mix(sparingNodes(kinds, system, nodes), timeLimitMs);
   const owesFailover = script === undefined && mustFailOver(options, faults);
   const progressMs = progressLimitOf(options);
+  const failoverProgressMs =
+    system.failover?.hasRoles === true && (workload.progress?.failoverMs ?? progressMs);
   const waits = (phased?.phases.length ?? 0) + (progressMs === undefined ? 0 : 1);
   const reserveMs =
     faults.some(waitsForSystem) || waits > 0
-      ? reserveForWaits(faults, meanPauseMs(options), waits, progressMs)
+      ? reserveForWaits(
+          faults,
+          meanPauseMs(options),
+          waits,
+          Math.max(progressMs ?? 0, Number(failoverProgressMs) || 0),
+        )
       : 0;
   // Enough operations for faults that had to wait, and for the recovery.
   const opsForMs = Math.ceil((timeLimitMs * 1.5) / calm) + 4000 + reserveMs;
@@ -151,6 +159,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
       ...knobs,
       operationTimeoutMs: workload.timeoutMs ?? knobs.operationTimeoutMs,
       ...(progressMs === undefined ? {} : { progressMs }),
+      ...(typeof failoverProgressMs === 'number' && { failoverProgressMs }),
       ...scenario?.knobs,
       simulation: { ...knobs.simulation, ...scenario?.simulation },
     },
@@ -292,7 +301,8 @@ function progressLimitOf({ workload, failoverMs }: PlanOptions): number | undefi
   if (progress === undefined) return undefined;
   const timeMs = failoverMs ?? system.failover?.timeMs;
   const recoveryMs = typeof timeMs === 'number' ? 2 * timeMs : 0;
-  return progress.withinMs ?? Math.max(MIN_SERVING_LIMIT_MS, recoveryMs, 3 * timeoutMs);
+  const callMs = Math.max(timeoutMs, progress.callMs ?? 0);
+  return progress.withinMs ?? Math.max(MIN_SERVING_LIMIT_MS, recoveryMs, 3 * callMs);
 }
 
 /** The time between two operations of the workload's slowest client, from a short sample. */

@@ -17,17 +17,30 @@ export interface Phase {
   /** Present if it is one fault of this length, in a run of the default length. */
   readonly longMs?: number;
   readonly isOutage?: true;
+  /** Its fault aims at a leader. */
+  readonly isFailover?: true;
+  /** Its fault gets no share of the time limit, because it is usually left out. Otherwise the run waits for it. */
+  readonly isExtra?: true;
 }
 
-/** Returns the phases by their importance. A short run has only the first ones. */
-export function phasesFor(kinds: readonly FaultKind[], prng: Prng): readonly Phase[] {
+/** It outlasts the usual failure detectors, of up to 20 s, and an election. */
+const PARTITION_MS = 24_000;
+/** It outlasts the usual timeouts of a call, of up to 5 s, and the next request. */
+const LATE_MS = 6500;
+
+/** Returns the phases by their importance. A short run has only the first ones. `mayTalk`: the nodes have ports. */
+export function phasesFor(
+  kinds: readonly FaultKind[],
+  prng: Prng,
+  mayTalk = true,
+): readonly Phase[] {
   const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind)));
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
   const where = (choices: readonly Choice[], test: (kind: FaultKind) => unknown): Choice[] =>
     prng.shuffle(choices.filter(([kind]) => test(kind as FaultKind)));
-  const [stops, breaks, silences, others] = ['stops', 'breaks', 'silences', undefined].map((one) =>
-    where(ofServices, ({ manner }) => manner === one),
-  ) as [Choice[], Choice[], Choice[], Choice[]];
+  const inManner = (wanted: FaultKind['manner']): Choice[] =>
+    where(ofServices, ({ manner }) => manner === wanted);
+  const silences = inManner('silences');
   const pauses = where(ofNodes, ({ subfamily }) => subfamily === 'pause');
   const kills = where(ofNodes, ({ manner }) => manner === 'stops');
   // Only some power losses keep a part of what was not flushed, so they come more often.
@@ -45,24 +58,37 @@ export function phasesFor(kinds: readonly FaultKind[], prng: Prng): readonly Pha
   });
   const ofFamily = (...families: FaultKind['family'][]): Choice[] =>
     where(ofNodes, ({ family, manner }) => manner !== 'stops' && families.includes(family));
-  const outageMs = Math.min(prng.int(16_000, 30_000), prng.int(16_000, 30_000));
-  const isOfLink = ([kind]: Choice): boolean => kind?.stopsClock !== true;
+  const cuts = ofNodes.filter(([kind]) => mayTalk && kind?.isTwoSided && !kind.hasOwnTarget);
+  // Nodes with services seldom talk to each other.
+  const isReplicated = ofServices.length === 0;
+  const mostMs = isReplicated && cuts.length > 0 ? 20_000 : 24_000;
+  const outageMs = Math.min(prng.int(16_000, mostMs), prng.int(16_000, mostMs));
+  const outage = outageOf(ofServices, cuts.length > 0 && kills.length > 0 ? kills : ofNodes, prng);
+  const longSilences = silences.filter(([kind]) => kind?.stopsClock === true).slice(0, 1);
   const phases: Phase[] = [
-    { ...long('a long outage', [outageOf(ofServices, ofNodes, prng)], outageMs), isOutage: true },
-    ...breaks.map((choice) => short([choice], 4)),
+    { ...long('a long outage', [outage], outageMs), isOutage: true },
+    ...inManner('breaks').map((choice) => short([choice], 4)),
     short(pauses, 5, 'pauses that outlast a lease'),
     long('a long pause', pauses, 11_000),
     short([...kills, ...powerLosses, ...powerLosses], 3 * share, 'kills after a write'),
-    short(stops, 4, 'kills of a service after a write'),
-    ...silences
-      .filter((choice) => !isOfLink(choice))
-      .map((choice, index) => long(`a long ${titleOf([choice])}`, [choice], index ? 6000 : 11_000)),
-    short([...others, ...silences.filter(isOfLink)], 3),
-    ...inPairs(ofFamily('connection'), share > 1).map((pair) => short(pair, share > 1 ? 3 : 2)),
-    ...inPairs(ofFamily('partition', 'latency'), share > 1).map((pair) =>
-      short(pair, 4, 'more partitions'),
-    ),
-    short(ofFamily('clock'), share, 'more faults of clocks'),
+    short(inManner('stops'), 4, 'kills of a service after a write'),
+    {
+      ...long('a long partition', cuts, PARTITION_MS),
+      ...{ isFailover: true, ...(!isReplicated && { isExtra: true }) },
+    },
+    long('late replies', inManner('delays'), LATE_MS),
+    ...inManner('refuses').map((choice) => short([choice], 2)),
+    long(`a long ${titleOf(longSilences)}`, longSilences, 11_000),
+    short([...inManner(undefined), ...silences.filter((one) => !longSilences.includes(one))], 3),
+    ...inPairs(ofFamily('connection'), isReplicated).map((pair) => short(pair, share > 1 ? 3 : 2)),
+    ...(isReplicated
+      ? [
+          ...inPairs(ofFamily('partition', 'latency'), true).map((pair) =>
+            short(pair, 4, 'more partitions'),
+          ),
+          short(ofFamily('clock'), share, 'more faults of clocks'),
+        ]
+      : []),
   ];
   return phases.filter(({ choices }) => choices.some(({ length }) => length > 0));
 }

@@ -21,6 +21,8 @@ const LEAD_MS = 100;
 /** About so long a process needs to end and to serve again. */
 const RESTART_MS = 800;
 const ACKNOWLEDGED_WITHIN_MS = 1000;
+/** Most ways to save a file have few steps. */
+const CHANGES = [1, 1, 1, 2, 2, 3, 3, 4, 5];
 /** The share of the time limit that a run may wait, beside it, for leases to expire. */
 const TAKEOVER_SHARE = 0.4;
 
@@ -31,6 +33,8 @@ export interface PhaseOptions {
   readonly prng: Prng;
   /** The nodes may not use some services at all, as in a Compose file. Their faults then share the time of one service. */
   readonly hasSpareServices: boolean;
+  /** False if the nodes have no ports. */
+  readonly mayTalk: boolean;
   /** Draws overlapping faults of these kinds for so long. */
   mix(kinds: readonly FaultKind[], lengthMs: number, round: number): readonly PlanFault[];
 }
@@ -65,15 +69,16 @@ function lengthsOf(
   const lengths = new Map<Phase, number>();
   let spareMs = leftMs;
   for (const phase of phases) {
-    const { longMs, isOutage } = phase;
+    const { longMs, isOutage, isExtra } = phase;
     const aroundMs = 2 * LEAD_MS + (isOutage ? IDLE_MS : 0);
     const leastMs =
       longMs === undefined
         ? MIN_PHASE_MS
         : Math.max(MIN_LONG_MS, Math.floor(longMs * scale)) + aroundMs;
-    if (leastMs > spareMs) continue;
-    lengths.set(phase, leastMs);
-    spareMs -= leastMs;
+    const costMs = isExtra && scale === 1 ? aroundMs : leastMs;
+    if (costMs > spareMs || (isExtra && scale < 1)) continue;
+    lengths.set(phase, costMs);
+    spareMs -= costMs;
   }
   const weights = sum([otherWeight, ...[...lengths.keys()].map(({ weight }) => weight)]);
   for (const [phase, leastMs] of lengths)
@@ -97,7 +102,7 @@ class PhaseWriter {
   addRound(round: number, untilMs: number): void {
     const { kinds } = this.#options;
     const roundMs = untilMs - this.#atMs;
-    const all = phasesFor(kinds, this.#prng);
+    const all = phasesFor(kinds, this.#prng, this.#options.mayTalk);
     // Replicas need overlapping faults most, and some kinds run only there.
     const mixWeight =
       (all.some(isOfService) ? 1 : 16) + 2 * kinds.filter((one) => !hasOwnPhase(one)).length;
@@ -171,19 +176,23 @@ class PhaseWriter {
     }
   }
 
-  #addLong({ choices: [choice = []], load, isOutage }: Phase, lengthMs: number): void {
+  #addLong(phase: Phase, lengthMs: number): void {
+    const { choices, load, isOutage, isFailover, isExtra, longMs = 0 } = phase;
+    const [choice = []] = choices;
     const leadMs = LEAD_MS + (isOutage ? IDLE_MS : 0);
-    const holdMs = lengthMs - leadMs - LEAD_MS;
+    const holdMs = isExtra ? longMs : lengthMs - leadMs - LEAD_MS;
     // Calls that wait during an outage matter too, so the silence ends before it does.
     const silence = isOutage && { silentMs: leadMs + Math.floor(holdMs * 0.7) };
     this.phases.push({ at: this.#atMs, load, ...silence });
     const nodes = Array.from({ length: this.#options.draw.nodes }, (_, index) => index + 1);
     this.#addChain(
-      this.#chainOf(choice)
+      (isExtra ? choice : this.#chainOf(choice))
         .filter(({ manner }) => manner !== 'breaks')
         .map((kind) => ({
           ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
           ...(kind.service && { target: { nodes } }),
+          ...(isFailover && { target: { pick: 'primary' } as const }),
+          ...(['silences', 'delays'].includes(kind.manner ?? '') && { endsInCall: true }),
         })),
     );
   }
@@ -203,19 +212,30 @@ class PhaseWriter {
     };
   }
 
-  /** A stop comes just after an acknowledgement. The silence of one node lasts until its lease has expired, if it holds one. */
+  /**
+   * A stop comes just after an acknowledgement, and half of those of one node wait for a change of a file. The silence of one node
+   * lasts until its lease has expired, if it holds one.
+   */
   #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
     const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
-    if (kind.manner === 'silences' && isOfOne && this.#options.draw.nodes > 1)
+    const { nodes } = this.#options.draw;
+    const ending = kind.manner === 'silences' && kind.service && { endsInCall: true };
+    if (kind.manner === 'silences' && isOfOne && nodes > 1)
       return {
         ...fault,
+        ...ending,
         takeoverMs: Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs)),
       };
-    if (kind.manner !== 'stops') return fault;
+    if (kind.manner !== 'stops') return { ...fault, ...ending };
+    const isInWrite =
+      kind.optional?.afterChanges !== undefined &&
+      (isOfOne || nodes === 1) &&
+      this.#prng.chance(500);
     const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
     return {
       ...fault,
       when,
+      ...(isInWrite && { params: { ...fault.params, afterChanges: this.#prng.pick(CHANGES) } }),
       ...(isOfOne && this.#prng.chance(700) && { target: { pick: 'reporter' } }),
     };
   }

@@ -8,11 +8,22 @@ export interface BreakOrder {
    * - `truncate`: only the beginning of a message arrives, and then a reset or a close.
    * - `fragment`: messages arrive in small pieces.
    * - `half-open`: the connections that are open now lose all bytes, and are reset at the heal. New ones work.
+   * - `late-reply`: a reply waits until the caller has given up, and sends its next request.
+   * - `blackhole`: a connection loses all bytes for good. Only the end that accepted it gets a reset.
    */
-  readonly how: 'reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment' | 'half-open';
+  readonly how:
+    | ('reset' | 'lose-reply' | 'close' | 'truncate' | 'fragment')
+    | ('half-open' | 'late-reply' | 'blackhole');
   /** The chance of each message. Below 100, the later messages of a dialogue also get their turn. */
   readonly percent: number;
+  /** For `blackhole`: the first message of a new connection that is lost, counted from 1 in both directions. */
+  readonly message?: number | undefined;
 }
+
+/** Up to this message a `blackhole` aims at the handshake, so it resets the open connections. Otherwise these go silent at once. */
+const HANDSHAKE_MESSAGES = 4;
+/** A request that follows sooner belongs to a pipeline or to another caller, so it does not show that a caller has given up. */
+const GIVE_UP_MS = 240;
 
 /**
  * Of the connections that are opened during the fault, only one breaks in this time. So a retry mostly gets through. Each kind
@@ -27,6 +38,8 @@ const REQUESTS_PER_MILLE = 200;
 const MAX_PIECES = 12;
 /** The time between two pieces, so that the receiver reads them one by one. */
 export const PIECE_MS = 2;
+
+const ENDING: readonly BreakOrder['how'][] = ['reset', 'lose-reply', 'close', 'truncate'];
 
 /** The first write that a chunk acknowledges, or false if there is none. Undefined if the protocol is not known. */
 export type AcknowledgedWrite =
@@ -52,6 +65,9 @@ export class Breaks {
   readonly #older = new WeakSet<object>();
   readonly #disturbed = new WeakSet<object>();
   readonly #lastMs = new Map<string, number>();
+  /** The connections whose replies wait, each with the time of its last request. */
+  readonly #waitingMs = new WeakMap<object, number>();
+  readonly #messages = new WeakMap<object, number>();
 
   constructor(order: BreakOrder, prng: Prng) {
     this.order = order;
@@ -61,6 +77,7 @@ export class Breaks {
   /** Call it for each connection that is open when the fault begins. Returns true if that has to end now. */
   meets(connection: object, nowMs: number): boolean {
     this.#older.add(connection);
+    if (this.order.how === 'blackhole') return (this.order.message ?? 1) <= HANDSHAKE_MESSAGES;
     if (this.order.how !== 'reset' && this.order.how !== 'close') return false;
     this.#lastMs.set('', nowMs);
     return true;
@@ -76,7 +93,7 @@ export class Breaks {
   takes(connection: object, isReply: boolean, nowMs: number, write?: AcknowledgedWrite): boolean {
     const { how, percent } = this.order;
     if (write === false && this.#sparesRead()) return false;
-    if (how === 'fragment' || how === 'half-open') return false;
+    if (!ENDING.includes(how)) return false;
     if (how === 'lose-reply' && !isReply) return false;
     if (how === 'truncate' && !isReply && !this.#prng.chance(REQUESTS_PER_MILLE)) return false;
     const kind = how === 'lose-reply' && write ? write.kind : '';
@@ -100,6 +117,37 @@ export class Breaks {
     return this.order.how === 'half-open' && this.#older.has(connection);
   }
 
+  /** Call it for each message. Returns true if the connection is silent from this one on, also after the heal. */
+  swallows(connection: object, nowMs: number): boolean {
+    const { how, message = 1 } = this.order;
+    if (how !== 'blackhole') return false;
+    if (!this.#older.has(connection)) {
+      const count = (this.#messages.get(connection) ?? 0) + 1;
+      this.#messages.set(connection, count);
+      if (count !== message || nowMs < (this.#lastMs.get('') ?? -Infinity) + BREAK_EVERY_MS)
+        return false;
+      this.#lastMs.set('', nowMs);
+    }
+    this.broken.push('');
+    return true;
+  }
+
+  /** Call it for each message. Returns true while the replies of the connection have to wait. The heal ends all such waits. */
+  delaysReplies(connection: object, isReply: boolean, nowMs: number): boolean {
+    if (this.order.how !== 'late-reply') return false;
+    const lastMs = this.#waitingMs.get(connection);
+    if (lastMs === undefined) {
+      if (!isReply || !this.#prng.chance(10 * this.order.percent)) return false;
+      this.disturb(connection);
+    } else if (isReply) return true;
+    else if (nowMs >= lastMs + GIVE_UP_MS) {
+      this.#waitingMs.delete(connection);
+      return false;
+    }
+    this.#waitingMs.set(connection, nowMs);
+    return true;
+  }
+
   /** The pieces in which a message arrives. Undefined if it stays whole. */
   piecesOf(connection: object, bytes: Uint8Array): readonly Uint8Array[] | undefined {
     if (this.order.how !== 'fragment' || bytes.length < 2) return undefined;
@@ -115,8 +163,9 @@ export class Breaks {
     return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
   }
 
-  /** Counts a connection that goes on although the fault has met its bytes. */
+  /** Counts a connection that the fault has met. The resets of `blackhole` only prepare it. */
   disturb(connection: object, lost = ''): void {
+    if (this.order.how === 'blackhole') return;
     if (!this.#disturbed.has(connection)) this.broken.push(lost);
     this.#disturbed.add(connection);
   }

@@ -74,11 +74,13 @@ export interface FaultDrawing {
   readonly isOfTestFiles?: true;
   /** The quick look of a short run leaves it out, unless it is asked for. */
   readonly needsPhase?: true;
+  /** Only a timeout of the caller ends it. So it is drawn only if the workload states one, or if it is named. */
+  readonly needsCallLimit?: true;
   /**
    * A phase chooses its lengths and moments by this. `breaks` acts on single messages. `silences` gives no sign, so only a timeout
-   * notices it. `stops` ends a process.
+   * notices it. `delays` lasts until a caller gives up. `refuses` makes a server answer with errors. `stops` ends a process.
    */
-  readonly manner?: 'breaks' | 'silences' | 'stops';
+  readonly manner?: 'breaks' | 'silences' | 'delays' | 'refuses' | 'stops';
   /** The ensemble in which the fault does most, if not three servers. */
   readonly bestNodes?: number;
   /** The plan's time stands still while it is injected, and while it is healed. */

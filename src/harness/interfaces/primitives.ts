@@ -47,9 +47,16 @@ export type Injection =
       readonly isForced?: boolean;
       /** A simulated node takes no further step. Otherwise it may end in the middle of its next one. */
       readonly isAtOnce?: boolean;
+      /** The node of a test file ends just after so many changes of its files, or after `CHANGES_WITHIN_MS`. */
+      readonly afterChanges?: number;
     }
   /** As kill, and the machine's caches are lost, torn or reordered too. */
-  | { readonly action: 'power-loss'; readonly node: number; readonly isAtOnce?: boolean }
+  | {
+      readonly action: 'power-loss';
+      readonly node: number;
+      readonly isAtOnce?: boolean;
+      readonly afterChanges?: number;
+    }
   /** The next such item waits for `release`, and so do the later ones of its connection or file. */
   | { readonly action: 'hold-back'; readonly node: number; readonly item: HeldItem }
   | { readonly action: 'release'; readonly node: number }
@@ -71,6 +78,8 @@ export type Injection =
     }
   | DiskInjection
   | ClientInjection;
+
+export const CHANGES_WITHIN_MS = 400;
 
 /** A message to another node, a message from one, or the completion of a flush. */
 export type HeldItem = 'sent' | 'received' | 'flush';
@@ -162,8 +171,16 @@ export type ProbeResult =
   | { readonly probe: 'member'; readonly state: 'inside' | 'outside' | 'unknown' }
   | { readonly probe: 'process'; readonly state: 'running' | 'paused' | 'dead' | 'unknown' }
   | { readonly probe: 'clock'; readonly wallOffsetMs: number; readonly monotonicDriftMs: number }
-  /** `why`: where the node does not serve and the reason is known. */
-  | { readonly probe: 'mode'; readonly mode: Mode; readonly why?: string };
+  /** `why`: where the node does not serve and the reason is known. With `groups`, `mode` is `leader` if it leads any of them. */
+  | {
+      readonly probe: 'mode';
+      readonly mode: Mode;
+      readonly why?: string;
+      readonly groups?: GroupModes;
+    };
+
+/** The mode of a node in each group, such as a shard, that has a leader of its own. */
+export type GroupModes = Readonly<Record<string, Mode>>;
 
 /**
  * The mode that a node reports. `standalone` means that it is the only server, and serves; `equal` that it serves and

@@ -1,4 +1,5 @@
 /** A service that is one program with one port. Its faults act on this, whether it is real or simulated. */
+import type { Prng } from '../../base/prng.ts';
 import type { MessageText } from '../messages/message-trace.ts';
 import type { AcknowledgedWrite, Breaks } from './breaks.ts';
 import type { NodeProgram } from './node-program.ts';
@@ -25,6 +26,19 @@ export type ServiceChange =
   /** With `graceMs` it gets SIGTERM first, and so much time to end. */
   | { readonly action: 'kill'; readonly graceMs?: number };
 
+export type Refusal = 'read-only' | 'cancel' | 'terminate' | 'full';
+
+/** The commands of one fault that makes a living server answer with errors. They reject if the server does not accept them. */
+export interface RefusalCommands {
+  /** A fault without `heal` resolves with what it has struck, or with undefined if it has found nothing. */
+  start(): Promise<string | undefined>;
+  heal?(): Promise<unknown>;
+  /** For a fault with `heal`. It tries what the fault forbids, and resolves with the server's error if there is one. */
+  trial?(): Promise<string | undefined>;
+}
+
+export type Refusals = Readonly<Record<Refusal, (at: HostAndPort, prng: Prng) => RefusalCommands>>;
+
 /** What the faults of a service need. */
 export interface ServiceTarget {
   linkOf(node: number): ServiceLink;
@@ -37,6 +51,11 @@ export interface ServiceTarget {
   whyUnmet?(): string | undefined;
   isServing(done: (isServing: boolean) => void): void;
   isPaused(done: (isPaused: boolean) => void): void;
+  /** Runs a function that talks to the server itself, without a link. */
+  operate?<T>(
+    run: (at: HostAndPort) => Promise<T>,
+    done: (answer: { readonly value: T } | { readonly error: unknown }) => void,
+  ): void;
 }
 
 /** A service that the harness starts, and whose addresses it gives to the nodes. */

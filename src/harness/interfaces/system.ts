@@ -13,6 +13,7 @@ import type {
 import type { ClusterSpec } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
 import type { NodeAddress } from './node-address.ts';
+import type { GroupModes } from './primitives.ts';
 import type {
   FaultSupport,
   OwnEvidence,
@@ -111,4 +112,7 @@ export interface TextQuestions {
 }
 
 /** For all other nodes, in worlds of real servers. Throws where the node does not serve. */
-export type AskMode = (node: NodeAddress, all: readonly NodeAddress[]) => Promise<Mode>;
+export type AskMode = (
+  node: NodeAddress,
+  all: readonly NodeAddress[],
+) => Promise<Mode | GroupModes>;

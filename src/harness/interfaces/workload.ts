@@ -110,7 +110,15 @@ export interface WorkloadJudging {
    */
   mistakes?(history: Evidence['history']): readonly string[];
   /** Present if each node has to answer, and each call has to end, while no fault is open. The default limit is at least 60 s. */
-  readonly progress?: { readonly withinMs?: number | undefined } | undefined;
+  readonly progress?:
+    | {
+        readonly withinMs?: number | undefined;
+        /** The limit while an old leader is paused or cut off, and another node leads. Default: the same. */
+        readonly failoverMs?: number | 'never' | undefined;
+        /** Present if each call ends within this time, also on a connection that is silent for good. */
+        readonly callMs?: number | undefined;
+      }
+    | undefined;
   /** In a combined workload: the name of the workload that a client's entry belongs to. */
   readonly partOf?: (entry: Evidence['history'][number]) => string;
   /** A checker reads `wholeOutput`, so the run keeps every line that the nodes print. */

@@ -5,15 +5,19 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
-import { injects } from '../nemesis/faults.ts';
+import type { Workload } from '../interfaces/workload.ts';
+import { faultKindsOf, injects } from '../nemesis/faults.ts';
+import type { Recording } from '../recording/recording.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
 
 const OMITTED_MAX = 6;
+/** A program needs some time from an error to its exit. */
+const LAST_ERROR_NS = 2e9;
 
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
-export function faultNotes(evidence: Evidence, system: System): string[] {
+export function faultNotes(evidence: Evidence, workload: Workload): string[] {
   const { plan, faults = [] } = evidence;
   const { omitted = [] } = plan;
   const more = omitted.length > OMITTED_MAX ? ' and more' : '';
@@ -25,12 +29,12 @@ export function faultNotes(evidence: Evidence, system: System): string[] {
           `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
         ]),
     ...leftOut(evidence),
-    ...(plan.phases === undefined ? [] : neverTried(evidence, system)),
+    ...(plan.phases === undefined ? [] : neverTried(evidence, workload)),
   ];
 }
 
-/** The faults that a default run has only with a further member of the system. */
-function neverTried({ plan, isSimulated }: Evidence, system: System): string[] {
+/** The faults that a default run has only with a further member of the system or the workload. */
+function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workload): string[] {
   const { disk, clock, linkProbe, failover, image, compose } = system;
   const lacks = (primitive: Primitive): boolean =>
     !plan.faults.some(({ kind }) => injects(kind, primitive));
@@ -42,9 +46,24 @@ function neverTried({ plan, isSimulated }: Evidence, system: System): string[] {
       isSimulated !== true && hasPeers && !linkProbe && lacks('cut'),
     'a fault that lasts until a failover (add `role` or `failoverMs`)':
       hasPeers && failover?.hasRoles === false && failover.timeMs === undefined,
+    'a connection that stays silent for good (add `callLimitMs`)':
+      progress?.callMs === undefined && (system.uses !== undefined || !lacks('break')),
   };
   const untried = Object.entries(gaps).flatMap(([text, isGap]) => (isGap ? text : []));
   return untried.length === 0 ? [] : [`never tried: ${untried.join(', ')}`];
+}
+
+/** For a violation: a node has ended by itself while a service answered with errors, which a program may do by design. */
+export function endsAtRefusals({ exits, faults }: Recording, system: System): string[] {
+  const exit = exits.find(({ excuse }) => excuse === undefined);
+  const last = faults.findLast(
+    ({ kind, requested }) =>
+      requested <= (exit?.time ?? -1) && faultKindsOf(system).get(kind)?.service !== undefined,
+  );
+  const kind = faultKindsOf(system).get(last?.kind ?? '');
+  if (exit === undefined || kind?.manner !== 'refuses') return [];
+  if (exit.time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS) return [];
+  return [`if the program may end at such an error of ${kind.service}, use --without ${kind.name}`];
 }
 
 /** One line, unless no fault has counted. */

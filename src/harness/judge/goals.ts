@@ -143,7 +143,17 @@ function leaderChanged(evidence: Evidence): readonly Goal[] {
     }
   }
   if (leaders.size === 0 || faults.length === 0) return [];
-  const goal: Goal = { name: 'the leader changed', isOwed: true, count: leaders.size - 1 };
+  // Several groups have several leaders from the start.
+  const claims = factsOf(evidence)
+    .notes('role')
+    .flatMap(({ value: { node, leads = [] } }) => leads.map((group) => ({ node, group })));
+  const distinct = (texts: readonly string[]): number => new Set(texts).size;
+  const count =
+    claims.length === 0
+      ? leaders.size - 1
+      : distinct(claims.map(({ node, group }) => `${node} ${group}`)) -
+        distinct(claims.map(({ group }) => group));
+  const goal: Goal = { name: 'the leader changed', isOwed: true, count };
   if (goal.count > 0) return [goal];
   const longestNs = Math.max(
     ...faults.map(({ applied = 0, healed = applied }) => healed - applied),

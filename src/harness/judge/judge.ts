@@ -30,7 +30,7 @@ import { checkAnswers } from './answers.ts';
 import { assertionNotes, assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
-import { faultNotes } from './fault-notes.ts';
+import { endsAtRefusals, faultNotes } from './fault-notes.ts';
 import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { nodeProgress, unservedNotes } from './node-progress.ts';
@@ -220,7 +220,7 @@ function judgeRun(
   const uncounted =
     verdict === 'pass'
       ? [
-          ...faultNotes(evidence, system),
+          ...faultNotes(evidence, workload),
           ...unservedNotes(about),
           ...assertionNotes(evidence),
           ...unreachedAssertions(goals),
@@ -241,6 +241,7 @@ function judgeRun(
       verdict === 'violation' ? 3 : 1,
       0,
       ...serviceEnds.map(({ text }) => text),
+      ...(verdict === 'violation' ? endsAtRefusals(recording, system) : []),
     ),
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),

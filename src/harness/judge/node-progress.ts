@@ -30,7 +30,7 @@ interface Run {
 export const nodeProgress: Checker<Run> = {
   name: 'node-progress',
   promise:
-    'while no fault is open, each node answers, still serves its operations, and ends each call',
+    'while no fault is open, and after a failover, each node answers, still serves its operations, and ends each call',
   property: 'Unavailable',
   layer: 'progress',
   check(run): readonly CheckResult[] {
@@ -115,8 +115,9 @@ export function unservedNotes(run: Run): string[] {
   ];
 }
 
-function describe({ what, node, first, calls }: Stuck, time: number, evidence: Evidence): string {
-  const { history, plan } = evidence;
+function describe(stuck: Stuck, time: number, evidence: Evidence): string {
+  const { what, node, first, calls, failover } = stuck;
+  const { history, plan, faults = [] } = evidence;
   const invoke = history[first] as HistoryEntry;
   const calmNs = time - (plan.knobs.progressMs ?? 0) * 1e6;
   const calm = `although no fault was open after ${formatTime(calmNs)}`;
@@ -131,6 +132,14 @@ function describe({ what, node, first, calls }: Stuck, time: number, evidence: E
     one.node === node && (what === 'node' || one.f === invoke.f);
   const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
   const since = `at ${formatTime(invoke.time)}`;
+  if (failover !== undefined) {
+    const { kind, nodes } = faults.find(({ id }) => id === failover.fault) ?? {};
+    return (
+      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${invoke.f}`} ${since}, although node ${failover.leader} had taken over during ${kind} of node ${nodes}: ` +
+      `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused (${errors}). ` +
+      "If the system may wait for its old leader, add failoverProgressMs: 'never' to the workload"
+    );
+  }
   const none = `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors})`;
   if (what === 'operation')
     return `node ${node} stopped serving ${invoke.f} ${since}: ${none}. ${IF_REFUSAL}`;

@@ -17,7 +17,7 @@ export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
     const { faults } = facts.timeline;
     for (const { value, time, index } of facts.notes('leaders')) {
       findings.looked++;
-      const { nodes, sinceNs, answers } = value;
+      const { nodes, sinceNs, answers, group } = value;
       if (nodes.length < 2) continue;
       const span = { from: sinceNs, until: time };
       if (nodes.some((node) => isExcused(node, span, faults))) {
@@ -29,7 +29,7 @@ export const singleLeader: Checker<Pick<Evidence, 'history' | 'faults'>> = {
       findings.add({
         kind: 'two-leaders',
         message:
-          `nodes ${nodes.join(' and ')} both claimed to lead from ${formatTime(sinceNs)} to ${formatTime(time)}, ` +
+          `nodes ${nodes.join(' and ')} both claimed to lead${group === undefined ? '' : ` the group ${group}`} from ${formatTime(sinceNs)} to ${formatTime(time)}, ` +
           `in ${answers} alternating answers${during.length === 0 ? '' : `, during ${during.join(' and ')}`}`,
         entries: [index],
         time,

@@ -10,6 +10,12 @@ import type { PlanFault } from '../plan/plan.ts';
 
 export type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
+/** The groups that a victim led, and all nodes that led one of them at that time. */
+export interface Led {
+  readonly groups: readonly string[];
+  readonly leaders: readonly number[];
+}
+
 export interface ActiveFault {
   readonly fault: PlanFault;
   readonly kind: FaultKind | undefined;
@@ -24,8 +30,8 @@ export interface ActiveFault {
   strobing: { cancel(): void } | undefined;
   turns: number;
   healWhenHeld: boolean;
-  /** The nodes that led when it looked for a leader to strike. */
-  leaders: readonly number[];
+  /** Present if it has found a leader to strike. */
+  led: Led | undefined;
   /** Lets the plan's clock run again, if the fault has stopped it for a failover. */
   readonly resume: (() => void) | undefined;
 }

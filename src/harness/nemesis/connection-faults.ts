@@ -3,13 +3,15 @@ import type { Prng } from '../../base/prng.ts';
 import type { BreakOrder, Side } from '../interfaces/breaks.ts';
 import type { FaultKind, FaultParams } from '../interfaces/fault-kind.ts';
 
-interface Disturbance extends Pick<FaultKind, 'manner' | 'needsPhase'> {
+interface Disturbance extends Pick<FaultKind, 'manner' | 'needsPhase' | 'needsCallLimit'> {
   /** It completes "the connections …". */
   readonly effect: string;
   /** For the evidence of a fault. */
   readonly word: string;
   /** The chances of each message that are drawn. Without them it acts on all messages. */
   readonly percents?: readonly number[];
+  /** The first lost messages that are drawn. */
+  readonly messages?: readonly number[];
 }
 
 const PERCENTS = [100, 50, 30];
@@ -47,17 +49,52 @@ export const disturbances: Readonly<Record<BreakOrder['how'], Disturbance>> = {
     manner: 'silences',
     needsPhase: true,
   },
+  'late-reply': {
+    effect: 'keep a reply back until its caller gives up and sends the next request',
+    word: 'kept waiting for a reply',
+    manner: 'delays',
+    percents: PERCENTS,
+    needsPhase: true,
+  },
+  blackhole: {
+    effect: 'go silent for good at one of their messages, while new ones work',
+    word: 'silenced for good',
+    manner: 'breaks',
+    messages: [1, 2, 3, 4, 8, 8, 8],
+    needsPhase: true,
+    needsCallLimit: true,
+  },
 };
 
 /** The members that the kinds of nodes and of services have in common, and their drawn parameters. */
-export function disturbing(
-  how: BreakOrder['how'],
-): Pick<FaultKind, 'manner' | 'needsPhase' | 'allowed'> & { params(prng: Prng): FaultParams } {
-  const { effect: _, word: __, percents, ...drawing } = disturbances[how];
+export function disturbing(how: BreakOrder['how']): Pick<
+  FaultKind,
+  'manner' | 'needsPhase' | 'needsCallLimit' | 'allowed'
+> & {
+  params(prng: Prng): FaultParams;
+} {
+  const { effect: _, word: __, percents, messages, ...drawing } = disturbances[how];
   return {
     ...drawing,
-    allowed: percents === undefined ? {} : { percent: { least: 1, most: 100 } },
-    params: (prng) => (percents === undefined ? {} : { percent: prng.pick(percents) }),
+    allowed: {
+      ...(percents && { percent: { least: 1, most: 100 } }),
+      ...(messages && { message: { least: 1, most: 100 } }),
+    },
+    params: (prng) => ({
+      ...(percents && { percent: prng.pick(percents) }),
+      ...(messages && { message: prng.pick(messages) }),
+    }),
+  };
+}
+
+export function orderOf(
+  how: BreakOrder['how'],
+  { percent = 100, message }: FaultParams,
+): BreakOrder {
+  return {
+    how,
+    percent: Number(percent),
+    ...(message !== undefined && { message: Number(message) }),
   };
 }
 
@@ -83,15 +120,14 @@ function ofNodes(how: BreakOrder['how']): FaultKind {
       params: drawParams(prng),
     }),
     effect({ victims, params }) {
-      const { with: side = 'all', percent = 100 } = params;
+      const { with: side = 'all' } = params;
       const sides = (side === 'all' ? ['clients', 'peers'] : [side]) as readonly Side[];
       return {
         nodes: victims,
         injections: victims.map((node) => ({
           action: 'break',
           node,
-          how,
-          percent: Number(percent),
+          ...orderOf(how, params),
           sides,
         })),
         expectations: victims.map((node) => ({ probe: 'connections', node, state: 'reset', word })),

@@ -121,6 +121,7 @@ function drawSites(prng: Prng, { sessionTimeoutMs }: DrawContext): ReturnType<Fa
 
 export const GRACE_MS = { least: 0, most: 60_000 } as const;
 export const SIGTERM_GRACE_MS = 3000;
+const CHANGES = { least: 0, most: 100 } as const;
 
 function strikingProcesses(
   action: 'kill' | 'power-loss',
@@ -130,9 +131,18 @@ function strikingProcesses(
   const grace = params.graceMs === undefined ? {} : { graceMs: Number(params.graceMs) };
   const forced = isForced && { isForced };
   const exact = params.isAtOnce === true && { isAtOnce: true };
+  const afterChanges = Number(params.afterChanges ?? 0);
+  const inWrite = afterChanges > 0 && params.graceMs === undefined && { afterChanges };
   return {
     nodes: victims,
-    injections: victims.map((node) => ({ action, node, ...grace, ...forced, ...exact })),
+    injections: victims.map((node) => ({
+      action,
+      node,
+      ...grace,
+      ...forced,
+      ...exact,
+      ...inWrite,
+    })),
     expectations: victims.map(
       (node): Expectation => ({ probe: 'process', node, state: 'dead', ...grace }),
     ),
@@ -517,8 +527,8 @@ const table: readonly FaultKind[] = [
   slowingDisks,
   {
     name: 'kill',
-    optional: { graceMs: 0 },
-    allowed: { graceMs: GRACE_MS },
+    optional: { graceMs: 0, afterChanges: 0 },
+    allowed: { graceMs: GRACE_MS, afterChanges: CHANGES },
     subfamily: 'crash',
     manner: 'stops',
     isolates: {},
@@ -532,6 +542,8 @@ const table: readonly FaultKind[] = [
   },
   {
     name: 'kill-all',
+    optional: { afterChanges: 0 },
+    allowed: { afterChanges: CHANGES },
     subfamily: 'crash',
     manner: 'stops',
     hasOwnTarget: true,
@@ -546,6 +558,8 @@ const table: readonly FaultKind[] = [
   pausing(servers),
   {
     name: 'power-loss',
+    optional: { afterChanges: 0 },
+    allowed: { afterChanges: CHANGES },
     manner: 'stops',
     family: 'disk',
     title: 'machines lose their power: unflushed writes and names are lost, torn or reordered',

@@ -2,12 +2,12 @@
 import type { NodeWord } from '../../base/node-word.ts';
 import type { HeldInjection } from '../interfaces/fault-kind.ts';
 import type { World } from '../interfaces/world.ts';
-import type { PlanFault } from '../plan/plan.ts';
+import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { BoundFaults } from './bound-faults.ts';
 import { leavesAlive } from './faults.ts';
 import type { PlanClock } from './plan-clock.ts';
-import type { Reactions } from './reactions.ts';
+import type { ProgressWatch, Reactions } from './reactions.ts';
 
 /** A failing disk that began with an operation waits so long for a call that it can refuse. */
 const MEET_DISK_MS = 10_000;
@@ -15,6 +15,8 @@ const POLL_MS = 50;
 const VISIT_MS = 4000;
 
 interface Site {
+  readonly plan: Plan;
+  readonly progress: ProgressWatch | undefined;
   readonly world: World;
   readonly clock: PlanClock;
   readonly bound: BoundFaults;
@@ -48,12 +50,12 @@ export class Holds {
       ) !== undefined &&
       this.#site.world.nowNs() < (record.applied ?? 0) + MEET_DISK_MS * 1e6;
     if (isAwaited) this.#site.world.schedule(POLL_MS, () => this.healWhenMet(active));
-    else if (fault.takeoverMs === undefined || active.state !== 'held') this.#site.heal(active);
+    else if (fault.takeoverMs === undefined || active.state !== 'held') this.#end(active);
     else {
       const resume = this.#site.clock.stop(`the other nodes to go on under ${fault.kind}`);
       this.#site.reactions.takeover(record.nodes, fault.takeoverMs, () => {
         resume();
-        this.#site.heal(active);
+        this.#end(active);
       });
     }
   }
@@ -62,7 +64,7 @@ export class Holds {
     active: ActiveFault,
     { withinMs, leaderlessMs }: NonNullable<PlanFault['failover']>,
   ): void {
-    const { fault, record, leaders } = active;
+    const { fault, record, led } = active;
     const goOn = (waitedMs = 0): void => {
       if (
         record.newLeader !== undefined &&
@@ -76,20 +78,42 @@ export class Holds {
       active.resume?.();
       if (fault.heal === 'final') return;
       const { after } = fault.heal;
-      this.#site.world.schedule(Math.max(after / 3, after - waitedMs), () =>
-        this.#site.heal(active),
-      );
+      this.#site.world.schedule(Math.max(after / 3, after - waitedMs), () => this.#end(active));
     };
-    if (leaders.length === 0) {
+    if (led === undefined) {
       this.#site.world.schedule(leaderlessMs, goOn);
       return;
     }
-    const candidates = this.#site.nodes.filter((node) => !leaders.includes(node));
-    this.#site.reactions.newLeader(candidates, withinMs, (leader) => {
+    const candidates = this.#site.nodes.filter((node) => !led.leaders.includes(node));
+    this.#site.reactions.newLeader(candidates, led.groups, withinMs, (leader) => {
       const seconds = ((this.#site.world.nowNs() - (record.applied ?? 0)) / 1e9).toFixed(1);
       if (leader !== undefined) record.newLeader = leader;
       record.evidence += `; ${leader === undefined ? `no other ${this.#site.word}` : `${this.#site.word} ${leader}`} led after ${seconds} s`;
       goOn();
     });
+  }
+
+  /** The last waits before the heal. A length that the user has set gets none. */
+  #end(active: ActiveFault): void {
+    const { plan, world, clock, progress, reactions, heal } = this.#site;
+    const { fault, state } = active;
+    const mayWait = (plan.phases ?? fault.failover) !== undefined;
+    const isPending = (): boolean => mayWait && progress?.isPendingAfterFailover === true;
+    if (state !== 'held' || (!isPending() && fault.endsInCall !== true)) {
+      heal(active);
+      return;
+    }
+    const resume = clock.stop(`the clients under ${fault.kind}`);
+    const untilNs = world.nowNs() + (progress?.waitMs ?? 0) * 1e6;
+    const end = (): void => {
+      resume();
+      heal(active);
+    };
+    const look = (): void => {
+      if (isPending() && world.nowNs() < untilNs) world.schedule(POLL_MS, look);
+      else if (fault.endsInCall === true) reactions.openCall(end);
+      else end();
+    };
+    look();
   }
 }

@@ -56,17 +56,19 @@ export function judgeNamedFaults(
   kinds: FaultKinds = faultKinds,
 ): NamedFaultsJudgement {
   const records = results.flatMap(({ faults }) => faults);
+  const named = namedKinds(request, kinds);
   const ran = new Set(records.filter(hasCounted).map(({ kind }) => kind));
   const whyMissing = (name: string): string => {
     const own = records.filter(({ kind }) => kind === name);
     if (own.length > 0)
       return own.find(({ whyUnmet }) => whyUnmet)?.whyUnmet ?? 'no injection of it counted';
+    if (kinds.get(name)?.needsCallLimit === true && !named.has(name)) return NO_CALL_LIMIT;
     const [why, ...others] = results.map(({ notInjected }) => notInjected[name]);
     return why === undefined || others.includes(undefined) ? NOT_DRAWN : why;
   };
   const reasons: string[] = [];
   const notes: string[] = [];
-  for (const [name, members] of namedKinds(request, kinds)) {
+  for (const [name, members] of named) {
     const names = members.map((kind) => kind.name);
     const gaps = new Map(names.filter((one) => !ran.has(one)).map((one) => [one, whyMissing(one)]));
     const title = titleOf(name, kinds);
@@ -85,6 +87,7 @@ export function judgeNamedFaults(
 }
 
 const NOT_DRAWN = 'no run had it';
+const NO_CALL_LIMIT = 'it needs `callLimitMs` in the workload';
 
 /** Adds that judgement to the result of a single run. A run with a worse verdict may have ended before its faults. */
 export function withNamedFaults(

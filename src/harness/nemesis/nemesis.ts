@@ -147,6 +147,7 @@ export class Nemesis {
     this.#holds = new Holds({
       ...site,
       ...{ bound: this.bound, reactions: this.#reactions, unvisited: this.unvisited },
+      progress,
       heal: (active) => this.#heal(active),
     });
     world.expect?.(plan.faults.flatMap(({ kind }) => kinds.get(kind)?.needs ?? []));
@@ -171,6 +172,16 @@ export class Nemesis {
     return this.#active
       .filter(({ state, kind }) => state === 'held' && leavesAlive(kind))
       .map(({ fault, record: { nodes, applied = 0 } }) => ({ fault, nodes, sinceNs: applied }));
+  }
+
+  /** The only disturbance, if that takes one node away and leaves it alive. A replicated system should tolerate that. */
+  get soleIsolation(): FaultRecord | undefined {
+    const [only, other] = this.#active.filter(({ state }) => state !== 'done');
+    const { kind, record, state } = only ?? {};
+    const isAlone =
+      other === undefined && !this.failedStarts?.waiting.size && this.#crashes().length === 0;
+    const isOfOne = (kind?.isolates ?? kind?.deposes) !== undefined && record?.nodes.length === 1;
+    return state === 'held' && isAlone && isOfOne && leavesAlive(kind) ? record : undefined;
   }
 
   /** Some faults of the plan have not begun yet, or not long ago: clients that pause must still meet them. */
@@ -440,7 +451,7 @@ export class Nemesis {
       strobing: undefined,
       turns: 0,
       healWhenHeld: false,
-      leaders: [],
+      led: undefined,
       resume: fault.failover && this.clock.stop(`a failover under ${fault.kind}`),
     };
     this.#active.push(active);
@@ -451,8 +462,8 @@ export class Nemesis {
       this.#fail(active, why ?? `no fault is called ${fault.kind}`);
       return;
     }
-    this.#victims.resolve(due, (victims, leaders = []) => {
-      active.leaders = leaders;
+    this.#victims.resolve(due, (victims, led) => {
+      active.led = led;
       this.#apply(active, kind, victims);
     });
   }

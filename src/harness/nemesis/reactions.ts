@@ -22,6 +22,11 @@ const AFTER_TAKEOVER_MS = 300;
 const MIN_LEASE_MS = 300;
 const MAX_TAKEOVERS = 4;
 
+const OPEN_CALL_MS = 500;
+/** After so long a call has sent its request. */
+const WAITING_MS = 30;
+const LAST_ENTRIES = 2000;
+
 export interface ProgressWatch {
   /** A node or a call was stuck, so the run is a violation. */
   readonly isBroken: boolean;
@@ -29,6 +34,8 @@ export interface ProgressWatch {
   readonly waitMs: number;
   /** True until each node has answered since that time, and each call from before it has ended. */
   isPending(sinceNs: number): boolean;
+  /** True while the system has failed over under the only open fault, and one of the other nodes has not answered since. */
+  readonly isPendingAfterFailover: boolean;
 }
 
 interface Watch {
@@ -51,17 +58,20 @@ export class Reactions {
     this.#recorder = recorder;
   }
 
-  /** Calls back with the first of these nodes that leads, or with undefined when the time is over. */
+  /** Calls back with the first of these nodes that leads one of the groups, or with undefined when the time is over. */
   newLeader(
     candidates: readonly number[],
+    groups: readonly string[],
     withinMs: number,
     done: (leader: number | undefined) => void,
   ): void {
     const world = this.#world;
     const deadlineNs = world.nowNs() + withinMs * 1e6;
     const look = (): void =>
-      probeModes(world, candidates, (modes) => {
-        const leader = candidates.find((node) => modes.get(node) === 'leader');
+      probeModes(world, candidates, (_, groupsLedBy) => {
+        const leader = candidates.find((node) =>
+          groupsLedBy(node).some((one) => groups.includes(one)),
+        );
         if (leader === undefined && world.nowNs() < deadlineNs) {
           world.schedule(POLL_MS, look);
           return;
@@ -97,6 +107,19 @@ export class Reactions {
       world.schedule(wasLease ? AFTER_TAKEOVER_MS : 0, done);
     };
     look();
+  }
+
+  /** Calls back when a call has been waiting for a moment, or when the time is over. */
+  openCall(done: () => void, untilNs = this.#world.nowNs() + OPEN_CALL_MS * 1e6): void {
+    const nowNs = this.#world.nowNs();
+    const last = new Map(
+      this.#recorder.entries.slice(-LAST_ENTRIES).map((one) => [one.process, one]),
+    );
+    const isOpen = [...last.values()].some(
+      ({ type, time }) => type === 'invoke' && time <= nowNs - WAITING_MS * 1e6,
+    );
+    if (isOpen || nowNs >= untilNs) done();
+    else this.#world.schedule(WAITING_MS, () => this.openCall(done, untilNs));
   }
 
   /** Calls back when all nodes have written to their mounted disks, or when the time is over. */

@@ -9,18 +9,26 @@ import {
   type FaultSteps,
   MIN_DELAY_MS,
 } from '../interfaces/fault-kind.ts';
-import type { ServiceChange, ServiceLink, ServiceTarget } from '../interfaces/service-program.ts';
+import type {
+  Refusal,
+  Refusals,
+  ServiceChange,
+  ServiceLink,
+  ServiceTarget,
+} from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
 import type { FaultTarget } from '../plan/plan.ts';
 import { gapOf } from '../world/shared/released-world.ts';
-import { disturbances, disturbing } from './connection-faults.ts';
+import { disturbances, disturbing, orderOf } from './connection-faults.ts';
 import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 import { SERVICE_START_MS } from './own-steps.ts';
+import { refusalSteps } from './refusal-steps.ts';
 
 interface Scene extends FaultContext {
   readonly name: string;
   readonly service: ServiceTarget;
   readonly world: World;
+  readonly refusals: Refusals | undefined;
 }
 
 type Steps = { -readonly [Key in keyof FaultSteps]: FaultSteps[Key] };
@@ -28,7 +36,15 @@ type Steps = { -readonly [Key in keyof FaultSteps]: FaultSteps[Key] };
 interface Row
   extends Pick<
     FaultKind,
-    'title' | 'draw' | 'allowed' | 'stopsClock' | 'deposes' | 'manner' | 'needsPhase' | 'optional'
+    | 'title'
+    | 'draw'
+    | 'allowed'
+    | 'stopsClock'
+    | 'deposes'
+    | 'manner'
+    | 'needsPhase'
+    | 'needsCallLimit'
+    | 'optional'
   > {
   readonly isOfServer?: true;
   steps(scene: Scene): FaultSteps;
@@ -61,6 +77,22 @@ const ofServer = {
   manner: 'stops',
   draw: drawNothing,
 } as const;
+
+function refusing(refusal: Refusal, title: string): Row {
+  return {
+    ...ofServer,
+    title,
+    manner: 'refuses',
+    needsPhase: true,
+    steps: (scene) =>
+      whenUsed(
+        scene,
+        scene.nodes,
+        true,
+        refusalSteps(scene, (scene.refusals as Refusals)[refusal]),
+      ),
+  };
+}
 
 const rows = {
   reset: breaking('reset'),
@@ -112,6 +144,12 @@ const rows = {
     needsPhase: true,
     steps: pauseSteps,
   },
+  'late-reply': breaking('late-reply'),
+  blackhole: breaking('blackhole'),
+  'read-only': refusing('read-only', 'the service refuses writes, as after a failover'),
+  cancel: refusing('cancel', 'the service cancels the statements that wait'),
+  terminate: refusing('terminate', 'the service ends all sessions'),
+  full: refusing('full', 'the service has no connection or no memory left'),
 } as const satisfies Record<ServiceFault, Row>;
 
 /** A fault of a service, without the name of the service in front. */
@@ -127,14 +165,24 @@ export type ServiceFault =
   | 'fragment'
   | 'half-open'
   | 'sigterm'
-  | 'pause';
-export const SERVICE_FAULTS = Object.keys(rows) as readonly ServiceFault[];
+  | 'pause'
+  | 'late-reply'
+  | 'blackhole'
+  | ('read-only' | 'cancel' | 'terminate' | 'full');
+/** These need commands of the server. */
+export const REFUSALS = (Object.keys(rows) as ServiceFault[]).filter(
+  (fault) => (rows[fault] as Row).manner === 'refuses',
+);
+/** The faults that any program can have. */
+export const SERVICE_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
+  (fault) => !REFUSALS.includes(fault),
+);
 
 /** The parameter of a cluster for which this service gets a mounted disk. */
 export const diskSetting = (name: string): string => `${name}LosesPower`;
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
-export function serviceFault(name: string, fault: ServiceFault): FaultKind {
+export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
   const { steps, isOfServer, ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
     world.used?.get(name) as unknown as ServiceTarget;
@@ -166,6 +214,7 @@ export function serviceFault(name: string, fault: ServiceFault): FaultKind {
           ...context,
           name,
           world,
+          refusals,
           service: serviceIn(world),
         }),
     }),
@@ -176,7 +225,7 @@ function breakSteps(
   { name, service, world, victims, params, prng }: Scene,
   how: BreakOrder['how'],
 ): Steps {
-  const order = { how, percent: Number(params.percent ?? 100) };
+  const order = orderOf(how, params);
   const open = victims.map((node) => ({ node, breaks: new Breaks(order, prng) }));
   const startNs = world.nowNs();
   let ends: (() => void)[] = [];

@@ -6,7 +6,7 @@ import { primitives } from '../interfaces/primitives.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan } from '../plan/plan.ts';
 import { probeModes } from '../world/shared/ensemble.ts';
-import type { Due } from './active-fault.ts';
+import type { Due, Led } from './active-fault.ts';
 import { type FaultKinds, primitivesOf } from './faults.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -43,10 +43,7 @@ export class Victims {
     }
   }
 
-  resolve(
-    { fault, reporter }: Due,
-    done: (victims: readonly number[], leaders?: readonly number[]) => void,
-  ): void {
+  resolve({ fault, reporter }: Due, done: (victims: readonly number[], led?: Led) => void): void {
     const { plan, world, streams, ledger, kinds, exposed, isOver } = this.#site;
     const { target } = fault;
     if ('nodes' in target) {
@@ -78,15 +75,22 @@ export class Victims {
       done([isThere ? wanted : prng.pick(candidates)]);
       return;
     }
-    const { pick } = target;
+    const isPrimary = target.pick === 'primary';
+    const pick = isPrimary ? 'leader' : target.pick;
     const deadlineNs = world.nowNs() + FIND_LEADER_MS * 1e6;
     const look = (): void =>
-      probeModes(world, candidates, (modes) => {
+      probeModes(world, candidates, (modes, groupsLedBy) => {
         const found = candidates.filter((sid) => modes.get(sid) === pick);
         // Where all nodes are equal, none of them will ever lead.
         const isEqual = [...modes.values()].includes('equal');
-        if (found.length > 0) done([prng.pick(found)], pick === 'leader' ? found : []);
-        else if (isEqual) done([prng.pick(candidates)]);
+        if (found.length > 0) {
+          const victim = prng.pick(found);
+          const groups = groupsLedBy(victim);
+          const leaders = found.filter((node) =>
+            groupsLedBy(node).some((one) => groups.includes(one)),
+          );
+          done([victim], pick === 'leader' ? { groups, leaders } : undefined);
+        } else if (isEqual) done(isPrimary ? candidates.slice(0, 1) : [prng.pick(candidates)]);
         else if (world.nowNs() < deadlineNs && !isOver()) {
           world.schedule(FIND_RETRY_MS, look);
         } else done([prng.pick(candidates)]);

@@ -36,12 +36,14 @@ const picks = [
   'clients',
   'reporter',
   'partner',
+  'primary',
 ] as const;
 
 /**
  * A target: nodes, or a rule that is resolved when the fault is applied. `client` is any one client, `clients` all of them.
  * `reporter` is the node whose event triggered the fault, or any one node if time did. `partner` is the node that the events of
- * the reporter named last, such as its leader.
+ * the reporter named last, such as its leader. `primary` is a leader, or the first node where all are equal: a setup usually
+ * makes that one lead.
  */
 export type FaultTarget =
   | { readonly nodes: readonly number[] }
@@ -77,6 +79,8 @@ export interface PlanFault {
    * faults of a run together wait for at most so long.
    */
   readonly takeoverMs?: number;
+  /** Its heal waits a moment for an open call, which then meets the bytes that were held back. */
+  readonly endsInCall?: boolean;
   /** The id of a fault whose time it gets, if that one is left out because its links have carried nothing. */
   readonly insteadOf?: string;
   /** Names the event of `when`, in a branch. The fault waits for no other, and the workload goes on until it is healed. */
@@ -167,6 +171,8 @@ export interface PlanKnobs {
   readonly timeLimitMs: number;
   /** Without a fault, a node has to answer and a call has to end within this time. Absent: that is not judged. */
   readonly progressMs?: number;
+  /** The same for the other nodes, while an old leader is paused or cut off and has a successor. */
+  readonly failoverProgressMs?: number;
   readonly simulation: SimulationKnobs;
 }
 
@@ -264,6 +270,7 @@ const planSchema = object<Plan>({
     operationTimeoutMs: count,
     timeLimitMs: count,
     progressMs: count.optional(),
+    failoverProgressMs: count.optional(),
     simulation: object<SimulationKnobs>({
       networkLatencyMs: range,
       diskLatencyMs: range,
@@ -306,6 +313,7 @@ const planSchema = object<Plan>({
         afterMs: millis.optional(),
       }).optional(),
       takeoverMs: millis.optional(),
+      endsInCall: z.boolean().optional(),
       insteadOf: z.string().optional(),
       branch: z.string().optional(),
       isScripted: z.boolean().optional(),

@@ -65,11 +65,15 @@ export interface Recording {
 export interface RoleSeen {
   readonly node: number;
   readonly role: Exclude<Mode, 'unreachable'>;
+  /** The groups that it leads, if its system has several. */
+  readonly leads?: readonly string[];
   readonly sinceNs: number;
 }
 
 /** The value of a history entry `leaders`: these nodes gave only the answer "leader" from `sinceNs` until the entry. */
 export interface LeadersSeen {
+  /** Present for two nodes of a system with several groups. */
+  readonly group?: string;
   readonly nodes: readonly number[];
   readonly sinceNs: number;
   readonly answers: number;

@@ -340,7 +340,14 @@ class Interpreter {
       const when = phase === 'start' ? `${whose} start` : `${healed} was healed`;
       const [ended] = phase === 'start' ? world.exits() : [];
       const down = nodes.filter((node) => !isServingMode(modes.get(node)));
-      const causes = this.#workload.system.explainOutage?.(this.#events, down) ?? '';
+      const { system } = this.#workload;
+      const leaders = [...modes.values()].filter((mode) => mode === 'leader');
+      const maybeSharded = phase === 'start' && system.library !== undefined && leaders.length > 1;
+      const causes =
+        system.explainOutage?.(this.#events, down) ??
+        (maybeSharded
+          ? '. Only one node may lead, or one in each group if `role` returns { role, group }'
+          : '');
       this.#unavailableIn(
         phase,
         ended === undefined

@@ -5,6 +5,7 @@
 import type { HistoryRecorder } from '../history/history.ts';
 import type { Mode, World } from '../interfaces/world.ts';
 import type { LeadersSeen, RoleSeen } from '../recording/recording.ts';
+import { groupsLedIn } from '../world/shared/ensemble.ts';
 
 const POLL_MS = 400;
 const TURN_MS = 30;
@@ -12,44 +13,48 @@ const TURN_MS = 30;
 const MIN_ANSWERS = 8;
 const MIN_OVERLAP_MS = 500;
 
+export type LastLed = ReadonlyMap<string, ReadonlyMap<number, number>>;
+
 /**
  * The watch ends with the world's timers. Only a system that promises a single leader has its leaders compared.
- * The result always has the time at which each node last claimed to lead.
+ * The result always has the time at which each node last claimed to lead, by group.
  */
 export function watchLeaders(
   world: Pick<World, 'probe' | 'schedule' | 'nowNs'>,
   nodes: readonly number[],
   recorder: Pick<HistoryRecorder, 'add'>,
   hasSingleLeader: boolean,
-): ReadonlyMap<number, number> {
-  const ledNs = new Map<number, number>();
-  /** By their last answers. */
-  const leaders = new Set<number>();
+): LastLed {
+  const ledNs = new Map<string, Map<number, number>>();
+  /** The groups that each node leads, by its last answer. */
+  const leaders = new Map<number, readonly string[]>();
   const comparing = new Set<string>();
   const note = (value: LeadersSeen): void => {
     recorder.add({ process: 'nemesis', type: 'info', f: 'leaders', value });
   };
-  const ask = (node: number, done: (mode: Mode) => void): void =>
+  const ask = (node: number, done: (mode: Mode, led: readonly string[]) => void): void =>
     world.probe({ probe: 'mode', node }, (result) => {
-      world.schedule(0, () => done(result.probe === 'mode' ? result.mode : 'unreachable'));
+      world.schedule(0, () =>
+        result.probe === 'mode' ? done(result.mode, groupsLedIn(result)) : done('unreachable', []),
+      );
     });
-  const compare = (pair: readonly number[]): void => {
+  const compare = (pair: readonly number[], group: string): void => {
     if (comparing.has(pair.join())) return;
     comparing.add(pair.join());
     let sinceNs = Infinity;
     const turn = (answers: number, firstAskedNs = world.nowNs(), isRepeated = false): void =>
-      ask(pair[answers % 2] as number, (mode) => {
+      ask(pair[answers % 2] as number, (mode, led) => {
         // A fault may break the connection of a question. That says nothing about the role.
         if (mode === 'unreachable' && world.nowNs() - firstAskedNs < POLL_MS * 1e6) {
           world.schedule(TURN_MS, () => turn(answers, firstAskedNs, true));
           return;
         }
-        const isLeader = mode === 'leader';
+        const isLeader = led.includes(group);
         if (answers === 2) sinceNs = world.nowNs();
         // The other node may have stepped down while a question was repeated.
         const isLong =
           !isRepeated && answers >= MIN_ANSWERS && world.nowNs() - sinceNs >= MIN_OVERLAP_MS * 1e6;
-        if (isLeader && isLong) note({ nodes: pair, sinceNs, answers });
+        if (isLeader && isLong) note({ nodes: pair, sinceNs, answers, ...(group && { group }) });
         if (isLeader && !isLong) world.schedule(TURN_MS, () => turn(answers + 1));
         else comparing.delete(pair.join());
       });
@@ -58,21 +63,27 @@ export function watchLeaders(
   // Each node has a loop of its own, so that a silent node does not delay the questions to the others.
   const poll = (node: number, previous?: RoleSeen['role']): void => {
     const askedNs = world.nowNs();
-    ask(node, (mode) => {
+    ask(node, (mode, led) => {
       const role = mode === 'unreachable' ? 'not-serving' : mode;
-      if (role !== previous) {
+      const before = leaders.get(node) ?? [];
+      const leads = led.filter((group) => group !== '').sort();
+      if (role !== previous || `${before.toSorted()}` !== `${leads}`) {
         // A missing answer is noticed only after a timeout, but the node was silent from the question on.
         const sinceNs = role === 'not-serving' ? askedNs : world.nowNs();
-        const value: RoleSeen = { node, role, sinceNs };
+        const value: RoleSeen = { node, role, sinceNs, ...(leads.length > 0 && { leads }) };
         recorder.add({ process: 'nemesis', type: 'info', f: 'role', value });
       }
-      if (role === 'leader') ledNs.set(node, world.nowNs());
-      const wasLeader = leaders.delete(node);
+      for (const group of led)
+        ledNs.set(group, (ledNs.get(group) ?? new Map<number, number>()).set(node, world.nowNs()));
+      leaders.delete(node);
       if (hasSingleLeader && role === 'leader') {
-        if (!wasLeader) note({ nodes: [node], sinceNs: world.nowNs(), answers: 1 });
-        for (const other of leaders) compare([Math.min(node, other), Math.max(node, other)]);
-        leaders.add(node);
+        if (before.length === 0) note({ nodes: [node], sinceNs: world.nowNs(), answers: 1 });
+        for (const [other, theirs] of leaders) {
+          const shared = led.find((group) => theirs.includes(group));
+          if (shared !== undefined) compare([Math.min(node, other), Math.max(node, other)], shared);
+        }
       }
+      leaders.set(node, led);
       world.schedule(POLL_MS, () => poll(node, role));
     });
   };

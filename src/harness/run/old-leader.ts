@@ -6,6 +6,7 @@ import { isReading } from '../interfaces/workload.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
+import type { LastLed } from './leader-watch.ts';
 
 const EVERY_MS = 200;
 /** So many fresh clients may wait at once, when the successor has written. */
@@ -23,7 +24,7 @@ interface Cluster {
   readonly clientNodes: readonly number[];
   readonly runners: readonly ClientRunner[];
   /** When each node last claimed to lead. Undefined in a system without roles. */
-  readonly ledNs: ReadonlyMap<number, number> | undefined;
+  readonly ledNs: LastLed | undefined;
 }
 
 /** It ends with the world's timers. */
@@ -76,13 +77,13 @@ export function visitOldLeaders(
     for (const [runner, arrive] of visitors) if (runner.isConnected) arrive();
     for (const isolation of nemesis.isolations) {
       const { fault, nodes, sinceNs } = isolation;
-      const hasSuccessor = [...(ledNs ?? [])].some(
-        ([node, ns]) => ns > sinceNs && !nodes.includes(node),
+      const withSuccessor = [...(ledNs?.values() ?? [])].filter((group) =>
+        [...group].some(([node, ns]) => ns > sinceNs && !nodes.includes(node)),
       );
       const hasLed = (node: number): boolean =>
         ledNs === undefined
           ? fault.failover !== undefined
-          : hasSuccessor && (ledNs.get(node) ?? -Infinity) > sinceNs - LED_WITHIN_NS;
+          : withSuccessor.some((group) => (group.get(node) ?? -Infinity) > sinceNs - LED_WITHIN_NS);
       for (const node of nodes.filter((one) => clientNodes.includes(one) && hasLed(one))) {
         if (reads.length > 0) read(node, isolation);
         else

@@ -2,7 +2,8 @@
  * Watches whether each node answers, still serves its operations, and ends each call while no fault is open. It notes what is stuck
  * in the history at once, because the next restart would erase it. The checker `node-progress` reports these notes.
  *
- * Any open fault excuses all nodes, because a node may wait for a lock or a quorum of the others.
+ * Any open fault excuses all nodes, because a node may wait for a lock or a quorum of the others. The exception is one old leader
+ * that is paused or cut off, once it has a successor.
  */
 
 import type { HistoryEntry } from '../../checker/doors/results.ts';
@@ -29,7 +30,12 @@ interface Site {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly workload: Workload;
-  nemesis(): Pick<Nemesis, 'records' | 'isDisturbing'>;
+  nemesis(): Pick<Nemesis, 'records' | 'isDisturbing' | 'soleIsolation'>;
+}
+
+interface Failover extends NonNullable<Stuck['failover']> {
+  readonly old: number;
+  readonly sinceNs: number;
 }
 
 /** A client may use any node. The steps of a system's own fault may stop one. */
@@ -49,6 +55,8 @@ export class Progress implements ProgressWatch {
   /** The calls that go on, by their invocation. A completion is there once the operation has timed out. */
   readonly #calls = new Map<HistoryEntry, HistoryEntry | undefined>();
   #disturbedNs = 0;
+  /** Present while the only open fault has caused a failover. */
+  #failover: Failover | undefined;
   #isOver = false;
 
   constructor(site: Site, limitMs: number) {
@@ -57,9 +65,11 @@ export class Progress implements ProgressWatch {
     this.#site = site;
     this.#limitMs = limitMs;
     this.#nodeAnswers = new NodeAnswers(workload, plan);
-    this.waitMs = limitMs + MIN_CALLS * plan.knobs.operationTimeoutMs + IDLE_MS;
-    // A call of a module ends with its node, and no fault of a link touches it.
-    const kinds = system.module === undefined ? [...faultKindsOf(system).values()] : [];
+    const { failoverProgressMs = 0, operationTimeoutMs } = plan.knobs;
+    this.waitMs = Math.max(limitMs, failoverProgressMs) + MIN_CALLS * operationTimeoutMs + IDLE_MS;
+    // A call of a module ends with its node, and no fault of a link touches it. A call with a limit ends anyway.
+    const mayDrop = system.module === undefined && workload.progress?.callMs === undefined;
+    const kinds = mayDrop ? [...faultKindsOf(system).values()] : [];
     this.#dropping = new Set(kinds.filter(mayDropCalls).map(({ name }) => name));
   }
 
@@ -75,6 +85,7 @@ export class Progress implements ProgressWatch {
       const isStalled = world.nowNs() - dueNs > STALL_MS * 1e6;
       const isRestarting = world.used?.ends().some(({ state }) => state === 'restarting');
       if (isStalled || isRestarting || nemesis().isDisturbing) this.#disturbedNs = world.nowNs();
+      if (isStalled || isRestarting) this.#failover = undefined;
       this.#look();
       this.start();
     });
@@ -99,16 +110,38 @@ export class Progress implements ProgressWatch {
 
   isPending(sinceNs: number): boolean {
     if (this.isBroken) return false;
+    return (
+      this.#behind(sinceNs).length > 0 || this.#openCalls().some(([{ time }]) => time < sinceNs)
+    );
+  }
+
+  get isPendingAfterFailover(): boolean {
+    const failover = this.#followFailover();
+    if (this.isBroken || failover === undefined) return false;
+    return this.#behind(failover.sinceNs).some(({ node }) => node !== failover.old);
+  }
+
+  #behind(sinceNs: number): readonly Track[] {
     const answers = this.#answers;
     // A wait for each rare operation would make the run long, so only one that fails holds it up.
-    const isBehind = (track: Track): boolean =>
-      track.answeredNs < sinceNs &&
-      (track.f === undefined || track.unanswered.length > 0) &&
-      answers.isRequired(track) &&
-      this.#isAsked(track);
-    return (
-      answers.tracks.some(isBehind) || this.#openCalls().some(([invoke]) => invoke.time < sinceNs)
+    return answers.tracks.filter(
+      (track) =>
+        track.answeredNs < sinceNs &&
+        (track.f === undefined || track.unanswered.length > 0) &&
+        answers.isRequired(track) &&
+        this.#isAsked(track),
     );
+  }
+
+  #followFailover(): Failover | undefined {
+    const { plan, world, nemesis } = this.#site;
+    const record = plan.knobs.failoverProgressMs && nemesis().soleIsolation;
+    const { id: fault = '', nodes: [old = 0] = [], applied = Infinity } = record || {};
+    const leader = record ? this.#answers.successorOf(old, applied) : undefined;
+    if (leader === undefined) this.#failover = undefined;
+    else if (this.#failover?.fault !== fault)
+      this.#failover = { fault, leader, old, sinceNs: world.nowNs() };
+    return this.#failover;
   }
 
   /**
@@ -137,28 +170,34 @@ export class Progress implements ProgressWatch {
   }
 
   #look(): void {
-    const { world, nemesis } = this.#site;
-    const limitNs = this.#limitMs * 1e6;
+    const { plan, world, nemesis } = this.#site;
+    const failover = this.#followFailover();
+    const limitNs = ((failover && plan.knobs.failoverProgressMs) ?? this.#limitMs) * 1e6;
     // A fault may begin and end between two looks.
-    const calmNs = Math.max(
-      this.#disturbedNs,
-      ...nemesis().records.map(({ healed = 0 }) => healed),
-    );
+    const calmNs =
+      failover?.sinceNs ??
+      Math.max(this.#disturbedNs, ...nemesis().records.map(({ healed = 0 }) => healed));
     const dueNs = world.nowNs() - limitNs;
     if (calmNs > dueNs) return;
     const answers = this.#answers;
     for (const track of answers.tracks.filter((one) => answers.isRequired(one))) {
       const { node, f, unanswered } = track;
+      if (node === failover?.old) continue;
       const calm = unanswered.filter(({ invoke }) => invoke.time >= calmNs);
       const spanNs = (calm.at(-1)?.completion.time ?? 0) - (calm[0]?.invoke.time ?? 0);
       if (calm.length < MIN_CALLS || spanNs < limitNs) continue;
-      const calls = { node, first: unanswered[0]?.invoke.index ?? 0, calls: unanswered.length };
+      const calls = {
+        node,
+        first: unanswered[0]?.invoke.index ?? 0,
+        calls: unanswered.length,
+        ...(failover && { failover: { fault: failover.fault, leader: failover.leader } }),
+      };
       if (f === undefined) this.#note({ what: 'node', ...calls });
       // A node that is silent as a whole is reported soon.
       else if (!this.isBroken && (answers.ofNode(node)?.answeredNs ?? 0) > dueNs + limitNs / 2)
         this.#note({ what: 'operation', ...calls });
     }
-    if (this.isBroken) return;
+    if (this.isBroken || failover !== undefined) return;
     const open = this.#openCalls().filter(([{ time }, completion]) => completion && time <= dueNs);
     const [invoke, completion] = open[0] ?? [];
     const node = completion?.node ?? 0;

@@ -159,9 +159,11 @@ async function fitFaults(
   // A system that says what a power loss may do to its files promises to survive one.
   const isPromised = ({ manner }: FaultKind): boolean =>
     hasPhases && manner === 'stops' && workload.system.disk !== undefined;
-  const wanted = known.filter(
-    (kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind),
-  );
+  const isSurvivable = ({ name: own, needsCallLimit }: FaultKind): boolean =>
+    needsCallLimit !== true || workload.progress?.callMs !== undefined || named.has(own);
+  const wanted = known
+    .filter((kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind))
+    .filter(isSurvivable);
   const keepsPorts =
     world === 'process' && !takesAll && workload.system.library?.isCommand !== true;
   const settings = {

@@ -7,6 +7,7 @@ import {
   narrateAny,
   type Parser,
   type ReadChunk,
+  type Refusals,
   type SteppedProgram,
   StreamParser,
 } from '../../harness/doors/basics.ts';
@@ -31,6 +32,7 @@ export interface ServiceDescription
   /** Present for a real server that can run on the simulated clock. Any other service is simulated as a Node program. */
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
+  readonly refusals?: Refusals;
   urlOf(at: HostAndPort): string;
 }
 

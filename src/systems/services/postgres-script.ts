@@ -1,11 +1,10 @@
 /** Runs a script on a new PostgreSQL server, such as a dump of `pg_dump`. */
-import { connect, type Socket } from 'node:net';
 import { shortened } from '../../base/plain-text.ts';
-import { type HostAndPort, type Parser, StreamParser } from '../../harness/doors/basics.ts';
-import { errorField, readBody } from './postgres-protocol.ts';
+import type { HostAndPort } from '../../harness/doors/basics.ts';
+import { errorField } from './postgres-protocol.ts';
+import { Session, textOf } from './postgres-session.ts';
 import { linesIn, type SqlStatement, splitSql } from './sql-statements.ts';
 
-const ANSWER_MS = 60_000;
 /** Tools such as dbmate and Rails remove the comments of a dump, but keep the statements that pg_dump writes first. */
 const SIGN_OF_DUMP =
   /^(-- PostgreSQL database (cluster )?dump|SET statement_timeout = 0;|SELECT pg_catalog\.set_config\('search_path', '')/m;
@@ -20,66 +19,6 @@ const EXPECTED_IN_DUMP = [
   /^(42P01|42704|42883|3F000|3D000) (ALTER .*)?DROP /,
   /^42704 SET /,
 ];
-
-function framed(type: string, body: string): Buffer {
-  const bytes = Buffer.from(`${type}size${body}`);
-  bytes.writeUInt32BE(bytes.length - type.length, type.length);
-  return bytes;
-}
-
-/** A connection of the user `postgres`. Its calls resolve with the body of an ErrorResponse, if there was one. */
-class Session {
-  readonly #socket: Socket;
-  #answered: (error: Buffer | undefined) => void = () => {};
-  readonly #closed: Promise<never>;
-  #error: Buffer | undefined;
-  isInTransaction = false;
-
-  constructor(at: HostAndPort) {
-    const parser = new StreamParser(this.#replies());
-    const socket = connect({ ...at, noDelay: true, timeout: ANSWER_MS });
-    this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
-    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
-    this.#closed = new Promise((_, failed) => {
-      const why = (): string | undefined => this.#error && errorField(this.#error, 'M');
-      socket.on('error', failed);
-      socket.on('close', () => failed(new Error(why() ?? 'the server closed the connection')));
-    });
-  }
-
-  *#replies(): Parser {
-    for (;;) {
-      const type = String.fromCharCode(...(yield { take: 1 }));
-      const body = yield* readBody();
-      if (type === 'E') this.#error ??= body;
-      if (type !== 'Z') continue;
-      this.isInTransaction = body.toString() !== 'I';
-      this.#answered(this.#error);
-    }
-  }
-
-  #ask(...messages: Buffer[]): Promise<Buffer | undefined> {
-    this.#error = undefined;
-    this.#socket.write(Buffer.concat(messages));
-    const answer = new Promise<Buffer | undefined>((answered) => {
-      this.#answered = answered;
-    });
-    return Promise.race([answer, this.#closed]);
-  }
-
-  async open(database: string): Promise<void> {
-    await this.#ask(framed('', `\0\x03\0\0user\0postgres\0database\0${database}\0\0`));
-  }
-
-  /** The server ignores the rows unless it waits for some. */
-  query(sql: string, rows = ''): Promise<Buffer | undefined> {
-    return this.#ask(framed('Q', `${sql}\0`), framed('d', rows), framed('c', ''));
-  }
-
-  close(): void {
-    this.#socket.end(framed('X', ''));
-  }
-}
 
 /** Statements share a transaction, for deferred constraints. One that fails in it, as CREATE DATABASE does, runs alone. */
 async function attempt(
@@ -107,9 +46,6 @@ function describeError(error: Buffer, { text, line }: SqlStatement): string {
   const before = row > 0 ? text : [...text].slice(0, position).join('');
   return `at line ${line + linesIn(before) + row} with ${textOf(error)}`;
 }
-
-const textOf = (error: Buffer): string =>
-  `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
 
 /** The database that a command `\connect` names. */
 const databaseOf = ({ text }: SqlStatement): string | undefined =>

@@ -6,10 +6,11 @@ import { shellWord } from '../../harness/doors/store.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
+import { postgresRefusals } from './postgres-refusals.ts';
 import { runScript } from './postgres-script.ts';
 import {
-  COMMON_RULES,
   type CommonServiceOptions,
+  DATABASE_RULES,
   describedService,
   SETTINGS,
   type ServiceAccess,
@@ -81,13 +82,14 @@ PGDATABASE=${shellWord(database)} psql -h "$copy" -U postgres "$@"`;
 export function postgres(
   options: PostgresOptions = {},
 ): UsedService<ServiceAccess, SimulatedServer> {
-  checkOptionsBy('postgres', options, { ...COMMON_RULES, schema: TEXT, settings: SETTINGS });
+  checkOptionsBy('postgres', options, { ...DATABASE_RULES, schema: TEXT, settings: SETTINGS });
   const { image, schema = '', settings = {} } = options;
   const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
   return describedService(options, {
     port: 5432,
     protocol: postgresProtocol,
+    refusals: postgresRefusals(() => database),
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
       installScript: INSTALL,

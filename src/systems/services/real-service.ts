@@ -137,6 +137,11 @@ export async function startService(
         world.probe({ probe: 'mode', node: 1 }, (seen) =>
           done('mode' in seen && seen.mode === 'equal'),
         ),
+      operate: (command, done) =>
+        void command(server).then(
+          (value) => done({ value }),
+          (error: unknown) => done({ error }),
+        ),
       failure,
       stop,
     };

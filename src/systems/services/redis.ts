@@ -5,9 +5,10 @@ import { askText, MOUNT } from '../../harness/doors/running.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA } from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';
+import { redisRefusals } from './redis-refusals.ts';
 import {
-  COMMON_RULES,
   type CommonServiceOptions,
+  DATABASE_RULES,
   describedService,
   SETTINGS,
   type ServiceAccess,
@@ -60,11 +61,12 @@ $name-cli -s "$copy/socket" "$@"`;
  * ```
  */
 export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, SimulatedServer> {
-  checkOptionsBy('redis', options, { ...COMMON_RULES, settings: SETTINGS });
+  checkOptionsBy('redis', options, { ...DATABASE_RULES, settings: SETTINGS });
   const { image, settings } = options;
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
+    refusals: redisRefusals(settings?.requirepass),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
     program({ host, port }) {
       const all = { ...DURABLE, 'protected-mode': 'no', ...settings, bind: host, port };

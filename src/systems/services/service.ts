@@ -3,6 +3,7 @@
 import { messageOf } from '../../base/thrown.ts';
 import {
   type NodeProgram,
+  REFUSALS,
   type Resume,
   SERVICE_FAULTS,
   type ServiceFault,
@@ -57,12 +58,14 @@ export const SETTINGS: Rule = [
     value?.constructor === Object &&
     Object.values(value).every((one) => typeof one === 'string' || Number.isFinite(one)),
 ];
-export const COMMON_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = {
+const DATABASE_FAULTS = [...SERVICE_FAULTS, ...REFUSALS];
+const someOf = (faults: readonly ServiceFault[]): Rule => [
+  `a list of some of ${faults.join(', ')}`,
+  (value) => Array.isArray(value) && value.every((one) => faults.includes(one)),
+];
+export const DATABASE_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = {
   image: TEXT,
-  faults: [
-    `a list of some of ${SERVICE_FAULTS.join(', ')}`,
-    (value) => Array.isArray(value) && value.every((one) => SERVICE_FAULTS.includes(one)),
-  ],
+  faults: someOf(DATABASE_FAULTS),
 };
 
 /**
@@ -76,7 +79,8 @@ export const COMMON_RULES: Readonly<Record<keyof CommonServiceOptions, Rule>> = 
  */
 export function service(options: ServiceOptions): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('service', options, {
-    ...COMMON_RULES,
+    image: TEXT,
+    faults: someOf(SERVICE_FAULTS),
     program: RULES.condition,
     port: whole(1, 65_535),
   });
@@ -89,10 +93,11 @@ export function service(options: ServiceOptions): UsedService<ServiceAccess, Sim
 }
 
 export function describedService(
-  { image, faults = SERVICE_FAULTS }: CommonServiceOptions,
+  { image, faults: asked }: CommonServiceOptions,
   description: Omit<ServiceDescription, 'image'>,
 ): UsedService<ServiceAccess, SimulatedServer> {
-  const { port, program, urlOf, protocol } = description;
+  const { port, program, urlOf, protocol, refusals } = description;
+  const faults = asked ?? (refusals ? DATABASE_FAULTS : SERVICE_FAULTS);
   const stepped = description.stepped && {
     ...description,
     ...description.stepped,
@@ -109,7 +114,7 @@ export function describedService(
       return { url: urlOf(link), host: link.host, port: link.port, directUrl: urlOf(server) };
     };
   return {
-    faults: (name) => faults.map((fault) => serviceFault(name, fault)),
+    faults: (name) => faults.map((fault) => serviceFault(name, fault, refusals)),
     whyNotIn(world) {
       if (world === 'namespace' && image !== undefined)
         return 'network namespaces have no route to its container';

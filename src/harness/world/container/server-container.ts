@@ -15,6 +15,7 @@ import type { MakeNodeProgram } from '../../interfaces/system-capabilities.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { ASSERTIONS } from '../real/assertion-files.ts';
 import type { ClockSetting, FakeClock } from '../real/clock-fault.ts';
+import { isInGroup, killAfterChanges } from '../real/kill-in-write.ts';
 import { nodeClock } from '../real/node-clock.ts';
 import type { KernelClocks } from '../real/probes.ts';
 import { type ProcessState, type RealServer, TERMINATED_EXIT_CODE } from '../real/real-server.ts';
@@ -147,9 +148,26 @@ export class ServerContainer implements RealServer {
     });
   }
 
-  kill(done: Done): void {
+  kill(done: Done, afterChanges = 0): void {
     this.#isHeldDown = true;
-    void this.#settled.then(() => this.#kill(done));
+    const aimed =
+      afterChanges > 0 ? this.#settled.then(() => this.#killAfter(afterChanges)) : this.#settled;
+    void aimed.then(() => this.#kill(done));
+  }
+
+  /** Only the containers of a user's image certainly run on the kernel of the harness. */
+  async #killAfter(changes: number): Promise<void> {
+    const life = this.#life;
+    if (life === undefined || this.#options.server.isOfUser !== true) return;
+    const pid = (
+      await this.#container()
+        .inspect()
+        .catch(() => undefined)
+    )?.State.Pid;
+    // The harness may see other process ids than the engine does.
+    if (!pid || !isInGroup(pid, this.#id as string)) return;
+    life.isKilled = true;
+    await killAfterChanges(pid, this, changes);
   }
 
   #kill(done: Done): void {

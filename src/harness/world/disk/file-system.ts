@@ -56,6 +56,8 @@ export class FileSystem {
   failure: DiskFailure | undefined;
   /** Counts the operations that `failure` has refused. */
   refusals = 0;
+  /** Called after each write, truncation, and change of names. */
+  onChange: (() => void) | undefined;
   readonly #rules: CrashRules;
   readonly #nowMs: () => number;
   readonly #journal: NameJournal;
@@ -156,12 +158,14 @@ export class FileSystem {
     if (offset + bytes.length > file.data.sizeBytes) this.#refuseIf('full');
     file.data.write(offset, bytes);
     this.#modified(file);
+    this.onChange?.();
   }
 
   truncate(file: RegularFile, sizeBytes: number): void {
     if (sizeBytes > file.data.sizeBytes) this.#refuseIf('full');
     file.data.truncate(sizeBytes);
     this.#modified(file);
+    this.onChange?.();
   }
 
   setAttributes(
@@ -251,6 +255,7 @@ export class FileSystem {
       if (inode.kind === 'directory') inode.parent = directory;
     }
     this.#journal.add(edits);
+    this.onChange?.();
   }
 }
 

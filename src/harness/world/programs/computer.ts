@@ -1,6 +1,7 @@
 /** A simulated machine with an address, a wall clock and a disk, and one Node process on it. Several computers can share a machine. */
 import { posix } from 'node:path';
 import type { Prng } from '../../../base/prng.ts';
+import { CHANGES_WITHIN_MS } from '../../interfaces/primitives.ts';
 import { type CrashRules, USUAL_CHANCES } from '../disk/crash-model.ts';
 import { FileSystem } from '../disk/file-system.ts';
 import type { Held, Machine } from '../simulation/network.ts';
@@ -98,21 +99,29 @@ export class Computer {
   }
 
   /** The kernel keeps what was written, and closes the connections. */
-  kill(done: () => void): void {
+  kill(done: () => void, afterChanges?: number): void {
     const { guest } = this;
-    this.#strike(() => this.#site.network.closeAll(this.machine, this.#heldBy(guest)), done);
+    this.#strike(
+      () => this.#site.network.closeAll(this.machine, this.#heldBy(guest)),
+      done,
+      afterChanges,
+    );
   }
 
   /** Unflushed changes may be lost, and the connections become silent. */
-  losePower(done: () => void): void {
-    this.#strike(() => {
-      for (const sharer of this.sharers) {
-        sharer.guest?.end();
-        sharer.guest = undefined;
-      }
-      this.files.losePower(this.#losses, USUAL_CHANCES);
-      this.#site.network.powerOff(this.machine);
-    }, done);
+  losePower(done: () => void, afterChanges?: number): void {
+    this.#strike(
+      () => {
+        for (const sharer of this.sharers) {
+          sharer.guest?.end();
+          sharer.guest = undefined;
+        }
+        this.files.losePower(this.#losses, USUAL_CHANCES);
+        this.#site.network.powerOff(this.machine);
+      },
+      done,
+      afterChanges,
+    );
   }
 
   /** SIGTERM, and a kill after `graceMs`. A crash in that time is reported, unless `mayCrash`. */
@@ -140,14 +149,37 @@ export class Computer {
     return this.sharers.length === 1 ? undefined : (guest?.held ?? new WeakSet());
   }
 
-  #strike(consequence: () => void, done: () => void): void {
+  /** The process ends in the system call that makes the last of these changes. The machine notices when that call is over. */
+  #awaitChanges(count: number, guest: Guest, ended: () => void): void {
+    const { queue } = this.#site;
+    let left = count;
+    const strike = (): void => {
+      this.files.onChange = undefined;
+      limit.cancel();
+      guest.end();
+      queue.after(0, ended);
+    };
+    const limit = queue.after(CHANGES_WITHIN_MS * 1000, strike);
+    this.files.onChange = () => {
+      if (--left === 0) strike();
+    };
+  }
+
+  #strike(consequence: () => void, done: () => void, afterChanges = 0): void {
     const ended = (): void => {
       this.guest = undefined;
       consequence();
       this.#site.queue.after(0, done);
     };
     if (this.guest === undefined) ended();
+    else if (afterChanges > 0 && this.#hasData())
+      this.#awaitChanges(afterChanges, this.guest, ended);
     else this.guest.kill(ended);
+  }
+
+  #hasData(): boolean {
+    const data = this.files.find(this.files.locate(`${HOME}/data`));
+    return data?.kind === 'directory' && data.entries.size > 0;
   }
 
   #boot(launch: Launch, isResident: boolean): Guest {

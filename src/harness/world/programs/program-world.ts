@@ -224,10 +224,10 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       ),
       kill: {
         ...ofProcess,
-        apply: ({ node, graceMs, isForced }, done) => {
+        apply: ({ node, graceMs, isForced, afterChanges }, done) => {
           const computer = this.#computer(node);
           if (computer.guest === undefined) done(`node ${node} does not run`);
-          else if (graceMs === undefined) computer.kill(done);
+          else if (graceMs === undefined) computer.kill(done, afterChanges);
           else {
             this.#modules[node - 1]?.drain();
             computer.stop(graceMs, done, isForced);
@@ -236,7 +236,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       },
       'power-loss': {
         ...ofProcess,
-        apply: ({ node }, done) => this.#computer(node).losePower(done),
+        apply: ({ node, afterChanges }, done) => this.#computer(node).losePower(done, afterChanges),
       },
       pause: { apply: signal, undo: signal, probe: ofProcess.probe },
       'set-clock': {

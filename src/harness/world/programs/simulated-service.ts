@@ -132,6 +132,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
           if ('error' in answer || isPrepared) done('value' in answer);
           else prepare(done);
         }),
+      operate: (command, done) => ask(operator, PREPARE_MS, () => command(at), done),
       failure: () => server.failure,
     };
   }

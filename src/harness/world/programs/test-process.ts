@@ -8,6 +8,7 @@ import type { System } from '../../interfaces/system.ts';
 import type { ClientLibrary } from '../../interfaces/system-capabilities.ts';
 import type { ClientSpec, Mode, ProbeResult, WorldClient } from '../../interfaces/world.ts';
 import { LibraryClient } from '../real/library-client.ts';
+import { modeResultOf } from '../shared/ensemble.ts';
 import type { Guest } from './guest.ts';
 
 const ROLE_MS = 2000;
@@ -83,7 +84,7 @@ export class TestProcess {
       ROLE_MS,
       () => question(nodes[node - 1] as NodeAddress, nodes),
       (answer) => {
-        if ('value' in answer) done({ probe: 'mode', mode: answer.value });
+        if ('value' in answer) done(modeResultOf(answer.value));
         else done({ probe: 'mode', mode: 'unreachable', why: messageOf(answer.error) });
       },
     );

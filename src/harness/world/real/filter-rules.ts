@@ -35,6 +35,7 @@ export interface Surroundings {
 export interface FilterOrder {
   readonly how: BreakOrder['how'] | 'cut' | 'delay';
   readonly percent?: number;
+  readonly message?: number | undefined;
   readonly delayMs?: number;
   readonly sides?: readonly Side[];
   /** In the place of `sides`: the addresses of a service that the node dials. */
@@ -47,7 +48,7 @@ export interface Detour extends HostAndPort {
 }
 
 export const needsProxy = ({ how }: FilterOrder): boolean =>
-  ['close', 'truncate', 'fragment', 'delay'].includes(how);
+  ['close', 'truncate', 'fragment', 'late-reply', 'blackhole', 'delay'].includes(how);
 
 type Blocks = Readonly<Record<string, readonly string[]>>;
 

@@ -59,6 +59,10 @@ interface Link {
   readonly tap: ConnectionTap | undefined;
   /** A fault has ended it. Only that end reaches the two sides. */
   isSevered?: true;
+  /** Nothing reaches the dialler any more. */
+  isSilent?: true;
+  /** The fault for which the replies wait. */
+  lateBy?: Breaks | undefined;
 }
 
 export class LinkProxy {
@@ -171,23 +175,40 @@ export class LinkProxy {
     }
     return () => {
       this.#breaks.delete(breaks);
-      for (const link of this.#links) if (breaks.silences(link)) this.#sever(link, breaks);
+      for (const link of this.#links) {
+        if (breaks.silences(link)) this.#sever(link, breaks);
+        if (link.lateBy === breaks) this.#deliverLate(link);
+      }
     };
   }
 
   /** Returns true if a fault has swallowed the chunk, or has ended the connection in its place. */
   #isTaken(link: Link, pipe: Pipe, chunk: Buffer, write: Passage['write']): boolean {
     const { text = '' } = write || {};
+    const [isReply, nowMs] = [pipe.sink === link.dialler, performance.now()];
+    if (link.isSilent) return true;
     for (const breaks of this.#breaks) {
+      if (breaks.swallows(link, nowMs)) {
+        link.isSilent = true;
+        reset(link.target as Socket);
+        return true;
+      }
+      if (breaks.delaysReplies(link, isReply, nowMs)) link.lateBy = breaks;
+      else if (link.lateBy === breaks) this.#deliverLate(link);
       if (breaks.silences(link)) {
         breaks.disturb(link);
         return true;
       }
-      if (!breaks.takes(link, pipe.sink === link.dialler, performance.now(), write)) continue;
+      if (!breaks.takes(link, isReply, nowMs, write)) continue;
       this.#sever(link, breaks, { text, chunk, pipe });
       return true;
     }
     return false;
+  }
+
+  #deliverLate(link: Link): void {
+    link.lateBy = undefined;
+    if (!this.#cut.has('backward')) this.#release(link, link.pipes.backward as Pipe);
   }
 
   #piecesOf(link: Link, chunk: Buffer): readonly Uint8Array[] {
@@ -199,7 +220,7 @@ export class LinkProxy {
   }
 
   #sever(link: Link, breaks: Breaks, lost?: { text: string; chunk: Buffer; pipe: Pipe }): void {
-    if (link.isSevered) return;
+    if (link.isSevered || link.isSilent) return;
     link.isSevered = true;
     const { passedBytes, isOrderly } = breaks.severance(lost?.chunk.length);
     // Bytes that still wait in the proxy are lost, so later ones must not arrive.
@@ -208,7 +229,7 @@ export class LinkProxy {
     if (part !== undefined) lost?.pipe.sink.write(part);
     const where = part ? ` after ${part.length} of ${lost?.chunk.length} bytes` : '';
     link.follow?.('backward', `connection ${isOrderly ? 'closed' : 'reset'}${where}`).passed();
-    breaks.broken.push(lost?.text ?? '');
+    breaks.disturb(link, lost?.text);
     for (const { sink } of Object.values(link.pipes)) {
       if (isOrderly) sink.end().resume();
       else if (part === undefined) reset(sink);
@@ -264,7 +285,7 @@ export class LinkProxy {
     };
     target.on('end', targetEnded);
     target.on('error', targetEnded);
-    if (this.#announces) this.#forward('backward', backward, ANNOUNCEMENT);
+    if (this.#announces) this.#forward(link, 'backward', backward, ANNOUNCEMENT);
     dialler.resume();
   }
 
@@ -289,7 +310,7 @@ export class LinkProxy {
           delayedBytes -= piece.length;
           const isLast = index === pieces.length - 1;
           if (isFull && isLast) source.resume();
-          this.#forward(direction, pipe, piece, isLast ? passage : undefined);
+          this.#forward(link, direction, pipe, piece, isLast ? passage : undefined);
         }, index * PIECE_MS);
       }
     });
@@ -297,7 +318,8 @@ export class LinkProxy {
       if (pipe.held.length === 0) source.resume();
     });
     const stall = (stalled: Stalled): void => {
-      if (link.isSevered || [...this.#breaks].some((one) => one.silences(link))) return;
+      if (link.isSevered || link.isSilent) return;
+      if ([...this.#breaks].some((one) => one.silences(link))) return;
       pipe.stalled = stalled;
       if (!this.#cut.has(direction)) this.#release(link, pipe);
     };
@@ -306,9 +328,16 @@ export class LinkProxy {
     return pipe;
   }
 
-  #forward(direction: Direction, pipe: Pipe, chunk: Uint8Array, passage?: Passage): void {
+  #forward(
+    link: Link,
+    direction: Direction,
+    pipe: Pipe,
+    chunk: Uint8Array,
+    passage?: Passage,
+  ): void {
     const { source, sink } = pipe;
-    if (this.#cut.has(direction) || pipe.held.length > 0) {
+    const isLate = direction === 'backward' && link.lateBy !== undefined;
+    if (this.#cut.has(direction) || isLate || pipe.held.length > 0) {
       pipe.held.push({ chunk, passage });
       pipe.heldBytes += chunk.length;
       if (pipe.heldBytes >= HELD_LIMIT_BYTES) source.pause();

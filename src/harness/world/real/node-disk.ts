@@ -125,6 +125,8 @@ export class NodeDisk {
         return this.#change(injection);
       case 'power-loss':
         this.#isHeldDown = true;
+        if (injection.afterChanges !== undefined)
+          await this.#change({ ...injection, action: 'kill' });
         await Promise.all([this.#change({ action: 'kill', node }), mounted.ask('dropFlushes')]);
         await this.#count();
         this.contact.struckFiles('power-loss');

@@ -98,14 +98,17 @@ export class NodeFilter {
     let rules = breakRules(order, ++this.#turn, site);
     if (proxied !== undefined || hadProxies) {
       const active = proxied === undefined ? [] : await this.#detoursOf(proxied);
-      const { how, percent = 100, delayMs } = proxied ?? {};
+      const { how, percent = 100, message, delayMs } = proxied ?? {};
       await site.intercept({
         kind: 'set',
         routes: active.map(({ host, port, proxyPort }) => ({
           proxyPort,
           to: { host, port: site.own.includes(host) ? port : proxyPort },
         })),
-        order: how === undefined || how === 'delay' ? undefined : ({ how, percent } as BreakOrder),
+        order:
+          how === undefined || how === 'delay'
+            ? undefined
+            : ({ how, percent, message } as BreakOrder),
         delayMs,
       });
       rules += detourRules(this.#detours, active, site);

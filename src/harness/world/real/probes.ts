@@ -80,8 +80,13 @@ export function probeMode(
 }
 
 /** Resolves with the answer, or with an empty text if there is none. */
-export function askText(host: string, port: number, question: string): Promise<string> {
-  return askSocket(connect({ host, port }), 'connect', question);
+export function askText(
+  host: string,
+  port: number,
+  question: string,
+  silenceMs = TEXT_MS,
+): Promise<string> {
+  return askSocket(connect({ host, port }), 'connect', question, silenceMs);
 }
 
 /** `ready`: the event after which the socket takes the question. */
@@ -89,9 +94,10 @@ export function askSocket(
   socket: Socket,
   ready: 'connect' | 'secureConnect',
   question: string,
+  silenceMs = TEXT_MS,
 ): Promise<string> {
   let text = '';
-  socket.setTimeout(TEXT_MS, () => socket.destroy());
+  socket.setTimeout(silenceMs, () => socket.destroy());
   socket.on(ready, () => socket.write(question));
   socket.on('data', (chunk) => {
     text += chunk.toString('latin1');

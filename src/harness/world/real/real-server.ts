@@ -19,8 +19,8 @@ export interface RealServer {
   readonly ports?: Readonly<Record<string, number>>;
   /** `variant`: see `NodeStart`. */
   start(done: Done, variant?: string): void;
-  /** Sends SIGKILL and calls back when the process has ended, even if it had ended before. */
-  kill(done: Done): void;
+  /** Sends SIGKILL and calls back when the process has ended, even if it had ended before. `afterChanges`: see `Injection`. */
+  kill(done: Done, afterChanges?: number): void;
   /** Sends SIGTERM and calls back when the process has ended. An exit with an error is reported like one without a signal. */
   terminate?(done: () => void): void;
   /** Called at the end of a run instead of `kill`, for a server that goes on. */

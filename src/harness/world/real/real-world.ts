@@ -55,6 +55,7 @@ import type { ClusterSpec } from '../../plan/plan.ts';
 import { SERVICES } from '../../support/service-files.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
+import { modeResultOf } from '../shared/ensemble.ts';
 import { ListingWorld, unanswered } from '../shared/listing-world.ts';
 import { linksOf } from '../shared/released-world.ts';
 import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
@@ -565,7 +566,7 @@ export abstract class RealWorld extends ListingWorld implements World {
       return;
     }
     inTime(questions(this.#address(sid), this.nodes), ASK_MS).then(
-      (mode) => finish({ probe: 'mode', mode }),
+      (answer) => finish(modeResultOf(answer)),
       (error: unknown) => finish({ probe: 'mode', mode: 'not-serving', why: messageOf(error) }),
     );
   }
@@ -746,7 +747,7 @@ export abstract class RealWorld extends ListingWorld implements World {
   #changeLife(injection: LifeInjection, done: Done): void {
     const { server, tail } = this.#peer(injection.node);
     if (injection.action === 'kill') {
-      if (injection.graceMs === undefined) server.kill(done);
+      if (injection.graceMs === undefined) server.kill(done, injection.afterChanges);
       else this.#stopCleanly(server, injection.graceMs, injection.isForced === true, done);
       return;
     }

@@ -18,6 +18,7 @@ import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
 import { type ClockSetting, type FakeClock, faketimeClock } from './clock-fault.ts';
+import { killAfterChanges } from './kill-in-write.ts';
 import { nodeClock } from './node-clock.ts';
 import { prepareUser } from './node-user.ts';
 import { probeMode } from './probes.ts';
@@ -181,8 +182,13 @@ export class ServerProcess implements RealServer {
   }
 
   /** SIGKILL; calls back when all processes are gone. */
-  kill(done: (error?: string) => void): void {
+  kill(done: (error?: string) => void, afterChanges = 0): void {
     const child = this.#child;
+    if (afterChanges > 0 && child?.pid !== undefined) {
+      this.#killed.add(child);
+      void killAfterChanges(child.pid, this, afterChanges).then(() => this.kill(done));
+      return;
+    }
     if (child !== undefined) {
       this.#killed.add(child);
       child.once('close', () => done());

@@ -1,10 +1,33 @@
 /** Looks at the whole ensemble from outside: which servers serve, and in which mode. */
 import type { NodeWord } from '../../../base/node-word.ts';
+import type { GroupModes } from '../../interfaces/primitives.ts';
 import type { Mode, ProbeResult, World } from '../../interfaces/world.ts';
 
 export type Modes = ReadonlyMap<number, Mode>;
 
 type ModeResult = Extract<ProbeResult, { probe: 'mode' }>;
+
+export function modeResultOf(answer: Mode | GroupModes): ModeResult {
+  if (typeof answer === 'string') return { probe: 'mode', mode: answer };
+  const modes = Object.values(answer);
+  const mode = (['leader', 'follower'] as const).find((one) => modes.includes(one)) ?? 'equal';
+  return { probe: 'mode', mode, groups: answer };
+}
+
+/** A system without groups has one, whose name is empty. */
+const groupsIn = ({ mode, groups = { '': mode } }: ModeResult): GroupModes => groups;
+
+/** The names of the groups that the node leads. */
+export const groupsLedIn = (result: ModeResult): readonly string[] =>
+  Object.entries(groupsIn(result)).flatMap(([group, mode]) => (mode === 'leader' ? group : []));
+
+function modesByGroup(answers: ReadonlyMap<number, ModeResult>): ReadonlyMap<string, Modes> {
+  const groups = new Map<string, Map<number, Mode>>();
+  for (const [node, answer] of answers)
+    for (const [group, mode] of Object.entries(groupsIn(answer)))
+      groups.set(group, (groups.get(group) ?? new Map<number, Mode>()).set(node, mode));
+  return groups;
+}
 
 function askModes(
   world: World,
@@ -26,10 +49,12 @@ function askModes(
 export function probeModes(
   world: World,
   nodes: readonly number[],
-  done: (modes: Modes) => void,
+  done: (modes: Modes, groupsLedBy: (node: number) => readonly string[]) => void,
 ): void {
   askModes(world, nodes, (answers) =>
-    done(new Map([...answers].map(([sid, { mode }]) => [sid, mode] as const))),
+    done(new Map([...answers].map(([sid, { mode }]) => [sid, mode] as const)), (node) =>
+      groupsLedIn(answers.get(node) as ModeResult),
+    ),
   );
 }
 
@@ -84,7 +109,14 @@ export function awaitServing(
         why === undefined ? [] : [[sid, why] as const],
       );
       const seen = describeModes(modes, new Map(whys), word);
-      if (!isWholeAndServing(modes)) goOn(modes, seen);
+      const [group, members] =
+        [...modesByGroup(answers)].find(([, own]) => !isWholeAndServing(own)) ?? [];
+      if (group)
+        goOn(
+          modes,
+          `${seen}; the group ${group} needs one leader, and has ${describeModes(members as Modes, undefined, word)}`,
+        );
+      else if (group !== undefined) goOn(modes, seen);
       else if (world.agreement === undefined) done(true, modes, seen);
       else {
         world.agreement((missing) => {

@@ -121,6 +121,8 @@ export class Network {
   readonly #stalled = new Set<Socket>();
   readonly #breaks: Prng;
   readonly #breaking = new Map<Breaks, (socket: Socket) => boolean>();
+  /** The ends whose replies wait for a fault. */
+  readonly #late = new Map<Socket, Breaks>();
   readonly #usedLinks = new Map<Machine, Set<Machine>>();
   #nextPort = 32768;
 
@@ -176,6 +178,7 @@ export class Network {
     return () => {
       this.#breaking.delete(breaks);
       for (const socket of open) if (breaks.silences(socket)) socket.sever(breaks);
+      for (const [sender, by] of this.#late) if (by === breaks) this.#deliverLate(sender);
     };
   }
 
@@ -184,13 +187,23 @@ export class Network {
     const write = sender.writeIn?.(bytes);
     if (this.#breaking.size === 0) return;
     const { dialler } = sender;
+    const [acceptor, isReply] = [dialler.peer as Socket, sender !== dialler];
+    const nowMs = this.queue.nowUs / 1000;
     for (const [breaks, covers] of this.#breaking) {
-      if (
-        covers(sender) &&
-        breaks.takes(dialler, sender !== dialler, this.queue.nowUs / 1000, write)
-      )
+      if (!covers(sender)) continue;
+      if (breaks.swallows(dialler, nowMs)) dialler.silence();
+      if (breaks.delaysReplies(dialler, isReply, nowMs)) {
+        this.#late.set(acceptor, breaks);
+        acceptor.late ??= [];
+      } else if (this.#late.get(acceptor) === breaks) this.#deliverLate(acceptor);
+      if (breaks.takes(dialler, isReply, nowMs, write))
         sender.sever(breaks, bytes, write ? write.text : '');
     }
+  }
+
+  #deliverLate(sender: Socket): void {
+    this.#late.delete(sender);
+    sender.deliverLate();
   }
 
   /** The fault that swallows everything on this connection. */
@@ -453,6 +466,10 @@ export class Socket {
   #lostWrite = '';
   /** The FIN that this fault has sent in the name of this end. */
   #faultsFin: Segment | undefined;
+  /** Nothing that this end sends arrives any more. */
+  #isSilent = false;
+  /** Present while a fault keeps the data of this end back. */
+  late: Segment[] | undefined;
 
   constructor(network: Network, machine: Machine, remote: Machine, owner: SocketOwner | undefined) {
     this.#network = network;
@@ -615,6 +632,22 @@ export class Socket {
     }
   }
 
+  /** The other end gets a reset, and this one hears nothing more. */
+  silence(): void {
+    this.#isSilent = true;
+    (this.#peer as Socket).#isSilent = true;
+    this.#deliver({ kind: 'reset' });
+  }
+
+  deliverLate(): void {
+    const { late = [] } = this;
+    this.late = undefined;
+    for (const segment of late) {
+      this.#watched('arrived', segment);
+      this.#deliver(segment);
+    }
+  }
+
   /** Sends a probe of keep-alive, unless data waits for its retransmission. Returns false if no answer comes. */
   keepAlive(): boolean {
     const [network, peer] = [this.#network, this.#peer];
@@ -704,6 +737,7 @@ export class Socket {
   }
 
   #arrive(segment: Segment): void {
+    if (this.#isSilent) return;
     const silencer = this.#network.silencerOf(this);
     if (silencer !== undefined) {
       silencer.disturb(this.dialler);
@@ -716,6 +750,11 @@ export class Socket {
       this.#network.offerToBreaks(this, segment.bytes);
     if (this.#severedBy !== undefined && segment.kind !== 'reset' && segment !== this.#faultsFin)
       return;
+    if (this.#isSilent) return;
+    if (this.late !== undefined) {
+      if (isData) return void this.late.push(segment);
+      this.deliverLate();
+    }
     this.#watched('arrived', segment);
     this.#deliver(segment);
   }

@@ -61,7 +61,12 @@ int bind(int fd, const struct sockaddr *address, socklen_t size) {
   struct sockaddr_un local = unixAddress(address);
   return address->sa_family == AF_INET ? syscall(SYS_bind, fd, &local, UNIX_BYTES) : syscall(SYS_bind, fd, address, size);
 }
-int connect(UNUSED int fd, UNUSED const struct sockaddr *address, UNUSED socklen_t size) { refuse("opens a connection itself"); }
+/* No server listens at port 0, so that answer is known. */
+int connect(UNUSED int fd, const struct sockaddr *address, UNUSED socklen_t size) {
+  if (address->sa_family != AF_INET || ((const struct sockaddr_in *)address)->sin_port != 0) refuse("opens a connection itself");
+  errno = ECONNREFUSED;
+  return -1;
+}
 
 /* Makes a system call that returns an address, and turns that back into one of the internet. */
 static int withAddress(long call, int fd, struct sockaddr *address, socklen_t *size, int flags) {

@@ -1,0 +1,81 @@
+/** The steps of a fault that makes a living server answer with errors. The service brings the commands. */
+import type { Prng } from '../../base/prng.ts';
+import { messageOf } from '../../base/thrown.ts';
+import type { FaultSteps } from '../interfaces/fault-kind.ts';
+import type {
+  Refusal,
+  RefusalCommands,
+  Refusals,
+  ServiceTarget,
+} from '../interfaces/service-program.ts';
+import type { World } from '../interfaces/world.ts';
+
+/** A fault that strikes once looks so long for a statement or a session. */
+const SEARCH_MS = 500;
+const RETRY_MS = 50;
+
+interface Scene {
+  readonly name: string;
+  readonly service: ServiceTarget;
+  readonly world: World;
+  readonly prng: Prng;
+}
+
+export function refusalSteps(
+  { name, service, world, prng }: Scene,
+  commandsAt: Refusals[Refusal],
+): FaultSteps {
+  let commands: RefusalCommands | undefined;
+  let isOpen = false;
+  const operate = <T>(
+    run: (own: RefusalCommands) => Promise<T>,
+    answered: (value: T) => void,
+    failed: (error: string) => void,
+  ): void =>
+    service.operate?.(
+      (at) => {
+        commands ??= commandsAt(at, prng);
+        return run(commands);
+      },
+      (answer) => ('value' in answer ? answered(answer.value) : failed(messageOf(answer.error))),
+    );
+  const steps = {
+    evidence: `${name} had no statement or session to end`,
+    isMissed: false,
+    start(done: (error?: string) => void, untilNs = world.nowNs() + SEARCH_MS * 1e6): void {
+      isOpen = true;
+      const started = (struck: string | undefined): void => {
+        if (struck !== undefined) steps.evidence = `${name} ${struck}`;
+        else if (commands?.heal === undefined) {
+          if (world.nowNs() < untilNs)
+            return void world.schedule(RETRY_MS, () => steps.start(done, untilNs));
+          steps.isMissed = true;
+        }
+        done();
+      };
+      // The settings of a test may forbid these commands.
+      const refused = (error: string): void => {
+        Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${error}` });
+        done();
+      };
+      operate((own) => own.start(), started, refused);
+    },
+    heal(done: (error?: string) => void): void {
+      isOpen = false;
+      operate(
+        async (own) => await own.heal?.(),
+        () => done(),
+        (error) => done(steps.isMissed ? undefined : error),
+      );
+    },
+    verify(done: (answer: boolean | string) => void): void {
+      if (steps.isMissed || commands?.trial === undefined) return void done(isOpen);
+      const tried = (error: string | undefined): void => {
+        if (error !== undefined) steps.evidence = `${name} answers: ${error}`;
+        done(error !== undefined);
+      };
+      operate(async (own) => await own.trial?.(), tried, done);
+    },
+  };
+  return steps;
+}

@@ -1,0 +1,80 @@
+/** The harness's own connection to a PostgreSQL server. */
+import { connect, type Socket } from 'node:net';
+import { type HostAndPort, type Parser, StreamParser } from '../../harness/doors/basics.ts';
+import { errorField, readBody } from './postgres-protocol.ts';
+
+const ANSWER_MS = 60_000;
+/** The `application_name` of these sessions. */
+export const OWN_NAME = 'umpire';
+
+export const textOf = (error: Buffer): string =>
+  `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
+
+function framed(type: string, body: string): Buffer {
+  const bytes = Buffer.from(`${type}size${body}`);
+  bytes.writeUInt32BE(bytes.length - type.length, type.length);
+  return bytes;
+}
+
+/** A connection of the user `postgres`. Its calls resolve with the body of an ErrorResponse, if there was one. */
+export class Session {
+  readonly #socket: Socket;
+  #answered: (error: Buffer | undefined) => void = () => {};
+  readonly #closed: Promise<never>;
+  #error: Buffer | undefined;
+  isInTransaction = false;
+  /** Of the last statement. */
+  rowCount = 0;
+
+  constructor(at: HostAndPort) {
+    const parser = new StreamParser(this.#replies());
+    const socket = connect({ ...at, noDelay: true });
+    this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
+    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
+    this.#closed = new Promise((_, failed) => {
+      const why = (): string | undefined => this.#error && errorField(this.#error, 'M');
+      socket.on('error', failed);
+      socket.on('close', () => failed(new Error(why() ?? 'the server closed the connection')));
+    });
+  }
+
+  *#replies(): Parser {
+    for (;;) {
+      const type = String.fromCharCode(...(yield { take: 1 }));
+      const body = yield* readBody();
+      if (type === 'E') this.#error ??= body;
+      if (type === 'C') this.rowCount = Number(/\d*(?=\0)/.exec(body.toString())?.[0]);
+      if (type !== 'Z') continue;
+      this.#socket.setTimeout(0);
+      this.isInTransaction = body.toString() !== 'I';
+      this.#answered(this.#error);
+    }
+  }
+
+  #ask(...messages: Buffer[]): Promise<Buffer | undefined> {
+    this.#error = undefined;
+    this.#socket.setTimeout(ANSWER_MS).write(Buffer.concat(messages));
+    const answer = new Promise<Buffer | undefined>((answered) => {
+      this.#answered = answered;
+    });
+    return Promise.race([answer, this.#closed]);
+  }
+
+  async open(database: string): Promise<void> {
+    await this.#ask(
+      framed(
+        '',
+        `\0\x03\0\0user\0postgres\0database\0${database}\0application_name\0${OWN_NAME}\0\0`,
+      ),
+    );
+  }
+
+  /** The server ignores the rows unless it waits for some. */
+  query(sql: string, rows = ''): Promise<Buffer | undefined> {
+    return this.#ask(framed('Q', `${sql}\0`), framed('d', rows), framed('c', ''));
+  }
+
+  close(): void {
+    this.#socket.end(framed('X', ''));
+  }
+}

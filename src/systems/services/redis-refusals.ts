@@ -1,0 +1,80 @@
+/** The commands that make a living Redis server answer with errors. */
+import { counted } from '../../base/counted.ts';
+import type { HostAndPort, Refusals } from '../../harness/doors/basics.ts';
+import { askText } from '../../harness/doors/running.ts';
+
+/** The step of the fault ends earlier, so a slow answer never counts as a refusal of the command. */
+const SILENCE_MS = 60_000;
+/** The server treats it as a write, although it changes nothing. */
+const TRIAL = 'SETRANGE umpire:trial 0 ""';
+
+const errorIn = (lines: readonly string[]): string | undefined =>
+  lines.find((line) => line.startsWith('-'))?.slice(1);
+
+const sumOf = (lines: readonly string[]): number =>
+  lines.reduce((sum, line) => sum + (line.startsWith(':') ? Number(line.slice(1)) : 0), 0);
+
+/** `password` is written as in `redis.conf`, whose quotes a command shares. */
+export function redisRefusals(password: string | number = ''): Refusals {
+  const ask = async (
+    { host, port }: HostAndPort,
+    ...commands: readonly string[]
+  ): Promise<string[]> => {
+    const all = [...(password === '' ? [] : [`AUTH ${password}`]), ...commands, 'QUIT', ''];
+    const answer = await askText(host, port, all.join('\r\n'), SILENCE_MS);
+    if (!answer.endsWith('+OK\r\n')) throw new Error('it does not answer');
+    return answer.split(/\r?\n/);
+  };
+  const run = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {
+    const lines = await ask(at, ...commands);
+    const error = errorIn(lines);
+    if (error !== undefined) throw new Error(error);
+    return lines;
+  };
+  const trialFor = (at: HostAndPort, code: string) => async (): Promise<string | undefined> => {
+    const error = errorIn(await ask(at, TRIAL));
+    return error?.startsWith(code) === true ? error : undefined;
+  };
+  return {
+    // No server can listen at port 0, so the replica keeps its data. A promoted replica has none of the scripts.
+    'read-only': (at) => ({
+      start: () => run(at, 'REPLICAOF 127.0.0.1 0').then(() => undefined),
+      heal: () => run(at, 'REPLICAOF NO ONE', 'SCRIPT FLUSH'),
+      trial: trialFor(at, 'READONLY'),
+    }),
+    cancel: (at) => ({
+      async start() {
+        const orders = (await run(at, 'CLIENT LIST')).flatMap((line) => {
+          const id = /^id=(\d+) .* flags=\S*b/.exec(line)?.[1];
+          return id === undefined ? [] : `CLIENT UNBLOCK ${id} ERROR`;
+        });
+        const count = sumOf(await run(at, ...orders));
+        return count === 0 ? undefined : `has cancelled ${counted(count, 'blocking command')}`;
+      },
+    }),
+    terminate: (at) => ({
+      async start() {
+        const count = sumOf(await run(at, 'CLIENT KILL TYPE normal', 'CLIENT KILL TYPE pubsub'));
+        return count === 0 ? undefined : `has ended ${counted(count, 'session')}`;
+      },
+    }),
+    full(at) {
+      const undo: string[] = [];
+      return {
+        async start() {
+          // The policy comes first, so that no key is evicted.
+          for (const [name, value] of [
+            ['maxmemory-policy', 'noeviction'],
+            ['maxmemory', '1'],
+          ] as const) {
+            const lines = await run(at, `CONFIG GET ${name}`, `CONFIG SET ${name} ${value}`);
+            undo.unshift(`CONFIG SET ${name} ${lines[lines.indexOf(name) + 2]}`);
+          }
+          return undefined;
+        },
+        heal: () => run(at, ...undo),
+        trial: trialFor(at, 'OOM'),
+      };
+    },
+  };
+}
