@@ -239,7 +239,19 @@ class Zones {
     const loose = this.#looseOp(ops.subarray(0, at));
     if (loose !== undefined) return loose;
     const zoned = orderBlocks(firstEnd.subarray(0, blocks), lastStart.subarray(0, blocks));
-    if (zoned.conflict !== undefined) return this.#overlap(zoned.conflict, ops, blockFrom);
+    if (zoned.conflict !== undefined) {
+      const [old] = zoned.conflict.toSorted(
+        (a, b) => (firstEnd[a] as number) - (firstEnd[b] as number),
+      );
+      const membersOf = (block: number): Int32Array =>
+        ops.subarray(blockFrom[block], blockFrom[block + 1]);
+      const all = Array.from({ length: blocks }, (_, block) => block);
+      const later = all.filter(
+        (block) =>
+          block !== old && (lastStart[block] as number) > (firstEnd[old as number] as number),
+      );
+      return this.#cameBack(membersOf(old as number), later, firstEnd, membersOf);
+    }
     const order = new Int32Array(at);
     let next = 0;
     for (const block of zoned.order) {
@@ -287,15 +299,33 @@ class Zones {
     return this.#refute([...this.#chainTo(earlier), ...this.#chainTo(later)], why);
   }
 
-  #overlap(
-    conflict: readonly [number, number],
-    ops: Int32Array,
-    blockFrom: Int32Array,
+  /**
+   * The cause lies between the first operation that has an old value again, and the latest witness of a newer one before it.
+   * `later` has the blocks that cannot come before `old`.
+   */
+  #cameBack(
+    old: Int32Array,
+    later: readonly number[],
+    firstEnd: Int32Array,
+    membersOf: (block: number) => Int32Array,
   ): FastResult {
+    const startOf = (op: number): number => this.#history.start[op] as number;
+    const endOf = (block: number): number => firstEnd[block] as number;
+    const replacedAt = later.reduce((least, block) => Math.min(least, endOf(block)), NEVER);
+    const backAt = old.reduce(
+      (least, op) => (startOf(op) > replacedAt ? Math.min(least, startOf(op)) : least),
+      NEVER,
+    );
+    const witness = later
+      .filter((block) => endOf(block) < backAt)
+      .reduce((a, b) => (endOf(b) > endOf(a) ? b : a));
+    return this.#overlap([old.filter((op) => startOf(op) <= backAt), membersOf(witness)]);
+  }
+
+  #overlap(conflict: readonly [Int32Array, Int32Array]): FastResult {
     const { start, end } = this.#history;
     const rows: number[] = [];
-    const seen = conflict.map((block) => {
-      const members = ops.subarray(blockFrom[block], blockFrom[block + 1]);
+    const seen = conflict.map((members) => {
       let first = members[0] as number;
       let last = first;
       for (const op of members) {

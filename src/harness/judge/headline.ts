@@ -6,7 +6,7 @@ import { type Finding, formatTime, type Loss, serversOf } from '../../checker/do
 
 const WORDS_MAX = 25;
 /** A shorter beginning of a message is only a label. */
-const WORDS_MIN = 5;
+const WORDS_MIN = 4;
 /** An object, a long list or a long value is data. */
 const DATA = /[{}]|\[[^\]]{40}|\S{60}/;
 /** A quotation or a pair of brackets is never divided. */

@@ -57,7 +57,7 @@ export const faultName = ({ kind, nodes }: FaultRecord): string =>
   nodes.length === 0 ? kind : `${kind} of ${serversOf(nodes)}`;
 
 const NAMED_MAX = 3;
-const SLOW_NS = 50e6;
+const SLOW_NS = 5e6;
 
 /** A fault whose injection was slow is dated by its request. */
 export const beginningOf = ({ requested, applied = requested }: FaultRecord): number =>

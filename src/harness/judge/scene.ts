@@ -113,11 +113,19 @@ function callScene(
   if (hit !== undefined) {
     const faults = metCall(hit);
     const call = `the call ${hit.f} of ${clientOf(hit.invoke)}`;
+    // A wrong answer may show what an earlier fault has done to its node.
+    const between = faultsThatMet(all, place, { from, until: time }).filter(
+      (one) => !faults.includes(one),
+    );
+    const also =
+      between.length === 0
+        ? ''
+        : `; from ${formatTime(from)} on, ${where} also met ${faultList(between)}`;
     return {
       ...scene,
       to: Math.max(time, endOf(hit)),
-      faults,
-      met: `${call} met ${faultList(faults)}`,
+      faults: [...faults, ...between],
+      met: `${call} met ${faultList(faults)}${also}`,
     };
   }
   // A write may be repeated at any time before the read that shows it.

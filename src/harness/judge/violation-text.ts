@@ -81,9 +81,14 @@ const SAID_MAX = 3;
 
 function describeFaults(cause: Finding, run: Run, time: number | undefined): string {
   const { length } = factsOf(run).timeline.faults;
-  return time === undefined && lossOf(cause) === undefined && length > 0
-    ? `its time is not known, so only shrinking can show which of the ${counted(length, 'fault')} it needs`
-    : sceneOf(cause, run, time ?? 0).met;
+  const isLoss = lossOf(cause) !== undefined;
+  if (time === undefined && !isLoss && length > 0)
+    return `its time is not known, so only shrinking can show which of the ${counted(length, 'fault')} it needs`;
+  const { met, faults } = sceneOf(cause, run, time ?? 0);
+  // Readers take the first one for the cause.
+  return faults.length > 1 && !isLoss
+    ? `${met}. Only shrinking can show which of them it needs`
+    : met;
 }
 
 function isSeenByClients({ check: { layer = 'application', loss } }: Finding): boolean {
