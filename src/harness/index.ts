@@ -9,6 +9,7 @@ export {
   type ComposeDefinition,
   type DefinedSystem,
   defineSystem,
+  type GroupRole,
   type ModuleDefinition,
   type ModuleStart,
   type Node,

@@ -1,4 +1,4 @@
-/** The rows of the table of correct systems that need real nodes. They mostly wait, so several run at once. */
+/** The rows of the table of correct systems that need real nodes or servers. They mostly wait, so several run at once. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,12 +8,18 @@ import { whyNoTool } from '../../src/harness/world/namespace/link-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
-import { faultRows, shareOf, troubleRows } from '../support/controls/rows.ts';
-import { runRow, writeTestFile } from '../support/controls/run.ts';
+import {
+  faultRows,
+  hasDatabase,
+  refusalRows,
+  shareOf,
+  troubleRows,
+} from '../support/controls/rows.ts';
+import { runRow, simulateRow, writeTestFile } from '../support/controls/run.ts';
 import { sized } from '../support/setup/size.ts';
 
 const isReal = ({ world }) => world !== 'simulation';
-const underFaults = faultRows.filter(isReal);
+const underFaults = faultRows.filter((row) => isReal(row) || hasDatabase(row));
 /** Many kernels lack that module, and CI allows no skip. */
 const needsNetem = ({ world, script }) => world === 'container' && script[0].fault === 'slow-links';
 const share = shareOf(
@@ -49,6 +55,15 @@ describe.concurrent('a correct system passes', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 });
+
+test.for(refusalRows.map((row) => [row.title, row]))(
+  'a program that ends at an error reply is told of --without: %s',
+  async ([, row]) => {
+    const { verdict, reasons } = await simulateRow({ ...row, concurrency: 1 });
+    expect(verdict).toBe('violation');
+    expect(reasons.join('\n')).toContain(`use --without ${row.script[0].fault}`);
+  },
+);
 
 test('a run says early that nothing succeeds', async () => {
   const folder = scratchFolder();

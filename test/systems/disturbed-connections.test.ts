@@ -15,6 +15,8 @@ test.each([
   ['ignores-end', 'namespace', STUCK],
   ['deaf', 'process', STUCK],
   ['deaf', 'namespace', STUCK],
+  ['takes-late-replies', 'namespace', WRONG],
+  ['gives-up', 'namespace', STUCK],
 ])('a fault between peers shows the bug %s in the world %s', async (bug, world, text) => {
   const options = `--workload peers-${bug} --world ${world} --nodes 2 --concurrency 2`;
   const { run, verified } = await runStack(ECHOES, options);

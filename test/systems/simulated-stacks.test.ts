@@ -48,7 +48,8 @@ test.each([
     { FIXED: '1' },
   );
   expect(output).toContain('✓ PASS');
-  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(12);
+  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(17);
+  expect(output).toContain('blackhole (it needs `callLimitMs` in the workload)');
 });
 
 test('the C files compile without a warning', () => {

@@ -93,6 +93,7 @@ class PhaseWriter {
   readonly #options: PhaseOptions;
   readonly #prng: Prng;
   #atMs = 0;
+  #kills = 0;
 
   constructor(options: PhaseOptions) {
     this.#options = options;
@@ -220,7 +221,7 @@ class PhaseWriter {
     const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
     const { nodes } = this.#options.draw;
     const ending = kind.manner === 'silences' && kind.service && { endsInCall: true };
-    if (kind.manner === 'silences' && isOfOne && nodes > 1)
+    if (kind.manner === 'silences' && isOfOne && nodes > 1 && kind.stopsClock !== true)
       return {
         ...fault,
         ...ending,
@@ -230,7 +231,7 @@ class PhaseWriter {
     const isInWrite =
       kind.optional?.afterChanges !== undefined &&
       (isOfOne || nodes === 1) &&
-      this.#prng.chance(500);
+      this.#kills++ % 2 === 0;
     const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
     return {
       ...fault,

@@ -1,9 +1,10 @@
 /** The simulated rows of the tables of controls: sabotage never passes, and a correct system is never blamed. */
 import { describe, expect, test } from 'vitest';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
-import { SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
+import { REFUSALS, SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 import {
   faultRows,
+  hasDatabase,
   sabotageRows,
   shareOf,
   troubleRows,
@@ -24,7 +25,7 @@ describe('sabotage never passes', () => {
 });
 
 describe('a correct system passes', () => {
-  const underFaults = faultRows.filter(isSimulated);
+  const underFaults = faultRows.filter((row) => isSimulated(row) && !hasDatabase(row));
   const rows = [...troubleRows.filter(isSimulated), ...sized(shareOf(underFaults), underFaults)];
   test.for(titled(rows))('%s', async ([, row]) => {
     const { verdict, sentence } = await simulateRow(row);
@@ -33,7 +34,10 @@ describe('a correct system passes', () => {
 });
 
 test('each kind of fault has a row', () => {
-  const names = [...faultKinds.keys(), ...SERVICE_FAULTS.map((name) => `db-${name}`)];
+  const names = [
+    ...faultKinds.keys(),
+    ...[...SERVICE_FAULTS, ...REFUSALS].map((name) => `db-${name}`),
+  ];
   const covered = faultRows.map(({ script }) => script[0].fault);
   expect(names.filter((name) => !covered.includes(name) && !WITHOUT_ROW.test(name))).toEqual([]);
 });

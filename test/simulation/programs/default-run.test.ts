@@ -6,7 +6,7 @@ import { toldOf } from '../../support/harness/told.ts';
 import { planSimulator, simulatorOf, workloadIn } from '../../support/programs/test-files.ts';
 import { ECHOES, LISTS } from '../../support/stacks/run.ts';
 
-const OF_CLIENTS = /^client|slow-disk/;
+const OF_CLIENTS = /^client|slow-disk|blackhole/;
 
 async function runOf(name, options = {}, file = ECHOES) {
   const { system } = await workloadIn(file, name);
@@ -26,13 +26,22 @@ test('a correct client passes all phases, and the verdict says what met traffic'
   expect(reasons[0]).toMatch(
     /^these faults met traffic: .*; the longest was db-\w+, for (1[6-9]|2\d)\./,
   );
-  for (const kind of ['close', 'truncate', 'fragment', 'half-open', 'sigterm', 'pause']) {
+  for (const kind of [
+    'close',
+    'truncate',
+    'fragment',
+    'half-open',
+    'late-reply',
+    'sigterm',
+    'pause',
+  ]) {
     expect(reasons[0]).toMatch(new RegExp(`\\d db-${kind}[,;]`));
     expect(faults.map((fault) => fault.kind)).toContain(kind);
   }
   expect(reasons[1]).toMatch(
     /partition-one.* are left out: there was no traffic between the nodes/,
   );
+  expect(reasons.join()).toContain('a connection that stays silent for good (add `callLimitMs`)');
   expect(faults.filter(({ kind }) => kind.startsWith('partition'))).toEqual([]);
   expect(faults.filter(({ id }) => id.endsWith('-1')).length).toBeGreaterThan(0);
 });
@@ -46,6 +55,33 @@ test.each([
   ['gives-up', /^Unavailable: node \d stopped answering/],
 ])('the default run finds the bug %s', async (name, sentence) => {
   expect(toldOf((await runOf(name)).result)).toMatch(sentence);
+});
+
+test('a late reply reaches the next caller', async () => {
+  const options = { nemesis: ['db-late-reply'], timeLimitMs: 17_000 };
+  expect(toldOf((await runOf('takes-late-replies', options)).result)).toMatch(/a reply is wrong/);
+});
+
+test.each([
+  ['without-timeout', /^Unavailable/],
+  ['times-out', / 0 violations/],
+])('the client %s meets connections that stay silent', async (name, sentence) => {
+  const { result } = await runOf(name, { nemesis: ['db-blackhole'], timeLimitMs: 14_000 });
+  expect(result.sentence).toMatch(sentence);
+});
+
+test('a silence is healed while a call is open', async () => {
+  const { plan } = await runOf('times-out', { timeLimitMs: 1 });
+  const pause = { id: 'f', at: 100, kind: 'db-pause', target: { nodes: [1] }, params: {} };
+  // The call has timed out at the planned end, and its client pauses.
+  const ops = [200, 1500, 3000].map((at) => ({ id: `c${at}`, at, f: 'echo', value: at }));
+  const { result } = await (await planSimulator(ECHOES, 'times-out'))({
+    ...{ ...plan, clients: [{ id: 0, ops }], knobs: { ...plan.knobs, timeLimitMs: 4000 } },
+    faults: [{ ...pause, endsInCall: true, heal: { after: 1200 } }],
+  });
+  const [{ applied, healed }] = result.faults;
+  expect((healed - applied) / 1e6).toBeGreaterThan(1400);
+  expect((healed - applied) / 1e6).toBeLessThan(1500);
 });
 
 test('a pause lasts until the lease of its victim has expired', async () => {

@@ -1,8 +1,8 @@
-// Three correct systems: a replicated register, and on a service a set behind a queue and a lock. rows.ts describes a row.
+// Correct systems: a replicated register, a set behind a queue and a lock on a service, and a set in each database. rows.ts describes a row.
 import { readFileSync } from 'node:fs';
 import { checkSetFull, mutexModel, registerModel } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
-import { service } from 'umpire/services';
+import { postgres, redis, service } from 'umpire/services';
 import { link } from './link.mjs';
 
 const here = (file) => `${import.meta.dirname}/${file}`;
@@ -44,8 +44,15 @@ function onService(environment, { serviceStartMs = 0 }) {
   return defineSystem({ module: here('client.mjs'), uses: { db }, environment });
 }
 
+const inDatabase = (make) => (environment) => [
+  defineSystem({ module: here('database.mjs'), uses: { db: make() }, environment }),
+  { draw: (_, id) => ({ f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
+];
+
 const systems = {
   register,
+  postgres: inDatabase(() => postgres({ schema: 'CREATE TABLE numbers (n INT)' })),
+  redis: inDatabase(redis),
   set: (environment, row) => [
     onService(environment, row),
     { draw: (random, id) => (random.chance(row.isWriteOnly ? 0 : 200) ? { f: 'read' } : { f: 'add', value: id }), final: [{ f: 'read' }], check: checkSetFull },
@@ -57,7 +64,7 @@ const systems = {
 };
 
 export function control(row) {
-  const { sabotage, startMs, workMs, leader, system: name, script, members } = row;
-  const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader }) }, row);
+  const { sabotage, startMs, workMs, leader, callLimitMs, bug, system: name, script, members } = row;
+  const [system, definition] = systems[name]({ CONTROL: JSON.stringify({ sabotage, startMs, workMs, leader, callLimitMs, bug }) }, row);
   return defineWorkload(system, { name, pauseMs: 150, ...definition, ...(script && { script }), ...members });
 }

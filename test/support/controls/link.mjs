@@ -1,5 +1,7 @@
-// Calls as lines of JSON. A link keeps its connection until that closes, and has no timeout.
+// Calls as lines of JSON. A link keeps its connection until that closes, and has no timeout unless the row gives it one.
 import { connect, createServer } from 'node:net';
+
+const { callLimitMs } = JSON.parse(process.env.CONTROL ?? '{}');
 
 function onLines(socket, take) {
   let rest = '';
@@ -35,6 +37,7 @@ export function link(host, port) {
       new Promise((resolve, reject) => {
         if (socket === undefined) dial();
         waiting.set(++count, { resolve, reject });
+        if (callLimitMs) setTimeout((id) => waiting.has(id) && socket.destroy(), callLimitMs, count);
         socket.write(`${JSON.stringify({ id: count, f, value })}\n`);
       }),
     close: () => socket?.destroy(),

@@ -11,11 +11,13 @@
  *   isWriteOnly     the set is read only at the end
  *   stallMs         the harness stands still once for so long
  *   hangingOpens    so many calls of `open` for node 2 never end
+ *   callLimitMs     a node closes a connection whose call has had no answer for so long
+ *   bug             see database.mjs
  *   mayMiss         on real nodes the fault may end before it meets an operation, and the verdict has to say so
  */
 import { prngStream } from '../../../src/base/prng.ts';
 import { faultKinds } from '../../../src/harness/nemesis/faults.ts';
-import { SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
+import { REFUSALS, SERVICE_FAULTS } from '../../../src/harness/nemesis/service-faults.ts';
 
 const FAILURES = ['throws', 'hangs'];
 const OF_READS = [...FAILURES, 'returns nothing', 'returns an old value'];
@@ -107,6 +109,9 @@ const faults = [
   ...SERVICE_FAULTS.flatMap((name) =>
     ['set', 'lock'].map((system) => [system, { name: `db-${name}` }]),
   ),
+  ...REFUSALS.flatMap((name) =>
+    ['postgres', 'redis'].map((system) => [system, { name: `db-${name}` }]),
+  ),
 ];
 
 export const faultRows = WORLDS.flatMap((world) =>
@@ -116,11 +121,23 @@ export const faultRows = WORLDS.flatMap((world) =>
       LENGTHS_MS.map((forMs) => ({
         title: `${system}: ${name} for ${forMs} ms in the world ${world}`,
         traits: [name, `${system} ${forMs}`],
+        ...(name.endsWith('blackhole') && { callLimitMs: 1000, members: { callLimitMs: 1000 } }),
         mayMiss: forMs === LENGTHS_MS[0],
         ...{ system, world, script: [{ fault: name, forMs }], timeLimitMs: 2000 },
       })),
     ),
 );
+
+/** The simulated servers need a C compiler, so test/systems has these rows. */
+export const hasDatabase = ({ system }) => ['postgres', 'redis'].includes(system);
+
+/** A program that ends at an error reply. */
+export const refusalRows = REFUSALS.flatMap((name) =>
+  ['postgres', 'redis'].map((system) => ({
+    ...{ title: `${system}: db-${name}`, system, bug: 'exits', timeLimitMs: 2000 },
+    script: [{ fault: `db-${name}`, afterMs: 500, forMs: 500 }],
+  })),
+).filter(({ title }) => title !== 'redis: db-terminate');
 
 const QUIET = { hasNoFaults: true, timeLimitMs: 5000 };
 const restart = (fault, afterMs = 1000) => ({
@@ -153,6 +170,17 @@ export const troubleRows = [
     serviceStartMs: 50_000,
     ...restart('db-kill'),
   },
+  ...['kill', 'power-loss'].map((fault) => ({
+    title: `a ${fault} inside a write`,
+    system: 'register',
+    script: [1, 2, 3].map((afterChanges) => ({
+      fault,
+      target: 1,
+      params: { afterChanges },
+      forMs: 100,
+    })),
+    timeLimitMs: 3000,
+  })),
   { title: 'an `open` that hangs', system: 'register', hangingOpens: 1, ...QUIET },
   { title: 'a replica that rejects each write', system: 'register', sabotage: replica('write') },
   {

@@ -25,7 +25,8 @@ export async function simulateRow(row) {
   const workload = await simulatedWorkload(file);
   const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3 } = row;
   const isOfSystem = (kind) =>
-    !/^client|slow-disk/.test(kind) && (workload.system.clock || !kind.startsWith('clock'));
+    !/^client|slow-disk|blackhole/.test(kind) &&
+    (workload.system.clock || !kind.startsWith('clock'));
   const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
   const plan = generatePlan({
     ...{ workload, file, seed: '1', world: 'simulation', nodes: 3, concurrency, timeLimitMs },

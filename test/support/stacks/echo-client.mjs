@@ -1,4 +1,4 @@
-// Offers a client of echo.mjs over HTTP. BUG names the one model-planted mistake that it makes.
+// Offers a client of echo.mjs over HTTP. BUG names the one model-planted mistake that it makes; `times-out` is none.
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,10 +28,18 @@ function dial() {
 }
 dial();
 
+function giveUp(call) {
+  if (!waiting.includes(call)) return;
+  if (BUG === 'times-out') socket.destroy();
+  else waiting.splice(waiting.indexOf(call), 1)[0].reject(new Error('late'));
+}
+
 const send = (line) =>
   new Promise((resolve, reject) => {
     if (socket === undefined) return reject(new Error('not connected'));
-    waiting.push({ resolve, reject });
+    const call = { resolve, reject };
+    waiting.push(call);
+    if (BUG === 'times-out' || BUG === 'takes-late-replies') setTimeout(giveUp, 1000, call);
     socket.write(`${line}\n`);
   });
 

@@ -37,7 +37,7 @@ function workload(name, BUG, more = {}, { faults, ...system } = {}) {
   });
 }
 
-const bugs = ['none', 'deaf', 'forgets-calls', 'keeps-bytes', 'whole-chunks', 'ignores-end', 'gives-up'];
+const bugs = ['none', 'deaf', 'forgets-calls', 'keeps-bytes', 'whole-chunks', 'ignores-end', 'gives-up', 'takes-late-replies'];
 const cured = { script: [{ fault: 'db-reset', target: 1 }, { fault: 'kill', target: 1, afterMs: 90_000, awaitsService: false }] };
 const lost = { script: [{ fault: 'db-lose-reply', forMs: 300 }] };
 const counting = { pauseMs: 40, draw: (_, id) => ({ f: 'generate', value: id }), operations: { generate: call }, check: checkUniqueIds };
@@ -70,10 +70,14 @@ export const workloads = [
   onPeers('whole-chunks', 'fragment'),
   onPeers('ignores-end', 'close'),
   onPeers('deaf', 'half-open'),
+  onPeers('takes-late-replies', 'late-reply', { forMs: 2500, params: { with: 'peers', percent: 100 } }),
+  onPeers('gives-up', 'blackhole', { forMs: 200, params: { with: 'peers', message: 2 } }),
   // TCP sends the lost request again after 6.2 s, and then after 12.6 s.
   onPeers('none', 'partition-one', { forMs: 7000 }),
   workload('clients', 'none', { pauseMs: 20, timeoutMs: 1000, script: [...disturbing({ with: 'clients' }), { fault: 'sigterm', target: 1, forMs: 100 }] }),
   ...bugs.map((bug) => workload(bug, bug)),
+  workload('without-timeout', 'none', { callLimitMs: 1000 }),
+  workload('times-out', 'times-out', { callLimitMs: 1000 }),
   workload('cured', 'deaf', cured),
   workload('cured-patient', 'deaf', { ...cured, progressMs: 120_000 }),
   workload('cured-never', 'deaf', { ...cured, progressMs: 'never' }),

@@ -1,0 +1,44 @@
+// A set in PostgreSQL or Redis. In Redis a worker moves each number from a queue. `bug` says how it takes an error reply badly.
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const { bug } = JSON.parse(process.env.CONTROL);
+let set;
+
+function failed(error) {
+  if (bug === 'exits' && /^(57014|57P01|25006|53300|READONLY|UNBLOCKED|OOM)/.test(error.code ?? error.message)) process.exit(1);
+}
+
+async function inPostgres(connectionString) {
+  const pool = new (await import('pg')).default.Pool({ connectionString }).on('error', failed);
+  return {
+    add: (n) => pool.query('INSERT INTO numbers VALUES ($1)', [n]),
+    read: async () => (await pool.query('SELECT n FROM numbers')).rows.map(({ n }) => n),
+  };
+}
+
+async function inRedis(url) {
+  const { Redis } = await import('ioredis');
+  const [client, blocking] = [0, 1].map(() => new Redis(url).on('error', () => {}));
+  void (async () => {
+    for (;;) await blocking.brpoplpush('queue', 'done', 5).catch((error) => sleep(100, failed(error)));
+  })();
+  return {
+    add: (n) => client.lpush('queue', n),
+    // The library sends a command again after a reconnect.
+    read: async () => [...new Set(await client.lrange('done', 0, -1))].map(Number),
+  };
+}
+
+export async function start({ db: { url } }) {
+  set = await (url.startsWith('redis') ? inRedis : inPostgres)(url);
+}
+
+export async function add(n) {
+  try {
+    await set.add(n);
+  } catch (error) {
+    failed(error);
+    throw error;
+  }
+}
+export const read = () => set.read();
