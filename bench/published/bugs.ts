@@ -1,9 +1,10 @@
 /** The published bugs of the benchmark. */
+import { condaBugs } from './conda.ts';
 
-/** The default faults were designed with the first set in view. The second was collected afterwards. */
-export const sets = ['development', 'held-out'] as const;
+/** The default faults were designed with the first set in view. The others were collected afterwards. */
+export const sets = ['development', 'held-out', 'third'] as const;
 
-/** A package of npm with an exact version. */
+/** A package with an exact version. It comes from npm, or from conda-forge if it begins with `conda:`. */
 export type Release = `${string}@${string}`;
 
 export interface Bug {
@@ -20,11 +21,12 @@ export interface Bug {
   readonly set: (typeof sets)[number];
 }
 
-/** The name of a release in package.json: `@redis/client@1.6.0` is `redis-client-1.6.0`. */
+/** The name of a release in package.json, or of its conda environment: `@redis/client@1.6.0` is `redis-client-1.6.0`. */
 export const aliasOf = (release: Release): string =>
-  release.replace(/^@/, '').replace(/[@/]/g, '-');
+  release.replace(/^@/, '').replace(/[@/:]/g, '-');
 
 export const bugs: readonly Bug[] = [
+  ...condaBugs,
   {
     id: 'postgres-crash',
     library: 'Postgres.js',

@@ -6,7 +6,8 @@ import { type ChildProcess, execFile, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { aliasOf, type Bug, bugs, sets } from './bugs.ts';
+import { aliasOf, type Bug, bugs, type Release, sets } from './bugs.ts';
+import { companions } from './conda.ts';
 
 const here = import.meta.dirname;
 const root = join(here, '../..');
@@ -17,7 +18,7 @@ const usage = `Usage: npx tsx bench/published/main.ts [ID…] [options] [-- argu
   --jobs N          runs at the same time; default: 1
   --out DIRECTORY   where runs and their output are stored; default: store/published
   --umpire FILE     the script of another Umpire, such as its dist/umpire.js; default: this clone
-  --install         only installs the libraries
+  --install         only installs the libraries from npm
 The ids: ${bugs.map(({ id }) => id).join(', ')}`;
 
 type Version = 'buggy' | 'fixed';
@@ -91,15 +92,17 @@ const chosen = bugs.filter(
 );
 if (chosen.length === 0) giveUp(`The set ${values.set} has no such bugs.`);
 
-/** Installs package.json outside of `bench`, whose files other tools read. programs/library.mjs knows the place too. */
+/** The libraries lie outside of `bench`, whose files other tools read. programs/library.mjs knows the place too. */
+const folder = join(root, 'node_modules/.cache/published');
+const isConda = (release: Release): boolean => release.startsWith('conda:');
+
 function install(): void {
   const manifest = readFileSync(join(here, 'package.json'), 'utf8');
   const { dependencies } = JSON.parse(manifest) as { dependencies: Record<string, string> };
   for (const release of bugs.flatMap(({ buggy, fixed }) => [buggy, fixed])) {
-    if (dependencies[aliasOf(release)] === `npm:${release}`) continue;
+    if (isConda(release) || dependencies[aliasOf(release)] === `npm:${release}`) continue;
     giveUp(`Add "${aliasOf(release)}": "npm:${release}" to bench/published/package.json.`, 1);
   }
-  const folder = join(root, 'node_modules/.cache/published');
   const installed = join(folder, 'installed.json');
   if (existsSync(installed) && readFileSync(installed, 'utf8') === manifest) return;
   console.error(`installing the libraries in ${folder}`);
@@ -113,6 +116,30 @@ function install(): void {
   });
   if (status !== 0) giveUp(`npm could not install the libraries. ${error?.message ?? ''}`, 1);
   writeFileSync(installed, manifest);
+}
+
+/** Gives a release of conda-forge an environment of its own, with Python. */
+function installConda(release: Release): void {
+  const [, name = '', version] = release.split(/[:@]/);
+  const packages = [`${name}==${version}`, ...(companions[name] ?? [])];
+  const prefix = join(folder, aliasOf(release));
+  const installed = join(prefix, 'installed.txt');
+  if (existsSync(installed) && readFileSync(installed, 'utf8') === packages.join(' ')) return;
+  console.error(`installing ${packages.join(' ')} in ${prefix}`);
+  rmSync(prefix, { recursive: true, force: true });
+  const flags = ['--yes', '--override-channels', '--channel', 'conda-forge', '--prefix', prefix];
+  // With --quiet it would not say why it fails.
+  const { status, error } = spawnSync('micromamba', ['create', ...flags, ...packages], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  if (error) {
+    giveUp(
+      `${release} needs micromamba on the PATH. Install it, or choose other bugs. ${error.message}`,
+      1,
+    );
+  }
+  if (status !== 0) giveUp(`micromamba could not install ${release}.`, 1);
+  writeFileSync(installed, packages.join(' '));
 }
 
 const waiting = chosen.flatMap((bug) =>
@@ -163,6 +190,7 @@ try {
 } catch (error) {
   giveUp(`--out is "${values.out}", which cannot be made: ${(error as Error).message}`);
 }
+for (const { bug, version } of waiting) if (isConda(bug[version])) installConda(bug[version]);
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
     isInterrupted = true;

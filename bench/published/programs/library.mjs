@@ -3,17 +3,17 @@ import { createRequire } from 'node:module';
 
 export { setTimeout as sleep } from 'node:timers/promises';
 
-/** The name of the version under test in package.json. */
+/** The name of the version under test in package.json, or that of its conda environment. */
 export const alias = process.env.PUBLISHED_LIBRARY;
 if (!alias) throw new Error('Set PUBLISHED_LIBRARY to an alias of bench/published/package.json.');
 
 /** Whether the version under test belongs to this package. */
 export const isLibrary = (name) => alias.startsWith(`${name}-`);
 
-/** Loads a package from the place where main.ts installs them. */
-export const load = createRequire(
-  new URL('../../../node_modules/.cache/published/', import.meta.url),
-);
+/** The place where main.ts installs the libraries. */
+export const folder = new URL('../../../node_modules/.cache/published/', import.meta.url);
+
+export const load = createRequire(folder);
 
 /** The default export of the version under test, whether it is CommonJS or an ES module. */
 export const loadDefault = () => load(alias).default ?? load(alias);

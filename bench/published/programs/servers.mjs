@@ -1,11 +1,15 @@
-/** The servers that are Node programs: an MQTT broker, and three that answer a request with its own content. */
+/** The servers that are Node programs: an MQTT broker, and four that answer a request with its own content. */
 import http from 'node:http';
 import net from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { echoService } from './grpc.mjs';
 import { load, log } from './serve.mjs';
 
 const servers = {
   http: () => http.createServer((request, response) => request.on('error', log).pipe(response)),
+  // This one announces the length of its response, and the one above sends chunks.
+  'http-sized': () =>
+    http.createServer((request, response) => buffer(request).then((all) => response.end(all), log)),
   mqtt: async () => net.createServer((await load('aedes').Aedes.createBroker()).handle),
   grpc() {
     const { Server, ServerCredentials } = load('@grpc/grpc-js');

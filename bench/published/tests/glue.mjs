@@ -1,14 +1,23 @@
 /** The tests' half of the glue: nodes that run a file of `programs`, and operations that call its functions over HTTP. */
 import { fileURLToPath } from 'node:url';
 import { defineSystem, Refused } from 'umpire/harness';
-import { alias as PUBLISHED_LIBRARY } from '../programs/library.mjs';
+import { folder, isLibrary, alias as PUBLISHED_LIBRARY } from '../programs/library.mjs';
 
 export { isLibrary, ofLibrary } from '../programs/library.mjs';
 
+/** Whether the version under test is a Python library. */
+export const isPython = isLibrary('conda');
+
+const pathOf = (file) => fileURLToPath(new URL(`../programs/${file}`, import.meta.url));
+
 /** The command that runs a file of `programs`. */
-export const commandOf = (name) => [
-  process.execPath,
-  fileURLToPath(new URL(`../programs/${name}.mjs`, import.meta.url)),
+export const commandOf = (name) => [process.execPath, pathOf(`${name}.mjs`)];
+
+/** The same for a Python program. The flags keep out the user's own packages, caches of bytecode and buffers of output. */
+const pythonCommandOf = (name) => [
+  fileURLToPath(new URL(`${PUBLISHED_LIBRARY}/bin/python`, folder)),
+  '-BEsu',
+  pathOf(`${name}.py`),
 ];
 
 /** Nodes that run the program `name`, beside the service `db` if there is one. `more` adds members to the system. */
@@ -18,7 +27,7 @@ export const systemOf = (name, db, more) =>
     ports: { http: 7000 },
     uses: db ? { db } : {},
     program: ({ id, host, ports }, _all, used) => ({
-      command: commandOf(name),
+      command: (isPython ? pythonCommandOf : commandOf)(name),
       environment: {
         PUBLISHED_LIBRARY,
         SERVICE_URL: db ? used.db.url : '',

@@ -5,7 +5,13 @@ import { redis } from 'umpire/services';
 import { ofLibrary, remote, systemOf } from './glue.mjs';
 import { server } from './services.mjs';
 
-const kind = ofLibrary({ 'node-fetch': 'http', grpc: 'grpc', 'socket.io': 'socket.io' });
+const kind = ofLibrary({
+  'conda-aiohttp': 'http-sized',
+  'conda-urllib3': 'http-sized',
+  'node-fetch': 'http',
+  grpc: 'grpc',
+  'socket.io': 'socket.io',
+});
 const db = kind ? server(kind) : redis();
 
 export const workload = defineWorkload(systemOf('replies', db), {
