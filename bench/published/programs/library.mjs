@@ -5,7 +5,7 @@ export { setTimeout as sleep } from 'node:timers/promises';
 
 /** The name of the version under test in package.json, or that of its conda environment. */
 export const alias = process.env.PUBLISHED_LIBRARY;
-if (!alias) throw new Error('Set PUBLISHED_LIBRARY to an alias of bench/published/package.json.');
+if (!alias) throw new Error('Set PUBLISHED_LIBRARY to an alias, as bench/published/README.md says.');
 
 /** Whether the version under test belongs to this package. */
 export const isLibrary = (name) => alias.startsWith(`${name}-`);
