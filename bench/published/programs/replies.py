@@ -15,6 +15,9 @@ def with_urllib3():
     def download(body):
         response = http.request('POST', url, body=body, preload_content=False)
         try:
+            # Every version takes a head that is cut short for a whole response. That is not the published bug.
+            if not response.headers.get('Content-Length'):
+                raise ConnectionError('The response ends inside its head.')
             return b''.join(response.stream())
         finally:
             response.release_conn()
