@@ -1,5 +1,5 @@
 /** A producer and a worker of one queue in Redis. A job adds its number to a set. */
-import { alias, isLibrary, load, log } from './library.mjs';
+import { alias, isLibrary, load, log, sleep } from './library.mjs';
 
 let results;
 let queue;
@@ -14,8 +14,25 @@ function withBull(connection) {
   return queue;
 }
 
-function withBullmq(connection) {
-  const { Queue, Worker } = load(alias);
+/** Version 1 of BullMQ needs a scheduler for the jobs of dead workers. */
+function schedule(QueueScheduler, connection) {
+  // Any error ends its loop with a rejection that no handler gets. That is another bug, so the loop begins again.
+  class Scheduler extends QueueScheduler {
+    async run() {
+      for (;;) {
+        await super.run().catch(log);
+        await sleep(1000);
+      }
+    }
+  }
+  new Scheduler('jobs', { connection, ...limits }).on('error', log);
+}
+
+function withBullmq(address) {
+  const { Queue, QueueScheduler, Worker } = load(alias);
+  // The commands of a worker must wait for the server. Later versions set that by themselves.
+  const connection = QueueScheduler ? { ...address, maxRetriesPerRequest: null } : address;
+  if (QueueScheduler) schedule(QueueScheduler, connection);
   new Worker('jobs', work, { connection, ...limits }).on('error', log);
   return new Queue('jobs', { connection }).on('error', log);
 }
@@ -25,5 +42,6 @@ export function start({ db: { url, host, port } }) {
   queue = (isLibrary('bull') ? withBull : withBullmq)({ host, port });
 }
 
-export const add = async (id) => void (await queue.add('job', { id }));
+// A job fails if the server rejects its write, and by default it has only one attempt.
+export const add = async (id) => void (await queue.add('job', { id }, { attempts: 1e6 }));
 export const read = async () => (await results.smembers('done')).map(Number);
