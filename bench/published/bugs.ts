@@ -1,7 +1,7 @@
 /** The published bugs of the benchmark. */
 
-/** The default faults were designed with the first set in view. The second was collected afterwards. */
-export const sets = ['development', 'held-out'] as const;
+/** The default faults were designed with the first set in view. The others were collected afterwards. */
+export const sets = ['development', 'held-out', 'third'] as const;
 
 /** A package of npm with an exact version. */
 export type Release = `${string}@${string}`;
@@ -225,5 +225,58 @@ export const bugs: readonly Bug[] = [
     bug: 'A compaction replaces the data file with one that is not flushed, so a power loss can empty the database.',
     test: 'documents.mjs',
     set: 'held-out',
+  },
+  {
+    id: 'bullmq-demoted',
+    library: 'BullMQ',
+    buggy: 'bullmq@1.34.2',
+    fixed: 'bullmq@6.9.0',
+    report: 'https://github.com/taskforcesh/bullmq/issues/648',
+    bug: 'A worker takes no more jobs after its server was a replica for a moment, and has answered UNBLOCKED or READONLY.',
+    test: 'jobs.mjs',
+    set: 'third',
+  },
+  {
+    id: 'rate-limit-redis-noscript',
+    library: 'rate-limit-redis',
+    buggy: 'rate-limit-redis@3.0.1',
+    // Version 6.0.1 fails for good if it once cannot load its script again.
+    fixed: 'rate-limit-redis@4.3.1',
+    report: 'https://github.com/express-rate-limit/rate-limit-redis/issues/144',
+    bug: 'Once the server has lost its scripts, every request fails with NOSCRIPT.',
+    test: 'limiter.mjs',
+    set: 'third',
+  },
+  {
+    id: 'mikro-orm-commit',
+    library: 'MikroORM',
+    buggy: '@mikro-orm/postgresql@4.3.3',
+    // The two versions share one core. The fix is in @mikro-orm/knex, which package.json pins for each.
+    fixed: '@mikro-orm/postgresql@4.3.4',
+    report: 'https://github.com/mikro-orm/mikro-orm/pull/1177',
+    bug: 'A commit succeeds although the server has answered COMMIT with an error.',
+    test: 'commits.mjs',
+    set: 'third',
+  },
+  {
+    id: 'graphile-worker-release',
+    library: 'Graphile Worker',
+    buggy: 'graphile-worker@0.16.6',
+    // Version 0.18 needs Node.js 22.
+    fixed: 'graphile-worker@0.17.3',
+    report: 'https://github.com/graphile/worker/issues/592',
+    bug: 'A worker that gets an error while it releases a job ends, and its runner neither works nor reports an end.',
+    test: 'runner.mjs',
+    set: 'third',
+  },
+  {
+    id: 'redis-handshake',
+    library: 'node-redis',
+    buggy: '@redis/client@1.5.11',
+    fixed: '@redis/client@6.4.0',
+    report: 'https://github.com/redis/node-redis/issues/2632',
+    bug: 'A client never connects again if a new connection closes during its handshake.',
+    test: 'pubsub.mjs',
+    set: 'third',
   },
 ];

@@ -1,0 +1,8 @@
+/** The guarantee: all nodes share one count of requests, so no two requests of a window get the same number. */
+import { checkUniqueIds } from 'umpire/checker';
+import { defineSystem, defineWorkload } from 'umpire/harness';
+import { redis } from 'umpire/services';
+
+const system = defineSystem({ module: '../programs/limiter.mjs', uses: { db: redis() } });
+const draw = () => ({ f: 'generate' });
+export const workload = defineWorkload(system, { name: 'limiter', draw, check: checkUniqueIds });
