@@ -7,6 +7,9 @@ const work = (job) => results.sadd('done', job.data.id);
 // The job of a dead worker comes back within seconds instead of a minute, and however often that happens.
 const limits = { lockDuration: 2000, stalledInterval: 1000, maxStalledCount: 1000 };
 
+const connect = (address) =>
+  new (load('ioredis').Redis)({ ...address, maxRetriesPerRequest: null }).on('error', log);
+
 function withBull(connection) {
   const Queue = load(alias);
   const queue = new Queue('jobs', { redis: connection, settings: limits }).on('error', log);
@@ -30,15 +33,15 @@ function schedule(QueueScheduler, connection) {
 
 function withBullmq(address) {
   const { Queue, QueueScheduler, Worker } = load(alias);
-  // The commands of a worker must wait for the server. Later versions set that by themselves.
-  const connection = QueueScheduler ? { ...address, maxRetriesPerRequest: null } : address;
+  // Version 1 gets a client, because its own ioredis has the bug ioredis-resend, and gives up on commands in an outage.
+  const connection = QueueScheduler ? connect(address) : address;
   if (QueueScheduler) schedule(QueueScheduler, connection);
   new Worker('jobs', work, { connection, ...limits }).on('error', log);
   return new Queue('jobs', { connection }).on('error', log);
 }
 
-export function start({ db: { url, host, port } }) {
-  results = new (load('ioredis').Redis)(url, { maxRetriesPerRequest: null }).on('error', log);
+export function start({ db: { host, port } }) {
+  results = connect({ host, port });
   queue = (isLibrary('bull') ? withBull : withBullmq)({ host, port });
 }
 
