@@ -259,14 +259,13 @@ export const bugs: readonly Bug[] = [
     set: 'third',
   },
   {
-    id: 'graphile-worker-release',
-    library: 'Graphile Worker',
-    buggy: 'graphile-worker@0.16.6',
-    // Version 0.18 needs Node.js 22.
-    fixed: 'graphile-worker@0.17.3',
-    report: 'https://github.com/graphile/worker/issues/592',
-    bug: 'A worker that gets an error while it releases a job ends, and its runner neither works nor reports an end.',
-    test: 'runner.mjs',
+    id: 'postgres-reserve',
+    library: 'Postgres.js',
+    buggy: 'postgres@3.4.9',
+    fixed: 'postgres@4.4.0',
+    report: 'https://github.com/porsager/postgres/issues/1199',
+    bug: 'A reserved connection whose session the server has ended goes back into the pool, and the next query on it hangs or crashes the process.',
+    test: 'commits.mjs',
     set: 'third',
   },
   {

@@ -1,10 +1,12 @@
-/** The guarantee: if the commit of a transaction succeeds, its row is stored. */
+/** The guarantee: if the commit of a transaction succeeds, its row is stored, and the pool works again after a fault. */
 import { checkSetFull } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
+import { isLibrary } from '../programs/library.mjs';
 
 const db = postgres({ schema: 'CREATE TABLE item (id SERIAL PRIMARY KEY, value INT)' });
-const system = defineSystem({ module: '../programs/commits.mjs', uses: { db } });
+const module = isLibrary('postgres') ? '../programs/reserve.mjs' : '../programs/mikro-orm.mjs';
+const system = defineSystem({ module, uses: { db } });
 export const workload = defineWorkload(system, {
   name: 'commits',
   draw: (_random, id) => ({ f: 'add', value: id }),
