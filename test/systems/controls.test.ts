@@ -65,6 +65,12 @@ test.for(refusalRows.map((row) => [row.title, row]))(
   },
 );
 
+test('a cancel that finds no waiting statement does not count', async () => {
+  const row = { system: 'redis', bug: 'has no worker', script: [{ fault: 'db-cancel' }] };
+  const { faults } = await simulateRow({ ...row, timeLimitMs: 2000, concurrency: 1 });
+  expect(faults).toMatchObject([{ isMissed: true, healVerified: expect.any(Number) }]);
+});
+
 test('a run says early that nothing succeeds', async () => {
   const folder = scratchFolder();
   const sabotage = { how: 'throws', when: 'from the start' };

@@ -6,11 +6,14 @@
 import { nodeWord } from '../../base/node-word.ts';
 import type { Anomaly, CheckResult } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import type { Recording } from '../recording/recording.ts';
 import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
 
 const MAX_REASON_CHARACTERS = 1500;
+/** A program needs some time from an error to its exit. */
+const LAST_ERROR_NS = 2e9;
 
 function summaryOfPass(recording: Recording): string {
   const mayStop = factsOf(recording).timeline.faults.some(({ effects }) =>
@@ -31,7 +34,19 @@ function placeIn(stack: readonly string[]): string {
   return place === undefined ? '' : ` (${place})`;
 }
 
-export function checkServersLived(recording: Recording): CheckResult {
+/** A program may end at an error reply by design. `kinds` has the faults of its services. */
+function adviceAt(time: number, { faults }: Recording, kinds: readonly FaultKind[]): string {
+  const kindOf = (name = ''): FaultKind | undefined => kinds.find((kind) => kind.name === name);
+  const last = faults.findLast(({ kind, requested }) => requested <= time && kindOf(kind)?.service);
+  const { manner, service, name } = kindOf(last?.kind) ?? {};
+  if (manner !== 'refuses' || time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS) return '';
+  return `. If it may end at such an error of ${service}, use --without ${name}`;
+}
+
+export function checkServersLived(
+  recording: Recording,
+  kinds: readonly FaultKind[] = [],
+): CheckResult {
   const anomalies = recording.exits
     .filter(({ excuse }) => excuse === undefined)
     .map((exit): Anomaly => {
@@ -42,7 +57,7 @@ export function checkServersLived(recording: Recording): CheckResult {
         .split(/\n(?=\s+at )/) as [string, ...string[]];
       return {
         kind: exit.isCrash ? 'server-crashed' : 'server-ended',
-        message: `${exit.node === CLIENTS ? 'the process of the clients' : `${nodeWord()} ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}`,
+        message: `${exit.node === CLIENTS ? 'the process of the clients' : `${nodeWord()} ${exit.node}`} ${how} at ${seconds} s: ${reason.replaceAll(/\s*\n\s*/g, ' ').slice(0, MAX_REASON_CHARACTERS)}${placeIn(stack)}${adviceAt(exit.time, recording, kinds)}`,
         ...(stack.length === 0 ? {} : { story: exit.reason.split('\n') }),
         entries: [],
         time: exit.time,

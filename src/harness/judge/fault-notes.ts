@@ -4,17 +4,13 @@ import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
-import type { System } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import { faultKindsOf, injects } from '../nemesis/faults.ts';
-import type { Recording } from '../recording/recording.ts';
+import { injects } from '../nemesis/faults.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
 
 const OMITTED_MAX = 6;
-/** A program needs some time from an error to its exit. */
-const LAST_ERROR_NS = 2e9;
 
 /** With another verdict a missed goal names the faults that met nothing, or they do not matter. */
 export function faultNotes(evidence: Evidence, workload: Workload): string[] {
@@ -51,19 +47,6 @@ function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workl
   };
   const untried = Object.entries(gaps).flatMap(([text, isGap]) => (isGap ? text : []));
   return untried.length === 0 ? [] : [`never tried: ${untried.join(', ')}`];
-}
-
-/** For a violation: a node has ended by itself while a service answered with errors, which a program may do by design. */
-export function endsAtRefusals({ exits, faults }: Recording, system: System): string[] {
-  const exit = exits.find(({ excuse }) => excuse === undefined);
-  const last = faults.findLast(
-    ({ kind, requested }) =>
-      requested <= (exit?.time ?? -1) && faultKindsOf(system).get(kind)?.service !== undefined,
-  );
-  const kind = faultKindsOf(system).get(last?.kind ?? '');
-  if (exit === undefined || kind?.manner !== 'refuses') return [];
-  if (exit.time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS) return [];
-  return [`if the program may end at such an error of ${kind.service}, use --without ${kind.name}`];
 }
 
 /** One line, unless no fault has counted. */

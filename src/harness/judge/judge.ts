@@ -30,7 +30,7 @@ import { checkAnswers } from './answers.ts';
 import { assertionNotes, assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
-import { endsAtRefusals, faultNotes } from './fault-notes.ts';
+import { faultNotes } from './fault-notes.ts';
 import { goalsOf } from './goals.ts';
 import { lockstepChecker } from './lockstep.ts';
 import { nodeProgress, unservedNotes } from './node-progress.ts';
@@ -78,7 +78,7 @@ const serversLived: Checker<Run> = {
   promise: 'no node ends without being killed',
   layer: 'protocol',
   needs: [OWN_CLUSTER],
-  check: ({ recording }) => [checkServersLived(recording)],
+  check: ({ recording, workload }) => [checkServersLived(recording, workload.system.faults)],
 };
 const lives: readonly Checker<Run>[] = [
   serversLived,
@@ -241,7 +241,6 @@ function judgeRun(
       verdict === 'violation' ? 3 : 1,
       0,
       ...serviceEnds.map(({ text }) => text),
-      ...(verdict === 'violation' ? endsAtRefusals(recording, system) : []),
     ),
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),

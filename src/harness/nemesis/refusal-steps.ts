@@ -39,26 +39,30 @@ export function refusalSteps(
       },
       (answer) => ('value' in answer ? answered(answer.value) : failed(messageOf(answer.error))),
     );
+  const strike = (untilNs: number, done: () => void): void => {
+    const started = (struck: string | undefined): void => {
+      const hasMissed = struck === undefined && commands?.heal === undefined;
+      if (hasMissed && world.nowNs() < untilNs) {
+        world.schedule(RETRY_MS, () => strike(untilNs, done));
+        return;
+      }
+      if (struck !== undefined) steps.evidence = `${name} ${struck}`;
+      steps.isMissed ||= hasMissed;
+      done();
+    };
+    // The settings of a test may forbid these commands.
+    const refused = (error: string): void => {
+      Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${error}` });
+      done();
+    };
+    operate((own) => own.start(), started, refused);
+  };
   const steps = {
-    evidence: `${name} had no statement or session to end`,
+    evidence: `${name} had no waiting statement or session to end`,
     isMissed: false,
-    start(done: (error?: string) => void, untilNs = world.nowNs() + SEARCH_MS * 1e6): void {
+    start(done: () => void): void {
       isOpen = true;
-      const started = (struck: string | undefined): void => {
-        if (struck !== undefined) steps.evidence = `${name} ${struck}`;
-        else if (commands?.heal === undefined) {
-          if (world.nowNs() < untilNs)
-            return void world.schedule(RETRY_MS, () => steps.start(done, untilNs));
-          steps.isMissed = true;
-        }
-        done();
-      };
-      // The settings of a test may forbid these commands.
-      const refused = (error: string): void => {
-        Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${error}` });
-        done();
-      };
-      operate((own) => own.start(), started, refused);
+      strike(world.nowNs() + SEARCH_MS * 1e6, done);
     },
     heal(done: (error?: string) => void): void {
       isOpen = false;

@@ -1,4 +1,4 @@
-// A set in PostgreSQL or Redis. In Redis a worker moves each number from a queue. `bug` says how it takes an error reply badly.
+// A set in PostgreSQL or Redis. In Redis a worker moves each number from a queue. With the `bug` exits, an error reply ends it.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const { bug } = JSON.parse(process.env.CONTROL);
@@ -20,7 +20,7 @@ async function inRedis(url) {
   const { Redis } = await import('ioredis');
   const [client, blocking] = [0, 1].map(() => new Redis(url).on('error', () => {}));
   void (async () => {
-    for (;;) await blocking.brpoplpush('queue', 'done', 5).catch((error) => sleep(100, failed(error)));
+    while (bug !== 'has no worker') await blocking.brpoplpush('queue', 'done', 5).catch((error) => sleep(100, failed(error)));
   })();
   return {
     add: (n) => client.lpush('queue', n),

@@ -24,6 +24,12 @@ const cases: readonly (readonly [string, string, string, string | undefined])[] 
     '0> write 1; 0<; 2> read; 2< 1; 1> write 2; 1<; 2> read; 2< 2; 2> read; 2< 1',
     '1 came back after 2 had replaced it',
   ],
+  [
+    'register',
+    'the latest witness before the first stale read',
+    '0> write 1; 0<; 0> write 2; 0<; 0> write 3; 0<; 1> read; 1< 1; 0> write 4; 0<; 1> read; 1< 1',
+    '1 came back after 3 had replaced it',
+  ],
   ['register', 'a read from nowhere', '0> read; 0< 9', '9 was never written'],
   [
     'register',
