@@ -240,17 +240,9 @@ class Zones {
     if (loose !== undefined) return loose;
     const zoned = orderBlocks(firstEnd.subarray(0, blocks), lastStart.subarray(0, blocks));
     if (zoned.conflict !== undefined) {
-      const [old] = zoned.conflict.toSorted(
-        (a, b) => (firstEnd[a] as number) - (firstEnd[b] as number),
-      );
       const membersOf = (block: number): Int32Array =>
         ops.subarray(blockFrom[block], blockFrom[block + 1]);
-      const all = Array.from({ length: blocks }, (_, block) => block);
-      const later = all.filter(
-        (block) =>
-          block !== old && (lastStart[block] as number) > (firstEnd[old as number] as number),
-      );
-      return this.#cameBack(membersOf(old as number), later, firstEnd, membersOf);
+      return this.#cameBack(zoned.conflict, firstEnd.subarray(0, blocks), lastStart, membersOf);
     }
     const order = new Int32Array(at);
     let next = 0;
@@ -299,18 +291,21 @@ class Zones {
     return this.#refute([...this.#chainTo(earlier), ...this.#chainTo(later)], why);
   }
 
-  /**
-   * The cause lies between the first operation that has an old value again, and the latest witness of a newer one before it.
-   * `later` has the blocks that cannot come before `old`.
-   */
+  /** The cause lies between the first operation that has an old value again, and the latest witness of a newer one before it. */
   #cameBack(
-    old: Int32Array,
-    later: readonly number[],
+    [one, other]: readonly [number, number],
     firstEnd: Int32Array,
+    lastStart: Int32Array,
     membersOf: (block: number) => Int32Array,
   ): FastResult {
     const startOf = (op: number): number => this.#history.start[op] as number;
     const endOf = (block: number): number => firstEnd[block] as number;
+    const oldBlock = endOf(one) < endOf(other) ? one : other;
+    const old = membersOf(oldBlock);
+    const later = [...firstEnd.keys()].filter(
+      (block) =>
+        block !== oldBlock && Math.min(endOf(block), lastStart[block] as number) >= endOf(oldBlock),
+    );
     const replacedAt = later.reduce((least, block) => Math.min(least, endOf(block)), NEVER);
     const backAt = old.reduce(
       (least, op) => (startOf(op) > replacedAt ? Math.min(least, startOf(op)) : least),

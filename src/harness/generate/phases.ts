@@ -58,6 +58,10 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 const endOf = ({ at = 0, heal }: PlanFault): number => at + (heal === 'final' ? 0 : heal.after);
 const isOfService = ({ choices }: Phase): boolean => choices[0]?.[0]?.service !== undefined;
 
+/** A short run has shorter long faults. */
+const scaled = (longMs: number, roundMs: number): number =>
+  Math.max(MIN_LONG_MS, Math.floor(longMs * Math.min(1, roundMs / PHASES_MS)));
+
 /** The phases that fit into `leftMs`, each with its length. They leave the share of `otherWeight` unused. */
 function lengthsOf(
   phases: readonly Phase[],
@@ -65,18 +69,14 @@ function lengthsOf(
   roundMs: number,
   otherWeight: number,
 ): Map<Phase, number> {
-  const scale = Math.min(1, roundMs / PHASES_MS);
   const lengths = new Map<Phase, number>();
   let spareMs = leftMs;
   for (const phase of phases) {
     const { longMs, isOutage, isExtra } = phase;
     const aroundMs = 2 * LEAD_MS + (isOutage ? IDLE_MS : 0);
-    const leastMs =
-      longMs === undefined
-        ? MIN_PHASE_MS
-        : Math.max(MIN_LONG_MS, Math.floor(longMs * scale)) + aroundMs;
-    const costMs = isExtra && scale === 1 ? aroundMs : leastMs;
-    if (costMs > spareMs || (isExtra && scale < 1)) continue;
+    const leastMs = longMs === undefined ? MIN_PHASE_MS : scaled(longMs, roundMs) + aroundMs;
+    const costMs = isExtra ? aroundMs : leastMs;
+    if (costMs > spareMs) continue;
     lengths.set(phase, costMs);
     spareMs -= costMs;
   }
@@ -181,7 +181,9 @@ class PhaseWriter {
     const { choices, load, isOutage, isFailover, isExtra, longMs = 0 } = phase;
     const [choice = []] = choices;
     const leadMs = LEAD_MS + (isOutage ? IDLE_MS : 0);
-    const holdMs = isExtra ? longMs : lengthMs - leadMs - LEAD_MS;
+    const holdMs = isExtra
+      ? scaled(longMs, this.#options.timeLimitMs)
+      : lengthMs - leadMs - LEAD_MS;
     // Calls that wait during an outage matter too, so the silence ends before it does.
     const silence = isOutage && { silentMs: leadMs + Math.floor(holdMs * 0.7) };
     this.phases.push({ at: this.#atMs, load, ...silence });

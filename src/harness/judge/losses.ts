@@ -80,7 +80,10 @@ function gapOf(
   );
   const closing = next.filter((fault) => !opening.includes(fault));
   // A deposed leader acknowledges writes until it hears of the heal.
-  const earlier = opening.length + closing.length > 0 ? [] : lastToEnd(met(0, untilOf(last)));
+  // Without a surviving write, the work has stopped near the first lost one, which may have waited in a queue.
+  const inside = after === undefined ? met(from, untilOf(last)).slice(0, 1) : [];
+  const around = [...lastToEnd(met(0, after === undefined ? from : untilOf(last))), ...inside];
+  const earlier = opening.length + closing.length > 0 ? [] : around;
   return { writes, opening, closing, earlier };
 }
 
@@ -107,8 +110,13 @@ export function describeGaps(
       ? []
       : [`before its next surviving write it met ${faultList(closing)}`]),
   ].join(', and ');
-  const before =
-    earlier.length === 0 ? '' : `, and the last one that did was ${faultList(earlier)}`;
+  const which =
+    earlier.length > 1
+      ? 'the first write lies between'
+      : earlier.some(({ requested }) => requested > untilOf(writes[0]))
+        ? 'meanwhile it met'
+        : 'the last one that did was';
+  const before = earlier.length === 0 ? '' : `, and ${which} ${faultList(earlier)}`;
   const text = `${lost}; ${met || `no fault met it then${before}`}`;
   if (gaps.length === 1) return text;
   const counts = new Map<string, number>();
