@@ -81,8 +81,9 @@ function gapOf(
   const closing = next.filter((fault) => !opening.includes(fault));
   // A deposed leader acknowledges writes until it hears of the heal.
   // Without a surviving write, the work has stopped near the first lost one, which may have waited in a queue.
-  const inside = after === undefined ? met(from, untilOf(last)).slice(0, 1) : [];
-  const around = [...lastToEnd(met(0, after === undefined ? from : untilOf(last))), ...inside];
+  const [inside] = after === undefined ? met(from, untilOf(last)) : [];
+  const [previous] = inside ? lastToEnd(met(0, from)) : [];
+  const around = inside && previous ? [previous, inside] : lastToEnd(met(0, untilOf(last)));
   const earlier = opening.length + closing.length > 0 ? [] : around;
   return { writes, opening, closing, earlier };
 }
@@ -110,12 +111,7 @@ export function describeGaps(
       ? []
       : [`before its next surviving write it met ${faultList(closing)}`]),
   ].join(', and ');
-  const which =
-    earlier.length > 1
-      ? 'the first write lies between'
-      : earlier.some(({ requested }) => requested > untilOf(writes[0]))
-        ? 'meanwhile it met'
-        : 'the last one that did was';
+  const which = earlier.length > 1 ? 'its beginning lies between' : 'the last one that did was';
   const before = earlier.length === 0 ? '' : `, and ${which} ${faultList(earlier)}`;
   const text = `${lost}; ${met || `no fault met it then${before}`}`;
   if (gaps.length === 1) return text;

@@ -9,14 +9,14 @@ export const TEXT_LENGTH_MAX = 240;
  */
 export function valueWords(value: unknown): string | undefined {
   if (value === undefined) return undefined;
-  const words = wordsOf(value);
+  const words = Array.isArray(value) && value.length === 0 ? 'an empty list' : wordsOf(value);
   return words.length > TEXT_LENGTH_MAX ? `${words.slice(0, TEXT_LENGTH_MAX - 1)}…` : words;
 }
 
 function wordsOf(value: unknown): string {
   if (value === null) return 'nothing';
   if (Array.isArray(value))
-    return value.length === 0 ? 'an empty list' : value.map(wordsOf).join(', ');
+    return value.length === 0 ? 'nothing' : value.map(wordsOf).join(', ');
   if (typeof value !== 'object') return String(value);
   return Object.entries(value)
     .filter(([, field]) => field !== undefined)

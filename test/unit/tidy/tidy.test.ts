@@ -287,7 +287,7 @@ describe('the house is tidy', () => {
     ['System', 10, 54],
     ['World', 14, 39],
     ['Workload', 9, 33],
-    ['FaultKind', 8, 32],
+    ['FaultKind', 8, 33],
   ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {
     const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));
     const { own, all } = membersOf(files.map(({ code }) => code).join('\n'), name);

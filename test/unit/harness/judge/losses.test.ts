@@ -129,3 +129,13 @@ test('the example stays the first lost write, and the other losses are counted b
   expect(met).toMatch(/3 such places, of which 2 met kill, 1 met no fault$/);
   expect([from, to]).toEqual([2e9, 3.5e9]);
 });
+
+test('a loss without an end names the faults around its first write', () => {
+  const adds = [1, 2, 3, 4, 5].map((value): Step => ['add', value]);
+  const history = historyOf([...adds, ['read', undefined, [1], final(1)]]);
+  const [finding] = violationsIn([checkSetFull(pairOperations(history))]);
+  const faults = [fault('cut', 0.2, 0.5), fault('pause', 3.2, 3.5), fault('kill', 6.2, 6.5)];
+  expect(sceneOf(finding, { history, faults }, 0).met).toMatch(
+    /its beginning lies between cut of server 1 .* and pause of server 1 \(3.200 s to 3.500 s\)$/,
+  );
+});
