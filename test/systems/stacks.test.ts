@@ -71,7 +71,9 @@ test.each([
     { FIXED: '1' },
   );
   expect(output).toContain('✓ PASS');
-  expect(new Set(verified().map(({ kind }) => kind)).size).toBe(17);
+  // A cancel counts only if a statement happens to wait.
+  const kinds = verified().flatMap(({ kind }) => (kind.endsWith('cancel') ? [] : kind));
+  expect(new Set(kinds).size).toBe(16);
   expect(output).toContain('blackhole (it needs `callLimitMs` in the workload)');
 });
 

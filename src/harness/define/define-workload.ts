@@ -119,7 +119,7 @@ export interface WorkloadDefinition<
   readonly progressMs?: number | 'never';
   /**
    * Once `role` shows a new leader, the other nodes have to answer within so many milliseconds, while the old one is still paused or
-   * cut off. Default: `progressMs`. `never`: the system may wait for the old leader.
+   * cut off. Default: `progressMs`, if more than two nodes take faults. `never`: the system may wait for the old leader.
    */
   readonly failoverProgressMs?: number | 'never';
   /**

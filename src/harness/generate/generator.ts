@@ -8,6 +8,7 @@
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { isQuorum } from '../../base/quorum-rule.ts';
 import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
+import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -127,8 +128,11 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
     script?.faults ?? phased?.faults ?? mix(sparingNodes(kinds, system, nodes), timeLimitMs);
   const owesFailover = script === undefined && mustFailOver(options, faults);
   const progressMs = progressLimitOf(options);
+  // One of two nodes is no majority, so a safe system may have to wait for the other.
   const failoverProgressMs =
-    system.failover?.hasRoles === true && (workload.progress?.failoverMs ?? progressMs);
+    system.failover?.hasRoles === true &&
+    (workload.progress?.failoverMs ??
+      (nodes - sparedNodes(system, nodes).length > 2 && progressMs));
   const waits = (phased?.phases.length ?? 0) + (progressMs === undefined ? 0 : 1);
   const reserveMs =
     faults.some(waitsForSystem) || waits > 0

@@ -54,10 +54,11 @@ test.each(['partition-one', 'pause'])(
   },
 );
 
-test('a system may wait for its old leader if it says so', async () => {
-  expect((await resultOf('may-wait', ['pause'], { nodes: 3, concurrency: 3 })).verdict).toBe(
-    'pass',
-  );
+test.each([
+  ['may-wait', 3],
+  ['keeps-old-leader', 2],
+])('%s may wait for its old leader with %i nodes', async (name, nodes) => {
+  expect((await resultOf(name, ['pause'], { nodes, concurrency: 3 })).verdict).toBe('pass');
 });
 
 test.each(['correct', 'equal'])('%s: the default run cuts a leader off for long', async (name) => {

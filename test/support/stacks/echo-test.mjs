@@ -54,8 +54,8 @@ const amongPeers = {
     return 'equal';
   },
 };
-const onPeers = (bug, fault, step = { forMs: 1500, params: { with: 'peers' } }) =>
-  workload(`peers-${bug}`, bug, { pauseMs: 20, progressMs: 2000, timeoutMs: 500, script: [{ fault, target: 1, ...step }] }, {
+const onPeers = (bug, fault, step = { forMs: 1500, params: { with: 'peers' } }, timeoutMs = 500) =>
+  workload(`peers-${bug}`, bug, { pauseMs: 20, progressMs: 2000, timeoutMs, script: [{ fault, target: 1, ...step }] }, {
     ...amongPeers,
     program: ({ id, host, ports }, [, last]) => ({
       command: id === 1 ? node('echo-client.mjs', host, ports.http, ...last.dial.peer.split(':')) : node('echo.mjs', host, ports.peer),
@@ -70,7 +70,7 @@ export const workloads = [
   onPeers('whole-chunks', 'fragment'),
   onPeers('ignores-end', 'close'),
   onPeers('deaf', 'half-open'),
-  onPeers('takes-late-replies', 'late-reply', { forMs: 2500, params: { with: 'peers', percent: 100 } }),
+  onPeers('takes-late-replies', 'late-reply', { forMs: 2500, params: { with: 'peers', percent: 100 } }, 5000),
   onPeers('gives-up', 'blackhole', { forMs: 200, params: { with: 'peers', message: 2 } }),
   // TCP sends the lost request again after 6.2 s, and then after 12.6 s.
   onPeers('none', 'partition-one', { forMs: 7000 }),
