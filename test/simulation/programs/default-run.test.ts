@@ -43,7 +43,14 @@ test('a correct client passes all phases, and the verdict says what met traffic'
   );
   expect(reasons.join()).toContain('a connection that stays silent for good (add `callLimitMs`)');
   expect(faults.filter(({ kind }) => kind.startsWith('partition'))).toEqual([]);
-  expect(faults.filter(({ id }) => id.endsWith('-1')).length).toBeGreaterThan(0);
+});
+
+test('kills get the time of the partitions between nodes that never talk', async () => {
+  const options = { nemesis: ['partition-one', 'kill'], timeLimitMs: 25_000, concurrency: 1 };
+  const { faults } = (await runOf('none', options)).result;
+  expect(faults.filter(({ id }) => id.endsWith('-1'))).toContainEqual(
+    expect.objectContaining({ kind: 'kill' }),
+  );
 });
 
 test.each([
