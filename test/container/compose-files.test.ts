@@ -231,7 +231,7 @@ test('a service that a node dials gets the faults of `uses`, and one that none d
     'compose.yaml': `services:
   db: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000, restart: always }
   idle: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000 }
-  n1: { ${common}, command: node /app/echo-client.mjs 0.0.0.0 8000 db 9000, expose: [8000] }`,
+  n1: { ${common}, command: node /app/echo-client.mjs 0.0.0.0 8000 db 9000, expose: [8000], environment: [BUG=times-out] }`,
   });
   const scripted = await runStack(file, '--concurrency 2', SECOND);
   expect(verdictIn(scripted.output)).toContain('✓ PASS');

@@ -77,7 +77,7 @@ export class ComposeTarget extends OtherService implements ServiceTarget {
         const look = (): void => {
           if (isOver) return;
           this.#answer(filter.hasBroken(), (hasBroken) =>
-            hasBroken ? breaks.disturb(filter) : setTimeout(look, POLL_MS).unref(),
+            hasBroken ? breaks.broken.push('') : setTimeout(look, POLL_MS).unref(),
           );
         };
         set(breaks.order);
