@@ -153,8 +153,9 @@ function conflict(
   if (earlier.rule !== later.rule && later.lastLogged > earlier.lastLogged) return undefined;
   if ([...one.voters].some((sid) => other.voters.has(sid))) return undefined;
   const hasNone = [one, other].every(({ rule, voters }) => !isQuorum(rule, voters));
-  const why = hasNone ? `, and neither is a quorum of ${describeRule(one.rule)}` : '';
-  return { kind: 'split-brain', message: `${both}: the groups share no server${why}` };
+  const why = hasNone ? `. Neither group is a quorum of ${describeRule(one.rule)}` : '';
+  const what = `servers ${earlier.node} and ${later.node} were elected by groups that share no server`;
+  return { kind: 'split-brain', message: `${what}: ${both}${why}` };
 }
 
 /** The check from outside: the zxids that clients received, and the epochs on the disks. */
