@@ -9,7 +9,7 @@ const servers = {
   http: () => http.createServer((request, response) => request.on('error', log).pipe(response)),
   // This one announces the length of its response, and the one above sends chunks.
   'http-sized': () =>
-    http.createServer((request, response) => buffer(request).then((all) => response.end(all), log)),
+    http.createServer((request, response) => void buffer(request).then((all) => response.end(all), log)),
   mqtt: async () => net.createServer((await load('aedes').Aedes.createBroker()).handle),
   grpc() {
     const { Server, ServerCredentials } = load('@grpc/grpc-js');

@@ -15,8 +15,7 @@ export function valueWords(value: unknown): string | undefined {
 
 function wordsOf(value: unknown): string {
   if (value === null) return 'nothing';
-  if (Array.isArray(value))
-    return value.length === 0 ? 'nothing' : value.map(wordsOf).join(', ');
+  if (Array.isArray(value)) return value.length === 0 ? 'nothing' : value.map(wordsOf).join(', ');
   if (typeof value !== 'object') return String(value);
   return Object.entries(value)
     .filter(([, field]) => field !== undefined)

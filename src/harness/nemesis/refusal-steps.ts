@@ -73,12 +73,12 @@ export function refusalSteps(
       );
     },
     verify(done: (answer: boolean | string) => void): void {
-      if (steps.isMissed || commands?.trial === undefined) return void done(isOpen);
       const tried = (error: string | undefined): void => {
         if (error !== undefined) steps.evidence = `${name} answers: ${error}`;
         done(error !== undefined);
       };
-      operate(async (own) => await own.trial?.(), tried, done);
+      if (steps.isMissed || commands?.trial === undefined) done(isOpen);
+      else operate(async (own) => await own.trial?.(), tried, done);
     },
   };
   return steps;
