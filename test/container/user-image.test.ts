@@ -1,15 +1,18 @@
 /** `umpire test` with an image of the user. The image is made of this host's Redis and its libraries. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { RunDirectory } from '../../src/harness/store/store.ts';
 import { type Engine, findEngine } from '../../src/harness/world/container/docker.ts';
 import { followProgress } from '../../src/harness/world/container/engine-timeouts.ts';
+import { prepareImages } from '../../src/harness/world/container/images.ts';
+import { serverStage } from '../../src/systems/zookeeper/hosts/image.ts';
 import { runDecided, runUmpire } from '../support/cli/command-line.ts';
 import { engineMissing } from '../support/container/sandbox.ts';
+import { runStack } from '../support/stacks/run.ts';
 
 const REDIS = '/usr/bin/redis-server';
 const file = join(import.meta.dirname, '../support/container/redis-image.mjs');
@@ -55,6 +58,12 @@ test('an image without a shell gets verified faults, and its data is kept', asyn
   ).toEqual(['link 1→2 blocked, link 2→1 blocked', 'node 1 paused', 'node 2 dead', 'node 1 dead']);
   expect(statSync(run.file('nodes/1/data/appendonlydir')).uid).toBe(process.getuid?.());
   expect(output).toMatch(/^logs +store.*server\.log\ndata +store.*nodes$/m);
+});
+
+test('a kill inside a write reaches a program in a container', async () => {
+  const IMAGE = (await prepareImages((await findEngine()) as Engine, serverStage, {})).base;
+  const { run } = await runStack(join(file, '../saved-image.mjs'), '--world container', { IMAGE });
+  expect(readFileSync(run.file('servers/1/server.log'), 'utf8')).toContain('found 0 bytes');
 });
 
 test('a missing image is named, and not pulled', async () => {

@@ -12,14 +12,16 @@ const FOLDERS_MAX = 200;
 
 /**
  * The arguments are the process group, the number of changes, the milliseconds, and the folders. Each earlier change stops the group
- * until the next one is watched. The script prints the number of changes that it has seen.
+ * until the next one is watched. The script prints the number of changes that it has seen. The first process of a container ignores
+ * such signals, but not one from a process outside, so the script repeats the last one.
  */
 const SCRIPT = `use strict;
 use POSIX qw(SIGKILL SIGSTOP SIGUSR1);
 use constant { F_SETOWN => 8, F_SETSIG => 10, F_NOTIFY => 1026, CHANGES => 2 | 4 | 8 | 16 };
 my ($group, $count, $leftMs, @folders) = @ARGV;
 my ($seen, $isSignalled) = (0, 0);
-$SIG{USR1} = sub { $isSignalled = 1 };
+kill(0, -$group) or die "The group takes no signal: $!";
+$SIG{USR1} = sub { kill(SIGKILL, -$group) if $seen + 1 == $count; $isSignalled = 1 };
 sub watch {
   my ($owner, $signal) = @_;
   return map {
@@ -47,7 +49,8 @@ export function killAfterChanges(
 ): Promise<void> {
   const folders = foldersWithFiles(dataDir);
   if (folders.length === 0) return Promise.resolve();
-  const plain = 'umpire: a kill inside a write needs Linux and Perl, so this is a plain kill';
+  const plain =
+    'umpire: a kill inside a write needs Linux, Perl and the right to signal the node, so this is a plain kill';
   if (process.platform !== 'linux') return Promise.resolve(log.add(plain));
   const words = [group, changes, CHANGES_WITHIN_MS, ...folders].map(String);
   return new Promise((ended) => {
