@@ -1,5 +1,7 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { prngStream } from '../../src/base/prng.ts';
+import { Breaks } from '../../src/harness/interfaces/breaks.ts';
 import { LinkProxy } from '../../src/harness/world/real/link-proxy.ts';
 
 const pass = (durationMs: number): Promise<void> =>
@@ -76,6 +78,17 @@ describe('link proxy', () => {
     target.socket.end(' late');
     await until('the other end', () => dialler.hasEnded);
     expect(dialler.text).toBe('back late');
+  });
+
+  test('a reset can follow a greeting, so that the answer to it fails', async () => {
+    const order = { how: 'reset', percent: 100, message: 1 } as const;
+    proxy.breakConnections(new Breaks(order, prngStream('1', 'breaks')));
+    server.on('connection', (socket) => socket.write('welcome'));
+    const dialler = follow(connect({ host: '127.0.0.1', port }));
+    diallers.push(dialler);
+    dialler.socket.on('data', () => dialler.socket.write('thanks'));
+    await until('the reset', () => dialler.error !== undefined);
+    expect([dialler.text, targets[0]?.text]).toEqual(['welcome', '']);
   });
 
   test('a link is used also if only the target sends', async () => {

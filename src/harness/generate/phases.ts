@@ -23,6 +23,8 @@ const RESTART_MS = 800;
 const ACKNOWLEDGED_WITHIN_MS = 1000;
 /** Most ways to save a file have few steps. */
 const CHANGES = [1, 1, 1, 2, 2, 3, 3, 4, 5];
+/** Most handshakes have few messages. */
+const MESSAGES = [1, 2, 1, 3, 1, 4];
 /** The share of the time limit that a run may wait, beside it, for leases to expire. */
 const TAKEOVER_SHARE = 0.4;
 
@@ -94,6 +96,7 @@ class PhaseWriter {
   readonly #prng: Prng;
   #atMs = 0;
   #kills = 0;
+  #resets = 0;
 
   constructor(options: PhaseOptions) {
     this.#options = options;
@@ -217,7 +220,7 @@ class PhaseWriter {
 
   /**
    * A stop comes just after an acknowledgement, and half of those of one node wait for a change of a file. The silence of one node
-   * lasts until its lease has expired, if it holds one.
+   * lasts until its lease has expired, if it holds one. Every other reset follows a message of the next handshake.
    */
   #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
     const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
@@ -229,6 +232,10 @@ class PhaseWriter {
         ...ending,
         takeoverMs: Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs)),
       };
+    if (kind.optional?.message !== undefined && this.#resets++ % 2 === 0) {
+      const message = MESSAGES[(this.#resets >> 1) % MESSAGES.length] as number;
+      return { ...fault, params: { ...fault.params, message } };
+    }
     if (kind.manner !== 'stops') return { ...fault, ...ending };
     const isInWrite =
       kind.optional?.afterChanges !== undefined &&

@@ -16,7 +16,10 @@ export interface BreakOrder {
     | ('half-open' | 'late-reply' | 'blackhole');
   /** The chance of each message. Below 100, the later messages of a dialogue also get their turn. */
   readonly percent: number;
-  /** For `blackhole`: the first message of a new connection that is lost, counted from 1 in both directions. */
+  /**
+   * A message of a new connection, counted from 1 in both directions. For `blackhole` it is the first that is lost. For `reset` it
+   * is the last that arrives, so that the answer to it meets a connection that has ended.
+   */
   readonly message?: number | undefined;
 }
 
@@ -79,7 +82,7 @@ export class Breaks {
     this.#older.add(connection);
     if (this.order.how === 'blackhole') return (this.order.message ?? 1) <= HANDSHAKE_MESSAGES;
     if (this.order.how !== 'reset' && this.order.how !== 'close') return false;
-    this.#lastMs.set('', nowMs);
+    if (this.order.message === undefined) this.#lastMs.set('', nowMs);
     return true;
   }
 
@@ -91,7 +94,8 @@ export class Breaks {
 
   /** Returns true if the connection has to end in the place of a message. A reply comes from the end that accepted. */
   takes(connection: object, isReply: boolean, nowMs: number, write?: AcknowledgedWrite): boolean {
-    const { how, percent } = this.order;
+    const { how, percent, message } = this.order;
+    if (how === 'reset' && message !== undefined) return this.#isAimedAt(connection, nowMs);
     if (write === false && this.#sparesRead()) return false;
     if (!ENDING.includes(how)) return false;
     if (how === 'lose-reply' && !isReply) return false;
@@ -106,7 +110,8 @@ export class Breaks {
 
   /** `sizeBytes`: of the message in whose place the connection ends, if there is one. */
   severance(sizeBytes = 0): Severance {
-    const { how } = this.order;
+    const { how, message } = this.order;
+    if (message !== undefined) return { passedBytes: sizeBytes, isOrderly: false };
     if (how !== 'truncate') return { passedBytes: 0, isOrderly: how === 'close' };
     const passedBytes = sizeBytes < 2 ? 0 : this.#prng.int(1, sizeBytes - 1);
     return { passedBytes, isOrderly: this.#prng.chance(500) };
@@ -119,16 +124,19 @@ export class Breaks {
 
   /** Call it for each message. Returns true if the connection is silent from this one on, also after the heal. */
   swallows(connection: object, nowMs: number): boolean {
-    const { how, message = 1 } = this.order;
-    if (how !== 'blackhole') return false;
-    if (!this.#older.has(connection)) {
-      const count = (this.#messages.get(connection) ?? 0) + 1;
-      this.#messages.set(connection, count);
-      if (count !== message || nowMs < (this.#lastMs.get('') ?? -Infinity) + BREAK_EVERY_MS)
-        return false;
-      this.#lastMs.set('', nowMs);
-    }
+    if (this.order.how !== 'blackhole') return false;
+    if (!this.#older.has(connection) && !this.#isAimedAt(connection, nowMs)) return false;
     this.broken.push('');
+    return true;
+  }
+
+  /** Counts a message of a new connection. Returns true if it is the one of the order, and another break is due. */
+  #isAimedAt(connection: object, nowMs: number): boolean {
+    const count = (this.#messages.get(connection) ?? 0) + 1;
+    this.#messages.set(connection, count);
+    if (count !== (this.order.message ?? 1)) return false;
+    if (nowMs < (this.#lastMs.get('') ?? -Infinity) + BREAK_EVERY_MS) return false;
+    this.#lastMs.set('', nowMs);
     return true;
   }
 

@@ -95,7 +95,11 @@ function refusing(refusal: Refusal, title: string): Row {
 }
 
 const rows = {
-  reset: breaking('reset'),
+  reset: {
+    ...breaking('reset'),
+    optional: { message: 0 },
+    allowed: { percent: { least: 1, most: 100 }, message: { least: 1, most: 100 } },
+  },
   'lose-reply': breaking('lose-reply'),
   cut: {
     title: 'nothing passes between one node and the service, and neither is notified',

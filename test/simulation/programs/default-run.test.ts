@@ -64,6 +64,13 @@ test.each([
   expect(toldOf((await runOf(name)).result)).toMatch(sentence);
 });
 
+test('some resets of the default run follow a message of a new connection', async () => {
+  const { plan, result } = await runOf('none', { nemesis: ['db-reset'], timeLimitMs: 14_000 });
+  expect(result.verdict).toBe('pass');
+  const messages = plan.faults.map(({ params }) => params.message);
+  expect(messages).toEqual(expect.arrayContaining([undefined, 1, 2]));
+});
+
 test('a late reply reaches the next caller', async () => {
   const options = { nemesis: ['db-late-reply'], timeLimitMs: 17_000 };
   expect(toldOf((await runOf('takes-late-replies', options)).result)).toMatch(/a reply is wrong/);

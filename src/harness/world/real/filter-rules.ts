@@ -47,7 +47,8 @@ export interface Detour extends HostAndPort {
   readonly proxyPort: number;
 }
 
-export const needsProxy = ({ how }: FilterOrder): boolean =>
+export const needsProxy = ({ how, message }: FilterOrder): boolean =>
+  message !== undefined ||
   ['close', 'truncate', 'fragment', 'late-reply', 'blackhole', 'delay'].includes(how);
 
 type Blocks = Readonly<Record<string, readonly string[]>>;

@@ -232,7 +232,7 @@ export class LinkProxy {
     breaks.disturb(link, lost?.text);
     for (const { sink } of Object.values(link.pipes)) {
       if (isOrderly) sink.end().resume();
-      else if (part === undefined) reset(sink);
+      else if (part === undefined || breaks.order.message !== undefined) reset(sink);
       else setTimeout(reset, RESET_AFTER_MS, sink.pause());
     }
   }
