@@ -83,6 +83,7 @@ export function faultsPage(): string {
           'A named fault or family was not verified in any run',
           '`NOT EXERCISED`. Shards are judged when they are merged',
         ],
+        ['`--without` takes away all faults of `--nemesis`', 'A usage error'],
         ['A named family ran only in part', 'The verdict has a note with the missing faults'],
         [
           'A fault of the default set cannot be injected',

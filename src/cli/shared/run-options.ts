@@ -209,6 +209,14 @@ export function parseRunOptions(
     nemesis: nemesis.filter((name) => !leftOut.includes(name)),
     ...parseTiming(options, asked.timeLimitMs),
   };
+  if (asked.nemesis !== undefined && request.nemesis.length === 0) {
+    throw new UsageError({
+      code: 'no-fault-left',
+      what: `--without ${options.without} leaves out all faults of --nemesis ${options.nemesis}.`,
+      why: 'The run would pass without a fault.',
+      next: 'Change one of them. For a run without faults, use --nemesis none.',
+    });
+  }
   checkSystem(request);
   checkSettings(request);
   checkNodes(request, kinds);

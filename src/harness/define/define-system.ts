@@ -302,7 +302,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     client === undefined ? 'open' : 'client',
   ]);
   if (client !== undefined) checkClient(name, definition);
-  if (failoverMs !== 'never') checkMilliseconds(`the system ${name}`, 'failoverMs', failoverMs, 1);
+  checkMilliseconds(`the system ${name}`, 'failoverMs', failoverMs, 1, 'never');
   checkArgument(
     `simulatedModules of the system ${name}`,
     definition.simulatedModules ?? {},

@@ -124,7 +124,7 @@ export interface WorkloadDefinition<
   readonly failoverProgressMs?: number | 'never';
   /**
    * The program ends each call within so many milliseconds, with an answer or an error, whatever its connections do. The default run
-   * then has connections that go silent for good.
+   * then has connections that go silent for good. Pauses and busy hosts make calls late, so a call counts as endless only after `progressMs`.
    */
   readonly callLimitMs?: number;
   /**
@@ -232,11 +232,16 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     'check',
   ]);
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
-  if (progressMs !== 'never')
-    checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1);
+  checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1, 'never');
   const { failoverProgressMs, callLimitMs } = definition;
-  if (failoverProgressMs !== 'never')
-    checkMilliseconds(`the workload ${name}`, 'failoverProgressMs', failoverProgressMs, 1);
+  checkMilliseconds(`the workload ${name}`, 'failoverProgressMs', failoverProgressMs, 1, 'never');
+  if (typeof failoverProgressMs === 'number' && system.failover?.hasRoles !== true) {
+    throw new HarnessError(
+      'definition-invalid',
+      `the workload ${name} has \`failoverProgressMs\`, but nothing shows a failover of its system`,
+      'Give the system `role`, or leave it out.',
+    );
+  }
   checkMilliseconds(`the workload ${name}`, 'callLimitMs', callLimitMs, 1);
   if (
     progressMs === 'never' &&

@@ -36,13 +36,19 @@ export function checkChoice(
 const MAX_MS = 86_400_000;
 
 /** Throws if an optional member is not a whole number of milliseconds from `least` to one day. */
-export function checkMilliseconds(subject: string, name: string, ms: unknown, least: number): void {
-  if (ms === undefined) return;
+export function checkMilliseconds(
+  subject: string,
+  name: string,
+  ms: unknown,
+  least: number,
+  word?: 'never',
+): void {
+  if (ms === undefined || ms === word) return;
   if (typeof ms === 'number' && Number.isInteger(ms) && ms >= least && ms <= MAX_MS) return;
   throw new HarnessError(
     'definition-invalid',
     `\`${name}\` of ${subject} is ${String(ms)}, but must be a whole number from ${least} to ${MAX_MS}`,
-    'Write a number of milliseconds, such as 30_000.',
+    `Write a number of milliseconds, such as 30_000${word === undefined ? '' : `, or '${word}'`}.`,
   );
 }
 

@@ -17,7 +17,7 @@ import { Timeline } from './timeline.ts';
 
 /** A node has answered none of so many calls, or of those of one operation, or so many calls have not ended. */
 export interface Stuck {
-  readonly what: 'node' | 'operation' | 'call';
+  readonly what: 'node' | 'operation' | 'key' | 'call';
   readonly node: number;
   /** The index of the first invocation. */
   readonly first: number;

@@ -15,10 +15,11 @@ export interface Call {
   readonly completion: HistoryEntry;
 }
 
-/** The calls of one node: those of the operation `f`, or all. */
+/** The calls of one node: all, those of the operation `f`, or those of `f` with one key. */
 export interface Track {
   readonly node: number;
   readonly f: string | undefined;
+  readonly key?: string;
   /** Negative before the first answer. */
   answeredNs: number;
   /** The calls since the last answer. */
@@ -35,9 +36,13 @@ export class NodeAnswers {
   readonly #takesProgress: (node: number) => boolean;
   readonly #hasFinals: boolean;
   readonly #tracks = new Map<string, Track>();
+  readonly #keyTracks = new Map<string, Track>();
   readonly #roles = new Map<number, RoleSeen>();
   readonly #invokes = new Map<HistoryEntry['process'], HistoryEntry>();
   readonly #movable = new Set<string>();
+  /** The tracks of keys that have had several calls without an answer. */
+  readonly #silentKeys = new Set<Track>();
+  #hasGroups = false;
   #read = 0;
 
   constructor(workload: Workload, plan: Plan) {
@@ -63,6 +68,11 @@ export class NodeAnswers {
     const all = [...this.#tracks.values()];
     if (all.every(({ answeredNs }) => answeredNs < 0)) return [];
     return all.sort((a, b) => Number(a.f !== undefined) - Number(b.f !== undefined));
+  }
+
+  /** In a system with groups, the keys that a node has served and now does not. Its answers for other groups would hide them. */
+  get silentKeys(): readonly Track[] {
+    return [...this.#silentKeys].filter((track) => this.isRequired(track));
   }
 
   ofNode(node: number): Track | undefined {
@@ -98,11 +108,12 @@ export class NodeAnswers {
 
   #noteRole(seen: RoleSeen): void {
     const { node, role } = seen;
+    this.#hasGroups ||= seen.leads !== undefined;
     const { role: before, leads } = this.#roles.get(node) ?? {};
     if (role === 'not-serving' || (role === before && `${leads}` === `${seen.leads}`)) return;
     this.#roles.set(node, before === undefined ? { ...seen, sinceNs: 0 } : seen);
     if (before === undefined) return;
-    for (const track of this.#tracks.values()) {
+    for (const track of [...this.#tracks.values(), ...this.#keyTracks.values()]) {
       if (track.node !== node) continue;
       track.hasServed = false;
       if (track.f !== undefined) track.unanswered = [];
@@ -115,14 +126,19 @@ export class NodeAnswers {
     this.#invokes.delete(invoke.process);
     if (!this.#takesProgress(node)) return;
     const isInRole = invoke.time >= (this.#roles.get(node)?.sinceNs ?? 0);
-    for (const f of [undefined, invoke.f]) {
-      const track = this.#trackOf(node, f);
+    const tracks = [this.#trackOf(node, undefined), this.#trackOf(node, invoke.f)];
+    if (this.#hasGroups && invoke.key !== undefined)
+      tracks.push(this.#trackOf(node, invoke.f, invoke.key));
+    for (const track of tracks) {
+      const { f, key } = track;
       if (!isAnswered(completion)) {
         track.unanswered.push(call);
+        if (key !== undefined && track.unanswered.length >= MIN_CALLS) this.#silentKeys.add(track);
         continue;
       }
+      this.#silentKeys.delete(track);
       // A node that has a new role is seen with it a moment later.
-      const isFirst = f !== undefined && type === 'ok' && track.answeredNs < 0;
+      const isFirst = f !== undefined && key === undefined && type === 'ok' && track.answeredNs < 0;
       if (isFirst && !isReading(f) && track.unanswered.filter(isRejection).length >= MIN_CALLS)
         this.#movable.add(f);
       track.answeredNs = time;
@@ -131,12 +147,20 @@ export class NodeAnswers {
     }
   }
 
-  #trackOf(node: number, f: string | undefined): Track {
-    const key = f === undefined ? `${node}` : `${node} ${f}`;
-    const known = this.#tracks.get(key);
+  #trackOf(node: number, f: string | undefined, key?: string): Track {
+    const name = [node, f, key].filter((part) => part !== undefined).join(' ');
+    const tracks = key === undefined ? this.#tracks : this.#keyTracks;
+    const known = tracks.get(name);
     if (known !== undefined) return known;
-    const track: Track = { node, f, answeredNs: -1, unanswered: [], hasServed: false };
-    this.#tracks.set(key, track);
+    const track: Track = {
+      node,
+      f,
+      ...(key !== undefined && { key }),
+      answeredNs: -1,
+      unanswered: [],
+      hasServed: false,
+    };
+    tracks.set(name, track);
     return track;
   }
 }

@@ -17,6 +17,7 @@ import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import { requiredKinds, type Workload } from '../interfaces/workload.ts';
+import { faultKindsOf, leavesAlive } from '../nemesis/faults.ts';
 import { errorsIn } from './workload-mistakes.ts';
 
 const IF_REFUSAL =
@@ -111,8 +112,34 @@ export function unservedNotes(run: Run): string[] {
   const idle = nodesTaking('clients', system, plan.cluster.nodes).filter((one) => !called.has(one));
   return [
     ...rejected.map((track) => `node ${track.node} never served ${track.f} (${errorsOf(track)})`),
+    ...unjudgedFailover(run),
     ...(idle.length === 0 ? [] : [`no client called node ${idle.join(', ')}: raise --concurrency`]),
   ];
+}
+
+/** A scripted fault keeps its length, so it may end before the other nodes have answered or used up their time. */
+function unjudgedFailover({ workload, evidence }: Run): string[] {
+  const { plan, history, faults = [] } = evidence;
+  const { failoverProgressMs } = plan.knobs;
+  if (failoverProgressMs === undefined) return [];
+  for (const { id, kind, nodes, applied = 0, healed = 0 } of faults) {
+    const isScripted = plan.faults.some((one) => one.id === id && one.isScripted);
+    if (!isScripted || nodes.length !== 1 || !leavesAlive(faultKindsOf(workload.system).get(kind)))
+      continue;
+    const answers = new NodeAnswers(workload, plan).follow(
+      history.filter(({ time }) => time < healed),
+    );
+    if (answers.successorOf(nodes[0] as number, applied) === undefined) continue;
+    const silent = [...answers.tracks, ...answers.silentKeys].find(
+      (one) =>
+        one.node !== nodes[0] && one.unanswered.length >= MIN_CALLS && answers.isRequired(one),
+    );
+    if (silent !== undefined)
+      return [
+        `${kind} of node ${nodes} ended while calls to node ${silent.node} still failed after the failover. To judge that, let it last longer than \`failoverProgressMs\` (${failoverProgressMs})`,
+      ];
+  }
+  return [];
 }
 
 function describe(stuck: Stuck, time: number, evidence: Evidence): string {
@@ -129,20 +156,23 @@ function describe(stuck: Stuck, time: number, evidence: Evidence): string {
     );
   }
   const isOwn = (one: HistoryEntry): boolean =>
-    one.node === node && (what === 'node' || one.f === invoke.f);
+    one.node === node &&
+    (what === 'node' || one.f === invoke.f) &&
+    (what !== 'key' || one.key === invoke.key);
+  const served = what === 'key' ? `${invoke.f} of the key ${invoke.key}` : invoke.f;
   const errors = errorsIn(history.slice(first).filter((one) => isOwn(one) && one.time <= time));
   const since = `at ${formatTime(invoke.time)}`;
   if (failover !== undefined) {
     const { kind, nodes } = faults.find(({ id }) => id === failover.fault) ?? {};
     return (
-      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${invoke.f}`} ${since}, although node ${failover.leader} had taken over during ${kind} of node ${nodes}: ` +
+      `node ${node} stopped ${what === 'node' ? 'answering' : `serving ${served}`} ${since}, although node ${failover.leader} had taken over during ${kind} of node ${nodes}: ` +
       `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused (${errors}). ` +
-      "If the system may wait for its old leader, add failoverProgressMs: 'never' to the workload"
+      `If it needs more than ${plan.knobs.failoverProgressMs} ms, raise \`failoverProgressMs\` of the workload, or set it to 'never' if the system may wait for its old leader`
     );
   }
   const none = `none of ${counted(calls, 'call')} until ${formatTime(time)} succeeded or was refused, ${calm} (${errors})`;
-  if (what === 'operation')
-    return `node ${node} stopped serving ${invoke.f} ${since}: ${none}. ${IF_REFUSAL}`;
+  if (what !== 'node')
+    return `node ${node} stopped serving ${served} ${since}: ${none}. ${IF_REFUSAL}`;
   const ends = history.filter(
     (one) =>
       one.node !== undefined && one.time > calmNs && one.time <= time && one.type !== 'invoke',

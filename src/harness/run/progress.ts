@@ -24,6 +24,8 @@ const POLL_MS = 250;
 const STALL_MS = 1000;
 /** A node that has had no call for so much longer than a timeout has no clients left. */
 const IDLE_MS = 5000;
+/** Among many keys, a few calls of one may fail by chance. */
+const MIN_KEY_CALLS = 10;
 
 interface Site {
   readonly plan: Plan;
@@ -124,7 +126,7 @@ export class Progress implements ProgressWatch {
   #behind(sinceNs: number): readonly Track[] {
     const answers = this.#answers;
     // A wait for each rare operation would make the run long, so only one that fails holds it up.
-    return answers.tracks.filter(
+    return [...answers.tracks, ...answers.silentKeys].filter(
       (track) =>
         track.answeredNs < sinceNs &&
         (track.f === undefined || track.unanswered.length > 0) &&
@@ -150,7 +152,7 @@ export class Progress implements ProgressWatch {
    */
   lacksAnswers(sinceNs: number, lacking: readonly string[]): boolean {
     const answers = this.#answers;
-    return answers.tracks.some((track) => {
+    return [...answers.tracks, ...answers.silentKeys].some((track) => {
       const isBehind = track.answeredNs < sinceNs && !answers.isOfReplica(track);
       if (track.f === undefined) return isBehind;
       return (isBehind || lacking.includes(track.f)) && this.#isAsked(track);
@@ -180,12 +182,16 @@ export class Progress implements ProgressWatch {
     const dueNs = world.nowNs() - limitNs;
     if (calmNs > dueNs) return;
     const answers = this.#answers;
-    for (const track of answers.tracks.filter((one) => answers.isRequired(one))) {
-      const { node, f, unanswered } = track;
+    for (const track of [
+      ...answers.tracks.filter((one) => answers.isRequired(one)),
+      ...answers.silentKeys,
+    ]) {
+      const { node, f, key, unanswered } = track;
       if (node === failover?.old) continue;
       const calm = unanswered.filter(({ invoke }) => invoke.time >= calmNs);
       const spanNs = (calm.at(-1)?.completion.time ?? 0) - (calm[0]?.invoke.time ?? 0);
-      if (calm.length < MIN_CALLS || spanNs < limitNs) continue;
+      if (calm.length < (key === undefined ? MIN_CALLS : MIN_KEY_CALLS) || spanNs < limitNs)
+        continue;
       const calls = {
         node,
         first: unanswered[0]?.invoke.index ?? 0,
@@ -195,7 +201,7 @@ export class Progress implements ProgressWatch {
       if (f === undefined) this.#note({ what: 'node', ...calls });
       // A node that is silent as a whole is reported soon.
       else if (!this.isBroken && (answers.ofNode(node)?.answeredNs ?? 0) > dueNs + limitNs / 2)
-        this.#note({ what: 'operation', ...calls });
+        this.#note({ what: key === undefined ? 'operation' : 'key', ...calls });
     }
     if (this.isBroken || failover !== undefined) return;
     const open = this.#openCalls().filter(([{ time }, completion]) => completion && time <= dueNs);

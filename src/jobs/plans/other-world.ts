@@ -10,6 +10,7 @@ import {
   type World,
   type WorldName,
   whyNotInjectable,
+  whyNotWithModule,
 } from '../../harness/doors/basics.ts';
 import {
   diskSupport,
@@ -68,7 +69,11 @@ export async function worldWithFaults(
   ];
   const hasAll = (world: Abilities): boolean =>
     groups.every((kinds) =>
-      kinds.some((kind) => whyNotInjectable(kind, world, plan.cluster.nodes) === undefined),
+      kinds.some(
+        (kind) =>
+          (whyNotWithModule(kind, system) ?? whyNotInjectable(kind, world, plan.cluster.nodes)) ===
+          undefined,
+      ),
     );
   return worlds.find((world) => world !== undefined && hasAll(world))?.name;
 }

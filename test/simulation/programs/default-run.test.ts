@@ -133,6 +133,12 @@ test.each([
   expect(checks.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
 });
 
+test('--without must leave a fault of --nemesis', () => {
+  expect(() => parseRunOptions({ nemesis: 'kill', without: 'kill' })).toThrow('leaves out all');
+  expect(parseRunOptions({ nemesis: 'kill,pause', without: 'kill' }).nemesis).toEqual(['pause']);
+  expect(parseRunOptions({ nemesis: 'none', without: 'kill' }).nemesis).toEqual(['none']);
+});
+
 test('a short limit is a quick look, and the verdict says so', async () => {
   const { verdict, reasons } = (await runOf('none', { timeLimitMs: 5000 })).result;
   expect(verdict).toBe('pass');

@@ -1,6 +1,7 @@
 /** Groups with a leader each, the long partition, and progress after a failover. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { defineSystem, defineWorkload } from '../../../src/harness/index.ts';
 import { toldOf } from '../../support/harness/told.ts';
 import { simulatorOf } from '../../support/programs/test-files.ts';
 
@@ -53,6 +54,32 @@ test.each(['partition-one', 'pause'])(
     );
   },
 );
+
+test.each([
+  ['correct-keys', / 0 violations/],
+  ['one-key-stuck', /^Unavailable: node [23] stopped serving echo of the key led at /],
+])('%s: the answers for one key do not count for another', async (name, sentence) => {
+  expect(toldOf(await resultOf(name, ['pause'], { nodes: 3, concurrency: 3 }))).toMatch(sentence);
+});
+
+test.each([
+  [3000, 'nothing shows a failover'],
+  ['Never', 'must be a whole number'],
+])('failoverProgressMs %s is refused for a system without roles', (failoverProgressMs, text) => {
+  const system = defineSystem({ module: join(FILE, '../shards.mjs') });
+  const members = { name: 'echo', draw: () => ({ f: 'echo' }), check() {}, failoverProgressMs };
+  expect(() => defineWorkload(system, members)).toThrow(text);
+});
+
+test('a pass says that a scripted fault was too short to judge progress', async () => {
+  const { verdict, reasons } = await resultOf('short-script', [], {
+    nodes: 3,
+    concurrency: 3,
+    isNemesisChosen: false,
+  });
+  expect(verdict).toBe('pass');
+  expect(reasons.join()).toMatch(/pause of node 1 ended while calls to node [23] still failed/);
+});
 
 test.each([
   ['may-wait', 3],

@@ -14,7 +14,12 @@ function workload(name, { BUG = '', ...system } = {}, more = {}) {
   });
 }
 
+const withKeys = { timeoutMs: 1000, draw: (random, id) => ({ f: 'echo', key: random.pick(['local', 'led']), value: id }) };
+
 export const workloads = [
+  workload('correct-keys', {}, withKeys),
+  workload('one-key-stuck', { BUG: 'keeps-old-leader' }, withKeys),
+  workload('short-script', { BUG: 'keeps-old-leader' }, { timeoutMs: 1000, script: [{ fault: 'pause', target: 1, forMs: 10_000 }] }),
   workload('correct'),
   workload('keeps-old-leader', { BUG: 'keeps-old-leader' }),
   workload('may-wait', { BUG: 'keeps-old-leader' }, { failoverProgressMs: 'never' }),

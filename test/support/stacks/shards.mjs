@@ -21,4 +21,5 @@ export function start({ id, host, ports, nodes }) {
 }
 
 export const role = () => ({ role: leader() === self || BUG === 'all-lead' ? 'leader' : 'follower', group: groupOf(self) });
-export const echo = (value) => links.get(leader(BUG === 'keeps-old-leader' ? Infinity : undefined)).call('echo', value);
+export const echo = (value, key) =>
+  key === 'local' ? value : links.get(leader(BUG === 'keeps-old-leader' ? Infinity : undefined)).call('echo', value);
