@@ -45,7 +45,7 @@ export const timelyService = defineChecker(
       ...ofClients.flatMap((wait) =>
         timeline.withoutFaults(wait, ['client']).map((span) => ({ ...wait, ...span })),
       ),
-    ];
+    ].filter((wait) => !hasOutrunLeader(evidence, wait));
     for (const calm of timeline.calms(quorumsOf(evidence).first)) {
       findings.looked++;
       for (const { nodes, text, ...wait } of waits) {
@@ -70,6 +70,21 @@ function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
     from: Math.max(from, until - 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster))),
     until,
   }).some((end) => causeOf(end)?.code === 'zxids-used-up');
+}
+
+/** The leader and then its followers save two epochs, each with up to four flushes. */
+const FLUSHES_OF_START = 16;
+const LINKS_OF_START = 8;
+
+/** True if a leader gave up at `initLimit`, and its start may take longer on the disks and links of the plan. Each try can fail then. */
+function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
+  const { initLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
+  const { diskLatencyMs, networkLatencyMs } = evidence.plan.knobs.simulation;
+  const slowestMs = FLUSHES_OF_START * diskLatencyMs[1] + LINKS_OF_START * networkLatencyMs[1];
+  return (
+    slowestMs > initLimit * tickTimeMs &&
+    roleEndsDuring(evidence, span).some((end) => causeOf(end)?.code === 'no-quorum')
+  );
 }
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */
