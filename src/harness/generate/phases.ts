@@ -219,7 +219,7 @@ class PhaseWriter {
   }
 
   /**
-   * A stop comes just after an acknowledgement, and half of those of one node wait for a change of a file. The silence of one node
+   * A stop comes just after an acknowledgement, and most of those of one node wait for a change of a file. The silence of one node
    * lasts until its lease has expired, if it holds one. Every other reset follows a message of the next handshake.
    */
   #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
@@ -237,15 +237,18 @@ class PhaseWriter {
       return { ...fault, params: { ...fault.params, message } };
     }
     if (kind.manner !== 'stops') return { ...fault, ...ending };
-    const isInWrite =
-      kind.optional?.afterChanges !== undefined &&
-      (isOfOne || nodes === 1) &&
-      this.#kills++ % 2 === 0;
+    const turn =
+      kind.optional?.afterChanges !== undefined && (isOfOne || nodes === 1) ? this.#kills++ : -1;
     const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
     return {
       ...fault,
       when,
-      ...(isInWrite && { params: { ...fault.params, afterChanges: this.#prng.pick(CHANGES) } }),
+      ...(turn % 2 === 0 && {
+        params: { ...fault.params, afterChanges: this.#prng.pick(CHANGES) },
+      }),
+      // The first change is the truncation of a file that is rewritten. A power loss needs the moment of the acknowledgement more.
+      ...(turn % 4 === 1 &&
+        kind.family !== 'disk' && { params: { ...fault.params, afterChanges: 1 } }),
       ...(isOfOne && this.#prng.chance(700) && { target: { pick: 'reporter' } }),
     };
   }
