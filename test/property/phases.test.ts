@@ -75,6 +75,17 @@ test('a default plan has all phases, a long pause, and a long outage at its end'
     expect(at + heal.after).toBeLessThanOrEqual(90_000);
   }));
 
+test('with a service and roles, the long pause takes a node that waits for the lead', () => {
+  const members = { ports: { http: 1 }, program: open, open, role: () => 'leader' };
+  const system = defineSystem({ name: 'a', ...members, uses: { db: redis() } });
+  const targets = ['1', '2', '3', '4'].map(
+    (seed) =>
+      planOf(system, seed).faults.find(({ kind, heal }) => kind === 'pause' && heal.after >= 11_000)
+        .target.pick,
+  );
+  expect(targets).toEqual(Array(4).fill('follower'));
+});
+
 test('the phases of services follow the last kill of a node', () =>
   forAll((system, seed) => {
     const kinds = faultKindsOf(system);

@@ -121,6 +121,7 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
           ...{ timeLimitMs, mix, draw: drawing, prng: stream('phases') },
           kinds: sparingNodes(kinds, system, nodes),
           mayTalk: Object.keys(system.ports).length > 0 || system.module === undefined,
+          hasFollowers: nodes > 1 && system.failover?.hasRoles === true,
           hasSpareServices: system.compose !== undefined,
         })
       : undefined;

@@ -17,8 +17,8 @@ export interface Phase {
   /** Present if it is one fault of this length, in a run of the default length. */
   readonly longMs?: number;
   readonly isOutage?: true;
-  /** Its fault aims at a leader. */
-  readonly isFailover?: true;
+  /** The node that its fault takes, in place of a drawn one. */
+  readonly pick?: 'primary' | 'follower';
   /** Its fault gets no share of the time limit, because it is usually left out. Otherwise the run waits for it. */
   readonly isExtra?: true;
 }
@@ -28,11 +28,18 @@ const PARTITION_MS = 24_000;
 /** It outlasts the usual timeouts of a call, of up to 5 s, and the next request. */
 const LATE_MS = 6500;
 
-/** Returns the phases by their importance. A short run has only the first ones. `mayTalk`: the nodes have ports. */
+export interface Shape {
+  /** False if the nodes have no ports. */
+  readonly mayTalk: boolean;
+  /** True if there are several nodes, and they say which one leads. */
+  readonly hasFollowers: boolean;
+}
+
+/** Returns the phases by their importance. A short run has only the first ones. */
 export function phasesFor(
   kinds: readonly FaultKind[],
   prng: Prng,
-  mayTalk = true,
+  { mayTalk, hasFollowers }: Shape,
 ): readonly Phase[] {
   const ofServices = groupsOf(kinds.filter((kind) => kind.service && hasOwnPhase(kind)));
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
@@ -69,12 +76,16 @@ export function phasesFor(
     { ...long('a long outage', [outage], outageMs), isOutage: true },
     ...inManner('breaks').map((choice) => short([choice], 4)),
     short(pauses, 5, 'pauses that outlast a lease'),
-    long('a long pause', pauses, 11_000),
+    // Leaders lose their leases in failovers. With services, no other fault lasts until a node that waits for the lead has lost its own.
+    {
+      ...long('a long pause', pauses, 11_000),
+      ...(hasFollowers && !isReplicated && { pick: 'follower' }),
+    },
     short([...kills, ...powerLosses, ...powerLosses], 3 * share, 'kills after a write'),
     short(inManner('stops'), 4, 'kills of a service after a write'),
     {
       ...long('a long partition', cuts, PARTITION_MS),
-      ...{ isFailover: true, ...(!isReplicated && { isExtra: true }) },
+      ...{ pick: 'primary', ...(!isReplicated && { isExtra: true }) },
     },
     long('late replies', inManner('delays'), LATE_MS),
     ...inManner('refuses').map((choice) => short([choice], 2)),

@@ -6,7 +6,14 @@
 import type { Prng } from '../../base/prng.ts';
 import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
 import { ACKNOWLEDGED, type PlanFault, type PlanPhase } from '../plan/plan.ts';
-import { type Choice, groupsOf, hasOwnPhase, type Phase, phasesFor } from './phase-table.ts';
+import {
+  type Choice,
+  groupsOf,
+  hasOwnPhase,
+  type Phase,
+  phasesFor,
+  type Shape,
+} from './phase-table.ts';
 
 /** The default time limit. A longer run has several rounds of about this length. */
 export const PHASES_MS = 90_000;
@@ -28,15 +35,13 @@ const MESSAGES = [1, 2, 1, 3, 1, 4];
 /** The share of the time limit that a run may wait, beside it, for leases to expire. */
 const TAKEOVER_SHARE = 0.4;
 
-export interface PhaseOptions {
+export interface PhaseOptions extends Shape {
   readonly kinds: readonly FaultKind[];
   readonly timeLimitMs: number;
   readonly draw: DrawContext;
   readonly prng: Prng;
   /** The nodes may not use some services at all, as in a Compose file. Their faults then share the time of one service. */
   readonly hasSpareServices: boolean;
-  /** False if the nodes have no ports. */
-  readonly mayTalk: boolean;
   /** Draws overlapping faults of these kinds for so long. */
   mix(kinds: readonly FaultKind[], lengthMs: number, round: number): readonly PlanFault[];
 }
@@ -106,7 +111,7 @@ class PhaseWriter {
   addRound(round: number, untilMs: number): void {
     const { kinds } = this.#options;
     const roundMs = untilMs - this.#atMs;
-    const all = phasesFor(kinds, this.#prng, this.#options.mayTalk);
+    const all = phasesFor(kinds, this.#prng, this.#options);
     // Replicas need overlapping faults most, and some kinds run only there.
     const mixWeight =
       (all.some(isOfService) ? 1 : 16) + 2 * kinds.filter((one) => !hasOwnPhase(one)).length;
@@ -181,7 +186,7 @@ class PhaseWriter {
   }
 
   #addLong(phase: Phase, lengthMs: number): void {
-    const { choices, load, isOutage, isFailover, isExtra, longMs = 0 } = phase;
+    const { choices, load, isOutage, pick, isExtra, longMs = 0 } = phase;
     const [choice = []] = choices;
     const leadMs = LEAD_MS + (isOutage ? IDLE_MS : 0);
     const holdMs = isExtra
@@ -197,7 +202,7 @@ class PhaseWriter {
         .map((kind) => ({
           ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
           ...(kind.service && { target: { nodes } }),
-          ...(isFailover && { target: { pick: 'primary' } as const }),
+          ...(pick !== undefined && { target: { pick } }),
           ...(['silences', 'delays'].includes(kind.manner ?? '') && { endsInCall: true }),
         })),
     );
