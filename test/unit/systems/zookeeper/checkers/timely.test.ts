@@ -23,9 +23,12 @@ describe('the rule of progress', () => {
   const idle = { role: 'following', lastLogged: '0x9', lastFlushed: '0x9', lastApplied: '0x9' };
   const fault = (nodes, ...injections) => ({ ...faultOf(2000, 20_000, ...injections), nodes });
   const kill = (node) => ({ action: 'kill', node });
+  const withDisksOf = (ms) => ({
+    knobs: { simulation: { diskLatencyMs: [0, ms], networkLatencyMs: [0, 1] } },
+  });
   const said = (faults, more) =>
     timelyService
-      .check(simulated(cluster, faults, { events: new Map(), isSimulated: true, ...more }))
+      .check(simulated(cluster, faults, { plan: withDisksOf(1), ...more }))
       .flatMap(({ anomalies }) =>
         anomalies.map(({ message }) => message.replace(/ from [^;]*/, '')),
       );
@@ -63,6 +66,24 @@ describe('the rule of progress', () => {
   test('requires nothing without a quorum, or of a server with a fault', () => {
     expect(electing(40, fault([2, 3], kill(2), kill(3)))).toEqual([]);
     expect(electing(40, fault([1], kill(1)))).toEqual([]);
+  });
+
+  test('excuses a leader that gives up at initLimit, if the disks of the plan are too slow for it', () => {
+    const ending = (code, diskMs) => {
+      const ended = { act: 'RoleEnded', args: { role: 'leading', reason: '' }, cause: { code } };
+      const events = Array.from({ length: 40 }, (_, tick) =>
+        [ended, { act: 'ClockTicked' }].map((one) => ({
+          ...one,
+          node: 1,
+          time: (2 + tick) * 5e8,
+          post: idle,
+        })),
+      );
+      return said([], { plan: withDisksOf(diskMs), events: new Map([[1, events.flat()]]) });
+    };
+    expect(ending('no-quorum', 70)).toEqual([]);
+    expect(ending('no-quorum', 50)).toHaveLength(1);
+    expect(ending('quorum-lost', 70)).toHaveLength(1);
   });
 
   test.each([
