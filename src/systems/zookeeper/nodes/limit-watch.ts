@@ -15,7 +15,7 @@ import {
 import { type Thresholds, thresholdsOf } from '../../../server/core/context/thresholds.ts';
 import { intAt } from '../../../wire/jute.ts';
 import { PacketType } from '../../../wire/quorum.ts';
-import { LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
+import { LOG_HEADER_SIZE_BYTES, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
 
 export const LIMIT_EXCEEDED = 'a limit is exceeded';
 
@@ -48,8 +48,8 @@ export class LimitWatch {
   readonly #openSnapshots = new Set<'written' | 'sent'>();
   /** The transactions after this zxid that were applied. The server has counted at least these for its next snapshot. */
   #counted = { after: 0n, count: 0 };
-  /** At least so much is in the newest log. */
-  #logBytes = 0;
+  /** The log that the server has begun last. Its next entry goes to `position`, and `countedBytes` of it count against its limit. */
+  #log = { path: '', position: 0, countedBytes: 0 };
   #effects: ServerEffect[] = [];
 
   constructor(config: ServerConfig) {
@@ -151,16 +151,26 @@ export class LimitWatch {
     const { kind, path } = request;
     const isSnapshot = path.includes('/snapshot.');
     if (kind === 'flush' || kind === 'create') this.#unflushedBytes.delete(path);
-    if (kind === 'rename' && request.to.includes('/log.')) this.#logBytes = 0;
+    if (kind === 'rename' && request.to.includes('/log.'))
+      this.#log = { path: request.to, position: LOG_HEADER_SIZE_BYTES, countedBytes: 0 };
     if (!('bytes' in request)) return;
     const { length } = request.bytes;
     if (path.includes('/aside.')) this.#measure('copyBytes', length, 'bytes were copied at once');
     else if (path.includes('/log.')) {
-      const sizeBytes = length - LOG_SEAL_SIZE_BYTES;
+      const log = this.#log;
+      const offset = kind === 'write-at' ? request.offset : log.position;
+      // A recovery writes the end of a log again, and preallocation writes beyond it. Neither adds an entry.
+      if (path !== log.path || offset !== log.position) return;
+      const sizeBytes = kind === 'write-at' ? length - LOG_SEAL_SIZE_BYTES : length;
       this.#measure('groupBytes', sizeBytes, 'bytes of the log were written for one flush');
-      this.#measure('logSizeLimitBytes', this.#logBytes, 'bytes were in a log when it wrote more');
+      this.#measure(
+        'logSizeLimitBytes',
+        log.countedBytes,
+        'bytes were in a log when it wrote more',
+      );
+      log.position += sizeBytes;
       // A full group may end inside an entry, whose rest has to go into the same file.
-      this.#logBytes = length >= this.#limits.groupBytes ? 0 : this.#logBytes + sizeBytes;
+      log.countedBytes = length >= this.#limits.groupBytes ? 0 : log.countedBytes + sizeBytes;
     } else if (isSnapshot) {
       const unflushedBytes = this.#unflushedBytes.get(path) ?? 0;
       this.#measure(
