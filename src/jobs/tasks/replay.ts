@@ -128,7 +128,8 @@ async function replayInSimulation(
   const reason = isNondeterministic
     ? 'one plan gave two traces with the same sources'
     : `${changes.join(' and ')} changed`;
-  const words = isNondeterministic ? 'NOT the same trace' : 'another trace, as expected';
+  // Scripts look for the words of the releases, so both cases have them.
+  const words = `${isNondeterministic ? '' : 'as expected, '}NOT the same trace`;
   progress.line(`${words}: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
   const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);
   return { ...summary, exitCode, reasons: [...summary.reasons, reason] };

@@ -23,6 +23,8 @@ test.each([
   setFields(join(run, 'result.json'), { traceHash: '0', ...fields });
   const { exitCode, text } = await umpire('replay', run);
   expect(text).toContain(reason);
+  expect(text).toMatch(/NOT the same trace: 0 then, /);
+  expect(text.includes('as expected')).toBe(!isNondeterministic);
   expect(NOTE.test(text)).toBe(reason === 'the sources changed');
   expect(exitCode === ExitCode.nondeterministic).toBe(isNondeterministic);
 });
