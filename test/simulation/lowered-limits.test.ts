@@ -54,6 +54,11 @@ const slowDisk = { simulation: { diskLatencyMs: [120, 130] } };
  */
 const trials = [
   kept({ snapCount: 10, snapSizeLimitBytes: 320, logSizeLimitBytes: 200, txnsPerEpoch: 30 }),
+  // The server appends to the log of the trial above. Into a preallocated log it writes at an offset.
+  {
+    ...kept({ logSizeLimitBytes: 200 }),
+    scenario: brief({ logSizeLimitBytes: 200, preallocationSizeBytes: 1024 }),
+  },
   kept({ groupBytes: 48, peerCreditBytes: 50, electionCreditBytes: 1, clientCreditBytes: 1 }, [
     cutLeader,
   ]),
@@ -220,7 +225,7 @@ test('each setting of a plan has a trial or a reason, and no other has', () => {
       .map(([name]) => name.replace(/^(weight|group)\d+$/, 'weight')),
   );
   const listed = [
-    ...trials.flatMap(({ says }) => Object.keys(says)),
+    ...new Set(trials.flatMap(({ says }) => Object.keys(says))),
     ...Object.values(reasons).flat(),
   ];
   const advice = 'Add a trial in which a checker judges the setting, or a reason why none can.';
