@@ -24,6 +24,15 @@ test.each([
   expect(unusedSourcesSeed(store)).toBe(expected);
 });
 
+test('a job uses up the seed only for jobs with the same planted bugs', () => {
+  const store = scratchFolder();
+  mkdirSync(join(store, 'default/1'), { recursive: true });
+  const job = { ...JSON.parse(result('violation')), plantedBugs: ['a', 'b'] };
+  writeFileSync(join(store, 'default/1/result.json'), JSON.stringify(job));
+  const unused = [[], ['a'], ['b', 'a']].map((zoo) => unusedSourcesSeed(store, zoo));
+  expect(unused).toEqual([seed, seed, undefined]);
+});
+
 test('a store that does not exist has not used the seed', () => {
   expect(unusedSourcesSeed(join(scratchFolder(), 'store'))).toMatch(/^[0-9a-f]{16}$/);
 });

@@ -43,7 +43,7 @@ export async function runAndPrintJob(
 ): Promise<{ readonly exitCode: number; readonly results: readonly RunResult[] }> {
   const drawn = jobRequest(options, asked);
   const mayBeFirst = drawn.isShort === true && options.seed === undefined;
-  const first = mayBeFirst ? unusedSourcesSeed(shell.out) : undefined;
+  const first = mayBeFirst ? unusedSourcesSeed(shell.out, drawn.zoo) : undefined;
   const request = { ...drawn, seed: first ?? drawn.seed };
   const { world, seed, isFromModel } = request;
   await enterWorld(world ?? 'process');
