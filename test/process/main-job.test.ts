@@ -74,7 +74,21 @@ test('the short job has the seed of the sources until that seed has a verdict in
   expect(await seedOf('--job --budget 1ms', 'from the sources')).toBe(own);
   const failing = '--job --zoo ack-before-flush --fail-fast --shrink-budget 0';
   expect(await seedOf(failing, 'from the sources', 1)).toBe(own);
-  expect(await seedOf('--job --budget 1ms', 'new')).not.toBe(own);
+  expect(await seedOf('--job --budget 1ms', 'from the sources')).toBe(own);
+  expect(await seedOf('--job --budget 1ms --zoo ack-before-flush', 'new')).not.toBe(own);
+});
+
+// The patch of this bug moves no line.
+test('a crash of a simulated server names a line of its source', async () => {
+  const options =
+    '--world simulation --workload counter --seed 1 --runs 20 --zoo commit-overtakes --fail-fast --shrink-budget 0';
+  const folder = scratchFolder();
+  await runUmpire(folder, `run ${options}`.split(' '));
+  const runs = join(folder, 'store/latest/runs');
+  const result = readFileSync(join(runs, readdirSync(runs)[0], 'result.json'), 'utf8');
+  const [, line] = /without a gap .*? \(leader\.ts:(\d+)\)/.exec(result) ?? [];
+  const source = readFileSync('src/server/core/zab/leader.ts', 'utf8').split('\n');
+  expect(source[line - 1]).toContain('without a gap');
 });
 
 test('a difference from the model fails the job, and refutes no claim', async () => {

@@ -3,12 +3,14 @@
  * the zoo it comes from a bundle.
  */
 
+import { isMainThread } from 'node:worker_threads';
 import { registryDiscovery } from '../../../workloads/discovery/registry-workload.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { mixed } from '../../../workloads/mixed/workload.ts';
 import { steady } from '../../../workloads/production/steady.ts';
 import { production } from '../../../workloads/production/workload.ts';
 import { tolerance } from '../../../workloads/tolerance/workload.ts';
+import { withOriginalPlaces } from '../../build/source-maps.ts';
 import type { World } from '../../harness/doors/basics.ts';
 import { comparingChecker } from '../../harness/doors/judging.ts';
 import {
@@ -53,4 +55,8 @@ export const engine: CommandEngine = {
     return name === 'process' ? new ProcessWorld(all) : new NamespaceWorld(all);
   },
 };
+// The bundle of a worker is gone after the job. So the stack of a server's crash names the lines of the sources.
+const isInBundle = (file: string): boolean => file === import.meta.url && file.endsWith('.mjs');
+if (!isMainThread)
+  Error.prepareStackTrace = withOriginalPlaces(Error.prepareStackTrace, isInBundle);
 serveCalls(engine);
