@@ -4,6 +4,7 @@
  */
 import { formatTime, violationsIn } from '../../checker/doors/results.ts';
 import type { Certainty, RunResult, Share } from '../interfaces/result.ts';
+import { beginningOf } from '../judge/met-faults.ts';
 import type { Fork } from '../plan/fork.ts';
 
 type Point = Certainty['curve'][number];
@@ -64,7 +65,7 @@ export function describeCertainty(
   faults: RunResult['faults'] = [],
 ): string {
   // A fork does not take back a fault that was requested, so that fault is the cause from its request on.
-  const pending = faults.find(({ requested, applied = 0 }) => requested < time && time < applied);
+  const pending = faults.find((fault) => fault.requested < time && time < beginningOf(fault));
   const fromNs = curve.findLast((point) => point.time < time && isOpen(point))?.time ?? time;
   const { failed = 0, runs = 0 } = curve.find((point) => point.time === time) ?? {};
   return pending === undefined && time - fromNs > FINEST_NS

@@ -28,6 +28,14 @@ test.each([
   expect(known).toHaveLength(forks);
 });
 
+test.each([
+  [4.004e9, '4.004 s'],
+  [4.8e9, '4.001 s'],
+])('a moment inside a fault that is applied at %d agrees with its date', (applied, text) => {
+  const certainty = { time: 4.001e9, curve: [{ time: 4.001e9, failed: 10, runs: 10 }] };
+  expect(describeCertainty(certainty, [{ requested: 4e9, applied }])).toContain(`at ${text}:`);
+});
+
 test.each([0.3e9, 2.5e9, 6.789e9, 10e9])('another moment is found within 10 ms: %d', (momentNs) => {
   const { time } = search((fork) => fork.time >= momentNs).at(-1) as Certainty;
   expect(time).toBeGreaterThanOrEqual(momentNs);
