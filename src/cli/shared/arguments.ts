@@ -77,7 +77,9 @@ export function parseSeed(text: string): string {
   throw new UsageError({
     code: 'bad-seed',
     what: `--seed ${JSON.stringify(text)} is not a seed.`,
-    next: 'Write 1 to 16 hex digits, for example 5eed, or the word random.',
+    next: /^[\da-f-]+@[\da-f]+$/.test(digits)
+      ? `It names one run. Repeat that with ${commandLine('replay', digits)}`
+      : 'Write 1 to 16 hex digits, for example 5eed, or the word random.',
   });
 }
 

@@ -131,7 +131,9 @@ function closingLines(summary: Summary, { isVerbose = false }: SummaryStyle): st
     ...{ report: paths.report, shrunk: paths.shrunk, logs, data: paths.data },
     open: summary.openCommands,
     debug: summary.debugCommand,
-    test: summary.regressionTest ?? paths.regression,
+    test:
+      summary.regressionTest ??
+      (paths.regression && `${paths.regression}  # Copy it to test/regressions.`),
     next: isVerbose ? next : next.slice(0, failures.length > 0 ? 1 : 3),
   };
   return Object.entries(rows).flatMap(([label, values = []]) =>

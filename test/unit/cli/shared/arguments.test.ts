@@ -72,6 +72,11 @@ describe('values of options', () => {
     }
   });
 
+  it('sends the seed of a failed run to replay', () => {
+    const next = expect.stringContaining('replay -- 5eed-00ad@3fa2c1');
+    expect(() => parseSeed('5eed-00ad@3fa2c1')).toThrow(expect.objectContaining({ next }));
+  });
+
   it('draws a new seed for the word random', () => {
     expect(parseSeed('random')).toMatch(/^[0-9a-f]{16}$/);
     expect(parseSeed('random')).not.toBe(parseSeed('random'));
