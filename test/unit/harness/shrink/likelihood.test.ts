@@ -44,10 +44,10 @@ test('reruns that never fail are no evidence for a fault, least of all one after
 });
 
 test('a violation is not certain before the fault that makes it so', () => {
-  const result = resultOf(10, 0, [{ ...kill, applied: 3.25e9 }]);
-  const certainty = { time: 3.23e9, curve: [{ time: 3.23e9, failed: 4, runs: 4 }] };
+  const result = resultOf(10, 0, [{ ...kill, applied: 3.214e9 }]);
+  const certainty = { time: 3.212e9, curve: [{ time: 3.212e9, failed: 4, runs: 4 }] };
   expect(describeLikelihood({ ...result, certainty }).at(-1)).toBe(
-    'the failure became certain at 3.250 s: 4 of 4 reruns from then on fail',
+    'the failure became certain at 3.214 s: 4 of 4 reruns from then on fail',
   );
 });
 
