@@ -12,7 +12,7 @@ import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { explainOutage } from '../facts/outages.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { sessionsOf } from '../facts/sessions.ts';
-import { roleEndsDuring } from '../facts/terms.ts';
+import { roleEndsDuring, rolesIn } from '../facts/terms.ts';
 import { ensembleOf, progressBoundMs } from '../nodes/cluster.ts';
 import { defineChecker } from './define.ts';
 
@@ -51,11 +51,13 @@ export const timelyService = defineChecker(
       for (const { nodes, text, ...wait } of waits) {
         const [from, until] = [Math.max(wait.from, calm.from), Math.min(wait.until, calm.until)];
         if (until - from <= boundNs || nodes.some((node) => calm.touched.has(node))) continue;
+        const allowedNs = boundNs + longestTransferNs(evidence, nodes, { from, until });
+        if (until - from <= allowedNs) continue;
         findings.add({
           kind: 'server-does-not-serve',
           message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
           entries: [],
-          time: from + boundNs,
+          time: from + allowedNs,
           nodes,
         });
       }
@@ -85,6 +87,21 @@ function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
     slowestMs > initLimit * tickTimeMs &&
     roleEndsDuring(evidence, span).some((end) => causeOf(end)?.code === 'no-quorum')
   );
+}
+
+/**
+ * A window that the plan has narrowed lets few bytes pass in each round trip, so a synchronization takes as long as its size demands.
+ * Returns the largest part of the span that one of them took at one of these servers. Further tries get no time of their own.
+ */
+function longestTransferNs(evidence: Evidence, nodes: readonly number[], span: Span): number {
+  if (evidence.plan.knobs.simulation.windowBytes === undefined) return 0;
+  const roles = nodes.flatMap((node) => rolesIn(evidence.events.get(node) ?? []));
+  const parts = roles.map((role) => {
+    const from = role.find(({ act }) => act === 'SyncReceived')?.time ?? Infinity;
+    const until = (role.find(({ act }) => act === 'LearnerActivated') ?? role.at(-1))?.time ?? 0;
+    return Math.min(until, span.until) - Math.max(from, span.from);
+  });
+  return Math.max(0, ...parts);
 }
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */

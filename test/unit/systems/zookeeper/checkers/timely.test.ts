@@ -86,6 +86,28 @@ describe('the rule of progress', () => {
     expect(ending('quorum-lost', 70)).toHaveLength(1);
   });
 
+  test('adds the time of one synchronization, if the plan has narrowed the window', () => {
+    const joining = (windowBytes, actAt) => {
+      const events = Array.from({ length: 40 }, (_, tick) =>
+        [actAt(tick) ?? [], 'ClockTicked'].flat().map((act) => ({
+          ...{ act, args: { role: 'following', reason: '' } },
+          ...{ node: 1, time: (2 + tick) * 5e8, post: idle },
+        })),
+      );
+      const plan = { knobs: { simulation: { ...withDisksOf(1).knobs.simulation, windowBytes } } };
+      return said([], { plan, events: new Map([[1, events.flat()]]) });
+    };
+    const between = (first, last) => (tick) =>
+      ({ [first]: 'SyncReceived', [last]: 'LearnerActivated' })[tick];
+    expect(joining(100, between(2, 30))).toEqual([]);
+    expect(joining(100, between(2, 99))).toEqual([]);
+    expect(joining(undefined, between(2, 30))).toHaveLength(1);
+    expect(joining(100, between(20, 30))).toHaveLength(1);
+    expect(joining(100, (tick) => ({ 0: 'SyncReceived', 7: 'RoleEnded' })[tick % 8])).toHaveLength(
+      1,
+    );
+  });
+
   test.each([
     ['lastFlushed', 'flushed'],
     ['lastApplied', 'committed'],
