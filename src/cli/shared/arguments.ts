@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { nearest } from '../../base/nearest.ts';
 import { commandLine } from '../../build/installation.ts';
+import { parsePrintedSeed } from '../../harness/doors/basics.ts';
 import type { Shard } from '../../jobs/doors/runs.ts';
 import { UsageError } from '../../jobs/doors/summary.ts';
 
@@ -77,7 +78,7 @@ export function parseSeed(text: string): string {
   throw new UsageError({
     code: 'bad-seed',
     what: `--seed ${JSON.stringify(text)} is not a seed.`,
-    next: /^[\da-f-]+@[\da-f]+$/.test(digits)
+    next: parsePrintedSeed(text)
       ? `It names one run. Repeat that with ${commandLine('replay', digits)}`
       : 'Write 1 to 16 hex digits, for example 5eed, or the word random.',
   });
