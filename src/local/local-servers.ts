@@ -20,7 +20,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { hostPort } from '../base/host-port.ts';
 import { HarnessError, parseStored, type StoredFormat } from '../harness/doors/basics.ts';
-import { askSocket, askText } from '../harness/doors/running.ts';
+import { askSocket, askText, processState } from '../harness/doors/running.ts';
 import { EnvironmentError } from '../jobs/doors/summary.ts';
 import { peerListenHost, type ServerConfig } from '../server/core/context/config.ts';
 import { ConfigEntries, settingLine } from '../server/runtime/config/config-entries.ts';
@@ -370,7 +370,8 @@ export async function stopServers(servers: readonly LocalProcess[]): Promise<num
   for (const { pid } of running) process.kill(pid, 'SIGTERM');
   const deadlineMs = performance.now() + STOP_TIMEOUT_MS;
   for (const { server, pid } of running) {
-    while (pidOf(server) !== undefined) {
+    // A process that ends loses its command line first, and its ports last.
+    while (pidOf(server) !== undefined || processState(pid) !== 'dead') {
       if (performance.now() > deadlineMs) {
         throw new EnvironmentError({
           code: 'server-does-not-stop',

@@ -10,15 +10,17 @@ import {
 } from '../../src/cli/commands/server/server-command.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
 import { toText, ZooKeeper } from '../../src/client/index.ts';
+import { processState } from '../../src/harness/world/real/process-state.ts';
 import {
   createServers,
   findServers,
   type LocalServer,
+  pidOf,
   startServers,
   statusOf,
   stopServers,
 } from '../../src/local/local-servers.ts';
-import { findFreePorts, portProblem } from '../../src/server/runtime/net/free-ports.ts';
+import { findFirstPort } from '../../src/server/runtime/net/free-ports.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 
 let bundle: ServerBundle;
@@ -35,14 +37,7 @@ afterEach(async () => {
 });
 
 /** The first port of three servers. `createServers` derives their other ports from it. */
-async function freePort(): Promise<number> {
-  for (;;) {
-    const [port = 0] = await findFreePorts('127.0.0.1', 1);
-    const ports = [0, 100, 200].flatMap((more) => [port + more, port + more + 1, port + more + 2]);
-    const problems = await Promise.all(ports.map((one) => portProblem('127.0.0.1', one)));
-    if (problems.every((problem) => problem === undefined)) return port;
-  }
-}
+const freePort = () => findFirstPort('127.0.0.1', [0, 1, 2, 100, 101, 102, 200, 201, 202]);
 
 test('an ensemble with an observer starts in the background, keeps its data over a restart, and stops', async () => {
   const port = await freePort();
@@ -149,4 +144,22 @@ test('an interrupted start stops what it has started', async () => {
   const started = startServers(servers, bundle.serverFile, AbortSignal.abort());
   await expect(started).rejects.toMatchObject({ name: 'AbortError' });
   expect(await stopServers(servers)).toBe(0);
+});
+
+test('a stop returns only when the kernel has taken the whole process down', async () => {
+  const [server] = createServers(directory, 1, await freePort());
+  const program = join(directory, 'large.cjs');
+  // The kernel frees the memory of a process after its command line has gone, and before its ports.
+  writeFileSync(
+    program,
+    `globalThis.kept = Buffer.alloc(2 ** 30, 1);
+    require('net')
+      .createServer((socket) => socket.once('data', () => socket.end('Mode: standalone\\n')))
+      .listen(${server.config.clientPort}, '127.0.0.1');`,
+  );
+  await startServers([server], program);
+  const pid = pidOf(server);
+  expect(processState(pid)).toBe('running');
+  await stopServers([server]);
+  expect(processState(pid)).toBe('dead');
 });

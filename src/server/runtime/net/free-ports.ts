@@ -22,6 +22,16 @@ export async function findFreePorts(host: string, count: number): Promise<number
   throw new Error(`found no ${count} free ports from ${LOWEST} to ${HIGHEST} on ${host}`);
 }
 
+/** A port of `host` such that nothing listens at any of these distances from it. */
+export async function findFirstPort(host: string, offsets: readonly number[]): Promise<number> {
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const [first = 0] = await findFreePorts(host, 1);
+    const answers = await Promise.all(offsets.map((offset) => isFree(host, first + offset)));
+    if (answers.every(Boolean)) return first;
+  }
+  throw new Error(`found no ${offsets.length} free ports from ${LOWEST} to ${HIGHEST} on ${host}`);
+}
+
 async function isFree(host: string, port: number): Promise<boolean> {
   const problem = await portProblem(host, port);
   if (problem === undefined) return true;
