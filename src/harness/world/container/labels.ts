@@ -3,6 +3,7 @@
  * that owns the run. Any run may remove objects whose owner is dead.
  */
 import { readFileSync } from 'node:fs';
+import { processState } from '../real/process-state.ts';
 
 /** On containers and networks: the run. */
 export const RUN_LABEL = 'umpire.run';
@@ -33,12 +34,13 @@ export function ownerOf(pid: number): string {
   return `${readBootId()}/${pid}/${startTicks(pid) ?? ''}`;
 }
 
-/** A process of an earlier boot is dead; so is one whose pid has another start. */
+/** A process of an earlier boot is dead; so are a zombie and a process whose pid has another start. */
 export function isOwnerAlive(owner: string): boolean {
   const [bootId, pid = '', start] = owner.split('/');
   if (bootId !== readBootId()) return false;
   const ticks = startTicks(Number(pid));
-  if (ticks !== undefined || bootId !== 'unknown') return ticks === start;
+  if (ticks !== undefined || bootId !== 'unknown')
+    return ticks === start && processState(Number(pid)) !== 'dead';
   try {
     process.kill(Number(pid), 0);
     return true;
