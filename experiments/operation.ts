@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { projectRoot } from '../src/build/installation.ts';
 import { type Program, toText, zk } from '../src/client/index.ts';
+import { processState } from '../src/harness/doors/running.ts';
 import type { Host } from '../src/program/program.ts';
-import { findFreePorts } from '../src/server/runtime/net/free-ports.ts';
+import { findFirstPort } from '../src/server/runtime/net/free-ports.ts';
 import { awaited, type Ensemble, type Script } from './ensemble.ts';
 import type { Experiment } from './experiment.ts';
 import type { Observations } from './observations.ts';
@@ -38,6 +39,8 @@ interface Status {
 }
 
 const SERVERS = 3;
+/** `server start` derives the ports for clients, for the quorum and for elections from `--port`. */
+const PORT_OFFSETS = [0, 1, 2, 100, 101, 102, 200, 201, 202];
 
 /** The commands have servers of their own, because those of the experiment belong to the harness. */
 function* startAndStop(ensemble: Ensemble, see: Observations): Script<void> {
@@ -54,7 +57,7 @@ function* startAndStop(ensemble: Ensemble, see: Observations): Script<void> {
     return modes.includes('leader') && followers === count - 1;
   };
   try {
-    const [port = 0] = yield* awaited(findFreePorts('127.0.0.1', 1));
+    const port = yield* awaited(findFirstPort('127.0.0.1', PORT_OFFSETS));
     const options = ['--servers', `${SERVERS}`, '--port', `${port}`];
     yield* umpire('server', 'start', directory, '--json', ...options);
     see.stated('one command starts all servers', yield* serving(SERVERS));
@@ -70,7 +73,8 @@ function* startAndStop(ensemble: Ensemble, see: Observations): Script<void> {
     yield* umpire('server', 'start', second, '--json');
     see.stated('a command starts one server', yield* ensemble.until(() => serving(SERVERS)));
 
-    process.kill(pids[2] ?? 0, 'SIGKILL');
+    // The pid 0 would mean our own process group.
+    if (pids[2]) process.kill(pids[2], 'SIGKILL');
     const isSeen = yield* ensemble.until(function* () {
       return (yield* status(third))[0]?.mode === 'stopped';
     });
@@ -84,12 +88,9 @@ function* startAndStop(ensemble: Ensemble, see: Observations): Script<void> {
   rmSync(directory, { recursive: true });
 }
 
+/** The signal 0 would also reach a zombie, which stays until the init of the machine collects it. */
 function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
+  return processState(pid) !== 'dead';
 }
 
 /** A client of the harness reads what the commands wrote, and writes what they read. */

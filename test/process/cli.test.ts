@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { processState } from '../../src/harness/world/real/process-state.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-cli-test-'));
@@ -38,15 +39,6 @@ function childrenOf(pid: number): number[] {
   const file = `/proc/${pid}/task/${pid}/children`;
   if (!existsSync(file)) return [];
   return readFileSync(file, 'utf8').trim().split(' ').filter(Boolean).map(Number);
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 async function until(condition: () => boolean): Promise<void> {
@@ -120,6 +112,6 @@ describe('command line in processes of its own', () => {
     expect(exitCode).toBe(130);
     const result = JSON.parse(lines.at(-1) as string) as { paths: { report: string } };
     expect(readFileSync(result.paths.report, 'utf8')).toContain('interrupted before its end');
-    await until(() => !servers.some(isAlive));
+    await until(() => processState(...servers) === 'dead');
   });
 });

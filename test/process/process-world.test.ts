@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
+import { processState } from '../../src/harness/world/real/process-state.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { typeScriptArguments } from '../support/cli/programs.ts';
 import { describeRealWorld } from '../support/contract/real-world-suite.ts';
@@ -35,14 +36,5 @@ test('nothing outlives a harness that is killed, not even a stopped server', asy
   const pids = JSON.parse(line) as number[];
   expect(pids).toHaveLength(2);
   harness.kill('SIGKILL');
-  await until('all servers are gone', async () => pids.every((pid) => !isAlive(pid)));
+  await until('all servers are gone', async () => processState(...pids) === 'dead');
 });
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
-}

@@ -54,7 +54,10 @@ test('experiments with programs of their own come to what is expected', async ()
   const { exitCode, output } = await runUmpire(process.cwd(), argv);
   rmSync(folder, { recursive: true, force: true });
   expect(exitCode, output).toBe(0);
-  for (const claim of claimed) expect(output).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
+  for (const claim of claimed) {
+    const lines = output.split('\n').filter((line) => line.startsWith(`${claim} `));
+    expect(output, lines.join('; ')).toMatch(new RegExp(`${claim} +holds +\\d+ obs`));
+  }
 });
 
 test('D2 sends its large requests to real servers too', async () => {
