@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildSite } from '../../src/cli/commands/claims/site.ts';
 import { leads } from '../../src/report/claims/leads.ts';
-import { chromiumPath, explainSkip, launch } from './chromium.ts';
+import { chromiumPath, explainSkip, follow, launch } from './chromium.ts';
 
 explainSkip();
 
@@ -101,12 +101,12 @@ describe.skipIf(chromiumPath === undefined)('the page of claims', () => {
     );
     const scenes = [...new Set(links)];
     expect(scenes.length).toBeGreaterThan(5);
-    await page.click('a.scene >> nth=0');
+    await follow(page, 'a.scene >> nth=0');
     for (const scene of scenes) {
       await page.goto(`${address}/index.html#${scene}`);
       await expect.poll(() => page.locator('body').getAttribute('data-scene')).toBe(scene);
     }
-    await page.click('#claims');
+    await follow(page, '#claims');
     expect(await page.title()).toContain('What people say');
     expect(complaints).toEqual([]);
   });

@@ -75,7 +75,8 @@ export async function until(page: Page, selector: string, pattern: RegExp): Prom
   for (let round = 0; round < 50 && !pattern.test((await text()) ?? ''); round++) {
     await page.evaluate(HALF_A_SECOND);
   }
-  expect(await text()).toMatch(pattern);
+  // The umpire's thread may still be judging what has been played.
+  await expect.poll(text).toMatch(pattern);
 }
 
 /** In every look the page has its width, and its colours differ. Then it looks as before. */

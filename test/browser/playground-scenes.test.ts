@@ -37,12 +37,14 @@ describe.skipIf(chromiumPath === undefined)('the playground', () => {
     await page.selectOption('#nodes', '7');
     await expect.poll(() => page.locator('.server').count()).toBe(7);
 
+    // A step stops the play, so the next match moves by the steps alone.
+    await page.click('#step');
     await page.selectOption('#nodes', '5');
     await page.evaluate(
       `for (let step = 0; step < 620; step++) document.getElementById('step').click()`,
     );
     const clock = page.locator('#clock');
-    await expect.poll(() => clock.textContent()).toMatch(/^70\.\d s$/);
+    await expect.poll(() => clock.textContent()).toBe('70.0 s');
     await page.evaluate(`(() => {
       const cursor = document.getElementById('cursor');
       cursor.value = 10e6;

@@ -17,7 +17,10 @@ explainSkip();
 // Scripts of the page are texts: the tests themselves are compiled without the types of a browser.
 const INK_SCRIPT = `(() => {
   const canvas = document.getElementById('timeline-canvas');
-  const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+  // Chromium warns when one canvas is read a second time, so each look reads a copy.
+  const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d');
+  copy.drawImage(canvas, 0, 0);
+  const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
   let different = 0;
   for (let at = 0; at < data.length; at += 4) {
     if ([0, 1, 2].some((part) => data[at + part] !== data[part])) different++;
@@ -130,7 +133,7 @@ describe.skipIf(chromiumPath === undefined)('report in a browser', () => {
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await page.addInitScript(TEXTS_SCRIPT);
     await page.goto(pathToFileURL(path).href);
-    await page.waitForSelector('html[data-ready]');
+    await expect.poll(() => page.evaluate<number>('window.texts.size')).toBeGreaterThan(0);
     const texts = await page.evaluate<readonly [string, DrawnText][]>('[...window.texts]');
     const [kill, partition] = ['kill', 'partition-datacenters'].map(
       (name) => texts.find(([text]) => text.startsWith(name))?.[1],

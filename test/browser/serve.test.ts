@@ -9,7 +9,7 @@ import { RunDirectory } from '../../src/harness/store/store.ts';
 import { type StoreServer, serveStore } from '../../src/local/serve-store.ts';
 import { writeRunReports } from '../../src/report/index.ts';
 import { sampleRun } from '../unit/report/sample-run.ts';
-import { chromiumPath, explainSkip, launch } from './chromium.ts';
+import { chromiumPath, explainSkip, follow, launch } from './chromium.ts';
 
 explainSkip();
 
@@ -180,16 +180,16 @@ describe.skipIf(chromiumPath === undefined)('the store in a browser', () => {
       expect(await view.evaluate<number>(overflow)).toBeLessThanOrEqual(0);
       await view.fill('input[name=q]', 'bbbb');
       await view.selectOption('select[name=verdict]', 'pass');
-      await view.click('text=Filter');
+      await follow(view, 'text=Filter');
       expect(await view.locator('#count').textContent()).toContain('1 entry of 5');
-      await view.click('text=Clear');
+      await follow(view, 'text=Clear');
       await view.fill('input[name=q]', 'register');
-      await view.click('text=Filter');
+      await follow(view, 'text=Filter');
       await view.check('input[name=run] >> nth=-1');
       await view.check('input[name=run] >> nth=-2');
-      await view.click('text=Compare two runs');
+      await follow(view, 'text=Compare two runs');
       expect(await view.locator('tr.differs').count()).toBeGreaterThan(2);
-      await view.click('text=register-aaaa');
+      await follow(view, 'text=register-aaaa');
       await view.waitForSelector('html[data-ready]');
       expect(await view.locator('.kind b').textContent()).toBe('Violation');
       expect(complaints).toEqual([]);
