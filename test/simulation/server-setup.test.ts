@@ -3,10 +3,11 @@ import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { runSimulated } from '../../src/harness/index.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
-import type { ClusterSpec, Plan, PlanFault } from '../../src/harness/plan/plan.ts';
+import type { ClusterSpec, Plan, PlanFault, SimulationKnobs } from '../../src/harness/plan/plan.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
 import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.ts';
-import { tune, tunedConfig } from '../../src/systems/zookeeper/nodes/tuning.ts';
+import { tunedConfig } from '../../src/systems/zookeeper/nodes/cluster.ts';
+import { tune } from '../../src/systems/zookeeper/nodes/tuning.ts';
 import { workloads } from '../../workloads/index.ts';
 
 const workload = workloads.get('unique-ids') as Workload;
@@ -43,6 +44,26 @@ test('each threshold is lowered in some plans, and keeps its default in others',
     expect(Math.min(...values), name).toBeLessThan(usual);
     expect(Math.max(...values), name).toBe(usual);
   }
+});
+
+test('time limits grow with the settings that slow a plan down', () => {
+  const limitsWith = (slow: Partial<SimulationKnobs>) => {
+    const simulation = { ...base.knobs.simulation, ...slow };
+    const { cluster, knobs, final } = tune({
+      ...base,
+      cluster: { ...base.cluster, tickTimeMs: 200, initLimit: 10, syncLimit: 3 },
+      knobs: { ...base.knobs, sessionTimeoutMs: 800, timeLimitMs: 12_000, simulation },
+    });
+    const { initLimit = 0, syncLimit } = cluster;
+    return { initLimit, syncLimit, sessionMs: knobs.sessionTimeoutMs, finalMs: final.timeoutMs };
+  };
+  expect(limitsWith({})).toEqual({ initLimit: 10, syncLimit: 3, sessionMs: 800, finalMs: 60_000 });
+  expect(200 * limitsWith({ windowBytes: 100 }).initLimit).toBeGreaterThan(12_000);
+  const slow = limitsWith({ diskLatencyMs: [1, 2000] });
+  expect(200 * slow.initLimit).toBeGreaterThan(16 * 2000);
+  expect(slow.syncLimit).toBeGreaterThan(40);
+  expect(slow.sessionMs).toBeGreaterThan(3 * 4 * 2000);
+  expect(slow.finalMs).toBeGreaterThan(60_000);
 });
 
 test('the checkers get the whole log after a purge, and know when they do not', () => {

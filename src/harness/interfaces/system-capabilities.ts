@@ -147,6 +147,8 @@ export interface OwnEvidence {
   examine?(evidence: Evidence, files: ReadonlyMap<number, ServerFiles>): Evidence;
   /** Returns the likely causes for which these nodes do not serve, as the end of a sentence. */
   explainOutage?(events: Evidence['events'], nodes: readonly number[]): string;
+  /** For an outage that lasted until `untilNs`: explains it if a time limit of the plan is too short for a correct system. */
+  tooShortLimit?(evidence: Evidence, untilNs: number): string | undefined;
   /** Counts what a run has shown, by name. The counts of many runs can be added. */
   measure?(
     evidence: Evidence,

@@ -22,7 +22,7 @@ import { readServerDisk, seenThrough } from './facts/disk-evidence.ts';
 import { readsDurableStates } from './facts/durable-state.ts';
 import type { Evidence } from './facts/evidence.ts';
 import { readSetups } from './facts/given-configuration.ts';
-import { explainOutage } from './facts/outages.ts';
+import { explainOutage, tooShortLimit } from './facts/outages.ts';
 import { keptFiles } from './facts/purged-logs.ts';
 import { readReports } from './facts/server-reports.ts';
 import { ZooKeeperJournal } from './facts/session-journal.ts';
@@ -57,6 +57,7 @@ export function serversOf({ system = 'umpire' }: Pick<Plan, 'system'>): SystemNa
 export const zookeeper: AnsweringSystem = {
   ...zookeeperNodes,
   explainOutage,
+  tooShortLimit,
   tune,
   client(options, observed, cluster) {
     const core = zookeeperNodes.client(options, observed, cluster);

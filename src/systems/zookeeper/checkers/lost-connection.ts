@@ -9,6 +9,7 @@ import { causeOfDisconnection } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { callsOn, sessionsOf } from '../facts/sessions.ts';
 import { roleEndsDuring } from '../facts/terms.ts';
+import { slowestWriteMs } from '../nodes/time-limits.ts';
 
 interface Lost extends Connection {
   readonly end: NonNullable<Connection['end']>;
@@ -69,11 +70,6 @@ export function hasOnlyPinged(evidence: Evidence, session: string): boolean {
   return isAnswered && calls.length > 2 && calls.slice(-3).every(({ op }) => op === 'ping');
 }
 
-/** A new log file and its first group take three flushes, and one more may be under way. */
-export const FLUSHES_OF_WRITE = 4;
-/** A write passes at least so many links: to the leader, to a follower, and back. */
-const LINKS_OF_WRITE = 4;
-
 /**
  * A request takes the place of a ping, so it may leave only a third of the session timeout until the client gives up. Returns
  * true if the client did that, and a write may take longer on the disks and links of the plan.
@@ -81,10 +77,8 @@ const LINKS_OF_WRITE = 4;
 export function hasOutrunWrite(evidence: Evidence, session: string, timeNs: number): boolean {
   const lost = lastLost(evidence, session, timeNs);
   if (lost === undefined || causeOfDisconnection(lost.end) !== 'server-silent') return false;
-  const { diskLatencyMs, networkLatencyMs } = evidence.plan.knobs.simulation;
-  const slowestMs = FLUSHES_OF_WRITE * diskLatencyMs[1] + LINKS_OF_WRITE * networkLatencyMs[1];
   const waitsForDisk = lost.open.some(({ op }) => op === 'sync' || isWriteOp(op));
-  return waitsForDisk && slowestMs > lost.timeoutMs / 3;
+  return waitsForDisk && slowestWriteMs(evidence.plan) > lost.timeoutMs / 3;
 }
 
 function lastLost(evidence: Evidence, session: string, timeNs: number): Lost | undefined {

@@ -15,8 +15,8 @@ import { causeOf } from '../facts/causes.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { rolesIn } from '../facts/terms.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
+import { FLUSHES_OF_WRITE } from '../nodes/time-limits.ts';
 import { defineChecker } from './define.ts';
-import { FLUSHES_OF_WRITE } from './lost-connection.ts';
 
 /** The first tick may come at once, and a message or a timer may be under way at the last. */
 const SPARE_TICKS = 3;

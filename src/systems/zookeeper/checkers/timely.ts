@@ -9,11 +9,12 @@ import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
-import { explainOutage } from '../facts/outages.ts';
+import { explainOutage, hasOutrunLeader } from '../facts/outages.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { sessionsOf } from '../facts/sessions.ts';
-import { roleEndsDuring, rolesIn } from '../facts/terms.ts';
+import { roleEndsDuring } from '../facts/terms.ts';
 import { ensembleOf, progressBoundMs } from '../nodes/cluster.ts';
+import { withTimeLimits } from '../nodes/time-limits.ts';
 import { defineChecker } from './define.ts';
 
 /** Work was due at these servers all the time, and none of it was done. */
@@ -34,7 +35,7 @@ export const timelyService = defineChecker(
     good: 'It always made progress',
   },
   (evidence, findings) => {
-    const boundNs = 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster));
+    const boundNs = 1e6 * progressBoundMs(ensembleOf(withTimeLimits(evidence.plan).cluster));
     const { timeline } = factsOf(evidence);
     const ofServers = [...evidence.events.values()].flatMap((own) => [...waitsOfServer(own)]);
     const ofClients = [...waitsOfClients(evidence, boundNs / 2)].filter(
@@ -51,13 +52,11 @@ export const timelyService = defineChecker(
       for (const { nodes, text, ...wait } of waits) {
         const [from, until] = [Math.max(wait.from, calm.from), Math.min(wait.until, calm.until)];
         if (until - from <= boundNs || nodes.some((node) => calm.touched.has(node))) continue;
-        const allowedNs = boundNs + longestTransferNs(evidence, nodes, { from, until });
-        if (until - from <= allowedNs) continue;
         findings.add({
           kind: 'server-does-not-serve',
           message: `${text} from ${formatTime(from)} to ${formatTime(until)}, although a quorum without a fault ran and was connected all the time${explainOutage(evidence.events, nodes, until)}`,
           entries: [],
-          time: from + allowedNs,
+          time: from + boundNs,
           nodes,
         });
       }
@@ -72,36 +71,6 @@ function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
     from: Math.max(from, until - 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster))),
     until,
   }).some((end) => causeOf(end)?.code === 'zxids-used-up');
-}
-
-/** The leader and then its followers save two epochs, each with up to four flushes. */
-const FLUSHES_OF_START = 16;
-const LINKS_OF_START = 8;
-
-/** True if a leader gave up at `initLimit`, and its start may take longer on the disks and links of the plan. Each try can fail then. */
-function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
-  const { initLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
-  const { diskLatencyMs, networkLatencyMs } = evidence.plan.knobs.simulation;
-  const slowestMs = FLUSHES_OF_START * diskLatencyMs[1] + LINKS_OF_START * networkLatencyMs[1];
-  return (
-    slowestMs > initLimit * tickTimeMs &&
-    roleEndsDuring(evidence, span).some((end) => causeOf(end)?.code === 'no-quorum')
-  );
-}
-
-/**
- * A window that the plan has narrowed lets few bytes pass in each round trip, so a synchronization takes as long as its size demands.
- * Returns the largest part of the span that one of them took at one of these servers. Further tries get no time of their own.
- */
-function longestTransferNs(evidence: Evidence, nodes: readonly number[], span: Span): number {
-  if (evidence.plan.knobs.simulation.windowBytes === undefined) return 0;
-  const roles = nodes.flatMap((node) => rolesIn(evidence.events.get(node) ?? []));
-  const parts = roles.map((role) => {
-    const from = role.find(({ act }) => act === 'SyncReceived')?.time ?? Infinity;
-    const until = (role.find(({ act }) => act === 'LearnerActivated') ?? role.at(-1))?.time ?? 0;
-    return Math.min(until, span.until) - Math.max(from, span.from);
-  });
-  return Math.max(0, ...parts);
 }
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */

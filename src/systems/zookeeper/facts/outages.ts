@@ -1,6 +1,11 @@
 /** From the servers' events: the likely causes for which servers do not serve. */
 import { formatTime } from '../../../checker/doors/results.ts';
-import type { TimedEvent } from './evidence.ts';
+import type { Span } from '../../../harness/doors/judging.ts';
+import { ensembleOf } from '../nodes/cluster.ts';
+import { slowestStartMs } from '../nodes/time-limits.ts';
+import { causeOf } from './causes.ts';
+import type { Evidence, TimedEvent } from './evidence.ts';
+import { roleEndsDuring } from './terms.ts';
 
 /** Returns the end of a sentence, or nothing: why each of these servers last ended a role, and the last change of the members. */
 export function explainOutage(
@@ -25,4 +30,23 @@ export function explainOutage(
       `the last change of the members was proposed at ${formatTime(last.time ?? 0)}, with the voters ${last.args.members?.voters.join(', ')}`,
     );
   return causes.map((cause) => `; ${cause}`).join('');
+}
+
+/** True if a leader gave up at `initLimit`, and its start may take longer with the settings of the plan. Each try can fail then. */
+export function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
+  const { initLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
+  return (
+    slowestStartMs(evidence.plan) > initLimit * tickTimeMs &&
+    roleEndsDuring(evidence, span).some((end) => causeOf(end)?.code === 'no-quorum')
+  );
+}
+
+/** For a simulated ensemble that did not serve until `untilNs`. */
+export function tooShortLimit(evidence: Evidence, untilNs: number): string | undefined {
+  const { plan, isSimulated } = evidence;
+  const span = { from: untilNs - 1e6 * plan.final.timeoutMs, until: untilNs };
+  if (isSimulated !== true || !hasOutrunLeader(evidence, span)) return undefined;
+  const { initLimit, tickTimeMs } = ensembleOf(plan.cluster);
+  const needed = Math.ceil(slowestStartMs(plan) / tickTimeMs);
+  return `A leader gave up at initLimit=${initLimit}, but with the disks and links of this plan it may need ${needed} ticks. Raise cluster.initLimit in the plan`;
 }

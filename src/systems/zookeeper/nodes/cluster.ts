@@ -10,8 +10,8 @@ import {
   voterCount,
 } from '../../../harness/doors/basics.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
+import { defaultThresholds } from '../../../server/core/context/thresholds.ts';
 import { parseQuorumGroups } from '../../../server/core/quorum/quorum-groups.ts';
-import { tunedConfig } from './tuning.ts';
 
 /** Keys of `zoo.cfg`. */
 export interface EnsembleSpec extends ClusterSpec {
@@ -262,5 +262,29 @@ export function simulatedConfig(
             maxNeverUsedMs: 5 * containerCheckMs,
           },
         }),
+  };
+}
+
+const sizesAndTimes = [
+  'preallocationSizeBytes',
+  'purgeIntervalMs',
+  'retainedSnapshots',
+  'logSizeLimitBytes',
+  'snapSizeLimitBytes',
+  'slowFlushMs',
+] satisfies (keyof ServerConfig)[];
+
+/** The part of a server's configuration that `tune` draws. */
+export function tunedConfig(cluster: ClusterSpec): Partial<ServerConfig> {
+  const named = (names: readonly string[]): object =>
+    Object.fromEntries(Object.entries(cluster).filter(([name]) => names.includes(name)));
+  return {
+    preallocationSizeBytes: 0,
+    ...named(sizesAndTimes),
+    ...(cluster.hasLogDirectory === 1 ? { dataLogDir: '/data/log' } : {}),
+    isSnapshotCompressed: cluster.isSnapshotCompressed === 1,
+    healsLostData: cluster.healsLostData === 1 || cluster.wipesMajority === 1,
+    createsDatabase: cluster.healsLostData !== 1,
+    thresholds: { ...defaultThresholds, ...named(Object.keys(defaultThresholds)) },
   };
 }

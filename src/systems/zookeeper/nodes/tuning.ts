@@ -4,14 +4,9 @@
  * `ServerConfig`, `Thresholds` or `ClientOptions`.
  */
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import {
-  type ClusterSpec,
-  injects,
-  type Plan,
-  type PlanFault,
-} from '../../../harness/doors/basics.ts';
-import type { ServerConfig } from '../../../server/core/context/config.ts';
-import { defaultThresholds, type Thresholds } from '../../../server/core/context/thresholds.ts';
+import { injects, type Plan, type PlanFault } from '../../../harness/doors/basics.ts';
+import type { Thresholds } from '../../../server/core/context/thresholds.ts';
+import { dataScale, withTimeLimits } from './time-limits.ts';
 
 type Choices<Name extends string = string> = Readonly<Record<Name, readonly number[]>>;
 
@@ -31,7 +26,7 @@ export function tune(plan: Plan): Plan {
     );
   const room = roomOf(plan);
   const busyMs = stream('turns').pick([0.2, 2, 5, 10]);
-  return {
+  return withTimeLimits({
     ...plan,
     cluster: {
       ...draw({ preallocationSizeBytes: [1024, 8192] }, 700),
@@ -45,7 +40,7 @@ export function tune(plan: Plan): Plan {
     },
     knobs: { ...knobs, simulation: { ...knobs.simulation, busyMs } },
     faults: plan.faults.map((fault) => withCleanStop(fault, stream(`stop/${fault.id}`))),
-  };
+  });
 }
 
 export const isDamage = ({ kind }: Pick<PlanFault, 'kind'>): boolean => injects(kind, 'damage');
@@ -55,21 +50,18 @@ function withCleanStop(fault: PlanFault, prng: Prng): PlanFault {
   return isClean ? { ...fault, params: { ...fault.params, graceMs: GRACE_MS } } : fault;
 }
 
-/** Some small values cost events or flushes for each few bytes. A correct server must still keep the timeouts of the plan. */
+/** Some small values cost events or flushes for each few bytes. They are left out where `withTimeLimits` would need very long limits. */
 interface Room {
   readonly hasFastDisks: boolean;
   /** The factor for sizes by which data is cut into steps. */
   readonly scale: number;
 }
 
-function roomOf({ knobs, faults, workloadParams, clients }: Plan): Room {
-  const isSlowed = faults.some(({ kind }) => injects(kind, 'slow-disk'));
-  const isLarge = clients.some(({ ops }) =>
-    ops.some(({ f }) => f === workloadParams.largeRequests),
-  );
+function roomOf(plan: Plan): Room {
+  const isSlowed = plan.faults.some(({ kind }) => injects(kind, 'slow-disk'));
   return {
-    hasFastDisks: !isSlowed && knobs.simulation.diskLatencyMs[1] <= 8,
-    scale: isLarge ? 256 : 1,
+    hasFastDisks: !isSlowed && plan.knobs.simulation.diskLatencyMs[1] <= 8,
+    scale: dataScale(plan),
   };
 }
 
@@ -123,29 +115,5 @@ function thresholdChoices({
     valueChunkBytes: [64, 512],
     highWaterBytes: [1, 300],
     watchBatchCharacters: scale === 1 ? [1, 30] : [],
-  };
-}
-
-const sizesAndTimes = [
-  'preallocationSizeBytes',
-  'purgeIntervalMs',
-  'retainedSnapshots',
-  'logSizeLimitBytes',
-  'snapSizeLimitBytes',
-  'slowFlushMs',
-] satisfies (keyof ServerConfig)[];
-
-/** The part of a server's configuration that `tune` draws. */
-export function tunedConfig(cluster: ClusterSpec): Partial<ServerConfig> {
-  const named = (names: readonly string[]): object =>
-    Object.fromEntries(Object.entries(cluster).filter(([name]) => names.includes(name)));
-  return {
-    preallocationSizeBytes: 0,
-    ...named(sizesAndTimes),
-    ...(cluster.hasLogDirectory === 1 ? { dataLogDir: '/data/log' } : {}),
-    isSnapshotCompressed: cluster.isSnapshotCompressed === 1,
-    healsLostData: cluster.healsLostData === 1 || cluster.wipesMajority === 1,
-    createsDatabase: cluster.healsLostData !== 1,
-    thresholds: { ...defaultThresholds, ...named(Object.keys(defaultThresholds)) },
   };
 }

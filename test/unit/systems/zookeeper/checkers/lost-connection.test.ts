@@ -48,6 +48,7 @@ test.each([
       { type: 'disconnected', leftBecause },
     ].map((record, time) => Object.assign(record, { client: 'a', time }));
     const simulation = { diskLatencyMs: [1, diskMs], networkLatencyMs: [1, 10] };
-    expect(hasOutrunWrite({ plan: { knobs: { simulation } }, sessions }, '0x1', 9)).toBe(isExcused);
+    const plan = { cluster: {}, clients: [], knobs: { simulation } };
+    expect(hasOutrunWrite({ plan, sessions }, '0x1', 9)).toBe(isExcused);
   },
 );

@@ -23,8 +23,13 @@ describe('the rule of progress', () => {
   const idle = { role: 'following', lastLogged: '0x9', lastFlushed: '0x9', lastApplied: '0x9' };
   const fault = (nodes, ...injections) => ({ ...faultOf(2000, 20_000, ...injections), nodes });
   const kill = (node) => ({ action: 'kill', node });
-  const withDisksOf = (ms) => ({
-    knobs: { simulation: { diskLatencyMs: [0, ms], networkLatencyMs: [0, 1] } },
+  const withDisksOf = (ms, windowBytes) => ({
+    clients: [],
+    final: {},
+    knobs: {
+      timeLimitMs: 20_000,
+      simulation: { diskLatencyMs: [0, ms], networkLatencyMs: [0, 1], windowBytes },
+    },
   });
   const said = (faults, more) =>
     timelyService
@@ -86,26 +91,19 @@ describe('the rule of progress', () => {
     expect(ending('quorum-lost', 70)).toHaveLength(1);
   });
 
-  test('adds the time of one synchronization, if the plan has narrowed the window', () => {
-    const joining = (windowBytes, actAt) => {
-      const events = Array.from({ length: 40 }, (_, tick) =>
-        [actAt(tick) ?? [], 'ClockTicked'].flat().map((act) => ({
-          ...{ act, args: { role: 'following', reason: '' } },
-          ...{ node: 1, time: (2 + tick) * 5e8, post: idle },
-        })),
-      );
-      const plan = { knobs: { simulation: { ...withDisksOf(1).knobs.simulation, windowBytes } } };
-      return said([], { plan, events: new Map([[1, events.flat()]]) });
+  test('allows the length of the workload for a synchronization through a narrow window', () => {
+    const waiting = (windowBytes, ticks) => {
+      const events = Array.from({ length: ticks }, (_, tick) => ({
+        act: 'ClockTicked',
+        node: 1,
+        time: (2 + tick) * 5e8,
+        post: idle,
+      }));
+      return said([], { plan: withDisksOf(1, windowBytes), events: new Map([[1, events]]) });
     };
-    const between = (first, last) => (tick) =>
-      ({ [first]: 'SyncReceived', [last]: 'LearnerActivated' })[tick];
-    expect(joining(100, between(2, 30))).toEqual([]);
-    expect(joining(100, between(2, 99))).toEqual([]);
-    expect(joining(undefined, between(2, 30))).toHaveLength(1);
-    expect(joining(100, between(20, 30))).toHaveLength(1);
-    expect(joining(100, (tick) => ({ 0: 'SyncReceived', 7: 'RoleEnded' })[tick % 8])).toHaveLength(
-      1,
-    );
+    expect(waiting(undefined, 40)).toHaveLength(1);
+    expect(waiting(100, 40)).toEqual([]);
+    expect(waiting(100, 60)).toHaveLength(1);
   });
 
   test.each([
