@@ -114,14 +114,14 @@ describe.skipIf(engineMissing !== undefined)(`container world${title}`, () => {
       await docker.createNetwork({ Name: `umpire-${run}`, Labels });
     };
     const [dead, living] = [`test-dead-${process.pid}`, `test-living-${process.pid}`];
-    const { ownerOf } = await import('../../src/harness/world/container/labels.ts');
+    const { ownerOf } = await import('../../src/harness/support/process-owner.ts');
     await network(dead, ownerOf(process.pid));
-    await network(living, ownerOf(process.pid));
+    await network(living, 'another-machine/1/1');
     try {
       // Tests beside this one sweep too. So only this sweep is told that the owner is dead.
       const listed = await docker.listNetworks({ filters: { label: [RUN_LABEL] } });
       for (const { Labels } of listed) {
-        if (Labels?.[RUN_LABEL] === dead) Labels[OWNER_LABEL] = 'an-earlier-boot/1/1';
+        if (Labels?.[RUN_LABEL] === dead) Labels[OWNER_LABEL] = `${ownerOf(process.pid)}0`;
       }
       vi.spyOn(docker, 'listNetworks').mockResolvedValueOnce(listed);
       const swept = await sweep(docker);

@@ -4,6 +4,7 @@ import {
   bringTo,
   processState,
   processTree,
+  psChildren,
   psLetters,
 } from '../../src/harness/world/real/process-state.ts';
 
@@ -37,6 +38,7 @@ test('a signal reaches a process and its descendants', async () => {
   const members = () => processTree(pid);
   while (members().length < 3) await new Promise((wake) => setTimeout(wake, 10));
   const all = members();
+  expect(psChildren()(pid).toSorted()).toEqual(all.slice(1).toSorted());
   expect(await bringTo('paused', members)).toBe(true);
   expect(all.map((each) => processState(each))).toEqual(['paused', 'paused', 'paused']);
   expect(await bringTo('dead', members)).toBe(true);

@@ -19,7 +19,8 @@ export {
   readPlanFile,
   readShownPlan,
 } from '../store/plan-file.ts';
-export { identityOf, isOwnPlan, ORIGIN_FILE, outsideOf } from '../store/plan-origin.ts';
+export { isOwnPlan, outsideOf } from '../store/plan-origin.ts';
+export { isInUse } from '../store/run-in-use.ts';
 export { JOB_SHAPE, RUN_LINE, RUN_RESULT } from '../store/run-lines.ts';
 export {
   createDatedDirectory,

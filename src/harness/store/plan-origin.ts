@@ -1,7 +1,9 @@
 /** A plan may name commands, programs and files. This module says whether it does, and whether it is the user's own. */
-import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { createHmac, randomBytes } from 'node:crypto';
+import { readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Plan } from '../plan/plan.ts';
+import { keptFile } from '../support/kept-files.ts';
 
 /** Marks the directory in which Umpire stored such a plan. */
 export const ORIGIN_FILE = 'origin.txt';
@@ -16,29 +18,31 @@ export function reachesOutside(plan: Plan): boolean {
   return Object.values(outsideOf(plan)).some((part) => part !== undefined);
 }
 
-/** A copy of a directory has another identity, which its sender cannot know. */
-export function identityOf(directory: string): string {
-  const { ino, birthtimeNs } = statSync(directory, { bigint: true });
-  return `${ino} ${birthtimeNs}\n`;
+/**
+ * Signs a file and its directory with a secret of this user. A copy of the directory has another inode, so the signature does not
+ * hold for a copy, in which other files could lie beside the plan. Undefined if the user has no private folder for the secret.
+ */
+export function originOf(file: string): string | undefined {
+  const { ino, birthtimeNs } = statSync(dirname(file), { bigint: true });
+  const key = secretKey();
+  if (key === undefined) return undefined;
+  const signature = createHmac('sha256', key).update(`${ino} ${birthtimeNs}\n`);
+  return `${signature.update(readFileSync(file)).digest('hex')}\n`;
 }
 
-/** True for the plan of a run in `store`, and for one that is still where this user's Umpire stored it. */
-export function isOwnPlan(planFile: string, store: string): boolean {
-  const directory = dirname(realpathSync(planFile));
-  return isRunIn(store, directory) || isOriginal(directory);
+function secretKey(): Buffer | undefined {
+  const make = (path: string): void => writeFileSync(path, randomBytes(32), { mode: 0o600 });
+  try {
+    return readFileSync(keptFile('origin-key', [], make));
+  } catch {
+    return undefined;
+  }
 }
 
-function isRunIn(store: string, directory: string): boolean {
-  if (statSync(store, { throwIfNoEntry: false }) === undefined) return false;
-  // `relative` would not do: for another drive of Windows it gives a path without `..`.
-  const inside = join(realpathSync(store), sep);
-  const [, time = ''] = directory.slice(inside.length).split(sep);
-  return directory.startsWith(inside) && /^\d{4}-\d\d-\d\dT/.test(time);
-}
-
-function isOriginal(directory: string): boolean {
-  const file = join(directory, ORIGIN_FILE);
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (stats?.isFile() !== true || stats.uid !== (process.getuid?.() ?? stats.uid)) return false;
-  return readFileSync(file, 'utf8') === identityOf(directory);
+/** True if the file is unchanged, and still in the directory where this user's Umpire stored it. */
+export function isOwnPlan(planFile: string): boolean {
+  const file = realpathSync(planFile);
+  const mark = join(dirname(file), ORIGIN_FILE);
+  if (statSync(mark, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  return readFileSync(mark, 'utf8') === originOf(file);
 }

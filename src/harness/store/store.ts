@@ -19,7 +19,8 @@ import { parseStored, parseStoredLines, type StoredFormat } from '../support/sto
 import { readArchived } from './evidence-archive.ts';
 import { followLatest, pointLatest } from './latest-run.ts';
 import { formatPlan, readPlan } from './plan-file.ts';
-import { identityOf, ORIGIN_FILE, reachesOutside } from './plan-origin.ts';
+import { ORIGIN_FILE, originOf, reachesOutside } from './plan-origin.ts';
+import { markInUse } from './run-in-use.ts';
 import { formatHistory, parseExactLines, parseHistory } from './stored-history.ts';
 
 export class RunDirectory {
@@ -48,8 +49,14 @@ export class RunDirectory {
   /** `version`: of the code that runs the plan. */
   writePlan(plan: Plan, version: string | null = umpireVersion()): string {
     const file = this.write('plan.json', formatPlan(plan, version));
-    if (reachesOutside(plan)) this.write(ORIGIN_FILE, identityOf(this.path));
+    if (reachesOutside(plan)) this.sign('plan.json');
     return file;
+  }
+
+  /** Marks a file that names commands or code as this user's own. A directory has one such file. */
+  sign(name: string): void {
+    const origin = originOf(this.file(name));
+    if (origin !== undefined) this.write(ORIGIN_FILE, origin);
   }
 
   writeEvidence(evidence: Pick<Evidence, 'history' | 'events'>): void {
@@ -138,6 +145,7 @@ export function createRunDirectory(root: string, name: string, startedMs: number
   // Hash the code now, because it may be edited during a long job.
   umpireVersion();
   const directory = createDatedDirectory(root, name, startedMs);
+  guarded(root, () => markInUse(directory.path));
   guarded(root, () => pointLatest(resolve(root), directory.path));
   return directory;
 }

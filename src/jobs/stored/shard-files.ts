@@ -13,9 +13,7 @@ import {
 } from '../../harness/doors/basics.ts';
 import {
   followLatest,
-  identityOf,
   JOB_SHAPE,
-  ORIGIN_FILE,
   outsideOf,
   RUN_LINE,
   type RunDirectory,
@@ -52,12 +50,12 @@ export function writeShard(
   runs: readonly PortfolioRun[],
 ): void {
   directory.write(RUNS, runs.map((run) => `${toJson(run)}\n`).join(''));
-  directory.write(ORIGIN_FILE, identityOf(directory.path));
-  // The last file: a directory that has it is complete.
+  // A directory that has this file is complete.
   directory.write(
     ABOUT,
     `${toJson({ v: FORMAT.version, umpireVersion: umpireVersion(), ...about }, 1)}\n`,
   );
+  directory.sign(ABOUT);
 }
 
 /** The shards in these directories and below them. Links are not followed, so that `latest` does not count twice. */
@@ -102,7 +100,7 @@ export function keptRunsOf({ path, runs }: StoredShard, job: Plan, traits?: Trai
   return readdirSync(folder).flatMap((name) => {
     const { plan, result, recording } = withSessions(loadRun(join(folder, name)), traits);
     const index = indexOf.get(result.planHash);
-    // The merged run would lie in the user's own store, where a plan runs without consent.
+    // The merged run would be signed as the user's own, so its plan would run without consent.
     const own = job.workloadParams.bin === undefined ? plan : withProgramOf(job, plan);
     if (toJson(outsideOf(own)) !== toJson(outsideOf(job))) {
       throw new HarnessError(

@@ -1,8 +1,9 @@
 /** A harness that is about to be killed: two servers in containers, one of them paused; prints its run. */
 
+import { ownerOf } from '../../../src/harness/support/process-owner.ts';
 import { ContainerWorld } from '../../../src/harness/world/container/container-world.ts';
 import { findEngine } from '../../../src/harness/world/container/docker.ts';
-import { OWNER_LABEL, ownerOf, RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
+import { OWNER_LABEL, RUN_LABEL } from '../../../src/harness/world/container/labels.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 import { openSandbox } from './sandbox.ts';
 

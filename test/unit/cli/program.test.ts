@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { runProgram } from '../../../src/cli/program.ts';
 import { HarnessError } from '../../../src/harness/support/harness-error.ts';
+import { ownerOf } from '../../../src/harness/support/process-owner.ts';
 import { CommandError } from '../../../src/jobs/summary/errors.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-program-'));
@@ -159,15 +160,22 @@ describe('command line', () => {
     // No engine answers there: what is in this host's is no test's to remove.
     vi.stubEnv('DOCKER_HOST', `unix://${join(folder, 'no-engine.sock')}`);
     const store = join(folder, 'store');
-    for (const [path, file] of [
-      ['a/2026-01-01T000000.000', 'plan.json'],
-      ['a/2026-01-02T000000.000', 'result.json'],
-      ['a/2026-01-03T000000.000', 'notes.txt'],
-      ['b/mine', 'plan.json'],
+    const run = '{ "workload": "lock", "verdict": "pass" }';
+    for (const [path, file, text] of [
+      ['a/2026-01-01T000000.000', 'plan.json', run],
+      ['a/2026-01-02T000000.000', 'result.json', run],
+      ['a/2026-01-03T000000.000', 'notes.txt', run],
+      ['b/mine', 'plan.json', run],
+      ['exports/2025-01-01T000000.000', 'result.json', '{ "rows": 3 }'],
+      ['annotated/2025-01-01T000000.000', 'plan.json', run],
+      ['annotated/2025-01-01T000000.000/events', 'notes.txt', ''],
+      ['running/2025-01-01T000000.000', 'plan.json', run],
+      ['running/2025-01-01T000000.000', '.in-use', ownerOf(process.ppid)],
     ] as const) {
       mkdirSync(join(store, path), { recursive: true });
-      writeFileSync(join(store, path, file), '{}');
+      writeFileSync(join(store, path, file), text);
     }
+    mkdirSync(join(store, 'uploads'));
     const dry = await printed('clean', '--out', store, '--json', '--quiet', '--dry-run');
     const { removed } = JSON.parse(dry.text) as { removed: string[] };
     expect(removed).toHaveLength(2);
@@ -175,6 +183,7 @@ describe('command line', () => {
     expect(JSON.parse(kept.text)).toEqual({
       removed: [join(store, 'a/2026-01-01T000000.000')],
     });
+    expect(existsSync(join(store, 'uploads'))).toBe(true);
     vi.unstubAllEnvs();
   });
 });

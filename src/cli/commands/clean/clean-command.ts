@@ -1,13 +1,14 @@
 /** `umpire clean`. */
 
-import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { formatCount } from '../../../base/counted.ts';
 import { findEngine, removeImages, sweep } from '../../../harness/doors/containers.ts';
-import { removeDanglingLatest } from '../../../harness/doors/store.ts';
+import { followLatest, isInUse, removeDanglingLatest } from '../../../harness/doors/store.ts';
 import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
+import { foreignFileIn, isRun } from './own-files.ts';
 
 export interface CleanOptions {
   readonly keep?: string;
@@ -15,35 +16,55 @@ export interface CleanOptions {
 }
 
 /**
- * Removes run directories. Directories with neither a plan nor a result stay. If a Docker engine answers, this
+ * Removes the directories of finished runs, unless they have a file of the user. If a Docker engine answers, this
  * also removes what dead runs left there, and unused images.
  */
 export async function cleanCommand(options: CleanOptions, shell: Shell): Promise<number> {
   const keep = options.keep === undefined ? 0 : parseCount(options.keep, '--keep', 0, 100_000);
+  const isDry = options.dryRun === true;
   const root = resolve(shell.options.out);
   const runs = runsBelow(root).sort((a, b) => (a.name < b.name ? 1 : -1));
-  const removed = runs.slice(keep);
-  for (const { path } of removed) {
-    shell.print(`${options.dryRun === true ? 'would remove' : 'removed'} ${shownPath(path)}`);
-    if (options.dryRun !== true) rmSync(path, { recursive: true, force: true });
+  const removed: string[] = [];
+  for (const { path } of runs.slice(keep)) {
+    const why = whyKept(path);
+    if (why !== undefined) {
+      shell.print(`kept ${shownPath(path)}: ${why}`);
+      continue;
+    }
+    shell.print(`${isDry ? 'would remove' : 'removed'} ${shownPath(path)}`);
+    if (!isDry) removeRun(root, path);
+    removed.push(shownPath(path));
   }
-  if (options.dryRun !== true) removeEmpty(root);
   shell.print(
-    `${formatCount(removed.length)} of ${formatCount(runs.length)} runs ${options.dryRun === true ? 'would go' : 'are gone'}.`,
+    `${formatCount(removed.length)} of ${formatCount(runs.length)} runs ${isDry ? 'would go' : 'are gone'}.`,
   );
-  const inEngine = await cleanEngine(options.dryRun === true);
-  for (const name of inEngine) {
-    shell.print(`${options.dryRun === true ? 'would remove' : 'removed'} ${name}`);
-  }
-  shell.printJson({ removed: [...removed.map(({ path }) => shownPath(path)), ...inEngine] });
+  const isBusy = runs.some(({ path }) => isInUse(path));
+  const inEngine = await cleanEngine(isDry, isBusy);
+  for (const name of inEngine) shell.print(`${isDry ? 'would remove' : 'removed'} ${name}`);
+  shell.printJson({ removed: [...removed, ...inEngine] });
   return 0;
 }
 
-async function cleanEngine(isDry: boolean): Promise<string[]> {
+function whyKept(run: string): string | undefined {
+  if (isInUse(run)) return 'it is still running';
+  const foreign = foreignFileIn(run);
+  return foreign && `Umpire did not write ${shownPath(foreign)}`;
+}
+
+function removeRun(root: string, run: string): void {
+  const latest = followLatest(join(root, 'latest'));
+  const isLatest = existsSync(latest) && realpathSync(latest) === realpathSync(run);
+  rmSync(run, { recursive: true, force: true });
+  if (readdirSync(dirname(run)).length === 0) rmdirSync(dirname(run));
+  if (isLatest) removeDanglingLatest(root);
+}
+
+/** `isBusy`: a job is in progress, and may need the images for its next run. */
+async function cleanEngine(isDry: boolean, isBusy: boolean): Promise<string[]> {
   const engine = await findEngine();
   if (typeof engine === 'string') return [];
   const { containers, networks } = await sweep(engine.docker, { isDry });
-  const images = await removeImages(engine.docker, { isDry });
+  const images = isBusy ? [] : await removeImages(engine.docker, { isDry });
   return [
     ...containers.map((name) => `container ${name}`),
     ...networks.map((name) => `network ${name}`),
@@ -67,11 +88,7 @@ function runsBelow(root: string): StoredDirectory[] {
     });
   }
   return foldersIn(root).flatMap((parent) =>
-    foldersIn(parent.path).filter(
-      ({ path, name }) =>
-        /^\d{4}-\d\d-\d\dT/.test(name) &&
-        (existsSync(join(path, 'plan.json')) || existsSync(join(path, 'result.json'))),
-    ),
+    foldersIn(parent.path).filter(({ path, name }) => isRun(path, name)),
   );
 }
 
@@ -80,12 +97,4 @@ function foldersIn(path: string): StoredDirectory[] {
   return readdirSync(path, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => ({ path: join(path, name), name }));
-}
-
-function removeEmpty(root: string): void {
-  if (!existsSync(root)) return;
-  for (const { path } of foldersIn(root)) {
-    if (readdirSync(path).length === 0) rmSync(path, { recursive: true });
-  }
-  removeDanglingLatest(root);
 }

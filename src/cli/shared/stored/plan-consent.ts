@@ -30,10 +30,10 @@ export async function requireConsent(
       : [`load the code in ${quoted(resolve(locateSystemFile(plan.file, path)))}`]),
     ...(use === 'run' ? effectsOfRun(plan) : []),
   ];
-  if (effects.length === 0 || isOwnPlan(locateRun(path).plan, shell.options.out)) return;
+  if (effects.length === 0 || isOwnPlan(locateRun(path).plan)) return;
   const hash = planHash(plan);
   if (process.env[CONSENTED] === hash) return;
-  const heading = `${quoted(path)} is not a run of your store. Its plan makes Umpire`;
+  const heading = `${quoted(path)} is a copy, or has changed since your Umpire stored it. Its plan makes Umpire`;
   await ask([heading, ...effects], 'The plan', options, shell);
   process.env[CONSENTED] = hash;
 }
@@ -45,7 +45,7 @@ export async function requireConsentToLoad(
   options: ConsentOptions,
   shell: Shell,
 ): Promise<void> {
-  if (files.some((file) => isOwnPlan(file, shell.out))) return;
+  if (files.some((file) => isOwnPlan(file))) return;
   const heading = 'These shards were not run here. To merge them, Umpire has to';
   await ask([heading, `load the code in ${quoted(resolve(module))}`], 'The merge', options, shell);
 }

@@ -14,6 +14,7 @@ import type { NodeAddress } from '../../interfaces/node-address.ts';
 import type { Support } from '../../interfaces/primitives.ts';
 import type { System } from '../../interfaces/system.ts';
 import { allEnded } from '../../support/all-ended.ts';
+import { ownerOf } from '../../support/process-owner.ts';
 import { NodeStarts } from '../shared/node-starts.ts';
 import { type Examination, HEARING_PORT } from './agent-protocol.ts';
 import { Capture } from './capture.ts';
@@ -28,8 +29,8 @@ import {
   type LaunchRequest,
 } from './container-world.ts';
 import { type Engine, removeRun, sweep } from './docker.ts';
-import { examineCut, examinePublishedPort } from './examine-network.ts';
-import { OWNER_LABEL, ownerOf, RUN_LABEL } from './labels.ts';
+import { examineCut, examinePublishedPort, hasRoute } from './examine-network.ts';
+import { OWNER_LABEL, RUN_LABEL } from './labels.ts';
 import {
   copyPaths,
   findMountAccess,
@@ -40,7 +41,6 @@ import {
 } from './mounts.ts';
 import { RunWatchdog } from './run-watchdog.ts';
 import { ServerContainer, type ServerImage } from './server-container.ts';
-import { hasRoute } from './user-image.ts';
 
 export interface DockerHostOptions {
   readonly system: System;
@@ -230,7 +230,7 @@ class Run {
     const agents = new Map(started.map((agent, index) => [index + 1, agent]));
     const { gateway } = started[0] as ContainerAgent;
     // Clients dial the nodes by the addresses that their peers use, because many systems hand these out.
-    const isForwarded = isOfUser && !hasRoute(gateway);
+    const isForwarded = isOfUser && !(await hasRoute(started));
     if (isForwarded && (compose ?? morePorts) === undefined) {
       throw new Error(
         'this host has no route to the containers, as with a rootless engine or one in a virtual machine: run the test on Linux with an engine of root, or use a Compose file',

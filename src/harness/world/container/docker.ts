@@ -4,10 +4,11 @@ import type Docker from 'dockerode';
 import type { ImageInfo } from 'dockerode';
 import { messageOf } from '../../../base/thrown.ts';
 import { whyNotUsable } from '../../../build/optional-packages.ts';
+import { ownerState } from '../../support/process-owner.ts';
 import { whyNotOnPlatform } from '../shared/platform.ts';
 import { addressOf, type EnginePlace, enginePlaces, hostOf } from './engine-address.ts';
 import { limitRequests } from './engine-timeouts.ts';
-import { IMAGE_LABEL, isOwnerAlive, OWNER_LABEL, RUN_LABEL } from './labels.ts';
+import { IMAGE_LABEL, OWNER_LABEL, RUN_LABEL } from './labels.ts';
 
 export interface Engine {
   readonly docker: Docker;
@@ -123,10 +124,20 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
   await removeWhere(docker, (labels) => labels[RUN_LABEL] === run, false);
 }
 
-/** Removes the containers and networks of runs whose harness is dead. With `isDry` only lists them. */
-export function sweep(docker: Docker, options = { isDry: false }): Promise<Leftovers> {
-  const isLeft = (labels: Labels): boolean => !isOwnerAlive(labels[OWNER_LABEL] ?? '');
-  return removeWhere(docker, isLeft, options.isDry);
+/**
+ * Removes the containers and networks of runs whose harness is dead. With `isDry` only lists them. A harness on another machine or in
+ * another pid namespace cannot be seen, but its agents exit with it.
+ */
+export async function sweep(docker: Docker, options = { isDry: false }): Promise<Leftovers> {
+  const containers = await docker.listContainers({ all: true, filters: { label: [RUN_LABEL] } });
+  const agents = containers.filter(({ Names }) => Names[0]?.endsWith('-agent'));
+  const isLeft = (labels: Labels): boolean => {
+    const state = ownerState(labels[OWNER_LABEL] ?? '');
+    if (state !== 'unknown') return state === 'dead';
+    const own = agents.filter(({ Labels }) => Labels[RUN_LABEL] === labels[RUN_LABEL]);
+    return own.length > 0 && own.every(({ State }) => State === 'exited');
+  };
+  return await removeWhere(docker, isLeft, options.isDry);
 }
 
 function listImages(docker: Docker, label: string): Promise<ImageInfo[]> {
@@ -165,5 +176,6 @@ export async function removeImages(
  */
 function namesOf({ Id, RepoTags }: ImageInfo): readonly string[] {
   const tags = (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
-  return tags.length > 0 ? tags : [Id];
+  // A user's image inherits the label if it is built on one of ours.
+  return tags.length > 0 ? tags.filter((tag) => /^(localhost\/)?umpire-\w+:/.test(tag)) : [Id];
 }

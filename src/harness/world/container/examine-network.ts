@@ -1,4 +1,7 @@
 /** Tries out, with two agents, what a run needs from the network of an engine. */
+import { randomUUID } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../base/thrown.ts';
 import { askText } from '../real/probes.ts';
@@ -7,6 +10,7 @@ import type { ContainerAgent } from './container-agent.ts';
 import { engineTimeoutMs } from './engine-timeouts.ts';
 
 const LOOKS = 20;
+const DATAGRAM_MS = 20;
 
 /** An engine in a virtual machine forwards a new port only after a while. Waits a sixth of the engine's time limit. */
 async function becomesTrue(look: () => Promise<boolean>): Promise<boolean> {
@@ -23,6 +27,27 @@ async function becomesTrue(look: () => Promise<boolean>): Promise<boolean> {
 export async function examinePublishedPort({ port }: ContainerAgent): Promise<void> {
   if (await becomesTrue(async () => (await askText('127.0.0.1', port, '')) === GREETING)) return;
   throw new Error(`the published port of a container does not answer at 127.0.0.1:${port}`);
+}
+
+/**
+ * True if the addresses of these containers lead to them from this host. They do not with a rootless engine, or one in a virtual
+ * machine. A second engine may have the same addresses, so each agent has to report a random word that was sent to its address.
+ */
+export async function hasRoute(agents: readonly ContainerAgent[]): Promise<boolean> {
+  const own = Object.values(networkInterfaces()).flat();
+  if (!own.some((one) => one?.address === agents[0]?.gateway)) return false;
+  const word = randomUUID();
+  const socket = createSocket('udp4');
+  try {
+    return await becomesTrue(async () => {
+      // A datagram that cannot be sent is not heard either.
+      for (const { address } of agents) socket.send(word, HEARING_PORT, address, () => {});
+      await sleep(DATAGRAM_MS);
+      return agents.every((agent) => agent.hasHeard(word));
+    });
+  } finally {
+    socket.close();
+  }
 }
 
 /** Cuts a link and joins it again. Returns why that fails. Throws if the link does not work at all. */

@@ -1,6 +1,5 @@
 /** What an image of the user needs beyond our own. It may have no shell, any user, and any protocol. */
 import { readFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../support/harness-error.ts';
 import type { ProcessState } from '../real/real-server.ts';
@@ -22,13 +21,6 @@ export async function requireImage(
       'Umpire does not pull the images of a test.',
     );
   }
-}
-
-/** True if this host is on the network of the containers. It is not with a rootless engine, or one in a virtual machine. */
-export function hasRoute(gateway: string): boolean {
-  return Object.values(networkInterfaces())
-    .flat()
-    .some((own) => own?.address === gateway);
 }
 
 /** The engine's answer, unless the kernel contradicts it. */

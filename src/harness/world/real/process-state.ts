@@ -96,12 +96,25 @@ function orNone<T>(list: () => T[]): T[] {
   }
 }
 
-/** A process and all that descend from it. Without /proc only itself. */
+/** A process and all that descend from it, also those that have left its process group. */
 export function processTree(root: number): number[] {
-  const children = threadsOf(root).flatMap((thread) =>
-    (readFile(`${thread}/children`) ?? '').split(' ').filter((pid) => pid !== ''),
-  );
-  return [root, ...children.flatMap((pid) => processTree(Number(pid)))];
+  const hasLists = existsSync(`/proc/${process.pid}/task/${process.pid}/children`);
+  const childrenOf = hasLists ? listedChildren : psChildren();
+  const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
+  return treeOf(root);
+}
+
+function listedChildren(pid: number): number[] {
+  const lists = threadsOf(pid).map((thread) => readFile(`${thread}/children`) ?? '');
+  return (lists.join(' ').match(/\d+/g) ?? []).map(Number);
+}
+
+/** For macOS, and for kernels whose /proc does not list children. */
+export function psChildren(): (pid: number) => number[] {
+  const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'latin1' });
+  const rows = [...(stdout ?? '').matchAll(/(\d+) +(\d+)/g)];
+  return (pid) =>
+    rows.flatMap(([, child, parent]) => (Number(parent) === pid ? Number(child) : []));
 }
 
 /** The state letter of each thread, from Linux's /proc. */

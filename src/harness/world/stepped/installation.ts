@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
 import type { SteppedProgram } from '../../interfaces/service-program.ts';
 import { lastWordOf } from '../../output/last-words.ts';
-import { keptFile } from './kept-files.ts';
+import { keptFile } from '../../support/kept-files.ts';
 import { filesBelow } from './server-disk.ts';
 import { describeFailure, NOWHERE, Stepper } from './stepper.ts';
 

@@ -120,10 +120,9 @@ static int openUndo(int fd, struct stat *file) {
   if (log < 0) refuse("has no memory or descriptor left for its disk");
   return log;
 }
-static void closeUndo(int log, struct undo entry, void *bytes) {
+static void addUndo(int log, struct undo entry, void *bytes) {
   struct iovec parts[] = { { &entry, sizeof entry }, { bytes, bytes ? entry.size : 0 } };
   if (writev(log, parts, 2) < (ssize_t)(parts[0].iov_len + parts[1].iov_len)) refuse("has no memory left for its disk");
-  close(log);
 }
 
 /* Other processes run while one waits for its flush. */
@@ -133,11 +132,23 @@ int fsync(int fd) {
   if (log < 0) return 0;
   if (fstat(log, &changes) == 0 && changes.st_size > (off_t)sizeof(struct undo)) sleepFor(drawMagnitude(125, 5));
   if (fstat(fd, &file) != 0 || ftruncate(log, 0) != 0) refuse("cannot flush a file");
-  closeUndo(log, (struct undo){ file.st_size, -1 }, NULL);
+  addUndo(log, (struct undo){ file.st_size, -1 }, NULL);
+  close(log);
   return 0;
 }
 int fdatasync(int fd) { return fsync(fd); }
 int syncfs(UNUSED int fd) { refuse("flushes its whole file system"); }
+
+/* Logs the bytes that a write is about to replace, as far as the file has any. */
+static void keepReplaced(int log, int fd, off_t from, off_t end) {
+  static char old[1 << 20];
+  ssize_t size;
+  do {
+    size = pread(fd, old, end - from < (off_t)sizeof old ? (size_t)(end - from) : sizeof old, from);
+    addUndo(log, (struct undo){ from, size < 0 ? 0 : size }, old);
+    from += size;
+  } while (size > 0 && from < end);
+}
 
 /* The offset -1 means the position of the descriptor. */
 ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t offset) {
@@ -146,10 +157,9 @@ ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t offset) {
   if (log >= 0) {
     size_t size = 0;
     for (int i = 0; i < count; i++) size += parts[i].iov_len;
-    static char old[1 << 20];
     off_t from = offset < 0 ? lseek(fd, 0, SEEK_CUR) : offset;
-    ssize_t oldSize = pread(fd, old, size < sizeof old ? size : sizeof old, from);
-    closeUndo(log, (struct undo){ from, oldSize < 0 ? 0 : oldSize }, old);
+    keepReplaced(log, fd, from, from + size);
+    close(log);
   }
   ssize_t written = pwritev2(fd, parts, count, offset, 0);
   if (log >= 0 && written > 0 && fcntl(fd, F_GETFL) & O_DSYNC) fsync(fd);

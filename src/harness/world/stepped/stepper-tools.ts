@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { projectRoot } from '../../../build/installation.ts';
-import { keptFile } from './kept-files.ts';
+import { keptFile } from '../../support/kept-files.ts';
 
 export interface StepperTools {
   readonly scheduler: string;

@@ -47,17 +47,24 @@ test.each(process.platform === 'win32' ? ['check'] : ['replay', 'shrink', 'check
   },
 );
 
-test('a run is your own where it was stored and in your store, but not as a copy elsewhere', () => {
+test('a plan is your own only where it was stored, and as it was stored', () => {
   const [original, store] = [scratchFolder(), scratchFolder()];
   const plan = new RunDirectory(original).writePlan({ ...readPlan(planOf('lock')), file: 'a.ts' });
-  const isOwnAt = (path: string): boolean => {
-    cpSync(original, path, { recursive: true, preserveTimestamps: true });
-    return isOwnPlan(join(path, 'plan.json'), store);
-  };
-  expect(isOwnPlan(plan, store)).toBe(true);
-  expect(isOwnAt(join(store, 'lock/2026-01-02T030405.000'))).toBe(true);
-  expect(isOwnAt(join(store, 'downloads'))).toBe(false);
-  expect(isOwnAt(scratchFolder())).toBe(false);
+  expect(isOwnPlan(plan)).toBe(true);
+  const copy = join(store, 'lock/2026-01-02T030405.000');
+  cpSync(original, copy, { recursive: true, preserveTimestamps: true });
+  expect(isOwnPlan(join(copy, 'plan.json'))).toBe(false);
+  setFields(plan, { file: 'b.ts' });
+  expect(isOwnPlan(plan)).toBe(false);
+});
+
+test("a signature needs the user's secret", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('XDG_CACHE_HOME', scratchFolder());
+  const directory = new RunDirectory(scratchFolder());
+  const plan = directory.writePlan({ ...readPlan(planOf('lock')), file: 'a.ts' });
+  vi.stubEnv('XDG_CACHE_HOME', scratchFolder());
+  expect(isOwnPlan(plan)).toBe(false);
 });
 
 test('merge does not bring a plan with a file into the store', async () => {

@@ -41,7 +41,7 @@ test('the pointer is removed only when its run is gone', () => {
   const run = createWithoutLinks(store);
   removeDanglingLatest(store);
   expect(fs.readdirSync(store).sort()).toEqual(['latest.txt', 'unlinked']);
-  fs.rmdirSync(run.path);
+  fs.rmSync(run.path, { recursive: true });
   removeDanglingLatest(store);
   expect(fs.readdirSync(store)).toEqual(['unlinked']);
 });

@@ -1,4 +1,4 @@
-/** Keeps results that take seconds to make, by a hash of their inputs. Some are programs, so only this user may write their folder. */
+/** Keeps files in the user's cache, by a hash of their inputs. Some are programs, so only this user may write their folder. */
 import { createHash } from 'node:crypto';
 import { existsSync, linkSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -14,15 +14,15 @@ function isPrivate(folder: string): boolean {
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const found = lstatSync(folder);
-    return (
-      found.isDirectory() && found.uid === process.geteuid?.() && (found.mode & 0o222) === 0o200
-    );
+    // Windows has neither owners nor modes, and a user's folders are private there.
+    if (process.geteuid === undefined) return found.isDirectory();
+    return found.isDirectory() && found.uid === process.geteuid() && (found.mode & 0o222) === 0o200;
   } catch {
     return false;
   }
 }
 
-function keptFolder(): string {
+export function keptFolder(): string {
   const usual = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'umpire');
   const found = [usual, join(tmpdir(), `umpire-cache-${process.geteuid?.()}`)].find(isPrivate);
   if (found !== undefined) return found;

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { isOwnerAlive, ownerOf } from '../../../../../src/harness/world/container/labels.ts';
-import { processState } from '../../../../../src/harness/world/real/process-state.ts';
+import { ownerOf, ownerState } from '../../../../src/harness/support/process-owner.ts';
+import { processState } from '../../../../src/harness/world/real/process-state.ts';
 
 describe('owners of containers', () => {
   test('this process lives', () => {
-    expect(isOwnerAlive(ownerOf(process.pid))).toBe(true);
+    expect(ownerState(ownerOf(process.pid))).toBe('alive');
   });
 
   test('an owner that has ended is dead before its parent collects it', () => {
@@ -16,13 +16,13 @@ describe('owners of containers', () => {
     // Node.js collects a child in a later turn of the event loop, so it stays a zombie here.
     const giveUpMs = performance.now() + 10_000;
     while (processState(pid) !== 'dead' && performance.now() < giveUpMs);
-    expect(isOwnerAlive(owner)).toBe(false);
+    expect(ownerState(owner)).toBe('dead');
   });
 
-  test('another boot, a reused pid and nonsense are dead', () => {
-    const [boot, pid, ticks] = ownerOf(process.pid).split('/');
-    expect(isOwnerAlive(`an-earlier-${boot}/${pid}/${ticks}`)).toBe(false);
-    expect(isOwnerAlive(`${boot}/${pid}/${Number(ticks) + 1}`)).toBe(false);
-    expect(isOwnerAlive('')).toBe(false);
+  test('a reused pid is dead, and nothing is known of another boot or pid namespace', () => {
+    const [place, pid, ticks] = ownerOf(process.pid).split('/');
+    expect(ownerState(`${place}/${pid}/${Number(ticks) + 1}`)).toBe('dead');
+    expect(ownerState(`another-${place}/${pid}/${Number(ticks) + 1}`)).toBe('unknown');
+    expect(ownerState('')).toBe('unknown');
   });
 });
