@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
@@ -168,27 +168,24 @@ test.each(WORLDS)(
 
 test('both worlds give a module the same arguments and variables', async () => {
   const folder = written({
-    'a.mjs': `const { OWN, PATH } = process.env;
-      export const ping = () => [OWN, PATH, process.features.typescript, process.argv.length, process.argv[1] === import.meta.filename];`,
+    'a.mjs': `const { OWN, PATH, TOKEN = 'hidden' } = process.env;
+      export const ping = () => [OWN, PATH, TOKEN, process.features.typescript, process.argv.length, process.argv[1] === import.meta.filename];`,
     'umpire.mjs': testFile(
       './a.mjs',
       'environment: ({ id, nodes }) => ({ OWN: id + " of " + nodes.length })',
     ),
   });
+  vi.stubEnv('TOKEN', 'secret');
+  onTestFinished(() => void vi.unstubAllEnvs());
   for (const world of WORLDS)
     expect((await run(folder, world)).answer()).toEqual([
       '1 of 1',
       process.env.PATH,
+      'hidden',
       'transform',
       2,
       false,
     ]);
-  const replayed = await runUmpire(folder, ['replay', 'store/latest'], {
-    PATH: `${process.env.PATH}:`,
-  });
-  expect(replayed.output).toMatch(
-    /not as in the stored run: variables \(PATH#\w+ then, PATH#\w+ now\)/,
-  );
 });
 
 test('a module can fork workers, which run its start too', async () => {

@@ -7,6 +7,9 @@ export { setTimeout as sleep } from 'node:timers/promises';
 export const alias = process.env.PUBLISHED_LIBRARY;
 if (!alias) throw new Error('Set PUBLISHED_LIBRARY to an alias, as bench/published/README.md says.');
 
+/** The `environment` of a node that loads it. */
+export const environment = { PUBLISHED_LIBRARY: alias };
+
 /** Whether the version under test belongs to this package. */
 export const isLibrary = (name) => alias.startsWith(`${name}-`);
 

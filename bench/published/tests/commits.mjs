@@ -2,11 +2,11 @@
 import { checkSetFull } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
-import { isLibrary } from '../programs/library.mjs';
+import { environment, isLibrary } from '../programs/library.mjs';
 
 const db = postgres({ schema: 'CREATE TABLE item (id SERIAL PRIMARY KEY, value INT)' });
 const module = isLibrary('postgres') ? '../programs/reserve.mjs' : '../programs/mikro-orm.mjs';
-const system = defineSystem({ module, uses: { db } });
+const system = defineSystem({ module, uses: { db }, environment });
 export const workload = defineWorkload(system, {
   name: 'commits',
   draw: (_random, id) => ({ f: 'add', value: id }),

@@ -1,7 +1,7 @@
 /** The tests' half of the glue: nodes that run a file of `programs`, and operations that call its functions over HTTP. */
 import { fileURLToPath } from 'node:url';
 import { defineSystem, Refused } from 'umpire/harness';
-import { folder, isLibrary, alias as PUBLISHED_LIBRARY } from '../programs/library.mjs';
+import { alias, environment, folder, isLibrary } from '../programs/library.mjs';
 
 export { isLibrary, ofLibrary } from '../programs/library.mjs';
 
@@ -15,7 +15,7 @@ export const commandOf = (name) => [process.execPath, pathOf(`${name}.mjs`)];
 
 /** The same for a Python program. The flags keep out the user's own packages, caches of bytecode and buffers of output. */
 const pythonCommandOf = (name) => [
-  fileURLToPath(new URL(`${PUBLISHED_LIBRARY}/bin/python`, folder)),
+  fileURLToPath(new URL(`${alias}/bin/python`, folder)),
   '-BEsu',
   pathOf(`${name}.py`),
 ];
@@ -29,7 +29,7 @@ export const systemOf = (name, db, more) =>
     program: ({ id, host, ports }, _all, used) => ({
       command: (isPython ? pythonCommandOf : commandOf)(name),
       environment: {
-        PUBLISHED_LIBRARY,
+        ...environment,
         SERVICE_URL: db ? used.db.url : '',
         NODE_ID: `${id}`,
         NODE_HOST: host,

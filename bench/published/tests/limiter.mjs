@@ -2,7 +2,8 @@
 import { checkUniqueIds } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { redis } from 'umpire/services';
+import { environment } from '../programs/library.mjs';
 
-const system = defineSystem({ module: '../programs/limiter.mjs', uses: { db: redis() } });
+const system = defineSystem({ module: '../programs/limiter.mjs', uses: { db: redis() }, environment });
 const draw = () => ({ f: 'generate' });
 export const workload = defineWorkload(system, { name: 'limiter', draw, check: checkUniqueIds });

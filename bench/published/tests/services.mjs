@@ -1,11 +1,12 @@
 /** The services of the tests that Umpire has no function for. */
 import { service } from 'umpire/services';
+import { environment } from '../programs/library.mjs';
 import { commandOf } from './glue.mjs';
 
 /** One of the servers of programs/servers.mjs. */
 export const server = (kind) =>
   service({
-    program: ({ host, port }) => ({ command: [...commandOf('servers'), kind, host, `${port}`] }),
+    program: ({ host, port }) => ({ command: [...commandOf('servers'), kind, host, `${port}`], environment }),
   });
 
 export const etcd = () =>

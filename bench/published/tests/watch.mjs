@@ -2,9 +2,11 @@
 import { checkUniqueIds } from 'umpire/checker';
 import { defineSystem, defineWorkload } from 'umpire/harness';
 import { redis } from 'umpire/services';
+import { environment } from '../programs/library.mjs';
 
 const system = defineSystem({
   module: '../programs/watch.mjs',
+  environment,
   uses: { db: redis() },
   isRefusal: (error) => error.constructor.name === 'WatchError',
 });

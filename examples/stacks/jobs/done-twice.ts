@@ -4,13 +4,15 @@ import { defineSystem, defineWorkload } from 'umpire/harness';
 import { redis } from 'umpire/services';
 import { call } from '../http.ts';
 
+const { FIXED = '' } = process.env;
+
 const system = defineSystem({
   name: 'workers',
   ports: { http: 7000 },
   uses: { queue: redis() },
   program: ({ host, ports }, _all, { queue }) => ({
     command: ['node', `${import.meta.dirname}/worker.mjs`],
-    environment: { HOST: host, PORT: `${ports.http}`, REDIS_URL: queue.url },
+    environment: { HOST: host, PORT: `${ports.http}`, REDIS_URL: queue.url, FIXED },
   }),
   open: (node) => node,
 });

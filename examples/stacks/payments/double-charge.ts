@@ -4,13 +4,15 @@ import { defineSystem, defineWorkload } from 'umpire/harness';
 import { postgres } from 'umpire/services';
 import { call } from '../http.ts';
 
+const { FIXED = '' } = process.env;
+
 const system = defineSystem({
   name: 'payments',
   ports: { http: 7000 },
   uses: { db: postgres({ schema: 'CREATE TABLE charges (id INT, idempotency_key INT UNIQUE)' }) },
   program: ({ host, ports }, _all, { db }) => ({
     command: ['node', `${import.meta.dirname}/app.mjs`],
-    environment: { HOST: host, PORT: `${ports.http}`, DATABASE_URL: db.url },
+    environment: { HOST: host, PORT: `${ports.http}`, DATABASE_URL: db.url, FIXED },
   }),
   open: (node) => node,
 });

@@ -10,6 +10,7 @@ import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts'
 import { lastWordOf } from '../output/last-words.ts';
 import { readJsonLines } from '../support/json-lines.ts';
 import { readLogLines } from '../support/log-lines.ts';
+import { inheritedVariables } from '../support/node-variables.ts';
 import { Refused } from './refused.ts';
 
 /** The member `client` of `defineSystem`. */
@@ -73,8 +74,7 @@ export class ClientProcess implements CommandClient {
   ) {
     const assertions = site.followAssertions?.();
     const env = {
-      ...process.env,
-      NODE_OPTIONS: '',
+      ...inheritedVariables(),
       PYTHONUNBUFFERED: '1',
       ...environment,
       [ASSERTION_FILE]: assertions?.path,

@@ -303,7 +303,9 @@ export class ServerContainer implements RealServer {
       create: {
         Cmd: [...program.command],
         WorkingDir: shipped?.Config?.WorkingDir || MOUNT,
-        Env: Object.entries(environment).map(([key, value]) => `${key}=${value}`),
+        Env: Object.entries(environment)
+          .filter(([, value]) => value !== undefined)
+          .map(([key, value]) => `${key}=${value}`),
         User: shipped === undefined ? access.user : String(user),
       },
       host: {

@@ -1,11 +1,10 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
-import process from 'node:process';
-import { ASSERTION_FILE } from '../../../assertions/sink.ts';
 import { TRANSLATIONS } from '../../../build/typescript-sources.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
+import { inheritedVariables } from '../../support/node-variables.ts';
 import type { Launch } from './computer.ts';
 import { HOME } from './file-paths.ts';
 
@@ -13,14 +12,11 @@ import { HOME } from './file-paths.ts';
 const IDLE_OPTION =
   /^--(no-warnings|no-deprecation|enable-source-maps|experimental-(strip|transform)-types|max-[a-z-]+-size=\d+|import=tsx)$/;
 
-const OF_WORLD = {
-  ...{ HOME, TMPDIR: `${HOME}/tmp`, NODE_OPTIONS: '', TZ: undefined },
-  ...{ [ASSERTION_FILE]: undefined, [TRANSLATIONS]: undefined },
-};
+const OF_WORLD = { HOME, TMPDIR: `${HOME}/tmp`, TZ: undefined, [TRANSLATIONS]: undefined };
 
-/** The programs of a test file inherit the variables of the harness, as on real nodes, except those of the world. */
+/** The programs of a test file inherit the same variables as on real nodes, except those of the world. */
 export function withInherited(environment: Launch['environment']): Launch['environment'] {
-  return { ...process.env, ...OF_WORLD, ...environment };
+  return { ...inheritedVariables(), ...OF_WORLD, ...environment };
 }
 
 /** Undefined if the script does more than to start one program with literal arguments. */

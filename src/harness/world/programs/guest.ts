@@ -37,8 +37,6 @@ export interface Surroundings extends Stage {
   readonly hosts: Map<string, string>;
   /** The digests of the loaded modules, by path. */
   readonly sources: Map<string, string>;
-  /** The variables of the host that programs have read, with their values. */
-  readonly variables: Map<string, string>;
   /** They run after the simulation. */
   readonly cleanups: Set<Action>;
   readonly hooks: HookGuard;

@@ -76,12 +76,6 @@ export const environment = perGuest((owner): object => {
     ([, value]) => value !== undefined,
   );
   return new Proxy(Object.fromEntries(given.map(([name, value]) => [name, `${value}`])), {
-    get(target, name: string): unknown {
-      const value = target[name];
-      if (typeof value === 'string' && value === real.env[name] && !owner.options.isResident)
-        owner.site.variables.set(name, value);
-      return value;
-    },
     set(target, name, value): boolean {
       if (name === 'TZ') setTimeZone(`${value}`);
       return Reflect.set(target, name, `${value}`);

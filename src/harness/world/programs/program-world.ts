@@ -354,7 +354,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
   }
 
   environment(): Readonly<Record<string, string>> {
-    return versionsOf(this.#site.sources, this.#site.variables, this.#site.servers);
+    return versionsOf(this.#site.sources, this.#site.servers);
   }
 
   #addComputer(node: number, names: Pick<ComputerOptions, 'name' | 'hostname'>): Computer {

@@ -239,7 +239,7 @@ function runScript<T>(
     value: end.value,
     traceHash: site.hash.hex(),
     simulatedMs: queue.nowUs / 1000,
-    versions: versionsOf(site.sources, undefined, site.servers),
+    versions: versionsOf(site.sources, site.servers),
   };
 }
 

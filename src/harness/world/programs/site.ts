@@ -65,7 +65,6 @@ export class Site implements Surroundings {
   readonly aliases: Aliases;
   readonly hosts = new Map<string, string>();
   readonly sources = new Map<string, string>();
-  readonly variables: Map<string, string> = new Map();
   /** The versions of the real servers in this run. */
   readonly servers: Set<string> = new Set();
   readonly cleanups = new Set<() => void>();

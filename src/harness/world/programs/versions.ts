@@ -1,4 +1,4 @@
-/** Names what a replay depends on beside Umpire: Node.js, the locale, real servers, and the packages, files and variables that were read. */
+/** Names what a replay depends on beside Umpire: Node.js, the locale, real servers, and the packages and files that were read. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -20,14 +20,12 @@ export function manifestOf(file: string): Manifest {
   return manifest;
 }
 
-/** `sources`: the digests of modules, by path. A variable may hold a secret, so only a short hash of it is stored. */
+/** `sources`: the digests of modules, by path. */
 export function versionsOf(
   sources: ReadonlyMap<string, string>,
-  variables: ReadonlyMap<string, string> = new Map(),
   servers: ReadonlySet<string> = new Set(),
 ): Versions {
   const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
-  const read = Array.from(variables, ([name, value]) => `${name}#${hashOf(value).slice(0, 2)}`);
   const packages = new Set<string>();
   for (const file of sources.keys()) {
     const root = /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
@@ -41,7 +39,6 @@ export function versionsOf(
     packages: [...packages].sort().join(', ') || 'none',
     'program files': hashOf([...sources.values()].sort().join()).slice(0, 12),
     ...(servers.size > 0 && { servers: [...servers].sort().join(', ') }),
-    ...(read.length > 0 && { variables: read.sort().join(', ') }),
   };
 }
 
@@ -53,7 +50,7 @@ export function changedVersions(then: Versions = {}, now: Versions = {}): string
       .filter((one) => !other.split(', ').includes(one))
       .join(', ') || 'none';
   // A stored result also describes its host, on which no trace depends.
-  return Object.keys({ ...now, servers: '', variables: '' })
+  return Object.keys({ ...now, servers: '' })
     .filter((name) => then[name] !== now[name])
     .map(
       (name) => `${name} (${only(then[name], now[name])} then, ${only(now[name], then[name])} now)`,

@@ -14,6 +14,7 @@ import type { System } from '../../interfaces/system.ts';
 import type { Mode, ServerExit } from '../../interfaces/world.ts';
 import { readJsonLines } from '../../support/json-lines.ts';
 import { readLogLines } from '../../support/log-lines.ts';
+import { inheritedVariables } from '../../support/node-variables.ts';
 import type { ModuleChannel } from '../module/channel.ts';
 import type { NodeStarts } from '../shared/node-starts.ts';
 import { ASSERTIONS } from './assertion-files.ts';
@@ -145,8 +146,7 @@ export class ServerProcess implements RealServer {
       // In a group of its own: an interrupt from the terminal is for the harness alone.
       detached: true,
       env: {
-        ...process.env,
-        NODE_OPTIONS: '',
+        ...inheritedVariables(),
         // Programs name temporary files by their process id, which servers of another run may have too.
         TMPDIR: directory,
         ...(program.user === undefined ? {} : { HOME: directory }),

@@ -8,6 +8,7 @@ import { withoutColours } from '../../../base/plain-text.ts';
 import { lastWordOf, type ServerFiles } from '../../../harness/doors/basics.ts';
 import {
   bringTo,
+  inheritedVariables,
   processState,
   processTree,
   type RunState,
@@ -55,6 +56,7 @@ export class NodeProcess implements NodeHost {
     const [program = '', ...args] = command;
     const child = spawn(program, args, {
       cwd: directory,
+      env: inheritedVariables(),
       stdio: ['pipe', 'pipe', 'pipe'],
       // A group of its own, so that signals also reach the children of a start script.
       detached: true,
