@@ -1,7 +1,7 @@
 # A ZooKeeper server that runs as a user without rights. In a clone, first: npm run build
 #
 #   docker build -t umpire-zookeeper -f docker/server/Dockerfile dist/server
-#   docker run -p 2181:2181 -v zookeeper:/data -v zookeeper-log:/datalog umpire-zookeeper
+#   docker run -p 127.0.0.1:2181:2181 -v zookeeper:/data -v zookeeper-log:/datalog umpire-zookeeper
 #
 # Directories, ports and variables (ZOO_MY_ID, ZOO_SERVERS, …) are those of Docker's official image `zookeeper`.
 ARG BASE_IMAGE=node:24-slim

@@ -169,7 +169,7 @@ async function compareReports(ask: Ask, { cluster, server, session, path }: Know
       : `"myid":${server},.*"voting":true,.*"zabstate":"broadcast"`,
   };
   const expectMatch = async (port: string, url: string, pattern: string): Promise<string> => {
-    const text = `${(await ask(port, url)).body}`.replace(/\s/g, '');
+    const text = `${(await ask(port, url, SUPER)).body}`.replace(/\s/g, '');
     if (new RegExp(pattern).test(text)) return text;
     throw new Disturbed(`the answer to ${url} did not match ${pattern}: ${text.slice(0, 500)}`);
   };

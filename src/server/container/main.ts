@@ -11,7 +11,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { defaultConfig } from '../core/context/config.ts';
+import { ALL_ADDRESSES, defaultConfig } from '../core/context/config.ts';
 import { loadServerConfig } from '../runtime/config/zoo-cfg.ts';
 import { formatStartupError, ServerExitCode, StartupError } from '../runtime/startup-error.ts';
 import { checkHealth, type Health, statusText } from './health.ts';
@@ -59,6 +59,8 @@ async function serve(file: string): Promise<void> {
   for (const flag of variables.ignored)
     say(`JVMFLAGS: ${flag} is for a Java machine, and there is none`);
   writeConfig();
+  // A published port cannot reach the loopback address of a container.
+  process.env.UMPIRE_HTTP_ADDRESS ??= ALL_ADDRESSES;
   await runBeside('main.mjs', [...variables.flags, file]);
 }
 

@@ -7,7 +7,7 @@ import type { Core, Effects } from '../../base/core.ts';
 import { LogMessage } from '../../base/log-message.ts';
 import type { ProtocolState, RoleName } from '../../base/protocol-event.ts';
 import { formatHex, ZXID_NONE } from '../../base/zxid.ts';
-import type { Acl } from '../../wire/client.ts';
+import type { TreeAcls } from './access/acl.ts';
 import { ClientPort } from './clients/client-port.ts';
 import type { ServerConfig } from './context/config.ts';
 import type { Holdings } from './context/holdings.ts';
@@ -250,11 +250,11 @@ export class Server implements Core<ServerEvent, ServerEffect>, WordTarget {
     };
   }
 
-  /** The ACL of `/`, which guards the commands for all data. Undefined before the start. */
-  rootAcl(): readonly Acl[] | undefined {
+  /** The ACLs that guard the commands for all data: that of `/`, and all that are in use. Undefined before the start. */
+  acls(): TreeAcls | undefined {
     const tree = this.#life?.replica.database.tree;
     const root = tree?.get('/');
-    return root === undefined ? undefined : tree?.acl(root);
+    return tree && root && { root: tree.acl(root), all: tree.clientAcls() };
   }
 
   resetStats(): void {

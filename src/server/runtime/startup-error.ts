@@ -47,8 +47,8 @@ export function bindError(reason: string): StartupError {
 }
 
 export const RESTORE_ADVICE =
-  'To restore a backup, move version-2 away, start the empty server with admin.enableServer=true, ' +
-  'and post the backup to /commands/restore';
+  'To restore a backup, move version-2 away, start the empty server with admin.enableServer=true ' +
+  'and a super user, and post the backup to /commands/restore';
 
 /**
  * The error of a server that ends because of its files. `reason` is that of the core; it names the file. Undefined if

@@ -20,6 +20,11 @@ export function isPermitted(
   return acl.some(({ perms, id }) => (perms & permissions) !== 0 && matches(id, authinfo));
 }
 
+export interface TreeAcls {
+  readonly root: readonly Acl[];
+  readonly all: readonly (readonly Acl[])[];
+}
+
 /** Whether an entry other than `world:anyone` gives these identities the permission `admin`. True for a super user. */
 export function isNamedAdmin(acl: readonly Acl[], authinfo: readonly Id[]): boolean {
   if (authinfo.some(({ scheme }) => scheme === 'super')) return true;

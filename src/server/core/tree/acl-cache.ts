@@ -96,6 +96,12 @@ export class AclCache {
     for (const entry of [...this.#byKey.values()]) if (entry.uses === 0) this.release(entry.key);
   }
 
+  /** The lists that nodes use, not counting one use of `exceptKey`. */
+  inUse(exceptKey: bigint | undefined): (readonly Acl[])[] {
+    const used = [...this.#byKey.values()].filter(({ key, uses }) => key !== exceptKey || uses > 1);
+    return used.map(({ acl }) => acl);
+  }
+
   entries(): Array<readonly [key: bigint, acl: readonly Acl[]]> {
     return Array.from(this.#byKey.values(), ({ key, acl }) => [key, acl] as const);
   }

@@ -89,6 +89,11 @@ export class DataTree {
   acl(node: Znode): readonly Acl[] {
     return this.#acls.get(node.aclKey);
   }
+
+  /** The distinct ACLs that protect the nodes of clients. The configuration is not one of those. */
+  clientAcls(): (readonly Acl[])[] {
+    return this.#acls.inUse(this.get(CONFIG_PATH)?.aclKey);
+  }
   /** Paths of a session's ephemerals, in order of creation. */
   ephemeralsOf(session: bigint): string[] {
     return this.#ephemerals.pathsOf(session);

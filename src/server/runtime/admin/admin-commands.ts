@@ -20,6 +20,8 @@ interface Command {
   readonly names: readonly string[];
   /** Whether a server without a leader answers as well. */
   readonly isAlwaysAnswered?: true;
+  /** The response has paths of nodes, whatever their ACLs say. The last name is the four-letter word that shows the same. */
+  readonly listsPaths?: true;
   readonly run: (status: ServerStatus, target: WordTarget) => Fields;
 }
 
@@ -31,7 +33,7 @@ const commands: readonly Command[] = [
   },
   { names: ['connections', 'cons'], run: (status) => connections(status, connectionFields) },
   { names: ['dirs'], run: directorySizes },
-  { names: ['dump'], run: dump },
+  { names: ['dump'], listsPaths: true, run: dump },
   {
     names: ['environment', 'env', 'envi'],
     isAlwaysAnswered: true,
@@ -56,13 +58,19 @@ const commands: readonly Command[] = [
   { names: ['watch_summary', 'wchs'], run: watchSummary },
   {
     names: ['watches', 'wchc'],
+    listsPaths: true,
     run: ({ lists }) => ({ session_id_to_watched_paths: byId(lists.watches()) }),
   },
-  { names: ['watches_by_path', 'wchp'], run: watchesByPath },
+  { names: ['watches_by_path', 'wchp'], listsPaths: true, run: watchesByPath },
   { names: ['zabstate'], isAlwaysAnswered: true, run: zabState },
 ];
 
 export const commandNames = commands.map(({ names }) => names[0] as string);
+
+/** If the command lists paths of nodes, returns its four-letter word. */
+export function wordListingPaths(name: string): string | undefined {
+  return commands.find(({ names, listsPaths }) => listsPaths && names.includes(name))?.names.at(-1);
+}
 
 /** As upstream, an error is a field of the answer and not a status of HTTP. */
 export function runCommand(name: string, target: WordTarget): Fields {

@@ -1,7 +1,7 @@
 /**
- * The commands `snapshot` and `restore` of the admin server, which read and replace all data. They need an identity with every
- * permission on the root, and some time between two of them. From another host, the root must name that identity. Fields are
- * upstream's, but every refusal has an error status, so that no script saves it as a backup.
+ * The commands `snapshot` and `restore` of the admin server, which read and replace all data. They need an identity that the ACL
+ * of the root names and that no ACL restricts, and some time between two of them. Fields are upstream's, but every refusal has an
+ * error status, so that no script saves it as a backup.
  * Upstream: Commands.SnapshotCommand, Commands.RestoreCommand, StreamOutputter.
  */
 
@@ -13,17 +13,16 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { messageOf } from '../../../base/thrown.ts';
 import { type Acl, type Id, Permission } from '../../../wire/client.ts';
-import { isNamedAdmin, isPermitted } from '../../core/access/acl.ts';
+import { isNamedAdmin, isPermitted, type TreeAcls } from '../../core/access/acl.ts';
 import { authScheme, digestId } from '../../core/access/auth.ts';
 import type { CommandAnswer } from '../../core/context/seam.ts';
 import type { WordTarget } from '../../core/monitoring/four-letter-words.ts';
 import type { AdminSettings } from '../config/http-settings.ts';
 import type { ServerLog } from '../logging/log.ts';
-import { isSameHost } from '../net/web-pages.ts';
-import { toJson } from './admin-commands.ts';
+import { toJson, wordListingPaths } from './admin-commands.ts';
 
 export interface AdminTarget extends WordTarget {
-  rootAcl(): readonly Acl[] | undefined;
+  acls(): TreeAcls | undefined;
 }
 
 export type AskServer = (command: string, argument?: string) => Promise<CommandAnswer>;
@@ -94,12 +93,28 @@ export class AdminDataCommands {
     this.#subjects.set(socket, subject);
   }
 
-  /** False if the command is not one of these. */
+  /** False if the command is another one, and may be answered. */
   answer(asked: string, request: IncomingMessage, response: ServerResponse): boolean {
     const command = this.#commands.get(asked);
-    if (command === undefined) return false;
+    if (command === undefined) return this.#refusesPaths(asked, request, response);
     void this.#answer(command, request, response);
     return true;
+  }
+
+  /** A command that lists paths needs the same identity, unless its four-letter word shows them to every client anyway. */
+  #refusesPaths(asked: string, request: IncomingMessage, response: ServerResponse): boolean {
+    const word = wordListingPaths(asked);
+    const allowed = this.#target.status().config.fourLetterWords;
+    if (word === undefined || allowed.has(word) || allowed.has('*')) return false;
+    try {
+      this.#authorize(request);
+      return false;
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      const why = `${error.message}. ${asked} lists paths; with ${word} in 4lw.commands.whitelist it needs no identity`;
+      sendJson(response, error.status, { command: asked, error: why });
+      return true;
+    }
   }
 
   async #answer(
@@ -111,7 +126,7 @@ export class AdminDataCommands {
     const authinfo = this.#identify(request.headers.authorization ?? '', request);
     const caller = { remote: addressOf(request.socket), user: userOf(authinfo?.[0]) };
     try {
-      this.#check(command, request, authinfo);
+      this.#check(command, request);
       this.#log.write(name === 'restore' ? 'warn' : 'info', `the command ${name} begins`, caller);
       await runCounted(command, request, response);
     } catch (error) {
@@ -127,17 +142,13 @@ export class AdminDataCommands {
     }
   }
 
-  #check(command: Command, request: IncomingMessage, authinfo: readonly Id[] | undefined): void {
+  #check(command: Command, request: IncomingMessage): void {
     const { name, method, isEnabled } = command;
     if (request.method !== method) throw new Refusal(405, `${name} needs the method ${method}`);
-    const acl = this.#target.rootAcl();
-    if (!this.#target.status().isServing || acl === undefined) {
+    if (!this.#target.status().isServing) {
       throw new Refusal(503, 'This ZooKeeper instance is not currently serving requests');
     }
-    const { authorization } = request.headers;
-    if (authorization === undefined) throw new Refusal(401, 'Auth info is missing for the command');
-    if (authinfo === undefined) throw new Refusal(401, 'Not authenticated');
-    this.#authorize(acl, authinfo, request.socket);
+    this.#authorize(request);
     if (!isEnabled) throw new Refusal(503, `admin.${name}.enabled is false`);
     const now = performance.now();
     const waitMs = command.lastMs + this.#settings.pauseMs - now;
@@ -147,21 +158,24 @@ export class AdminDataCommands {
     }
   }
 
-  #authorize(acl: readonly Acl[], authinfo: readonly Id[], socket: Socket): void {
-    const hasAll =
+  /** Throws a Refusal unless the caller may read and replace all data. */
+  #authorize(request: IncomingMessage): void {
+    const { authorization } = request.headers;
+    if (authorization === undefined) throw new Refusal(401, 'Auth info is missing for the command');
+    const authinfo = this.#identify(authorization, request);
+    if (authinfo === undefined) throw new Refusal(401, 'Not authenticated');
+    const acls = this.#target.acls();
+    const hasAll = (acl: readonly Acl[]): boolean =>
       this.#target.status().config.skipsAcl === true ||
       everyPermission.every((permission) => isPermitted(acl, permission, authinfo));
-    if (!hasAll) throw new Refusal(403, 'Not authorized');
-    if (
-      isSameHost(socket) ||
-      isNamedAdmin(acl, authinfo) ||
-      this.#settings.isOpenToAnyHost === true
-    )
-      return;
+    if (acls === undefined || !hasAll(acls.root)) throw new Refusal(403, 'Not authorized');
+    if (this.#settings.isOpenToAnyHost === true) return;
+    // Any client can add itself to the ACL of a new root, so that alone must not open the other nodes.
+    if (isNamedAdmin(acls.root, authinfo) && acls.all.every(hasAll)) return;
     throw new Refusal(
       403,
-      'Not authorized: the call comes from another host, and the ACL of / does not name this identity. ' +
-        "Give it all permissions there, call from the server's host, or set admin.allowAnyHost=true",
+      'Not authorized: call as the super user (DigestAuthenticationProvider.superDigest), ' +
+        'or as an identity that the ACL of / names and that has all permissions on every node',
     );
   }
 
@@ -183,6 +197,8 @@ export class AdminDataCommands {
 
   async #snapshot(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { last_zxid: zxid = '', path = '' } = valuesOf(await this.#ask('snapshot'));
+    // A client may have protected a node while the snapshot waited for its turn.
+    this.#authorize(request);
     // An open file can be read to its end, also if it is removed meanwhile.
     const file = await open(path);
     try {

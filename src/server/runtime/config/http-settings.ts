@@ -12,7 +12,7 @@ export interface AdminSettings {
   /** Whether clients with all permissions may save all data, and replace it. */
   readonly hasSnapshots: boolean;
   readonly hasRestore: boolean;
-  /** Whether the permissions of `world:anyone` are enough for both, also from another host. Default: false. */
+  /** Whether all permissions on `/` are enough for both, even those of `world:anyone`. Default: false. */
   readonly isOpenToAnyHost?: boolean;
   /** Between two snapshots, and between two restores. */
   readonly pauseMs: number;
@@ -38,14 +38,21 @@ export interface HttpSettings {
 
 const PROMETHEUS = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
 
-export function readHttpSettings(entries: ConfigEntries): HttpSettings {
-  return { ...adminSettings(entries), ...metricsSettings(entries) };
+/** `clientPortAddress`, without the brackets of an IPv6 address. */
+export function readClientHost(entries: ConfigEntries): string | undefined {
+  return entries.text('clientPortAddress')?.replace(/^\[(.*)\]$/, '$1');
 }
 
-function adminSettings(entries: ConfigEntries): Pick<HttpSettings, 'admin'> {
+export function readHttpSettings(entries: ConfigEntries): HttpSettings {
+  // Neither port asks for a password. The entry point of the image sets the variable.
+  const host = readClientHost(entries) ?? process.env.UMPIRE_HTTP_ADDRESS ?? '127.0.0.1';
+  return { ...adminSettings(entries, host), ...metricsSettings(entries, host) };
+}
+
+function adminSettings(entries: ConfigEntries, host: string): Pick<HttpSettings, 'admin'> {
   const isEnabled = entries.isFeatureOn('admin.enableServer', true);
   const admin = {
-    host: entries.text('admin.serverAddress') ?? '0.0.0.0',
+    host: entries.text('admin.serverAddress') ?? host,
     port: port(entries, 'admin.serverPort', 8080),
     path: entries.text('admin.commandURL') ?? '/commands',
     hasSnapshots: entries.isFeatureOn('admin.snapshot.enabled', true),
@@ -55,7 +62,7 @@ function adminSettings(entries: ConfigEntries): Pick<HttpSettings, 'admin'> {
   };
   if (isEnabled && admin.isOpenToAnyHost) {
     entries.warn(
-      `${entries.place('admin.allowAnyHost')}: while / is open to world:anyone, every host may read and replace all data`,
+      `${entries.place('admin.allowAnyHost')}: while / is open to world:anyone, every caller may read and replace all data, whatever the ACLs of other nodes say`,
     );
   }
   return isEnabled ? { admin: { ...admin, ...adminTls(entries) } } : {};
@@ -74,7 +81,7 @@ function adminTls(entries: ConfigEntries): Pick<AdminSettings, 'tls'> {
 }
 
 /** Other providers of metrics are judged in unsupported-settings.ts. */
-function metricsSettings(entries: ConfigEntries): Pick<HttpSettings, 'metrics'> {
+function metricsSettings(entries: ConfigEntries, host: string): Pick<HttpSettings, 'metrics'> {
   const isWanted = entries
     .unread()
     .some(({ key, value }) => key === 'metricsProvider.className' && value.trim() === PROMETHEUS);
@@ -82,7 +89,7 @@ function metricsSettings(entries: ConfigEntries): Pick<HttpSettings, 'metrics'> 
   entries.text('metricsProvider.className');
   return {
     metrics: {
-      host: entries.text('metricsProvider.httpHost') ?? '0.0.0.0',
+      host: entries.text('metricsProvider.httpHost') ?? host,
       port: port(entries, 'metricsProvider.httpPort', 7000),
       hasProcess: entries.isFeatureOn('metricsProvider.exportJvmInfo', true),
     },

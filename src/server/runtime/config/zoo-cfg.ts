@@ -17,7 +17,7 @@ import type { ServerTls } from '../tls/tls-ports.ts';
 import { readClientTls } from './client-tls-cfg.ts';
 import { ConfigEntries } from './config-entries.ts';
 import { readDataSettings, readThrottling } from './data-settings.ts';
-import { type HttpSettings, readHttpSettings } from './http-settings.ts';
+import { type HttpSettings, readClientHost, readHttpSettings } from './http-settings.ts';
 import { LOGIN_CONFIG, readLoginSection, usersIn } from './jaas.ts';
 import { type Membership, readMembership } from './membership-cfg.ts';
 import { readPeerAuth } from './peer-auth-cfg.ts';
@@ -158,7 +158,7 @@ function clientAddress(
   own: ServerAddress | undefined,
   hasSecurePort: boolean,
 ): Pick<ServerConfig, 'clientHost' | 'clientPort'> {
-  const host = entries.text('clientPortAddress')?.replace(/^\[(.*)\]$/, '$1');
+  const host = readClientHost(entries);
   if (entries.text('clientPort') === undefined && own?.clientPort !== undefined) {
     if (host !== undefined) {
       const why = 'clientPortAddress is set without clientPort';

@@ -12,7 +12,7 @@ const PRIVATE_NAME = /^[^.]*$|\.(localhost|internal|svc|cluster\.local)$/;
 let namesOfHost: ReadonlySet<string> | undefined;
 
 /** A call to one of the host's own addresses comes from that address, or from a loopback address. */
-export function isSameHost({ remoteAddress, localAddress }: Socket): boolean {
+function isSameHost({ remoteAddress, localAddress }: Socket): boolean {
   if (remoteAddress === undefined) return false;
   return remoteAddress === localAddress || /^((::ffff:)?127\.|::1$)/.test(remoteAddress);
 }

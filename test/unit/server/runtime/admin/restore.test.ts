@@ -1,4 +1,3 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,11 +6,17 @@ import { serverExportCommand } from '../../../../../src/cli/commands/server/expo
 import { ZooKeeper } from '../../../../../src/client/index.ts';
 import { digestId } from '../../../../../src/server/core/access/auth.ts';
 import { findFreePorts } from '../../../../../src/server/runtime/net/free-ports.ts';
-import { runTestServer, testAdmin } from '../../../../support/real-servers/running-server.ts';
+import {
+  runTestServer as runPlainServer,
+  testAdmin,
+} from '../../../../support/real-servers/running-server.ts';
 
-type TestServer = Awaited<ReturnType<typeof runTestServer>>;
+type TestServer = Awaited<ReturnType<typeof runPlainServer>>;
 
 const authorization = 'digest root:secret';
+const root = { scheme: 'digest', id: digestId(new TextEncoder().encode('root:secret')) };
+const runTestServer: typeof runPlainServer = (http, more) =>
+  runPlainServer(http, { superDigest: root.id, ...more });
 
 async function save(server: TestServer): Promise<Uint8Array> {
   const answer = await fetch(`${server.url('/commands')}/snapshot`, { headers: { authorization } });
@@ -32,18 +37,6 @@ function exportReplaced({ dataDir }: TestServer, logDirectory = dataDir): Buffer
   const options = { to: join(dataDir, 'replaced'), logs: join(logDirectory, 'aside.1.restore') };
   serverExportCommand(join(dataDir, 'aside.1.restore'), options, { print() {}, printJson() {} });
   return readFileSync(options.to);
-}
-
-/** Until the test ends, the servers of this process see other addresses on their loopback connections. */
-function pretendAddresses(remote: string, local: string): void {
-  const relabel = (message: unknown): void => {
-    Object.defineProperties((message as { socket: object }).socket, {
-      remoteAddress: { value: remote },
-      localAddress: { value: local },
-    });
-  };
-  subscribe('http.server.request.start', relabel);
-  onTestFinished(() => void unsubscribe('http.server.request.start', relabel));
 }
 
 describe('a snapshot over HTTP', () => {
@@ -101,33 +94,40 @@ describe('a snapshot over HTTP', () => {
     });
   });
 
-  const root = { scheme: 'digest', id: digestId(new TextEncoder().encode('root:secret')) };
+  const named = [{ perms: 31, id: root }];
+  const secret = [{ perms: 31, id: { scheme: 'digest', id: 'ann:x' } }];
+  const readOnly = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
   test.each([
     { name: 'a stranger', status: 403 },
     { name: 'a stranger under skipACL', config: { skipsAcl: true }, status: 403 },
     { name: 'a user who may only read', named: [{ perms: 1, id: root }], status: 403 },
-    { name: 'a user whom / names', named: [{ perms: 31, id: root }], status: 200 },
-    { name: 'the super user', config: { superDigest: root.id }, status: 200 },
+    { name: 'a user whom / names', named, status: 200 },
+    { name: 'a user whom / and a protected node name', named, acl: named, status: 200 },
+    { name: "a user whom / names, beside another user's node", named, acl: secret, status: 403 },
+    { name: 'a user whom / names, beside a read-only node', named, acl: readOnly, status: 403 },
+    { name: 'the super user', config: { superDigest: root.id }, acl: secret, status: 200 },
     { name: 'anyone after the setting', isOpenToAnyHost: true, status: 200 },
-    { name: "the server's own host", remote: '192.0.2.1', status: 200 },
-  ])('over the network answers $status to $name', async (given) => {
-    const { config, named = [], isOpenToAnyHost = false, remote = '192.0.2.2', status } = given;
-    const server = await runTestServer({ admin: { ...testAdmin, isOpenToAnyHost } }, config);
+  ])('and the lists of paths answer $status to $name', async (given) => {
+    const { config, named = [], acl, isOpenToAnyHost = false, status } = given;
+    const server = await runPlainServer(
+      { admin: { ...testAdmin, isOpenToAnyHost } },
+      { fourLetterWords: new Set(), ...config },
+    );
     onTestFinished(server.close);
     const client = await ZooKeeper.connect(server.connectString);
     await client.setAcl('/', [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }, ...named]);
+    await client.create('/node', 'data', acl && { acl });
     await client.close();
-    pretendAddresses(remote, '192.0.2.1');
-    const saved = await fetch(`${server.url('/commands')}/snapshot`, {
-      headers: { authorization },
-    });
+    const ask = (name: string) =>
+      fetch(`${server.url('/commands')}/${name}`, { headers: { authorization } });
+    for (const name of ['dump', 'watches', 'wchp']) expect((await ask(name)).status).toBe(status);
+    const saved = await ask('snapshot');
     const restored = await restore(server, new Uint8Array(await saved.arrayBuffer()));
     expect([saved.status, restored.status]).toEqual([status, status]);
-    expect((await restored.text()).includes('admin.allowAnyHost')).toBe(status === 403);
   });
 
   test('needs every permission on the root, and some time between two', async () => {
-    const server = await runTestServer({
+    const server = await runPlainServer({
       admin: { ...testAdmin, hasRestore: false, pauseMs: 1e6 },
     });
     const client = await ZooKeeper.connect(server.connectString);

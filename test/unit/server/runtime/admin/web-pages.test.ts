@@ -6,7 +6,7 @@ import { whyFromWebPage } from '../../../../../src/server/runtime/net/web-pages.
 import { runTestServer, testAdmin } from '../../../../support/real-servers/running-server.ts';
 
 test('the admin server answers probes, and no web page', async () => {
-  const server = await runTestServer({ admin: testAdmin });
+  const server = await runTestServer({ admin: { ...testAdmin, isOpenToAnyHost: true } });
   await vi.waitFor(() => server.url('/commands'), 30_000);
   const ask = async (command, headers, method = 'GET') => {
     const url = `${server.url('/commands')}/${command}`;

@@ -208,8 +208,8 @@ describe('zoo.cfg', () => {
     const bitnami = load(readCase('zoo-bitnami'), '2');
     expect(bitnami.config).toMatchObject({ clientPort: 2181, listensToPeersOnAllAddresses: false });
     expect(bitnami.http).toMatchObject({
-      admin: { host: '0.0.0.0', port: 8080, path: '/commands' },
-      metrics: { host: '0.0.0.0', port: 9141, hasProcess: true },
+      admin: { host: '127.0.0.1', port: 8080, path: '/commands' },
+      metrics: { host: '127.0.0.1', port: 9141, hasProcess: true },
     });
     expect(bitnami.warnings.map((warning) => warning.split(' ')[0])).toEqual([
       'authProvider.1',
@@ -249,6 +249,17 @@ describe('zoo.cfg', () => {
     expect(config).toMatchObject({ clientHost: '::1', clientPort: 2181 });
     expect(config.servers[0]).toMatchObject({ host: '2001:db8::1', electionPort: 3888 });
     expect(warnings).toEqual([]);
+  });
+
+  test.each([
+    [[], '127.0.0.1', '127.0.0.1'],
+    [['clientPortAddress=[::1]'], '::1', '::1'],
+    [['clientPortAddress=10.0.0.1', 'admin.serverAddress=0.0.0.0'], '0.0.0.0', '10.0.0.1'],
+  ])('with %j the admin server listens on %s, and the metrics on %s', (lines, admin, metrics) => {
+    const provider = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
+    const common = ['dataDir=/zk', 'clientPort=1', `metricsProvider.className=${provider}`];
+    const { http } = load([...common, ...lines]);
+    expect(http).toMatchObject({ admin: { host: admin }, metrics: { host: metrics } });
   });
 
   test('the last of equal keys wins, with a warning', () => {
