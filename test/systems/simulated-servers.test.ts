@@ -164,7 +164,8 @@ const TEN_MINUTES = {
 
 test.each([
   [TEN_MINUTES, false, 600],
-  [{}, true, 30],
+  [{ tcp_keepalives_idle: 10, tcp_keepalives_interval: 10 }, true, 30],
+  [{}, true, 7200],
 ])(
   'keep-alive with %j frees the lock of a machine without power; it comes back: %s',
   async (settings, comesBack, seconds) => {

@@ -40,9 +40,9 @@ function withBullmq(address) {
   return new Queue('jobs', { connection }).on('error', log);
 }
 
-export function start({ db: { host, port } }) {
-  results = connect({ host, port });
-  queue = (isLibrary('bull') ? withBull : withBullmq)({ host, port });
+export function start({ db: { host, port, password } }) {
+  results = connect({ host, port, password });
+  queue = (isLibrary('bull') ? withBull : withBullmq)({ host, port, password });
 }
 
 // A job fails if the server rejects its write, and by default it has only one attempt.

@@ -29,7 +29,14 @@ export {
   RunDirectory,
 } from '../store/store.ts';
 export { bundleOnce, temporaryFolder } from '../support/bundles.ts';
-export { keepServiceData, keptServices, SERVICES } from '../support/service-files.ts';
+export {
+  keepServiceData,
+  keptServices,
+  mayStoreData,
+  removeServiceData,
+  SERVICES,
+  storeServiceData,
+} from '../support/service-files.ts';
 export { shellWord } from '../support/shell-word.ts';
 export { isDiskFull, makeTemporaryFolder } from '../support/temporary-folder.ts';
 export { changedVersions, versionsOf } from '../world/programs/versions.ts';

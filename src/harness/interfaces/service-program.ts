@@ -62,13 +62,19 @@ export interface ServiceTarget {
 export interface ServiceProgram extends ServiceTarget, HostAndPort {
   linkOf(node: number): ServiceLink & HostAndPort;
   failure(): string | undefined;
+  /** True if a node has lost its power, and the server still keeps locks for one of its sessions. */
+  hasOrphanedLocks?(): boolean;
 }
 
-/** Reads the next bytes of one connection. `texts` has the messages that end in them. */
+/** Reads the next bytes of one connection. `texts` has the messages that end in them. `holdsLocks` describes its session afterwards. */
 export type ReadChunk = (
   bytes: Uint8Array,
   isRequest: boolean,
-) => { readonly texts: readonly MessageText[]; readonly write: AcknowledgedWrite };
+) => {
+  readonly texts: readonly MessageText[];
+  readonly write: AcknowledgedWrite;
+  readonly holdsLocks: boolean;
+};
 
 /** If this variable is set, a command has to replace itself by its server, with the value in LD_PRELOAD. */
 export const PRELOAD = 'UMPIRE_PRELOAD';

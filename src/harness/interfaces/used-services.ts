@@ -11,9 +11,12 @@ import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { ServiceProgram, SteppedProgram } from './service-program.ts';
 
-/** A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. */
+/**
+ * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. A `note` is no end, but
+ * something about the service that explains the verdict.
+ */
 export interface ServiceEnd {
-  readonly state: 'failed' | 'restarting' | 'restarted';
+  readonly state: 'failed' | 'restarting' | 'restarted' | 'note';
   readonly text: string;
 }
 
@@ -23,6 +26,10 @@ export interface RunningService<Access = unknown> {
   /** Why the service has failed by itself. The run then proves nothing. */
   failure(): string | undefined;
   restarts?(): ServiceEnd | undefined;
+  /** Each continues the words "the service NAME". */
+  notes?(): readonly string[];
+  /** A real node loses its power, so it will not close its connections. */
+  abandon?(node: number): void;
   /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
   leave?(): Promise<void>;
   stop?(): Promise<void>;
@@ -182,15 +189,20 @@ export class UsedServices {
     return { ...address, uses: Object.fromEntries(entries) };
   }
 
-  /** The services that have ended by themselves. */
+  abandon(node: number): void {
+    for (const service of this.#running.values()) service.abandon?.(node);
+  }
+
+  /** The services that have ended by themselves, and the notes of the others. */
   ends(): readonly ServiceEnd[] {
     if (this.#lastEnds !== undefined) return this.#lastEnds;
     return [...this.#running].flatMap(([name, service]): ServiceEnd[] => {
       const failure = service.failure();
       if (failure !== undefined)
         return [{ state: 'failed', text: `the service ${name} failed: ${failure}` }];
-      const end = service.restarts?.();
-      return end === undefined ? [] : [{ ...end, text: `the service ${name} ${end.text}` }];
+      const notes = (service.notes?.() ?? []).map((text): ServiceEnd => ({ state: 'note', text }));
+      const ends = [service.restarts?.() ?? [], notes].flat();
+      return ends.map((end) => ({ ...end, text: `the service ${name} ${end.text}` }));
     });
   }
 

@@ -1,6 +1,6 @@
 /** Saves a finished run with its report, and summarizes it. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inWordsOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -23,6 +23,7 @@ import {
   SERVICES,
   shellWord,
   storeNodeFiles,
+  storeServiceData,
 } from '../../harness/doors/store.ts';
 import { debugCommandOf } from '../../report/index.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
@@ -142,7 +143,7 @@ function saveNodeFiles(
   const target = directory.file('nodes');
   if (nodeFiles === undefined) return {};
   try {
-    storeNodeFiles(join(nodeFiles, SERVICES), directory.file(SERVICES));
+    storeServiceData(join(nodeFiles, SERVICES), directory.path);
     const notes = keptServices(directory.path).flatMap(({ name, note }) =>
       note === undefined ? [] : `the data of ${name} was not kept: ${readFileSync(note, 'utf8')}`,
     );
@@ -157,6 +158,9 @@ function saveNodeFiles(
   }
 }
 
+const hasLog = (folder: string): boolean =>
+  readdirSync(folder).some((name) => name.endsWith('.log'));
+
 /** The data and logs of a failed run of a test file. `run` is its directory. */
 export function nodePathsOf(
   run: string,
@@ -168,6 +172,7 @@ export function nodePathsOf(
   return Object.fromEntries(
     paths
       .filter(([, folder]) => existsSync(join(run, folder)))
+      .filter(([name, folder]) => name !== 'services' || hasLog(join(run, folder)))
       .map(([name, folder]) => [name, shownPath(join(run, folder))]),
   );
 }

@@ -107,6 +107,7 @@ export function saveRun(
 ): string {
   directory.writePlan(plan, result.umpireVersion);
   for (const [name, bytes] of evidence) directory.write(name, bytes);
+  if (plan.file !== undefined && result.verdict !== 'pass') writeMissingLogs(directory, recording);
   const {
     history: _,
     sessions: __,
@@ -127,6 +128,22 @@ export function saveRun(
   directory.write('recording.json', `${toJson(stored, 1)}\n`);
   directory.writeResult(result);
   return writeRunReports(directory.path, readReportInput(directory));
+}
+
+/** A verdict names these files. Simulated nodes and services have written none, and neither has a real node that printed nothing. */
+function writeMissingLogs(directory: RunDirectory, { logs, output = [] }: Recording): void {
+  const files = new Map(
+    Array.from(logs, ([node, lines]) => [`servers/${node}/server.log`, [...lines]]),
+  );
+  for (const { node, source, text } of output) {
+    if (source === undefined || logs.has(node) || !/^[\w.-]+$/.test(source)) continue;
+    const name = `services/${source}.log`;
+    files.set(name, [...(files.get(name) ?? []), text.slice(source.length + 2)]);
+  }
+  for (const [name, lines] of files) {
+    if (!existsSync(directory.file(name)))
+      directory.write(name, lines.map((line) => `${line}\n`).join(''));
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
+import { randomBytes } from 'node:crypto';
 import {
   describeMessage,
   type HostAndPort,
@@ -12,11 +13,18 @@ import {
   StreamParser,
 } from '../../harness/doors/basics.ts';
 
+/** A real database has a password. A simulated one needs none, because nothing outside the simulation can reach it. */
+export interface Login extends HostAndPort {
+  readonly password?: string | undefined;
+}
+
 /** Receives what the parsers of one connection read. */
 export interface Listener {
   message(text: string, fields?: object): void;
   /** The server has answered a request that is not certainly a read. Requests of one `kind` differ only in their values. */
   acknowledged(write: string, kind: string): void;
+  /** Whether the session keeps locks while it waits for its client. */
+  holds(hasLocks: boolean): void;
 }
 
 /** So many requests may wait for their replies, or have names. This bounds the memory of a connection. */
@@ -33,8 +41,16 @@ export interface ServiceDescription
   readonly stepped?: Pick<SteppedProgram, 'versionScript' | 'installScript' | 'stopSignal'>;
   readonly protocol?: Protocol;
   readonly refusals?: Refusals;
-  urlOf(at: HostAndPort): string;
+  /** Makes the password of a real run. */
+  makePassword?(): string | undefined;
+  /** The note of a run in which a node without power has kept its locks. */
+  readonly orphanNote?: string;
+  /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
+  readonly durabilityNote?: string | undefined;
+  urlOf(at: Login): string;
 }
+
+export const randomPassword = (): string => randomBytes(16).toString('hex');
 
 /** The beginning of an `openScript`. The server works on a copy, so that the kept data stays as it is. */
 export const COPY_DATA = `copy=$(mktemp -d)
@@ -46,7 +62,11 @@ cp -R "$(dirname "$0")/data" "$copy/data"`;
 export function readerOf(protocol: Protocol | undefined): ReadChunk {
   const texts: MessageText[] = [];
   const writes: { text: string; kind: string }[] = [];
+  let holdsLocks = false;
   const parsers = protocol?.({
+    holds(hasLocks): void {
+      holdsLocks = hasLocks;
+    },
     message: (text, fields) => texts.push(describeMessage(text, fields)),
     acknowledged: (write, kind) => writes.push({ text: describeMessage(write).text, kind }),
   }).map((parser) => new StreamParser(parser));
@@ -54,6 +74,6 @@ export function readerOf(protocol: Protocol | undefined): ReadChunk {
     if (parsers === undefined) texts.push(describeMessage(narrateAny(bytes, isRequest).join()));
     else parsers[isRequest ? 0 : 1]?.push(bytes);
     const write = writes.splice(0)[0] ?? (parsers?.[1]?.hasEnded === false ? false : undefined);
-    return { texts: texts.splice(0), write };
+    return { texts: texts.splice(0), write, holdsLocks };
   };
 }

@@ -1,6 +1,7 @@
 /** As much of PostgreSQL's protocol (version 3) as is needed to name statements and rows, and to recognize a commit. */
 import { isUtf8 } from 'node:buffer';
 import { type Parser, viewOf, type Want } from '../../harness/doors/basics.ts';
+import { mayStoreData } from '../../harness/doors/store.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer message is skipped. */
@@ -8,6 +9,8 @@ const HEAD_BYTES = 4096;
 /** The trace shows so many rows of a result. */
 const ROWS_MAX = 10;
 const VERSION = 3;
+/** The `application_name` of the harness's own sessions. */
+export const OWN_NAME = 'umpire';
 /** These statements change no data, unless they have a sign of a write or call a function. */
 const READ =
   /^(select|with|values|table|show|set|reset|begin|start|rollback|discard|deallocate|(un)?listen|$)/i;
@@ -88,7 +91,12 @@ interface Statement {
   readonly isRead: boolean;
 }
 
-export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
+export const postgresProtocol: Protocol = ({ message, acknowledged, holds }) => {
+  const rowsMax = mayStoreData() ? ROWS_MAX : 0;
+  /** The harness's own session runs the schema, which may have the rows of a dump. */
+  let isHidden = false;
+  /** The locks of the session that outlast its transactions. */
+  let advisoryLocks = 0;
   const prepared = new Map<string, Statement>();
   /** The server ends each batch of requests with ReadyForQuery. This has the last write of each, beginning with the handshake. */
   const unanswered: (string | undefined)[] = [undefined];
@@ -97,8 +105,11 @@ export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
   let isInStep = true;
 
   function* requests(): Parser {
-    do asksEncryption = (yield* readBody())[1] !== VERSION;
-    while (asksEncryption && isInStep);
+    do {
+      const startup = yield* readBody();
+      asksEncryption = startup[1] !== VERSION;
+      isHidden = rowsMax === 0 && startup.includes(`application_name\0${OWN_NAME}\0`);
+    } while (asksEncryption && isInStep);
     let write: string | undefined;
     let lastEnd = '';
     while (isInStep) {
@@ -116,7 +127,12 @@ export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
       } else if (type === 'Q' || type === 'B') {
         const statement = type === 'Q' ? statementOf(first, 0) : prepared.get(second);
         const { text = second, isRead = false } = statement ?? {};
-        message(text, type === 'B' ? parametersOf(body) : {});
+        message(
+          isHidden ? text.split(' ', 1).join() : text,
+          type === 'B' ? parametersOf(body) : {},
+        );
+        if (/advisory_lock/i.test(text)) advisoryLocks++;
+        if (/advisory_unlock/i.test(text)) advisoryLocks = Math.max(0, advisoryLocks - 1);
         if (!isRead) write = text;
       } else if (type === 'F') write = 'a call of a function';
       // The server ignores a Sync that comes during COPY, so that batch is still open.
@@ -137,7 +153,7 @@ export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
       if (asksEncryption) continue;
       const body = yield* readBody();
       if (type === 'D') {
-        if (rows.length <= ROWS_MAX) rows.push(rows.length < ROWS_MAX ? rowOf(body) : '…');
+        if (rows.length <= rowsMax) rows.push(rows.length < rowsMax ? rowOf(body) : '…');
       } else if (type === 'E') {
         hasFailed = true;
         rows.length = 0;
@@ -147,6 +163,7 @@ export const postgresProtocol: Protocol = ({ message, acknowledged }) => {
         hasCommitted ||= tag === 'COMMIT' || tag === 'PREPARE TRANSACTION';
         message(tag, rows.length === 0 ? {} : { rows: rows.splice(0).join(' ') });
       } else if (type === 'Z') {
+        holds(body.toString() === 'T' || advisoryLocks > 0);
         const write = unanswered.shift();
         // A procedure can commit before it fails.
         const isUndone =

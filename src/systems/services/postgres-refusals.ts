@@ -2,8 +2,8 @@
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { HostAndPort, RefusalCommands, Refusals } from '../../harness/doors/basics.ts';
-import { errorField } from './postgres-protocol.ts';
-import { OWN_NAME, Session, textOf } from './postgres-session.ts';
+import { errorField, OWN_NAME } from './postgres-protocol.ts';
+import { Session, textOf } from './postgres-session.ts';
 
 const OTHERS = `pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> '${OWN_NAME}'`;
 const READ_ONLY = '25006';

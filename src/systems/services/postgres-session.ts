@@ -1,11 +1,11 @@
 /** The harness's own connection to a PostgreSQL server. */
 import { connect, type Socket } from 'node:net';
-import { type HostAndPort, type Parser, StreamParser } from '../../harness/doors/basics.ts';
-import { errorField, readBody } from './postgres-protocol.ts';
+import { type Parser, StreamParser } from '../../harness/doors/basics.ts';
+import type { Login } from './description.ts';
+import { errorField, OWN_NAME, readBody } from './postgres-protocol.ts';
 
 const ANSWER_MS = 60_000;
-/** The `application_name` of these sessions. */
-export const OWN_NAME = 'umpire';
+const ASKS_PASSWORD = 3;
 
 export const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
@@ -16,7 +16,7 @@ function framed(type: string, body: string): Buffer {
   return bytes;
 }
 
-/** A connection of the user `postgres`. Its calls resolve with the body of an ErrorResponse, if there was one. */
+/** Its calls resolve with the body of an ErrorResponse, if there was one. */
 export class Session {
   readonly #socket: Socket;
   #answered: (error: Buffer | undefined) => void = () => {};
@@ -26,9 +26,9 @@ export class Session {
   /** Of the last statement. */
   rowCount = 0;
 
-  constructor(at: HostAndPort) {
-    const parser = new StreamParser(this.#replies());
-    const socket = connect({ ...at, noDelay: true });
+  constructor({ host, port, password = '' }: Login) {
+    const parser = new StreamParser(this.#replies(password));
+    const socket = connect({ host, port, noDelay: true });
     this.#socket = socket.on('data', (chunk: Buffer) => parser.push(chunk));
     socket.on('timeout', () => socket.destroy(new Error(`no answer within ${ANSWER_MS} ms`)));
     this.#closed = new Promise((_, failed) => {
@@ -38,10 +38,12 @@ export class Session {
     });
   }
 
-  *#replies(): Parser {
+  *#replies(password: string): Parser {
     for (;;) {
       const type = String.fromCharCode(...(yield { take: 1 }));
       const body = yield* readBody();
+      if (type === 'R' && body.readInt32BE() === ASKS_PASSWORD)
+        this.#socket.write(framed('p', `${password}\0`));
       if (type === 'E') this.#error ??= body;
       if (type === 'C') this.rowCount = Number(/\d*(?=\0)/.exec(body.toString())?.[0]);
       if (type !== 'Z') continue;
@@ -60,13 +62,11 @@ export class Session {
     return Promise.race([answer, this.#closed]);
   }
 
-  async open(database: string): Promise<void> {
-    await this.#ask(
-      framed(
-        '',
-        `\0\x03\0\0user\0postgres\0database\0${database}\0application_name\0${OWN_NAME}\0\0`,
-      ),
-    );
+  /** No commit of the harness waits for its flush, because a checkpoint follows the schema. */
+  async open(database: string, user = 'postgres'): Promise<void> {
+    const parameters = { user, database, application_name: OWN_NAME, synchronous_commit: 'off' };
+    const pairs = Object.entries(parameters).flat().join('\0');
+    await this.#ask(framed('', `\0\x03\0\0${pairs}\0\0`));
   }
 
   /** The server ignores the rows unless it waits for some. */

@@ -4,7 +4,7 @@ import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { MOUNT } from '../../harness/doors/running.ts';
 import { shellWord } from '../../harness/doors/store.ts';
 import type { SimulatedServer } from './controls.ts';
-import { COPY_DATA } from './description.ts';
+import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import { runScript } from './postgres-script.ts';
@@ -34,17 +34,27 @@ if ! command -v initdb >/dev/null; then
   exit 1
 fi`;
 
+/** The server keeps only a hash of the password. Every client knows the method `password`, and the connection stays on this host. */
 const INSTALL = `${FIND}
 if [ ! -e "$PGDATA" ]; then
-  initdb --no-sync --auth=trust --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
-  echo 'host all all all trust' >>"$PGDATA/pg_hba.conf"
+  auth=trust
+  [ -z "$UMPIRE_PASSWORD" ] || auth=password
+  echo "$UMPIRE_PASSWORD" | initdb --no-sync --auth=$auth \${UMPIRE_PASSWORD:+--pwfile=/dev/stdin} \\
+    --username=postgres --encoding=UTF8 --locale=C --wal-segsize=1 >/dev/null
+  echo "host all all all $auth" >>"$PGDATA/pg_hba.conf"
 fi`;
 
-/**
- * A simulated node that loses its power closes no connection, so by default its transactions would keep their locks for two hours.
- * With these probes the server notices the reboot, and still outlasts any cut.
- */
-const PROBES = '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=10 -c tcp_keepalives_count=60';
+/** A role that the schema has made without a password could not log in otherwise. */
+const sharePassword = (password: string): string => `DO $$ DECLARE name name; BEGIN
+  FOR name IN SELECT rolname FROM pg_authid WHERE rolcanlogin AND rolpassword IS NULL LOOP
+    EXECUTE format('ALTER ROLE %I PASSWORD %L', name, '${password}');
+  END LOOP;
+END $$`;
+
+const ORPHAN_NOTE =
+  'still keeps the locks of a node that lost its power. By default PostgreSQL notices a dead client only after two hours. ' +
+  "Set idle_in_transaction_session_timeout: '10s' or tcp_keepalives_idle: 10 in `settings` of postgres(), and in production. " +
+  'Only the tcp_keepalives_* settings also free the advisory locks of a session';
 
 /**
  * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
@@ -52,7 +62,7 @@ const PROBES = '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=10 -c tcp_k
  */
 const START = `${INSTALL}
 rm -f "$PGDATA/postmaster.pid"
-[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' ${PROBES} "$@"
+[ -z "$${PRELOAD}" ] || LD_PRELOAD=$${PRELOAD} exec postgres -k '' "$@"
 postgres -k '' "$@" &
 trap 'kill -INT $!; wait $!; exit' TERM
 wait $!`;
@@ -65,13 +75,14 @@ ${FIND}
 stop() { $as pg_ctl -D "$copy/data/main" -m immediate stop; }
 ${COPY_DATA}
 rm -f "$copy/data/main/postmaster.pid"
+echo 'local all all trust' >"$copy/data/main/pg_hba.conf"
 chmod -R go= "$copy"
 if [ "$(id -u)" = 0 ]; then chown -R nobody "$copy"; as='setpriv --reuid nobody --clear-groups'; fi
 (cd "$copy"; $as pg_ctl -D data/main -o "-k $copy -h ''" -l log -s -w start || { cat log >&2; exit 1; })
 PGDATABASE=${shellWord(database)} psql -h "$copy" -U postgres "$@"`;
 
 /**
- * A real PostgreSQL server beside the system under test. User and database are `postgres`, and any password is accepted.
+ * A real PostgreSQL server beside the system under test. User and database are `postgres`, and `url` contains the password.
  *
  * @example
  * ```ts
@@ -89,25 +100,31 @@ export function postgres(
   return describedService(options, {
     port: 5432,
     protocol: postgresProtocol,
+    makePassword: randomPassword,
+    orphanNote: ORPHAN_NOTE,
     refusals: postgresRefusals(() => database),
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,
       installScript: INSTALL,
       stopSignal: 'SIGINT',
     },
-    program: ({ host, port }) => ({
+    program: ({ host, port, password = '' }: Login) => ({
       command: ['sh', '-c', START, 'sh', ...flags, '-h', host, '-p', `${port}`],
-      environment: { PGDATA: `${image === undefined ? '.' : MOUNT}/data/main` },
+      environment: {
+        PGDATA: `${image === undefined ? '.' : MOUNT}/data/main`,
+        UMPIRE_PASSWORD: password,
+      },
       ...(image === undefined ? { refusesRoot: true } : { user: 'postgres' }),
     }),
-    urlOf: ({ host, port }) =>
-      `postgres://postgres@${host}:${port}/${encodeURIComponent(database)}`,
+    urlOf: ({ host, port, password }) =>
+      `postgres://postgres${password ? `:${password}` : ''}@${host}:${port}/${encodeURIComponent(database)}`,
     openScript: () => openScript(database),
     ping: (at) => runScript(at, ''),
-    async prepare(at) {
+    async prepare(at: Login) {
       database = await runScript(at, schema).catch((cause: Error) => {
         throw new Error(`its \`schema\` failed ${cause.message}`, { cause });
       });
+      if (at.password !== undefined) await runScript(at, sharePassword(at.password));
       // The schema has to outlast a power loss, also with synchronous_commit=off.
       await runScript(at, 'CHECKPOINT');
     },

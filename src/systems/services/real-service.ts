@@ -1,11 +1,13 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
 import { rmSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import {
   diskSetting,
   type HostAndPort,
   type NodeAddress,
+  type RunningService,
   type ServiceLink,
   type ServiceProgram,
   type ServiceRun,
@@ -21,7 +23,8 @@ import {
 import { awaitServing } from '../../harness/doors/simulation.ts';
 import { keepServiceData, makeTemporaryFolder } from '../../harness/doors/store.ts';
 import { makeImageWorld } from '../../jobs/doors/tasks.ts';
-import { type Protocol, readerOf, type ServiceDescription } from './description.ts';
+import { type Login, type Protocol, readerOf, type ServiceDescription } from './description.ts';
+import { endAtNextProbe } from './keep-alive.ts';
 
 const START_MS = 120_000;
 /** A server that is killed at the end may leave shared memory behind. */
@@ -30,21 +33,26 @@ const STOP_MS = 2000;
 const MESSAGES_MAX = 400_000;
 const DIRECTIONS = ['forward', 'backward'] as const;
 
-const placeOf = ({ host, ports }: Pick<NodeAddress, 'host' | 'ports'>): HostAndPort => ({
+const placeOf = (
+  { host, ports }: Pick<NodeAddress, 'host' | 'ports'>,
+  password: string | undefined,
+): Login => ({
   host,
   port: ports.service as number,
+  password,
 });
 
 async function worldOf(
   { port, image, program, ping }: ServiceDescription,
   run: ServiceRun,
+  password: string | undefined,
 ): Promise<RealWorld> {
   const system = defineSystem({
     name: run.name,
     ports: { service: port },
     ...(image !== undefined && { image }),
-    ...(ping && { role: (node) => ping(placeOf(node)).then(() => 'equal' as const) }),
-    program: (self) => program(placeOf(self)),
+    ...(ping && { role: (node) => ping(placeOf(node, password)).then(() => 'equal' as const) }),
+    program: (self) => program(placeOf(self, password)),
     open(): void {},
   });
   const options = { system, cluster: system.cluster(1), seed: `${run.seed}-${run.name}` };
@@ -57,8 +65,11 @@ export async function startService(
   description: ServiceDescription,
   host: string,
   run: ServiceRun,
-): Promise<ServiceProgram & { stop(): Promise<void> }> {
-  const world = await worldOf(description, run);
+): Promise<ServiceProgram & Login & Pick<RunningService, 'stop' | 'abandon'>> {
+  const password = description.makePassword?.();
+  const world = await worldOf(description, run, password);
+  const orphans: { readonly target: Socket; readonly follow: Follower | undefined }[] = [];
+  const withLocks = new WeakSet<Follower>();
   const proxies: LinkProxy[] = [];
   const links: (ServiceLink & HostAndPort)[] = [];
   const users = new Set<number>();
@@ -98,12 +109,17 @@ export async function startService(
         () => failure() !== undefined || run.isOver(),
       ),
     );
-    const server = placeOf(world.addresses()[0] as NodeAddress);
+    const server = placeOf(world.addresses()[0] as NodeAddress, password);
     await description.prepare?.(server);
     world.disks.beginWorkload();
     for (let node = 1; node <= run.cluster.nodes; node++) {
-      const follow = (): Follower =>
-        follower(description.protocol, node, run, () => users.add(node));
+      const follow = (): Follower => {
+        const own = follower(description.protocol, node, run, (holdsLocks) => {
+          users.add(node);
+          withLocks[holdsLocks ? 'add' : 'delete'](own);
+        });
+        return own;
+      };
       const proxy = new LinkProxy(server.port, { host: server.host, announces: false, follow });
       proxies.push(proxy);
       links.push(linkThrough(proxy, { host, port: await proxy.open(host) }, node, run));
@@ -141,6 +157,16 @@ export async function startService(
         void command(server).then(
           (value) => done({ value }),
           (error: unknown) => done({ error }),
+        ),
+      abandon(node): void {
+        const left = proxies[node - 1]?.abandon() ?? [];
+        for (const { target } of left) endAtNextProbe(target);
+        orphans.push(...left);
+      },
+      hasOrphanedLocks: () =>
+        orphans.some(
+          ({ target, follow }) =>
+            !target.destroyed && follow !== undefined && withLocks.has(follow),
         ),
       failure,
       stop,
@@ -181,16 +207,16 @@ export function follower(
   protocol: Protocol | undefined,
   node: number,
   { name, recorder, nowUs }: ServiceRun,
-  onData: () => void,
+  onData: (holdsLocks: boolean) => void,
 ): Follower {
   const read = readerOf(protocol);
   return (direction, chunk) => {
     const isRequest = direction === 'forward';
-    onData();
-    const { texts, write } =
+    const { texts, write, holdsLocks } =
       typeof chunk === 'string'
-        ? { texts: [{ text: chunk }], write: false as const }
+        ? { texts: [{ text: chunk }], write: false as const, holdsLocks: false }
         : read(chunk, isRequest);
+    onData(holdsLocks);
     if (recorder.messages.length > MESSAGES_MAX) recorder.messages.splice(0, MESSAGES_MAX / 2);
     const link = isRequest ? { from: node, to: name } : { from: name, to: node };
     const messages = texts.map((text) => recorder.add(link, text, nowUs(), nowUs() + 1));

@@ -1,5 +1,6 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
 import type { Parser, Want } from '../../harness/doors/basics.ts';
+import { mayStoreData } from '../../harness/doors/store.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer value is skipped. */
@@ -58,13 +59,14 @@ function* readValue(): Reading<{ readonly type: string; readonly text: string }>
 
 export const redisProtocol: Protocol = ({ message, acknowledged }) => {
   const unanswered: string[] = [];
+  const showsValues = mayStoreData();
   let hasSubscribed = false;
   let isInStep = true;
 
   function* requests(): Parser {
     for (;;) {
       const { text } = yield* readValue();
-      message(text);
+      message(text.replace(/(?<=^(hello \d )?auth ).*/i, '…'));
       isInStep &&= unanswered.length < MOST_REQUESTS && !/^(monitor|client reply)\b/i.test(text);
       // The replies to these are pushed, as many as there are channels.
       if (/^[ps]?(un)?subscribe\b/i.test(text)) hasSubscribed = true;
@@ -76,7 +78,7 @@ export const redisProtocol: Protocol = ({ message, acknowledged }) => {
     let isQueueing = false;
     while (isInStep) {
       const { type, text } = yield* readValue();
-      message(text);
+      message(showsValues || '+-:'.includes(type) || text === NIL ? text : '…');
       // RESP 2 has no type for what is pushed.
       const isPushed =
         hasSubscribed && type === '*' && /^[ps]?((un)?subscribe|message) /.test(text);

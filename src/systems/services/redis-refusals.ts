@@ -2,6 +2,7 @@
 import { counted } from '../../base/counted.ts';
 import type { HostAndPort, Refusals } from '../../harness/doors/basics.ts';
 import { askText } from '../../harness/doors/running.ts';
+import type { Login } from './description.ts';
 
 /** The step of the fault ends earlier, so a slow answer never counts as a refusal of the command. */
 const SILENCE_MS = 60_000;
@@ -14,14 +15,18 @@ const errorIn = (lines: readonly string[]): string | undefined =>
 const sumOf = (lines: readonly string[]): number =>
   lines.reduce((sum, line) => sum + (line.startsWith(':') ? Number(line.slice(1)) : 0), 0);
 
-/** `password` is written as in `redis.conf`, whose quotes a command shares. */
-export function redisRefusals(password: string | number = ''): Refusals {
-  const ask = async (
-    { host, port }: HostAndPort,
-    ...commands: readonly string[]
-  ): Promise<string[]> => {
-    const all = [...(password === '' ? [] : [`AUTH ${password}`]), ...commands, 'QUIT', ''];
-    const answer = await askText(host, port, all.join('\r\n'), SILENCE_MS);
+/** `requirepass` is the user's own setting. It is written as in `redis.conf`, whose quotes a command shares. */
+export function authOf(
+  { password = '' }: Login,
+  requirepass: string | number = password,
+): string[] {
+  return requirepass === '' ? [] : [`AUTH ${requirepass}`];
+}
+
+export function redisRefusals(requirepass?: string | number): Refusals {
+  const ask = async (at: HostAndPort, ...commands: readonly string[]): Promise<string[]> => {
+    const all = [...authOf(at, requirepass), ...commands, 'QUIT', ''];
+    const answer = await askText(at.host, at.port, all.join('\r\n'), SILENCE_MS);
     if (!answer.endsWith('+OK\r\n')) throw new Error('it does not answer');
     return answer.split(/\r?\n/);
   };

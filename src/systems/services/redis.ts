@@ -3,9 +3,9 @@ import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { askText, MOUNT } from '../../harness/doors/running.ts';
 import type { SimulatedServer } from './controls.ts';
-import { COPY_DATA } from './description.ts';
+import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';
-import { redisRefusals } from './redis-refusals.ts';
+import { authOf, redisRefusals } from './redis-refusals.ts';
 import {
   type CommonServiceOptions,
   DATABASE_RULES,
@@ -21,6 +21,14 @@ export interface RedisOptions extends CommonServiceOptions {
 }
 
 const DURABLE = { appendonly: 'yes', appendfsync: 'always' };
+
+/** A stock server loses its latest writes at every kill, which would hide all other findings. So a run names what Umpire has set. */
+function durabilityNoteOf(settings: NonNullable<RedisOptions['settings']>): string | undefined {
+  const added = Object.entries(DURABLE).filter(([name]) => !(name in settings));
+  if (added.length === 0 || settings.appendonly === 'no') return undefined;
+  const names = added.map((setting) => setting.join(' ')).join(' and ');
+  return `ran with ${names}. A stock Redis does not, and loses acknowledged writes in a crash: give redis() the \`settings\` of your production server`;
+}
 
 const FIND = `for name in redis valkey ''; do ! command -v "$name"-server >/dev/null 2>&1 || break; done
 if [ -z "$name" ]; then
@@ -62,14 +70,28 @@ $name-cli -s "$copy/socket" "$@"`;
  */
 export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('redis', options, { ...DATABASE_RULES, settings: SETTINGS });
-  const { image, settings } = options;
+  const { image, settings = {} } = options;
+  const own =
+    settings.requirepass === undefined
+      ? undefined
+      : `${settings.requirepass}`.replace(/^(["'])(.*)\1$/, '$2');
+  const hasOwnUsers = 'aclfile' in settings || /^default\b/.test(`${settings.user}`);
   return describedService(options, {
     port: 6379,
     protocol: redisProtocol,
-    refusals: redisRefusals(settings?.requirepass),
+    refusals: redisRefusals(settings.requirepass),
+    makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
+    durabilityNote: durabilityNoteOf(settings),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
-    program({ host, port }) {
-      const all = { ...DURABLE, 'protected-mode': 'no', ...settings, bind: host, port };
+    program({ host, port, password: requirepass = '' }: Login) {
+      const all = {
+        ...DURABLE,
+        'protected-mode': 'no',
+        requirepass,
+        ...settings,
+        bind: host,
+        port,
+      };
       const lines = Object.entries(all).map(
         ([name, value]) => `${name} ${value === '' ? '""' : value}\n`,
       );
@@ -79,10 +101,13 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
       };
     },
     openScript: () => OPEN,
-    urlOf: ({ host, port }) => `redis://${host}:${port}`,
-    async ping({ host, port }) {
-      const answer = await askText(host, port, 'PING\r\nQUIT\r\n');
-      if (!/^(\+PONG|-NOAUTH)/.test(answer)) throw new Error(answer.trim() || 'it does not answer');
+    urlOf: ({ host, port, password }) =>
+      `redis://${password ? `default:${encodeURIComponent(password)}@` : ''}${host}:${port}`,
+    async ping(at) {
+      const commands = [...authOf(at, settings.requirepass), 'PING', 'QUIT', ''];
+      const answer = await askText(at.host, at.port, commands.join('\r\n'));
+      if (!/^(\+PONG|-NOAUTH)/m.test(answer))
+        throw new Error(answer.trim() || 'it does not answer');
     },
   });
 }

@@ -22,7 +22,7 @@ import {
   whyNoStepper,
 } from '../../harness/doors/programs.ts';
 import { controlsOf, type SimulatedServer } from './controls.ts';
-import { readerOf, type ServiceDescription } from './description.ts';
+import { type Login, readerOf, type ServiceDescription } from './description.ts';
 import { startService } from './real-service.ts';
 
 /** How one node reaches a service. */
@@ -31,6 +31,8 @@ export interface ServiceAccess {
   readonly url: string;
   readonly host: string;
   readonly port: number;
+  /** The random password of a real PostgreSQL or Redis server. `url` and `directUrl` contain it. */
+  readonly password: string | undefined;
   /** Without a link, for code of the test that looks at the data. */
   readonly directUrl: string;
 }
@@ -87,7 +89,7 @@ export function service(options: ServiceOptions): UsedService<ServiceAccess, Sim
   checkArgument('program of service()', options.program, RULES.condition);
   return describedService(options, {
     port: options.port ?? 8000,
-    program: (self) => options.program(self),
+    program: ({ host, port }) => options.program({ host, port }),
     urlOf: ({ host, port }) => `http://${host}:${port}`,
   });
 }
@@ -107,12 +109,27 @@ export function describedService(
     if (image !== undefined) return 'an `image` cannot be simulated';
     return stepped && whyNotStepped(stepped);
   };
-  const accessTo =
-    (server: ServiceProgram) =>
-    (node: number): ServiceAccess => {
-      const link = server.linkOf(node);
-      return { url: urlOf(link), host: link.host, port: link.port, directUrl: urlOf(server) };
+  const running = <Server extends ServiceProgram & Login>(server: Server) => {
+    const { password } = server;
+    let wasKilled = false;
+    return {
+      ...server,
+      accessOf(node: number): ServiceAccess {
+        const { host, port } = server.linkOf(node);
+        const url = urlOf({ host, port, password });
+        return { url, host, port, password, directUrl: urlOf(server) };
+      },
+      change(...[change, done]: Parameters<ServiceProgram['change']>): void {
+        wasKilled ||= change.action === 'kill' || change.action === 'power-loss';
+        server.change(change, done);
+      },
+      notes: (): string[] =>
+        [
+          server.hasOrphanedLocks?.() === true && description.orphanNote,
+          wasKilled && description.durabilityNote,
+        ].filter((note) => typeof note === 'string'),
     };
+  };
   return {
     faults: (name) => faults.map((fault) => serviceFault(name, fault, refusals)),
     whyNotIn(world) {
@@ -123,8 +140,7 @@ export function describedService(
     async start(host, _, run) {
       if (run === undefined)
         throw new TypeError('it starts only in a run: put it into `uses` of defineSystem');
-      const server = await startService({ ...description, image }, host, run);
-      return { ...server, accessOf: accessTo(server) };
+      return running(await startService({ ...description, image }, host, run));
     },
     simulate(site, name) {
       const why = whyNotSimulated();
@@ -135,7 +151,7 @@ export function describedService(
       if (server === undefined) throw new TypeError('it is simulated only beside Node programs');
       const controls = (resume: Resume): SimulatedServer =>
         controlsOf(server, urlOf(server), site, resume);
-      return { ...server, accessOf: accessTo(server), controls };
+      return { ...running(server), controls };
     },
   };
 }

@@ -49,7 +49,11 @@ export function splitSql(script: string): SqlStatement[] {
     TOKEN.lastIndex = at;
     const [token = ''] = TOKEN.exec(sql) ?? [];
     const isBlank = /^(\s|--|\/\*)/.test(token);
-    if (token.startsWith('\\') && open === undefined) statements.push({ text: token.trim(), line });
+    if (token.startsWith('\\') && open !== undefined)
+      throw new Error(
+        `at line ${line}: ${token.split(/\s/)[0]} is a command of psql inside of a statement. End the statement with a semicolon instead`,
+      );
+    if (token.startsWith('\\')) statements.push({ text: token.trim(), line });
     else if (!isBlank) open ??= { at, line, last: '', depth: 0 };
     moveTo(token === '/*' ? endOfComment(sql, at) : at + token.length);
     if (open === undefined || isBlank) continue;
@@ -62,9 +66,11 @@ export function splitSql(script: string): SqlStatement[] {
     if (word !== ';' || open.depth > 0) continue;
     const text = sql.slice(open.at, at);
     const hasRows = /^copy\b[\s\S]*\bfrom\s+stdin\b/i.test(text);
-    const [all = '', rows = ''] = hasRows
-      ? (/^.*\r?\n([\s\S]*?)(?:(?<=\n)\\\.\r?(?=\n|$)|$)/.exec(sql.slice(at)) ?? [])
+    const [all = '', rest = '', rows = ''] = hasRows
+      ? (/^(.*)\r?\n([\s\S]*?)(?:(?<=\n)\\\.\r?(?=\n|$)|$)/.exec(sql.slice(at)) ?? [])
       : [];
+    if (!/^\s*(--|$)/.test(rest))
+      throw new Error(`at line ${line}: nothing may follow COPY … FROM stdin on its line`);
     statements.push({ text, line: open.line, ...(hasRows && { rows }) });
     moveTo(at + all.length);
     open = undefined;

@@ -4,7 +4,12 @@ import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync, rmSync } f
 import { dirname, join, resolve } from 'node:path';
 import { formatCount } from '../../../base/counted.ts';
 import { findEngine, removeImages, sweep } from '../../../harness/doors/containers.ts';
-import { followLatest, isInUse, removeDanglingLatest } from '../../../harness/doors/store.ts';
+import {
+  followLatest,
+  isInUse,
+  removeDanglingLatest,
+  removeServiceData,
+} from '../../../harness/doors/store.ts';
 import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
@@ -54,6 +59,7 @@ function whyKept(run: string): string | undefined {
 function removeRun(root: string, run: string): void {
   const latest = followLatest(join(root, 'latest'));
   const isLatest = existsSync(latest) && realpathSync(latest) === realpathSync(run);
+  removeServiceData(run);
   rmSync(run, { recursive: true, force: true });
   if (readdirSync(dirname(run)).length === 0) rmdirSync(dirname(run));
   if (isLatest) removeDanglingLatest(root);

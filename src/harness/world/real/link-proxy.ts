@@ -166,6 +166,22 @@ export class LinkProxy {
     }
   }
 
+  /**
+   * The machine of the diallers has lost its power, so the target learns nothing of their end. It gets a reset when it sends something,
+   * as from a machine that has started again. Returns the proxy's connections to the target.
+   */
+  abandon(): { readonly target: Socket; readonly follow: Follower | undefined }[] {
+    const open = [...this.#links].filter(
+      (link) => link.pipes.forward && !link.isSilent && !link.isSevered,
+    );
+    return open.map((link) => {
+      const target = link.target as Socket;
+      link.isSilent = true;
+      for (const event of ['data', 'end']) target.once(event, () => reset(target));
+      return { target: target.resume(), follow: link.follow };
+    });
+  }
+
   /** Disturbs connections until the returned function is called. */
   breakConnections(breaks: Breaks): () => void {
     this.#breaks.add(breaks);

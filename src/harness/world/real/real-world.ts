@@ -552,7 +552,15 @@ export abstract class RealWorld extends ListingWorld implements World {
         },
         probe: ({ node }, done) => this.#probeClock(this.#peer(node), done),
       },
-      'power-loss': { apply: onDisk, undo: life, probe: askProcess },
+      'power-loss': {
+        apply: (injection, done) => {
+          // A node that is killed inside of a write needs its services until then.
+          if (injection.afterChanges === undefined) (this as World).used?.abandon(injection.node);
+          onDisk(injection, done);
+        },
+        undo: life,
+        probe: askProcess,
+      },
       'slow-disk': { apply: onDisk, probe: askDisk },
       'fail-disk': { apply: onDisk, undo: onDisk, probe: askDisk },
       damage: { apply: onDisk, undo: onDisk, probe: askDisk },

@@ -26,6 +26,7 @@ export class ServerConnection implements SocketOwner {
   #undrainedBytes = 0;
   #creditBytes = 0;
   #isClosedByServer = false;
+  #holdsLocks = false;
   readonly #keepAlive = { 'keep-idle': 0, 'keep-interval': 75, 'keep-count': 9 };
   #probe: Scheduled | undefined;
 
@@ -43,8 +44,16 @@ export class ServerConnection implements SocketOwner {
     this.#orders = [
       { kind: 'open', id, value: CREDIT_BYTES, bytes: Buffer.from(`${socket.remote.address}\0`) },
     ];
-    socket.writeIn = (bytes) => read(bytes, false).write;
+    socket.writeIn = (bytes) => {
+      const { write, holdsLocks } = read(bytes, false);
+      this.#holdsLocks = holdsLocks;
+      return write;
+    };
     onOrders(this);
+  }
+
+  get hasOrphanedLocks(): boolean {
+    return this.#holdsLocks && !this.#socket.isEnded && this.#socket.peer?.isAbandoned === true;
   }
 
   takeOrders(): Order[] {

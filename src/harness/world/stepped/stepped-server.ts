@@ -98,6 +98,10 @@ export class SteppedServer {
     if (!this.isRunning) this.#options.machine.listeners.clear();
   }
 
+  hasOrphanedLocks(): boolean {
+    return [...this.#connections.values()].some((one) => one.hasOrphanedLocks);
+  }
+
   #start(): void {
     const { machine, program } = this.#options;
     this.isRunning = true;

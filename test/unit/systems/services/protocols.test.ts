@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import fc from 'fast-check';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Prng } from '../../../../src/base/prng.ts';
 import { Breaks } from '../../../../src/harness/interfaces/breaks.ts';
 import { MessageRecorder } from '../../../../src/harness/messages/message-trace.ts';
@@ -12,12 +12,16 @@ import { postgresProtocol } from '../../../../src/systems/services/postgres-prot
 import { follower } from '../../../../src/systems/services/real-service.ts';
 import { redisProtocol } from '../../../../src/systems/services/redis-protocol.ts';
 
+beforeEach(() => void vi.stubEnv('CI', ''));
+afterEach(() => void vi.unstubAllEnvs());
+
 /** Requests and replies take turns, and come byte by byte. */
 function follow(protocol, turns: string[]) {
   const seen = { texts: [], writes: [] };
   const parsers = protocol({
     message: (text, fields = {}) => seen.texts.push([text, ...Object.values(fields)].join(' ')),
     acknowledged: (write) => seen.writes.push(write),
+    holds() {},
   }).map((parser) => new StreamParser(parser));
   for (const [turn, text] of turns.entries())
     for (const byte of Buffer.from(text, 'latin1')) parsers[turn % 2].push(Uint8Array.of(byte));
@@ -70,6 +74,13 @@ test('a result is shown with its first rows', () => {
     ...['TABLE a', 'SELECT 1 (ab, NULL, \\x0007)'],
     ...['TABLE b', `SELECT 12 ${'(7) '.repeat(10)}…`],
   ]);
+});
+
+test('in CI the rows and values that were read are left out', () => {
+  vi.stubEnv('CI', 'true');
+  const turns = [frame('Q', 'TABLE b\0'), frame('D', '\0\x01\0\0\0\x017') + done('SELECT 1', 'I')];
+  expect(follow(postgresProtocol, [...START, ...turns]).texts).toEqual(['TABLE b', 'SELECT 1 …']);
+  expect(follow(redisProtocol, ['GET a\r\n', '$1\r\n7\r\n']).texts).toEqual(['GET a', '…']);
 });
 
 test('a prepared statement is shown with its values', () => {
@@ -183,7 +194,11 @@ test.each(PROTOCOLS)(
     const read = (directions) => {
       const seen = [];
       const note = (...said) => seen.push(said);
-      for (const [side, parser] of protocol({ message: note, acknowledged: note }).entries()) {
+      for (const [side, parser] of protocol({
+        message: note,
+        acknowledged: note,
+        holds: note,
+      }).entries()) {
         const next = (piece) => {
           const asked = parser.next(piece);
           if (asked.value?.take > 4096) throw new Error(`it takes ${asked.value.take} bytes`);
