@@ -1,4 +1,5 @@
-/** Calls a provider, and another one if it fails or does not answer in time. */
+/** Calls a provider, and another one if that is safe or the caller has asked for it. */
+import { isIP } from 'node:net';
 import { unlessAborted, withinMs } from '../time-limit.ts';
 import type { Balancer } from './balance.ts';
 import type { Endpoint } from './layout.ts';
@@ -25,8 +26,8 @@ export interface CallOptions {
   /** For each attempt; 1,000 by default. */
   readonly timeoutMs?: number;
   /**
-   * How many other providers to try after the first; 2 by default. An attempt that ended late may still have taken effect.
-   * So give 0 for a call that must not happen twice.
+   * How many other providers to try after any error or timeout. Such an attempt may have taken effect, so give it only to a call
+   * that may happen twice. By default, up to two others are tried, and only if no connection to the provider could be opened.
    */
   readonly retries?: number;
   /** For `consistentHash`: calls with the same key go to the same provider. */
@@ -66,16 +67,31 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? reasonOf(error.cause) : error.message;
 }
 
+/** True if Node.js could not resolve or reach this provider, so nothing was sent. After a redirect the address is another one. */
+function neverConnected(error: unknown, provider: Provider): boolean {
+  if (typeof error !== 'object' || error === null) return false;
+  const { syscall, hostname, address, port, errors, cause } = error as Record<string, unknown>;
+  if (syscall === 'getaddrinfo') return hostname === provider.host;
+  if (syscall === 'connect') {
+    return port === provider.port && (address === provider.host || isIP(provider.host) === 0);
+  }
+  // Node.js has tried several addresses of one name.
+  if (Array.isArray(errors) && errors.length > 0) {
+    return errors.every((one) => neverConnected(one, provider));
+  }
+  return neverConnected(cause, provider);
+}
+
 export async function callOne<T>(
   service: string,
   providers: readonly CountedProvider[],
   balance: Balancer,
   attempt: Attempt<T>,
-  { timeoutMs = 1000, retries = 2, key, signal }: CallOptions,
+  { timeoutMs = 1000, retries, key, signal }: CallOptions,
 ): Promise<T> {
   const failed: FailedAttempt[] = [];
   let left = providers.filter(({ weight }) => weight > 0);
-  while (left.length > 0 && failed.length <= retries) {
+  while (left.length > 0 && failed.length <= (retries ?? 2)) {
     signal?.throwIfAborted();
     const provider = balance(left, { key, random: Math.random });
     try {
@@ -83,6 +99,7 @@ export async function callOne<T>(
     } catch (error) {
       if (signal?.aborted === true) throw error;
       failed.push({ address: provider.address, error });
+      if (retries === undefined && !neverConnected(error, provider)) break;
       left = left.filter((other) => other !== provider);
     }
   }

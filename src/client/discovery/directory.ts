@@ -135,7 +135,7 @@ export class Directory {
   }
 
   /**
-   * Calls one provider, and others if it fails or takes too long. Rejects with a `CallError` if none answered.
+   * Calls one provider, and another if it cannot be reached; `retries` also repeats other failures. Rejects with a `CallError` if none answered.
    *
    *     const reply = await orders.call(({ address }, signal) => fetch(`http://${address}/orders/7`, { signal }));
    */

@@ -13,6 +13,7 @@ import {
 } from '../../../../src/client/discovery/index.ts';
 import { ZooKeeper } from '../../../../src/client/index.ts';
 import { createServer, type EmbeddedServer } from '../../../../src/server/index.ts';
+import { findFreePorts } from '../../../../src/server/runtime/net/free-ports.ts';
 
 let server: EmbeddedServer;
 let client: ZooKeeper;
@@ -141,7 +142,7 @@ describe('a call', () => {
     return openWith({ balance: roundRobin() });
   }
 
-  test('is tried again elsewhere after a failure and after the time limit, and counted', async () => {
+  test('with retries, is tried again elsewhere after a failure and after the time limit, and counted', async () => {
     const orders = await threeProviders();
     const tried: string[] = [];
     const answer = await orders.call(
@@ -150,7 +151,7 @@ describe('a call', () => {
         if (tried.length === 1) throw new Error('refused');
         return tried.length === 2 ? new Promise<string>(() => {}) : address;
       },
-      { timeoutMs: 50 },
+      { timeoutMs: 50, retries: 2 },
     );
     expect(answer).toBe(tried[2]);
     expect(new Set(tried).size).toBe(3);
@@ -161,6 +162,27 @@ describe('a call', () => {
       { calls: 1, failures: 0, active: 0 },
     ]);
     expect(counters[1]?.totalMs).toBeGreaterThan(45);
+  });
+
+  test.each([
+    ['an error', () => Promise.reject(new Error('status 500'))],
+    ['a timeout', () => new Promise(() => {})],
+    ['a reset', () => Promise.reject({ cause: { syscall: 'read', code: 'ECONNRESET' } })],
+    ['a refusal at another port', () => Promise.reject({ syscall: 'connect', port: 9 })],
+  ])('is not repeated after %s', async (_, attempt) => {
+    const orders = await threeProviders();
+    await expect(orders.call(attempt, { timeoutMs: 20 })).rejects.toMatchObject({
+      attempts: [expect.anything()],
+    });
+  });
+
+  test('goes to the next provider if the connection is refused', async () => {
+    for (const port of await findFreePorts('127.0.0.1', 2))
+      await provide(client, 'orders', { host: '127.0.0.1', port });
+    const orders = await openWith();
+    await expect(orders.call(({ address }) => fetch(`http://${address}/`))).rejects.toMatchObject({
+      attempts: [expect.anything(), expect.anything()],
+    });
   });
 
   test('fails with the reason of every provider', async () => {
