@@ -87,6 +87,9 @@ export function aclText(acl: PlainAcl): string {
   return entries.sort().join(', ');
 }
 
+/** The sizes of the digests that a server may use; undefined stands for SHA-1. */
+export const DIGEST_BITS: readonly (number | undefined)[] = [undefined, 256, 512];
+
 /** The id under which servers know `user:password`. Without `bits` they use SHA-1. */
 export function digestId(credentials: string, bits?: number): string {
   const hash = bits === undefined ? sha1 : bits === 256 ? sha256 : sha512;

@@ -1,5 +1,5 @@
 /** Finds the identities with which a server judged a request, from those that its connection had presented. */
-import { ANONYMOUS, type Caller, digestId } from './acl.ts';
+import { ANONYMOUS, type Caller, DIGEST_BITS, digestId } from './acl.ts';
 import type { Call } from './journal/sessions.ts';
 
 /** The settings of the servers that change their answers. */
@@ -29,14 +29,20 @@ export class Callers {
     if (call.connection.identities.length === 0) return this.#anonymous;
     const ids = new Set<string>();
     let { isSuper } = this.#anonymous;
-    for (const { scheme, auth } of call.identities) {
+    const { digestBits, superCredentials } = this.#settings;
+    for (const { scheme, auth, digestIds } of call.identities) {
       if (scheme === 'sasl') ids.add(`sasl:${auth}`);
       if (scheme !== 'digest') continue;
-      const id = this.#digests.get(auth) ?? `digest:${digestId(auth, this.#settings.digestBits)}`;
-      this.#digests.set(auth, id);
-      ids.add(id);
-      isSuper ||= auth === this.#settings.superCredentials;
+      const id = digestIds?.[DIGEST_BITS.indexOf(digestBits)] ?? this.#idOf(auth);
+      ids.add(`digest:${id}`);
+      isSuper ||= superCredentials !== undefined && id === this.#idOf(superCredentials);
     }
     return { ids: [...ids], isSuper };
+  }
+
+  #idOf(credentials: string): string {
+    const id = this.#digests.get(credentials) ?? digestId(credentials, this.#settings.digestBits);
+    this.#digests.set(credentials, id);
+    return id;
   }
 }

@@ -20,7 +20,14 @@ import {
   WatchEventType,
 } from '../../../wire/client.ts';
 import { errorName } from '../../../wire/error-code.ts';
-import { ALL, aclFields, type PlainAcl, type WithAcl } from '../contract/acl.ts';
+import {
+  ALL,
+  aclFields,
+  DIGEST_BITS,
+  digestId,
+  type PlainAcl,
+  type WithAcl,
+} from '../contract/acl.ts';
 import {
   JOURNAL_VERSION,
   type JournalRecord,
@@ -74,8 +81,9 @@ function recordOf(observation: SessionObservation): Facts<JournalRecord> | undef
     }
     case 'refused':
       return { type: observation.type, session: formatHex(observation.sessionId) };
-    case 'disconnected':
     case 'identity':
+      return withoutSecret(observation);
+    case 'disconnected':
     case 'watching':
       return observation;
     case 'awaited': {
@@ -97,6 +105,17 @@ function recordOf(observation: SessionObservation): Facts<JournalRecord> | undef
       return { type: 'event', event: name, path: event.path, zxid: Number(zxid) };
     }
   }
+}
+
+/** A journal is stored and shared, so it gets the digests of a password, and nothing of other credentials. */
+function withoutSecret({
+  type,
+  scheme,
+  auth,
+}: Extract<SessionObservation, { type: 'identity' }>): Facts<JournalRecord> {
+  if (scheme !== 'digest') return { type, scheme, auth: scheme === 'sasl' ? auth : '' };
+  const digestIds = DIGEST_BITS.map((bits) => digestId(auth, bits));
+  return { type, scheme, auth: digestId(auth), digestIds };
 }
 
 const eventNames = new Map<number, WatchEventName>([

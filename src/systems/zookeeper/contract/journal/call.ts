@@ -389,6 +389,7 @@ function partsOf(op: Op, request: JournalRequest): readonly PlainWrite[] {
 export interface Identity {
   readonly scheme: string;
   readonly auth: string;
+  readonly digestIds?: readonly string[] | undefined;
   /** Index in the journal. */
   readonly place: number;
 }

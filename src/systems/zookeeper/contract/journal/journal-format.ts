@@ -73,7 +73,7 @@ function parseRecord(line: string, number: number): JournalRecord {
     throw new JournalFormatError(number, `unknown type ${JSON.stringify(record?.type)}`);
   }
   const { v = 1 } = record;
-  if (record.type === 'connecting' && v !== 1 && v !== JOURNAL_VERSION) {
+  if (record.type === 'connecting' && v !== 1 && v !== 2 && v !== JOURNAL_VERSION) {
     const why = `the journal has version ${JSON.stringify(v)}, and this Umpire reads up to version ${JOURNAL_VERSION}`;
     throw new JournalFormatError(number, `${why}; upgrade Umpire`);
   }

@@ -15,9 +15,9 @@ export type { NodeStat, PlainWrite };
 
 /**
  * Version 2 has every request, with whole ACLs, TTLs and the clients' identities. A journal of version 1 may lack these. So it
- * does not show whether a client may read a node, or whether a server may delete it.
+ * does not show whether a client may read a node, or whether a server may delete it. Version 3 has digests instead of passwords.
  */
-export const JOURNAL_VERSION = 2;
+export const JOURNAL_VERSION = 3;
 
 /** One run of one client. It uses one session at a time, and one connection at a time. */
 interface Seen {
@@ -139,8 +139,10 @@ export type JournalRecord = Seen &
         /** The client presented an identity, which counts for the later requests of this connection. */
         readonly type: 'identity';
         readonly scheme: string;
-        /** For `digest` it is `user:password`, and for `sasl` the user. */
+        /** For `sasl` it is the user. For `digest` it is the first of `digestIds`, or without those `user:password`. */
         readonly auth: string;
+        /** The ids under which servers know the user if their digests are SHA-1, SHA-256 and SHA-512. */
+        readonly digestIds?: readonly string[];
       }
     /** The client's newest reply has left a watch. No other watch of this client has its number. */
     | { readonly type: 'watching'; readonly watch: number }

@@ -105,7 +105,7 @@ export class SessionCollector {
         client.pings = [];
         return;
       case 'identity':
-        openOf(client, place).identities.push({ scheme: record.scheme, auth: record.auth, place });
+        openOf(client, place).identities.push({ ...record, place });
         return;
       case 'watching':
         if (client.answered === undefined) throw new JournalError(place, 'no reply left the watch');

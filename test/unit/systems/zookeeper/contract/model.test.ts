@@ -130,8 +130,8 @@ describe('identities', () => {
   test('are unknown to a journal of version 1, and a newer version is refused', () => {
     expect(new Client(1).create('/a').read(get(), NO_AUTH).kinds()).toEqual([]);
     expect(new Client(1).create('/a', { perms: 2 }).read(get(), EMPTY).kinds()).toEqual([]);
-    const lines = new Client(3).script.records.map(formatRecord);
-    expect(() => [...parseJournal(lines)]).toThrow('line 1: the journal has version 3');
+    const lines = new Client(4).script.records.map(formatRecord);
+    expect(() => [...parseJournal(lines)]).toThrow('line 1: the journal has version 4');
   });
 });
 
