@@ -14,7 +14,7 @@ export function nearest(name: string, known: readonly string[]): string | undefi
 }
 
 /** Insertions, deletions and substitutions from one word to the other. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
     const current = [i];

@@ -52,7 +52,6 @@ describe.skipIf(!hasOpenssl)('PKCS #12 (needs openssl)', () => {
     ['rsa', 'sécret', ['-legacy']],
     ['ec', 'sécret€', []],
     ['ec', '', []],
-    ['ec', 'secret', ['-macalg', 'sha224']],
   ])(
     'a certificate of %s with the password "%s" and %j is read unchanged',
     (name, password, options) => {
@@ -65,6 +64,13 @@ describe.skipIf(!hasOpenssl)('PKCS #12 (needs openssl)', () => {
       ]);
     },
   );
+
+  test('a trust store whose MAC cannot be checked is refused', () => {
+    const trustStore = pack('ec', 'secret', '-nokeys', '-macalg', 'sha224');
+    expect(() => read(pack('ec', 'secret'), trustStore)).toThrow(
+      expect.objectContaining({ why: expect.stringContaining('unsupported MAC') }),
+    );
+  });
 
   test('a trust store may hold entries that the library cannot read', () => {
     const { ca } = read(pack('ec', 'secret'), pack('ec', 'secret', '-keypbe', 'camellia-128-cbc'));

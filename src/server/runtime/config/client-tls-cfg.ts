@@ -15,7 +15,7 @@ export function readClientTls(entries: ConfigEntries): ClientTls {
   const secureClientPort = readPort(entries);
   const isClientPortUnified = entries.isTrue('client.portUnification', false);
   // Certificates are always read again when their files change.
-  entries.isFeatureOn('client.certReload', false);
+  entries.isTrue('client.certReload', false);
   if (secureClientPort === undefined && !isClientPortUnified) return { config: {} };
   const host = entries.text('secureClientPortAddress')?.replace(/^\[(.*)\]$/, '$1');
   const superUser = entries.text('X509AuthenticationProvider.superUser');

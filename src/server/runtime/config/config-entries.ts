@@ -2,6 +2,7 @@
  * The settings of one zoo.cfg by key, each with its line number for messages. The class remembers which
  * settings were read. The others have no effect on this server, and the user should see that.
  */
+import { editDistance } from '../../../base/nearest.ts';
 import { type Property, parseProperties } from '../../core/context/java-properties.ts';
 import { ServerExitCode, StartupError } from '../startup-error.ts';
 import { settingsOfFlags } from './java-flags.ts';
@@ -73,28 +74,27 @@ export class ConfigEntries {
     return preset;
   }
 
-  /** For a flag that guards data or access. Java reads `yes` as false, which is less safe than the file says. */
+  /** Java reads `yes` and every other word as false, which is not what the file says. */
   isTrue(key: string, preset: boolean): boolean {
     const text = this.text(key)?.toLowerCase();
-    if (text !== undefined && !['true', 'false', 'no', 'off', '0'].includes(text)) {
-      this.fail(key, `${key}=${text} is neither true nor false`, `set ${key} to true or false`);
-    }
-    return this.isFeatureOn(key, preset);
+    if (text === undefined) return preset;
+    if (['true', 'false', 'no', 'off', '0'].includes(text)) return text === 'true';
+    return this.fail(key, `${key}=${text} is neither true nor false`, 'write true or false');
   }
 
-  /** For a flag that is safe when it is off. As in Java, every value but `true` turns it off. */
-  isFeatureOn(key: string, preset: boolean): boolean {
-    const text = this.text(key)?.toLowerCase();
-    if (text === undefined) return preset;
-    if (text !== 'true' && text !== 'false') {
-      this.warn(`${this.place(key)}: "${text}" counts as false; write true or false`);
-    }
-    return text === 'true';
+  /** For the flags whose values are `yes` and `no`. Java takes every other word for the default, also `true` and `false`. */
+  isYes(key: string, preset: boolean): boolean {
+    const text = this.text(key);
+    if (text === 'yes' || text === 'no') return text === 'yes';
+    const defaults = preset ? /^(yes|true)$/i : /^(no|false)$/i;
+    if (text === undefined || defaults.test(text)) return preset;
+    return this.fail(key, `${key}=${text} is neither yes nor no`, 'write yes or no');
   }
 
   /** All settings whose key begins with `prefix`. */
   withPrefix(prefix: string): Property[] {
     const found = [...this.#values.values()].filter(({ key }) => key.startsWith(prefix));
+    this.#read.add(prefix.replace(/\.$/, ''));
     for (const { key } of found) this.#read.add(key);
     return found;
   }
@@ -107,9 +107,15 @@ export class ConfigEntries {
     return [...this.#values.values()].filter(({ key }) => !this.#read.has(key));
   }
 
-  /** The setting of this server that differs from `key` only in upper and lower case. */
-  rightSpelling(key: string): string | undefined {
-    return [...this.#read].find((name) => name !== key && isSameWord(name, key));
+  /** The key that was read, or one of `others`, of which `key` is probably a misspelling. */
+  rightSpelling(key: string, others: readonly string[], maxEdits: number): string | undefined {
+    // The prefix belongs only to -D flags. A number at the end is that of a server or a group.
+    const stem = key.replace(/^zookeeper\./, '').replace(/\.\d+$/, '');
+    const edits = (name: string): number => editDistance(stem.toLowerCase(), name.toLowerCase());
+    const allowed = (name: string): number => (name.length < 8 ? 1 : name.length < 15 ? 2 : 3);
+    return [...this.#read, ...others]
+      .filter((name) => !/\.\d+$/.test(name) && edits(name) <= Math.min(maxEdits, allowed(name)))
+      .sort((one, other) => edits(one) - edits(other))[0];
   }
 
   /** The key for messages, with its line number if the file contains it. */

@@ -27,8 +27,8 @@ export function readDataSettings(entries: ConfigEntries): DataSettings {
   const { containers } = defaultConfig;
   const name = (setting: string) => `znode.container.${setting}`;
   return {
-    hasTtlNodes: entries.isFeatureOn('extendedTypesEnabled', defaultConfig.hasTtlNodes),
-    isQuotaEnforced: entries.isFeatureOn('enforceQuota', defaultConfig.isQuotaEnforced),
+    hasTtlNodes: entries.isTrue('extendedTypesEnabled', defaultConfig.hasTtlNodes),
+    isQuotaEnforced: entries.isTrue('enforceQuota', defaultConfig.isQuotaEnforced),
     containers: {
       checkIntervalMs: entries.integerOrDefault(
         name('checkIntervalMs'),
@@ -97,8 +97,8 @@ export function readThrottling(entries: ConfigEntries, voterCount: number): Thro
     0,
   );
   const maxWaitMs = entries.integerOrDefault('throttled_op_wait_time', preset.maxWaitMs, 0);
-  const dropsLate = entries.isFeatureOn('request_stale_latency_check', false);
-  const dropsStale = entries.isFeatureOn('request_throttle_drop_stale', true);
+  const dropsLate = entries.isTrue('request_stale_latency_check', false);
+  const dropsStale = entries.isTrue('request_throttle_drop_stale', true);
   // Only `maxRequests` makes requests wait in upstream's throttler.
   const isOn = maxRequests > 0;
   return {

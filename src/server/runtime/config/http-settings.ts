@@ -50,14 +50,14 @@ export function readHttpSettings(entries: ConfigEntries): HttpSettings {
 }
 
 function adminSettings(entries: ConfigEntries, host: string): Pick<HttpSettings, 'admin'> {
-  const isEnabled = entries.isFeatureOn('admin.enableServer', true);
+  const isEnabled = entries.isTrue('admin.enableServer', true);
   const admin = {
     host: entries.text('admin.serverAddress') ?? host,
     port: port(entries, 'admin.serverPort', 8080),
     path: entries.text('admin.commandURL') ?? '/commands',
-    hasSnapshots: entries.isFeatureOn('admin.snapshot.enabled', true),
-    hasRestore: entries.isFeatureOn('admin.restore.enabled', true),
-    isOpenToAnyHost: entries.isFeatureOn('admin.allowAnyHost', false),
+    hasSnapshots: entries.isTrue('admin.snapshot.enabled', true),
+    hasRestore: entries.isTrue('admin.restore.enabled', true),
+    isOpenToAnyHost: entries.isTrue('admin.allowAnyHost', false),
     pauseMs: entries.integerOrDefault('admin.rateLimiterIntervalInMS', 300_000, 0),
   };
   if (isEnabled && admin.isOpenToAnyHost) {
@@ -91,7 +91,7 @@ function metricsSettings(entries: ConfigEntries, host: string): Pick<HttpSetting
     metrics: {
       host: entries.text('metricsProvider.httpHost') ?? host,
       port: port(entries, 'metricsProvider.httpPort', 7000),
-      hasProcess: entries.isFeatureOn('metricsProvider.exportJvmInfo', true),
+      hasProcess: entries.isTrue('metricsProvider.exportJvmInfo', true),
     },
   };
 }

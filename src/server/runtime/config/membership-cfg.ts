@@ -60,7 +60,7 @@ function checkServerIds(entries: ConfigEntries, servers: readonly ServerAddress[
   if (large === undefined) return;
   const key = `server.${large.sid}`;
   const whatToDo = `use server ids from 1 to ${MAX_SID}`;
-  if (entries.isFeatureOn('extendedTypesEnabled', false)) {
+  if (entries.isTrue('extendedTypesEnabled', false)) {
     const why = `${key}: the top byte of a session id is the server's, and 255 there marks TTL nodes`;
     entries.fail(key, why, `${whatToDo}, or remove extendedTypesEnabled`);
   }

@@ -11,7 +11,7 @@ export function readPeerTls(
   const isDialed = entries.isTrue('sslQuorum', false);
   const isPlainAccepted = entries.isTrue('portUnification', false);
   // Certificates are always read again when their files change.
-  entries.isFeatureOn('sslQuorumReloadCertFiles', false);
+  entries.isTrue('sslQuorumReloadCertFiles', false);
   if (servers.length === 0 || !(isDialed || isPlainAccepted)) return {};
   const verifiesHosts = entries.isTrue('ssl.quorum.hostnameVerification', true);
   const verifiesCallers = entries.isTrue('ssl.quorum.clientHostnameVerification', verifiesHosts);

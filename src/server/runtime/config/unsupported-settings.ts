@@ -127,12 +127,16 @@ const families: readonly (readonly [prefix: string, effect: string])[] = [
  */
 export function checkUnreadSettings(entries: ConfigEntries): void {
   for (const { key, value } of entries.unread()) {
-    const spelling = entries.rightSpelling(key);
+    const isListed = Object.hasOwn(settings, key);
+    const setting = isListed ? settings[key] : familyOf(key, entries);
+    const spelling = isListed ? undefined : rightSpelling(key, setting !== undefined, entries);
     if (spelling !== undefined) {
-      entries.warn(`${entries.place(key)} is ignored: the setting is called ${spelling}`);
-      continue;
+      entries.fail(
+        key,
+        `${key} is not a setting: it is called ${spelling}`,
+        'correct or remove the line',
+      );
     }
-    const setting = Object.hasOwn(settings, key) ? settings[key] : familyOf(key, entries);
     if (setting === undefined) {
       entries.warn(`${entries.place(key)} is ignored: ZooKeeper does not have such a setting`);
       continue;
@@ -145,6 +149,17 @@ export function checkUnreadSettings(entries: ConfigEntries): void {
     }
     entries.warn(`${entries.place(key)} is ignored: ${setting.effect}`);
   }
+}
+
+/** The names in a family are more alike than others, so they are compared more strictly, and only with those in use. */
+function rightSpelling(
+  key: string,
+  isOfFamily: boolean,
+  entries: ConfigEntries,
+): string | undefined {
+  return isOfFamily
+    ? entries.rightSpelling(key, [], 2)
+    : entries.rightSpelling(key, Object.keys(settings), 3);
 }
 
 function familyOf(key: string, entries: ConfigEntries): Unsupported | undefined {

@@ -86,10 +86,10 @@ export function parseServerConfig(text: string, sources: ConfigSources): LoadedC
     sid: (isReplicated ? membership.own?.sid : undefined) ?? 1,
     dataDir,
     dataLogDir,
-    makesDirectories: entries.isFeatureOn('datadir.autocreate', defaultConfig.makesDirectories),
+    makesDirectories: entries.isTrue('datadir.autocreate', defaultConfig.makesDirectories),
     ...clientAddress(entries, membership.own, secure.config.secureClientPort !== undefined),
     ...secure.config,
-    listensToPeersOnAllAddresses: entries.isFeatureOn('quorumListenOnAllIPs', false),
+    listensToPeersOnAllAddresses: entries.isTrue('quorumListenOnAllIPs', false),
     electionBindAttempts: entries.integerOrDefault(
       'electionPortBindRetry',
       defaultConfig.electionBindAttempts,
@@ -101,14 +101,13 @@ export function parseServerConfig(text: string, sources: ConfigSources): LoadedC
     ...sessionTimeouts(entries, tickTimeMs),
     maxClientConnections: entries.integer('maxClientCnxns', defaultConfig.maxClientConnections, -1),
     throttling: readThrottling(entries, isReplicated ? countVoters(membership.servers) : 0),
-    // As upstream, any other value than `no` means yes.
-    servesAsLeader: entries.text('leaderServes') !== 'no',
+    servesAsLeader: entries.isYes('leaderServes', true),
     servers: isReplicated ? membership.servers : [],
     ...(isReplicated && membership.groups !== undefined ? { groups: membership.groups } : {}),
     membershipVersion: membership.version,
     ...observerMasterPort(entries),
     ...reconfigSettings(entries, membership, sources.file),
-    hasReadOnlyMode: entries.isFeatureOn('readonlymode.enabled', false),
+    hasReadOnlyMode: entries.isTrue('readonlymode.enabled', false),
     localSessions: localSessions(entries),
     commitLogCount: entries.integerOrDefault('commitLogCount', defaultConfig.commitLogCount, 0),
     snapshotSizeFactor: snapshotSizeFactor(entries),
@@ -213,8 +212,8 @@ function snapshotSizeFactor(entries: ConfigEntries): number {
 }
 
 function localSessions(entries: ConfigEntries): ServerConfig['localSessions'] {
-  const isUpgraded = entries.isFeatureOn('localSessionsUpgradingEnabled', false);
-  if (!entries.isFeatureOn('localSessionsEnabled', false)) return 'none';
+  const isUpgraded = entries.isTrue('localSessionsUpgradingEnabled', false);
+  if (!entries.isTrue('localSessionsEnabled', false)) return 'none';
   return isUpgraded ? 'upgraded' : 'fixed';
 }
 
@@ -279,14 +278,10 @@ function superDigest(entries: ConfigEntries): Pick<ServerConfig, 'superDigest'> 
 }
 
 function skipsAcl(entries: ConfigEntries): boolean {
-  const value = entries.text('skipACL') ?? 'no';
+  if (!entries.isYes('skipACL', false)) return false;
   const place = entries.place('skipACL');
-  if (value === 'yes') {
-    entries.warn(`${place}: no ACL is checked, so every client may read and change every node`);
-  } else if (!/^(no|false)$/i.test(value)) {
-    entries.warn(`${place} is ignored: only the value yes turns the checks off`);
-  }
-  return value === 'yes';
+  entries.warn(`${place}: no ACL is checked, so every client may read and change every node`);
+  return true;
 }
 
 function requiredSchemes(
@@ -315,7 +310,7 @@ function requiredSchemes(
 function fourLetterWords(entries: ConfigEntries): ReadonlySet<string> {
   const text = entries.text('4lw.commands.whitelist');
   const words = text?.split(',').map((word) => word.trim()) ?? defaultConfig.fourLetterWords;
-  const own = entries.isFeatureOn('readonlymode.enabled', false) ? ['isro'] : [];
+  const own = entries.isTrue('readonlymode.enabled', false) ? ['isro'] : [];
   return new Set([...words, ...own].filter((word) => word !== ''));
 }
 

@@ -105,7 +105,8 @@ function guarded<Result>(store: StoreFile, read: (store: StoreFile) => Result): 
       whatToDo:
         error instanceof JavaFormatError
           ? `convert it: keytool -importkeystore -srckeystore ${file} -destkeystore ${file}.p12 -deststoretype PKCS12`
-          : 'a key store needs a certificate and its private key, a trust store certificates, in PEM or PKCS #12; ' +
+          : 'a key store needs a certificate and its private key, a trust store certificates, in PEM or in PKCS #12 ' +
+            'with a MAC of SHA-1, SHA-256, SHA-384 or SHA-512; ' +
             'see that the password belongs to the file',
     });
   }

@@ -12,7 +12,7 @@ export interface StoreContent {
   readonly keys: string[];
 }
 
-/** Throws if the password is wrong, or if the content does not match the file's MAC. */
+/** Throws if the password is wrong, or if the file's MAC is wrong or of an unknown algorithm. */
 export function readPkcs12(file: Buffer, password: string, needsKeys: boolean): StoreContent {
   const { certBag } = loadForge().pki.oids;
   const bags = decrypt(file, password, needsKeys).safeContents.flatMap(({ safeBags }) => safeBags);
@@ -31,8 +31,8 @@ function decrypt(file: Buffer, password: string, needsKeys: boolean): pkcs12.Pkc
   try {
     return forge.pkcs12.pkcs12FromAsn1(pfx, password);
   } catch (error) {
-    // A store may have no MAC at all. One of an unknown algorithm counts as none.
-    if (/PFX|(?<!unsupported )MAC/.test(messageOf(error))) throw error;
+    // Only a store whose MAC is right, or that has none, gets another try.
+    if (/PFX|MAC/.test(messageOf(error))) throw error;
   }
   if (!needsKeys) dropOtherBags(pfx);
   try {

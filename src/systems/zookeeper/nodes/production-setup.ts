@@ -97,10 +97,9 @@ const harmlessSettings: Settings = {
   'DigestAuthenticationProvider.enabled': true,
 };
 
-/** There is one for each reason: a wrong number, a wrong spelling, an unsupported value, an unsupported key, and an unknown key. */
+/** There is one for each reason: a wrong number, an unsupported value, an unsupported key, and an unknown key. */
 const ignoredSettings: Settings = {
   largeRequestMaxBytes: '100M',
-  ticktime: 1,
   syncEnabled: false,
   maxResponseCacheSize: 400,
   noSuchSetting: true,

@@ -279,16 +279,24 @@ describe('zoo.cfg', () => {
         const { warnings } = load(['dataDir=/zk', 'clientPort=2181', `${key}=1`]);
         return warnings.some((warning) => warning.includes('does not have such a setting'));
       } catch (error) {
-        return !(error instanceof StartupError);
+        return !(error instanceof StartupError) || error.why.includes('is not a setting');
       }
     });
     expect(unexplained).toEqual([]);
+    // With TLS and metrics the server reads more keys, which the others must not be mistaken for.
+    const prometheus = readCase('zoo-bitnami').filter((line) => line.startsWith('metrics'));
+    const misspelt = keys.filter((key) => {
+      try {
+        return !load([`${key}=1`, ...readCase('zoo-strimzi'), ...prometheus], '2');
+      } catch (error) {
+        return (error as StartupError).why.includes('is not a setting');
+      }
+    });
+    expect(misspelt).toEqual([]);
+    const foreign = ['color', 'serverId', 'peerPort', 'zookeeper.connect', 'dataDirSize'];
     expect(
-      load(['dataDir=/zk', 'clientPort=2181', 'color=1', 'maxclientcnxns=1']).warnings,
-    ).toEqual([
-      'color (line 3) is ignored: ZooKeeper does not have such a setting',
-      'maxclientcnxns (line 4) is ignored: the setting is called maxClientCnxns',
-    ]);
+      load(['dataDir=/zk', 'clientPort=1', ...foreign.map((key) => `${key}=1`)]).warnings,
+    ).toEqual(foreign.map(() => expect.stringContaining('ZooKeeper does not have such a setting')));
     expect(() => load(['datadir=/zk', 'clientPort=2181'])).toThrow(
       expect.objectContaining({ why: 'dataDir is not set', whatToDo: 'write dataDir for datadir' }),
     );
@@ -433,6 +441,22 @@ describe('zoo.cfg', () => {
     [['dataDir=/zk', 'clientPort=1', 'enforce.auth.enabled=true'], 'a scheme that is not named'],
     [['dataDir=/zk', 'clientPort=1', 'sessionRequireClientSASLAuth=true'], 'by sasl, and cannot'],
     [['dataDir=/zk', 'clientPort=1', 'oraclePath=/x'], 'majority'],
+    ...[
+      ['clientPortAdress=127.0.0.1', 'it is called clientPortAddress'],
+      ['clientPortAddr=127.0.0.1', 'it is called clientPortAddress'],
+      ['maxclientcnxns=1', 'it is called maxClientCnxns'],
+      ['admin.serverAdress=127.0.0.1', 'it is called admin.serverAddress'],
+      ['sslQuourm=true', 'it is called sslQuorum'],
+      ['zookeeper.enforce.auth.enabled=true', 'it is called enforce.auth.enabled'],
+      ['sever.2=b:1:2', 'it is called server'],
+      ['enforceQuota=yes', 'neither true nor false'],
+      ['admin.enableServer=flase', 'neither true nor false'],
+      ['leaderServes=false', 'neither yes nor no'],
+      ['skipACL=true', 'neither yes nor no'],
+    ].map(([line = '', why = '']): [string[], string] => [
+      ['dataDir=/zk', 'clientPort=1', line],
+      why,
+    ]),
   ])('%j is refused', (lines, why) => {
     const error = failure(lines);
     expect(error.why).toContain(why);
