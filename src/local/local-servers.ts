@@ -23,6 +23,7 @@ import { HarnessError, parseStored, type StoredFormat } from '../harness/doors/b
 import { askSocket, askText, processState } from '../harness/doors/running.ts';
 import { EnvironmentError } from '../jobs/doors/summary.ts';
 import { peerListenHost, type ServerConfig } from '../server/core/context/config.ts';
+import { INITIALIZE_NAME } from '../server/core/storage/recovery.ts';
 import { ConfigEntries, settingLine } from '../server/runtime/config/config-entries.ts';
 import { loadServerConfig } from '../server/runtime/config/zoo-cfg.ts';
 import { HEAP_FLAGS } from '../server/runtime/heap-limits.ts';
@@ -196,7 +197,7 @@ export function createServers(
     mkdirSync(dataDir, { recursive: true });
     const lines = [
       ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', settingLine('dataDir', dataDir)],
-      ...['4lw.commands.whitelist=*', 'admin.enableServer=false'],
+      ...['4lw.commands.whitelist=*', 'admin.enableServer=false', 'db.autocreate=false'],
       ...(count === 1 ? ['clientPortAddress=127.0.0.1', `clientPort=${port}`] : members),
     ];
     writeFileSync(join(directory, `server-${sid}`, 'zoo.cfg'), `${lines.join('\n')}\n`);
@@ -205,6 +206,7 @@ export function createServers(
       `${JSON.stringify({ v: LAYOUT.version })}\n`,
     );
     writeFileSync(join(dataDir, 'myid'), `${sid}\n`);
+    writeFileSync(join(dataDir, INITIALIZE_NAME), '');
   }
   return findServers(directory);
 }

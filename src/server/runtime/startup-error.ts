@@ -1,3 +1,5 @@
+import { DIVERGED } from '../core/replica/divergence.ts';
+
 /** The error that a user sees when a server cannot start. Exit codes are upstream's. */
 export const ServerExitCode = {
   ok: 0,
@@ -65,6 +67,14 @@ export function dataError(
         what: 'the data directory is empty',
         why: reason.replace(/^recovery failed: /, ''),
         whatToDo: 'if this server had data, mount its disk or restore a backup',
+      });
+    }
+    if (reason === DIVERGED) {
+      return new StartupError('DATA_DIVERGED', code, {
+        what: 'the server stops, so that no client reads wrong data',
+        why: `${reason}, and db.autoheal=false or an earlier repair in this epoch forbids a repair`,
+        whatToDo:
+          'compare the data of the servers. Start this one with db.autoheal=true to take the data of the leader',
       });
     }
     const isOtherVersion = /is a log of version \d|version \d+ is unknown/.test(reason);

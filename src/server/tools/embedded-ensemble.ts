@@ -1,6 +1,8 @@
 /** Several servers inside this process that elect a leader among themselves. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServerAddress } from '../core/context/config.ts';
+import { INITIALIZE_NAME } from '../core/storage/recovery.ts';
 import { findFreePorts } from '../runtime/net/free-ports.ts';
 import {
   type EmbeddedOptions,
@@ -78,12 +80,22 @@ export async function createEnsemble(
   const directory = openDirectory(options.dataDir);
   const hasMajority = (): boolean =>
     2 * servers.slice(0, voters).filter((one) => one.isRunning).length > voters;
+  const dataDirOf = (sid: number): string => join(directory.path, `server-${sid}`);
+  const isNew = addresses.every(({ sid }) => !existsSync(join(dataDirOf(sid), 'version-2')));
   const servers = addresses.map(({ sid, clientPort = 0 }) => {
-    const dataDir = join(directory.path, `server-${sid}`);
+    const dataDir = dataDirOf(sid);
+    // Later, a member with an empty directory has lost its data, and must not vote.
+    if (isNew) {
+      mkdirSync(dataDir, { recursive: true });
+      writeFileSync(join(dataDir, INITIALIZE_NAME), '');
+    }
     // One server alone is standalone, as Apache's configuration has it.
     const members = count === 1 ? [] : addresses;
     const config = embeddedConfig(options, sid, dataDir, host, clientPort, members);
-    return new ServerInProcess(config, options, { remove() {}, canServe: hasMajority });
+    return new ServerInProcess({ ...config, createsDatabase: count === 1 }, options, {
+      remove() {},
+      canServe: hasMajority,
+    });
   });
   const links = new SocketLinks();
   const close = async (): Promise<void> => {

@@ -19,7 +19,7 @@ const reserved: readonly (readonly [key: RegExp, option: string])[] = [
   [/^(server\.\d+|dynamicConfigFile)$/, 'servers of createEnsemble'],
 ];
 /** A file would only get a warning for these. A test would then pass without its setting. */
-const MISTAKE = /does not have such a setting|the setting is called|is not a whole|counts as false/;
+const MISTAKE = /does not have such a setting|is not a whole/;
 /** Stands for the option `saslUsers`, so that the reader accepts settings that need SASL. */
 const SOME_LOGIN =
   'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_any="any"; };';
@@ -108,6 +108,7 @@ function textOf(base: ServerConfig, settings: ServerSettings): string {
     initLimit: base.initLimit,
     syncLimit: base.syncLimit,
     ...(settings.tickTime === undefined ? { maxSessionTimeout: base.maxSessionTimeoutMs } : {}),
+    'db.autocreate': base.createsDatabase !== false,
     preAllocSize: base.preallocationSizeBytes / 1024,
     // An empty value would mean the default list.
     '4lw.commands.whitelist': `${[...base.fourLetterWords].join(',')},`,

@@ -387,10 +387,10 @@ class Drawing {
     const data = isQuota ? utf8(limits) : prng.pick([null, utf8('x'), utf8('seven..')]);
     const op = prng.pick(['create', 'create', 'create', 'setData', 'delete', 'getData'] as const);
     if (op === 'create') return { op, body: { path: place, data, acl: OPEN_ACL, flags: 0 } };
-    if (op === 'setData') return { op, body: { path: place, data, version: -1 } };
-    return {
-      op,
-      body: op === 'delete' ? { path: place, version: -1 } : { path: place, watch: false },
-    };
+    if (op === 'delete') return { op, body: { path: place, version: -1 } };
+    // Only Apache's server lets a client overwrite the counts.
+    if (op === 'setData' && place !== statsPath(subject))
+      return { op, body: { path: place, data, version: -1 } };
+    return { op: 'getData', body: { path: place, watch: false } };
   }
 }

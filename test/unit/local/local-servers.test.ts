@@ -45,6 +45,13 @@ test('a server is found by its process when its configuration cannot be used any
   expect(await statusOf({ ...found, configFile: '' })).toMatchObject({ mode: 'running', problem });
 });
 
+test('new servers may start without data only once', () => {
+  for (const { config } of createServers(directory, 3, 2181)) {
+    expect(config.createsDatabase).toBe(false);
+    expect(existsSync(join(config.dataDir, 'initialize'))).toBe(true);
+  }
+});
+
 test('the data directory is made at the first start, unless the configuration forbids it', async () => {
   const configFile = join(directory, 'zoo.cfg');
   const dataDir = join(directory, 'new', 'data');

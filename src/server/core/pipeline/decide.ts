@@ -19,6 +19,7 @@ import {
 } from '../tree/future-stat.ts';
 import { contentDigest, pathSumOf } from '../tree/node-digest.ts';
 import { isReservedPath, isValidPath, nodeKey, parentPath, sequenceSuffix } from '../tree/path.ts';
+import { isStatsPath } from '../tree/quotas.ts';
 import {
   CONTAINER_OWNER,
   nextVersion,
@@ -252,6 +253,7 @@ function decideSetData(context: RequestContext, operation: Operation<'setData'>)
   if (refusal !== 0) return refusal;
   const node = findNode(context, path, Permission.write, operation.pathSum);
   if (typeof node === 'number') return node;
+  if (isStatsPath(path)) return ErrorCode.BadArguments;
   const dataLength = data?.length ?? 0;
   if (context.exceedsQuota(path, dataLength - node.dataLength, 0)) return ErrorCode.QuotaExceeded;
   if (!isWanted(operation.version, node.stat.version)) return ErrorCode.BadVersion;

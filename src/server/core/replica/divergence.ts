@@ -6,6 +6,8 @@ import { LogMessage } from '../../../base/log-message.ts';
 import { formatHex, type Zxid } from '../../../base/zxid.ts';
 import type { CoreContext } from '../context/context.ts';
 
+export const DIVERGED = "the tree differs from the leader's";
+
 export class Divergence {
   readonly #context: CoreContext;
   #isFound = false;
@@ -31,14 +33,16 @@ export class Divergence {
     this.#isFound = true;
     this.#context.log('error', LogMessage.diverged, {
       zxid: formatHex(zxid),
-      next: 'unless db.autoheal=false, a learner gets the tree of its leader, once in an epoch. Writes that only this server had are then lost: `umpire server export` reads them from the newest directory aside.*.diverged',
+      next: 'a learner gets the tree of its leader. It exits instead with db.autoheal=false, or the second time in an epoch. Writes that only this server had are then lost: `umpire server export` reads them from the newest directory aside.*.diverged',
     });
   }
 
-  /** True once in an epoch, so that a leader with wrong digests does not keep all learners busy. */
+  /**
+   * True once in an epoch, so that a leader with wrong digests does not fill the disks of its learners with old histories. A learner
+   * that differs and may not leave for a snapshot has to halt.
+   */
   leaves(epoch: number): boolean {
-    if (!this.#isFound || this.#leftEpoch === epoch || this.#context.config.healsLostData === false)
-      return false;
+    if (this.#leftEpoch === epoch || this.#context.config.healsLostData === false) return false;
     this.#leftEpoch = epoch;
     return true;
   }

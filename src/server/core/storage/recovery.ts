@@ -57,7 +57,7 @@ export interface Recovered {
 export const CUT_MESSAGE = 'the torn end of the log is cut';
 
 /** With db.autocreate=false, an operator puts this file into dataDir to allow one start without data. As upstream. */
-const INITIALIZE_NAME = 'initialize';
+export const INITIALIZE_NAME = 'initialize';
 
 export function* recoverDirectory(
   directories: Directories,

@@ -103,6 +103,11 @@ export class Quotas {
   }
 }
 
+/** True for a node with counts. A server that restarts counts again, so it would drop what a client has written there. */
+export function isStatsPath(path: string): boolean {
+  return subjectOf(path) !== undefined && childName(path) === STATS_NAME;
+}
+
 /** The path that a node below `/zookeeper/quota` is about. The root cannot have a quota. */
 function subjectOf(path: string): string | undefined {
   if (!path.startsWith(`${QUOTA_PATH}/`)) return undefined;

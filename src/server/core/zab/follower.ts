@@ -39,6 +39,7 @@ import { thresholdsOf } from '../context/thresholds.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { Request } from '../pipeline/request.ts';
 import { isWellFormed } from '../pipeline/well-formed.ts';
+import { DIVERGED } from '../replica/divergence.ts';
 import type { DecidedTxn, Replica } from '../replica/replica.ts';
 import { isSuccessor } from '../storage/replay.ts';
 import { FollowedMembers } from './followed-members.ts';
@@ -612,10 +613,16 @@ export class Follower implements Role, ServingRole {
   }
 
   #endsDiverged(): boolean {
-    if (this.#isEnded || !this.#replica.divergence.leaves(this.#epoch)) return false;
-    this.#end('diverged', "the tree differs from the leader's, and a snapshot will replace it", {
-      successor: this.#leader,
-    });
+    const { divergence } = this.#replica;
+    if (this.#isEnded || !divergence.isFound) return false;
+    if (divergence.leaves(this.#epoch)) {
+      this.#end('diverged', `${DIVERGED}, and a snapshot will replace it`, {
+        successor: this.#leader,
+      });
+    } else {
+      this.#context.halt(3, DIVERGED);
+      this.stop();
+    }
     return true;
   }
 

@@ -113,7 +113,7 @@ export class Peer {
   /** Starts to serve reads if read-only mode is on and the server finds no leader in time. */
   #awaitReadOnly(): void {
     const { hasReadOnlyMode, tickTimeMs } = this.#context.config;
-    if (!hasReadOnlyMode) return;
+    if (!hasReadOnlyMode || this.#replica.divergence.isFound) return;
     this.#context.setTimer(READ_ONLY_TIMER, Math.max(READ_ONLY_AFTER_MS, tickTimeMs), () => {
       if (this.#replica.held?.isTreeCommitted !== true) {
         const why = 'it is not known which transactions were committed';

@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { toText, ZooKeeper } from '../../../../src/client/index.ts';
 import { createEnsemble } from '../../../../src/server/index.ts';
@@ -59,4 +60,24 @@ test('one server is standalone, none is an error', async () => {
   expect(ensemble.leader?.role).toBe('standalone');
   await expect(createEnsemble({ servers: 0 })).rejects.toThrow('from 1 to 255, not 0');
   await expect(createEnsemble({ observers: -1 })).rejects.toThrow('from 0 to 252, not -1');
+});
+
+test('a member whose directory was emptied does not vote for one that lacks a write', async () => {
+  await using ensemble = await createEnsemble();
+  const [one, two, three] = ensemble.servers;
+  await three?.stop();
+  const client = await ZooKeeper.connect(`${one?.connectString},${two?.connectString}`);
+  await client.create('/acknowledged');
+  await client.close();
+  await Promise.all([one?.stop(), two?.stop()]);
+  rmSync(`${two?.dataDir}/version-2`, { recursive: true });
+  const starting = Promise.all([two?.start(), three?.start()]);
+  // Two servers that vote have elected a leader by then.
+  await setTimeout(400);
+  expect(ensemble.leader).toBeUndefined();
+  await Promise.all([one?.start(), starting]);
+  await expect.poll(() => two?.role).toBe('follower');
+  const reader = await ZooKeeper.connect(two?.connectString ?? '');
+  expect((await reader.getChildren('/')).children).toContain('acknowledged');
+  await reader.close();
 });

@@ -40,3 +40,12 @@ it.each([
   create(client, '/q/a', 'abc');
   expect(countsOf(client)).toBe('count=2,bytes=3');
 });
+
+it('a client cannot overwrite the counts', () => {
+  const client = withQuota('count=5', {});
+  const data = bytesOf('count=9,bytes=9');
+  expect(() => client.ask({ op: 'setData', path: statsPath('/q'), data, version: -1 })).toThrow(
+    'BadArguments',
+  );
+  expect(countsOf(client)).toBe('count=1,bytes=0');
+});

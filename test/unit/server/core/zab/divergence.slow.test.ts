@@ -1,8 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Prng } from '../../../../../src/base/prng.ts';
+import { Divergence } from '../../../../../src/server/core/replica/divergence.ts';
 import { LearnerHandler } from '../../../../../src/server/core/zab/learner-handler.ts';
 import { PacketType } from '../../../../../src/wire/quorum.ts';
-import { Trio } from '../../../../support/server/damaged-disks.ts';
+import { TICK_MS, Trio } from '../../../../support/server/damaged-disks.ts';
 
 /** Servers 2 and 3 use the zxids of the first four writes again. Server 1 is down, and has a later epoch. */
 function afterWipe(newWrites, settings = {}) {
@@ -78,8 +79,22 @@ test.each(cases)(
   },
 );
 
-test('db.autoheal=false changes no file', () => {
+const haltsOf = (trio) => trio.ensemble.transcript.filter((line) => / halts: the tree/.test(line));
+
+test('a learner that differs again after its repair halts', () => {
+  const trio = afterWipe(1);
+  const spy = vi.spyOn(Divergence.prototype, 'replaced').mockImplementation(() => {});
+  onTestFinished(() => spy.mockRestore());
+  trio.start(1);
+  trio.pass(30 * TICK_MS);
+  expect(haltsOf(trio)).not.toEqual([]);
+  expect([1, 2, 3].filter((sid) => trio.serves(sid)).length).toBeLessThan(3);
+});
+
+test('with db.autoheal=false a learner that differs halts, and changes no file', () => {
   const trio = afterWipe(1, { healsLostData: false });
-  rejoin(trio, 1);
-  expect([trio.hasSetAside(2, 'diverged'), trio.missingOn(2)]).toEqual([false, ['/1']]);
+  trio.start(1);
+  trio.pass(30 * TICK_MS);
+  expect(haltsOf(trio)).not.toEqual([]);
+  expect([trio.hasSetAside(2, 'diverged'), trio.serves(2)]).toEqual([false, false]);
 });
