@@ -7,6 +7,7 @@ import { toText, zk } from '../../src/client/index.ts';
 import type { Workload } from '../../src/harness/doors/basics.ts';
 import { observingChecker, patternFault } from '../../src/harness/doors/judging.ts';
 import { paxos } from '../../src/systems/zookeeper/checkers/paxos.ts';
+import { slowFlushesMs } from '../../src/systems/zookeeper/facts/server-reports.ts';
 import { zookeeperNodes } from '../../src/systems/zookeeper/nodes/nodes.ts';
 import { ensureNode, keyOf, numberParam, operationsOf } from '../shared/operations.ts';
 
@@ -17,7 +18,14 @@ const pathOf = (client: number): string => `/tolerance-${client}`;
 export const tolerance: Workload = {
   name: 'tolerance',
   title: 'A client of each server writes and reads back',
-  system: { ...zookeeperNodes, faults: [patternFault], causes: [paxos], checkers: [], goals: [] },
+  system: {
+    ...zookeeperNodes,
+    faults: [patternFault],
+    examine: (evidence, files) => ({ ...evidence, slowFlushesMs: slowFlushesMs(files) }),
+    causes: [paxos],
+    checkers: [],
+    goals: [],
+  },
   plan: ({ concurrency, timeLimitMs }) => ({
     clients: Array.from({ length: concurrency }, (_, id) => ({
       id,

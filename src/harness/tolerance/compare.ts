@@ -82,7 +82,7 @@ export function compareOne(
   const when = time === undefined ? {} : { time };
   const mustServe = new Set(word(pattern).map((group) => group.join(' ')));
   const where = describePattern(pattern) + place;
-  for (const { members, outcome, evidence } of groups) {
+  for (const { members, outcome, evidence, stalledMs } of groups) {
     findings.looked++;
     const name = members.join(' ');
     if (outcome === 'unclear') {
@@ -95,6 +95,8 @@ export function compareOne(
         ...when,
         nodes: members,
       });
+    } else if (outcome === 'refused' && mustServe.has(name) && stalledMs !== undefined) {
+      findings.leaveOpen(`${where}: ${name} did not serve, but a disk stalled for ${stalledMs} ms`);
     } else if (outcome === 'refused' && mustServe.has(name)) {
       findings.add({
         kind: 'refused-with-quorum',

@@ -30,6 +30,8 @@ export interface GroupObservation {
   readonly refusals: Readonly<Record<number, number>>;
   /** The group acknowledged a write after the heal. */
   readonly isServedAgain: boolean;
+  /** The longest time that a member spent in slow flushes, if that may be why the group did not serve. */
+  readonly stalledMs?: number;
   /** In one sentence, for the table. */
   readonly evidence: string;
 }

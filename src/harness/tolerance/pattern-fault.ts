@@ -11,6 +11,11 @@ import { compareOne, type Word } from './compare.ts';
 import { type Observation, observeGroup, outcomeWithin } from './observation.ts';
 import { assignParts, type Pattern } from './pattern.ts';
 
+export interface PatternEvidence extends Evidence {
+  /** For real nodes: the total time of the flushes that each has reported as slow. */
+  readonly slowFlushesMs?: ReadonlyMap<number, number>;
+}
+
 /** A group that neither serves nor refuses for this long is unclear. */
 const DECIDE_NS = 60e9;
 
@@ -92,17 +97,22 @@ export function comparingChecker(word: Word): Checker<Evidence> {
 }
 
 /** A pattern that was not verified has no observation. */
-function observationsIn(evidence: Evidence): Observation[] {
+function observationsIn(evidence: PatternEvidence): Observation[] {
   const { plan, faults = [] } = evidence;
   return faults.flatMap(({ id, nodes, verified: from, healRequested: until }) => {
     const params = plan.faults.find((fault) => fault.id === id)?.params;
     if (params?.pattern === undefined || from === undefined || until === undefined) return [];
     const pattern = patternAround(nodes, params, prngStream(plan.seed, `fault/${id}`));
     const [leader = null] = nodes;
-    const groups = pattern.groups.map((members) => ({
-      ...observeGroup(factsOf(evidence), members, { from, until }, Number(params.patienceMs)),
-      hadLeader: members.some((sid) => sid === leader),
-    }));
+    const patienceMs = Number(params.patienceMs);
+    const groups = pattern.groups.map((members) => {
+      const stalledMs = Math.max(...members.map((sid) => evidence.slowFlushesMs?.get(sid) ?? 0));
+      return {
+        ...observeGroup(factsOf(evidence), members, { from, until }, patienceMs),
+        hadLeader: members.some((sid) => sid === leader),
+        ...(stalledMs >= patienceMs / 2 && { stalledMs }),
+      };
+    });
     return [{ pattern, leader, groups, time: until, problems: [] }];
   });
 }

@@ -84,6 +84,9 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
     for (const reason of named.reasons) reasons.push(['not-exercised', reason]);
     for (const note of named.notes) reasons.push(['pass', note]);
   }
+  const missing = simulated ? missingSearches() : [];
+  const gaps = [...(real?.gaps ?? []), ...(isShort ? [] : missing)];
+  for (const gap of gaps) reasons.push(['not-exercised', gap]);
   const isOwed = isWhole && !isShort && usualFaults.every((kind) => request.nemesis.includes(kind));
   const modelRuns = [
     ...(real?.modelRuns ?? []),
@@ -109,11 +112,7 @@ export function judgeJob(request: JobRequest, parts: JobParts): JudgedJob {
       models: describeModels(models, results, modelRuns, seen),
       modelRuns,
       times: parts.times,
-      notes: [
-        ...(real?.notes ?? []),
-        ...missingModelFaults(request),
-        ...(simulated ? missingSearches() : []),
-      ],
+      notes: [...(real?.notes ?? []), ...missingModelFaults(request), ...(isShort ? missing : [])],
       whyNoContainers: real?.whyNoContainers,
       ...(isShort && { fullAdds: FULL_ADDS }),
     },

@@ -41,6 +41,8 @@ export interface RealPart {
   /** The reasons why patterns were not observed. */
   readonly errors: string[];
   readonly notes: string[];
+  /** What the job owes and this host cannot do. */
+  readonly gaps: string[];
   whyNoContainers?: string;
 }
 
@@ -97,6 +99,7 @@ function emptyPart(world: RealWorldName): RealPart {
     observations: [],
     errors: [],
     notes: [],
+    gaps: [],
   };
 }
 
@@ -195,7 +198,7 @@ async function runOne(
   work: RealWork,
   context: Lane['context'],
 ): Promise<void> {
-  if (scenario.note !== undefined) note(part, work.lane, scenario.note);
+  if (scenario.note !== undefined) part.gaps.push(scenario.note);
   const attempts: FinishedRun[] = [];
   const run = await attempt(scenario.name, part, work, async () => {
     const finished = await carryOut(plan, part.world, context);

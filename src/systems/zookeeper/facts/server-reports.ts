@@ -1,4 +1,5 @@
 /** The logs and audit files of real servers, which are all that servers without a trace file report. */
+import { LogMessage } from '../../../base/log-message.ts';
 import type { ServerFiles } from '../../../harness/doors/basics.ts';
 import type { ServerReport } from './evidence.ts';
 
@@ -33,4 +34,14 @@ function auditFields(line: string): ServerReport['fields'][] {
   const isOfClient = pairs.some((pair) => pair.startsWith('ip='));
   const ofCore = pairs.filter((pair) => isOfClient || !pair.startsWith('user='));
   return [Object.fromEntries(ofCore.map((pair) => pair.split(/=(.*)/, 2)))];
+}
+
+/** For each real server, the total time of the flushes that it has logged as slow. */
+export function slowFlushesMs(files: ReadonlyMap<number, ServerFiles>): Map<number, number> {
+  const totals = new Map<number, number>();
+  for (const { node, message, fields } of readReports(files)) {
+    if (message !== LogMessage.slowFlush) continue;
+    totals.set(node, (totals.get(node) ?? 0) + Math.round(Number(fields.durationMs)));
+  }
+  return totals;
 }

@@ -187,6 +187,8 @@ export function zooFiles(
   }
   const { snapshotSizeFactor } = ensembleOf(cluster);
   if (snapshotSizeFactor !== undefined) lines.push(`snapshotSizeFactor=${snapshotSizeFactor}`);
+  if (cluster.slowFlushMs !== undefined)
+    lines.push(`fsync.warningthresholdms=${cluster.slowFlushMs}`);
   if (cluster.holdsMessages === 1) lines.push(`maxSessionTimeout=${HELD_SESSION_MAX_MS}`);
   if (cluster.readOnlyMode === 1) lines.push('readonlymode.enabled=true');
   if (cluster.localSessions === 1) {

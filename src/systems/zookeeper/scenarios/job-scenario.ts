@@ -32,7 +32,7 @@ export interface JobScenario extends Scenario {
   readonly id: string;
   readonly workloads: readonly [string];
   readonly nodes: readonly [number];
-  /** Says which part of the run this host cannot do. */
+  /** Says which part of the run this host cannot do. The job is then not exercised. */
   readonly note?: string;
   /** Present if the scenario is a behaviour of a model that does not run in lockstep. */
   readonly model?: {

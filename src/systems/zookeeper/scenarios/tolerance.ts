@@ -45,7 +45,8 @@ export function toleranceScenario(
     calm: world === 'simulation' ? 1 : 0.15,
     isSteady: true,
     skipsTuning: true,
-    settings: shortTicks,
+    // An election takes many flushes, so real servers report shorter ones than by default.
+    settings: world === 'simulation' ? shortTicks : { ...shortTicks, slowFlushMs: 80 },
     final: { settleMs: 0 },
     modesEveryMs: 300,
     script: patterns.map((pattern, place) => ({

@@ -48,6 +48,15 @@ const judge = (observations: readonly Observation[], word = wordOf()) =>
   judgeTolerance([{ world: 'simulation', observations }], word, [], false);
 
 describe('the observed table against the word of the model', () => {
+  test('a quorum that refuses is a violation, unless its disk stalled', () => {
+    const [first, ...others] = rightTable() as [Observation, ...Observation[]];
+    const refused = group([1, 2, 3], 'refused');
+    const verdictOf = (own: GroupObservation) =>
+      judge([{ ...first, groups: [own] }, ...others]).verdict;
+    expect(verdictOf(refused)).toBe('violation');
+    expect(verdictOf({ ...refused, stalledMs: 3000 })).toBe('unknown');
+  });
+
   test('a right table passes, and says what a fourth server buys', () => {
     const { verdict, sentence, tables } = judge(rightTable());
     expect(verdict).toBe('pass');

@@ -53,6 +53,10 @@ test('a whole job passes, and each sentence has its sums and its worlds', () => 
   );
 });
 
+test('a job whose real servers could not lose power is not exercised', () => {
+  expect(judged({ real: { gaps: ['Real servers lost no power.'] } }).verdict).toBe(NOT);
+});
+
 test('one change of leader and one split are in the singular', () => {
   const results = [sampleResult('process', { measures: { ...measures, leaderChanges: 1 } })];
   const [, { sentence }] = judgeClaims({ results, worlds: ['process'] });
