@@ -8,6 +8,9 @@
 import type { RecordedVerdict } from '../spec/claims/index.ts';
 import type { RunResult } from '../src/harness/doors/basics.ts';
 
+/** The end of the name under which an outcome counts the violations that a checker has found. */
+export const VIOLATIONS = ': violations';
+
 export interface EvidenceRule {
   readonly claim: string;
   readonly worlds: readonly ('simulation' | 'process' | 'container')[];
@@ -123,7 +126,7 @@ export function judgeRule(
     const violations = checks.filter(({ verdict }) => verdict === 'violation').length;
     counts[`${name}: looked`] = looked;
     if (violations > 0) {
-      counts[`${name}: violations`] = violations;
+      counts[name + VIOLATIONS] = violations;
       return { verdict: 'refuted', why: `${name} found a violation`, counts };
     }
     if (looked === 0) return open(`${name} saw nothing`);

@@ -16,6 +16,12 @@ test('a search that is cut short says so', async () => {
   expect(exitCode).toBe(5);
 });
 
+test('a run that misses its planted bug is not exercised', async () => {
+  const options = '--workload counter --nemesis none --time-limit 1s --seed 1';
+  const { output, exitCode } = await umpire(`run ${options} --zoo lock-ignores-predecessor`);
+  expect([exitCode, output]).toEqual([3, expect.stringContaining('MISSED')]);
+});
+
 test('a finding is stored, and real servers do not refute it', async () => {
   const found = await umpire(`zoo ${LEAK} --workload counter --nemesis kill --nodes 3 --runs 3`);
   expect(found.output).toContain('\n1 of 1 bugs found');

@@ -179,9 +179,11 @@ export async function killMatrixCommand(
   }
   const exitCode = report({ rows }, { known, ids, shortRuns }, shell);
   for (const line of next) shell.print(line);
-  // Of all bugs some are known to survive, and the table says why.
-  const missed = ids.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
+  const asked = ids.length === 0 ? known : ids;
+  const missed = asked.filter((id) => id !== CONTROL && !isNoticed(rows[id]));
   if (missed.length === 0 || exitCode !== ExitCode.pass) return exitCode;
+  // Of all bugs some are known to survive, and the table says why.
+  if (ids.length === 0) return ExitCode['not-exercised'];
   return missed.every((id) => rows[id]?.outcome === 'undecided')
     ? ExitCode.unknown
     : ExitCode['harness-error'];

@@ -82,7 +82,8 @@ export async function mutantsCommand(options: MutantsOptions, shell: Shell): Pro
     shell.print(`next    try the first survivor with other plans: ${longer}`);
   }
   shell.printJson({ ...measured, shares });
-  return ExitCode.pass;
+  if (shell.signal.aborted) return ExitCode.interrupted;
+  return survivors.length === 0 ? ExitCode.pass : ExitCode['not-exercised'];
 }
 
 function describe({ place, change, fate, runs }: MutantRow): string {

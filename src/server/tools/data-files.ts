@@ -5,15 +5,18 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { FileRequest, FileResult } from '../../base/file.ts';
-import { formatHex, zxidFrom } from '../../base/zxid.ts';
+import { LogMessage } from '../../base/log-message.ts';
+import { formatHex, type Zxid, zxidFrom } from '../../base/zxid.ts';
 import { opName } from '../../wire/client.ts';
 import { SNAPSHOT_MAGIC, SnapshotDecoder, type SnapshotSink } from '../../wire/snapshot.ts';
 import { LOG_MAGIC } from '../../wire/storage.ts';
 import { decodeTxn, type Txn } from '../../wire/txn.ts';
 import type { ServerConfig } from '../core/context/config.ts';
+import { defaultThresholds } from '../core/context/thresholds.ts';
 import { decompress, startsLikeGzip } from '../core/storage/compression.ts';
 import { directoriesOf } from '../core/storage/directory.ts';
 import type { Sequence } from '../core/storage/disk.ts';
+import { judgeTail } from '../core/storage/log-end.ts';
 import { CUT_MESSAGE, recoverDirectory } from '../core/storage/recovery.ts';
 import { walkLog } from '../core/storage/replay.ts';
 import { Database } from '../core/tree/database.ts';
@@ -25,12 +28,16 @@ export interface DataCheck {
   readonly isLoss: boolean;
   /** Whether the server would cut off the end of its newest log. */
   readonly isCut: boolean;
+  /** Whether a file is damaged although the server would start, such as a snapshot that an older one replaces. */
+  readonly hasDamage: boolean;
   /** What the server would log on its way: skipped files, a torn end, a wrong digest. */
   readonly remarks: readonly string[];
   readonly lastZxid: string;
   readonly nodeCount: number;
   readonly sessionCount: number;
 }
+
+const DAMAGE = [LogMessage.snapshotSkipped, LogMessage.digestDiffers];
 
 export function checkData(config: ServerConfig): DataCheck {
   const remarks: string[] = [];
@@ -48,6 +55,7 @@ export function checkData(config: ServerConfig): DataCheck {
     ...(result.ok ? {} : { refusal: result.reason }),
     isLoss: result.ok ? witness.health !== 'intact' : result.isLoss === true,
     isCut: remarks.some((remark) => remark.startsWith(CUT_MESSAGE)),
+    hasDamage: remarks.some((remark) => DAMAGE.some((message) => remark.startsWith(message))),
     remarks,
     lastZxid: formatHex(database.lastProcessedZxid),
     nodeCount: database.nodeCount,
@@ -106,16 +114,24 @@ export function printFile(file: string, print: (line: string) => void): void {
 
 function printLog(path: string, print: (line: string) => void): void {
   const file = { directory: '', name: basename(path), path, zxid: zxidFrom(0n) };
-  const { end, entryCount } = execute(
-    walkLog(file, ({ payload }) => {
+  let lastZxid: Zxid | undefined;
+  const log = execute(
+    walkLog(file, ({ payload, zxid }) => {
+      lastZxid = zxid;
       print(lineOf(decodeTxn(payload)));
       return true;
     }),
   );
+  const { end, entryCount, previous = file.zxid } = log;
   if (end.newerVersion !== undefined) {
     throw new Error(`it is a log of the unknown version ${end.newerVersion}`);
   }
   print(`${entryCount} transactions; the file ends at ${end.position}: ${end.reason}`);
+  const tail = execute(judgeTail(log, lastZxid ?? previous, false, defaultThresholds));
+  if (typeof tail === 'string') throw new Error(tail);
+  if (tail.droppedBytes > 0 || end.reason === 'bad-header') {
+    throw new Error(`its end is torn or damaged (${end.reason})`);
+  }
 }
 
 function lineOf({ header, txn }: Txn): string {

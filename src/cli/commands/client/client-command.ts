@@ -178,6 +178,8 @@ class ClientConsole {
   async #renew(client: ZooKeeper): Promise<void> {
     if (client !== this.#client) return;
     this.#printBetween(stateText('Expired'), { state: 'Expired' });
+    // A script has lost its watches and ephemeral nodes.
+    if (!this.#isTerminal) this.exitCode = ExitCode['harness-error'];
     try {
       await client.renewSession();
       const id = formatHex(client.session.sessionId);

@@ -1,5 +1,6 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
+import { ExitCode } from '../../../harness/doors/basics.ts';
 import { UsageError } from '../../../jobs/doors/summary.ts';
 import { serveControl } from '../../../local/control-server.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
@@ -16,10 +17,14 @@ const SERVERS_MAX = 100;
 
 export async function ensembleCommand(options: EnsembleOptions, shell: Shell): Promise<number> {
   const port = parseCount(options.port, '--port', 0, 65_535);
+  let exitCode: number = ExitCode.pass;
   const ensemble = await createEnsemble({
     servers: parseCount(options.servers, '--servers', 1, SERVERS_MAX),
     settings: Object.fromEntries((options.set ?? []).map(parseSetting)),
-    onFailure: ({ message }) => shell.progress.line(message),
+    onFailure({ message }) {
+      shell.progress.line(message);
+      exitCode = ExitCode['harness-error'];
+    },
   }).catch((error: unknown) => {
     throw error instanceof RangeError ? badSetting(error.message) : error;
   });
@@ -34,7 +39,7 @@ export async function ensembleCommand(options: EnsembleOptions, shell: Shell): P
   } finally {
     await ensemble.close();
   }
-  return 0;
+  return exitCode;
 }
 
 function parseSetting(text: string): readonly [string, string] {

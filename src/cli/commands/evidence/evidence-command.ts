@@ -7,11 +7,14 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { VIOLATIONS } from '../../../../experiments/evidence-rules.ts';
 import type { TrialOutcome } from '../../../../experiments/evidence-trials.ts';
 import { everywhere } from '../../../../experiments/experiment.ts';
 import { type EvidenceRequest, gatherEvidence } from '../../../../experiments/gather-evidence.ts';
 import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/claims/index.ts';
+import { recordedVerdicts } from '../../../../spec/claims/recorded.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
+import { mergeVerdicts, type Verdict } from '../../../checker/doors/results.ts';
 import { ExitCode } from '../../../harness/doors/basics.ts';
 import { requireWorld } from '../../../harness/doors/simulation.ts';
 import { shellWord } from '../../../harness/doors/store.ts';
@@ -64,7 +67,9 @@ export async function evidenceCommand(
     budgetMs: budget === undefined ? 0 : parseDuration(budget, '--budget'),
   };
   const written: Recorded[] = [];
+  const verdicts: Verdict[] = [];
   await gatherEvidence(request, await withOwnServers(shell), (found) => {
+    verdicts.push(evidenceVerdict(found));
     const recorded = recordOf(found, request, shell.commit);
     if (recorded === undefined) return;
     written.push(recorded);
@@ -75,7 +80,17 @@ export async function evidenceCommand(
   shell.print(`next    ${commandLine('claims', `--evidence ${shellWord(shownPath(evidence))}`)}`);
   shell.printJson({ world, seed: request.seed, written, missing: rest });
   if (shell.signal.aborted) return ExitCode.interrupted;
-  return written.length === 0 ? ExitCode['not-exercised'] : ExitCode.pass;
+  return ExitCode[verdicts.length === 0 ? 'not-exercised' : mergeVerdicts(verdicts)];
+}
+
+/** Some claims are known to be false, and their refutation is a pass. A violation that a checker has found never is. */
+export function evidenceVerdict({ claim, outcome: { verdict, counts } }: TrialOutcome): Verdict {
+  if (Object.keys(counts).some((name) => name.endsWith(VIOLATIONS))) return 'violation';
+  if (verdict === undefined) return 'not-exercised';
+  if (verdict === 'undecided') return 'unknown';
+  const expected = claims.find(({ id }) => id === claim)?.expected ?? 'holds';
+  const isWorse = recordedVerdicts.indexOf(verdict) > recordedVerdicts.indexOf(expected);
+  return isWorse ? 'violation' : 'pass';
 }
 
 const EVIDENCE_WORLDS = [...everywhere, 'measure'] as const;

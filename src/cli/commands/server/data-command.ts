@@ -10,7 +10,7 @@ import { RESTORE_ADVICE } from '../../../server/runtime/startup-error.ts';
 import { checkData, type DataCheck, printFile } from '../../../server/tools/data-files.ts';
 import type { Shell } from '../../shared/shell.ts';
 
-/** `check`: a server would not start with its data, or would cut off the end of its log. `print`: a file cannot be read. */
+/** `check`: a file is damaged, or the server would not start, or would cut its log. `print`: a file cannot be read. */
 const NOT_COMPLETE = 1;
 
 interface Examined {
@@ -25,7 +25,7 @@ export function serverCheckCommand(path: string, shell: Shell): number {
   for (const one of checks) shell.print(describeCheck(one, checks));
   shell.printJson(checks.map(({ config, check }) => ({ dataDir: config.dataDir, ...check })));
   const isComplete = checks.every(
-    ({ check }) => check.refusal === undefined && !check.isCut && !check.isLoss,
+    ({ check }) => check.refusal === undefined && !check.isCut && !check.isLoss && !check.hasDamage,
   );
   return isComplete ? 0 : NOT_COMPLETE;
 }
@@ -83,7 +83,7 @@ function describeCheck(examined: Examined, all: readonly Examined[]): string {
         ? `  the server would start without the end of its log: ${summary}\n` +
             '  next: after a power loss this is normal, and nothing acknowledged is missing. Otherwise the file is\n' +
             '        damaged: keep a copy, and start with the data of another server or a backup'
-        : `  good: ${summary}`,
+        : `  ${check.hasDamage ? 'the server would start despite this damage' : 'good'}: ${summary}`,
     );
     return lines.join('\n');
   }

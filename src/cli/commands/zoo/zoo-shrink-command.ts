@@ -77,7 +77,9 @@ export async function zooShrinkCommand(
       return ExitCode.interrupted;
     }
   }
-  return report(rows, shell);
+  report(rows, shell);
+  const isWhole = rows.length > 0 && rows.length === chosen.filter((id) => !isReal(id)).length;
+  return isWhole ? ExitCode.pass : ExitCode['not-exercised'];
 }
 
 async function shrink(id: string, plan: Plan, budgetMs: number, shell: Shell): Promise<Row> {
@@ -100,7 +102,7 @@ async function shrink(id: string, plan: Plan, budgetMs: number, shell: Shell): P
 
 const columns = ['faults', 'operations', 'runs', 'seconds'] as const;
 
-function report(rows: readonly Row[], shell: Shell): number {
+function report(rows: readonly Row[], shell: Shell): void {
   const medians = Object.fromEntries(
     columns.map((name) => [name, median(rows.map((row) => row[name]))] as const),
   );
@@ -118,7 +120,6 @@ function report(rows: readonly Row[], shell: Shell): number {
     );
   }
   shell.printJson({ rows, medians });
-  return ExitCode.pass;
 }
 
 function median(values: readonly number[]): number {

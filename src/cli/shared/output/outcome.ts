@@ -1,4 +1,5 @@
 /** Prints the verdict of a command and its JSON line. */
+import { ExitCode } from '../../../harness/doors/basics.ts';
 import type { Summary } from '../../../jobs/doors/summary.ts';
 import type { Shell } from '../shell.ts';
 import { reportToGitHub } from './github.ts';
@@ -8,7 +9,10 @@ export function printSummary(shell: Shell, summary: Summary, style: SummaryStyle
   const { verbose: isVerbose, failFast: failsFast } = shell.options;
   shell.print(summaryText(summary, { isVerbose, failsFast, ...style }));
   reportToGitHub(summary);
+  // A pass with planted bugs has missed them.
+  const isMissed = summary.exitCode === ExitCode.pass && (summary.plantedBugs?.length ?? 0) > 0;
+  const exitCode = isMissed ? ExitCode['not-exercised'] : summary.exitCode;
   const { next: _, ...rest } = summary;
-  shell.printJson(rest);
-  return summary.exitCode;
+  shell.printJson({ ...rest, exitCode });
+  return exitCode;
 }

@@ -56,6 +56,7 @@ describe('the files of a stopped server', () => {
       ...{
         isCut: false,
         isLoss: false,
+        hasDamage: false,
         remarks: [],
         lastZxid: '0x17',
         nodeCount: 6,
@@ -78,6 +79,27 @@ describe('the files of a stopped server', () => {
     const again: string[] = [];
     printFile(packed, (line) => again.push(line));
     expect(again).toEqual(lines.slice(24));
+  });
+
+  test('are not printed as whole if a transaction is changed, zeroed or cut', () => {
+    const good = readFileSync(newest('log.'));
+    const at = good.indexOf('secret 5');
+    const file = join(dataDir, 'damaged-log');
+    const changed = [
+      Buffer.from(good).fill(1, at, at + 1),
+      Buffer.from(good).fill(0, at, at + 400),
+    ];
+    for (const bytes of [...changed, good.subarray(0, at)]) {
+      writeFileSync(file, bytes);
+      expect(() => printFile(file, () => {})).toThrow('damaged');
+    }
+  });
+
+  test('have damage if a snapshot is skipped', () => {
+    const file = join(files, 'snapshot.17');
+    writeFileSync(file, readFileSync(newest('snapshot.')).fill(1, 40, 44));
+    expect(checkData(config)).toMatchObject({ hasDamage: true, isLoss: false });
+    rmSync(file);
   });
 
   test('are recognized by their header, whatever their name is', () => {
