@@ -13,7 +13,8 @@ export function composePage(): string {
     [
       '[A run of a Compose file](../guides/test-a-compose-file.md) treats each key by the first row that fits it.',
       'A key without a prefix belongs to a service, except `name`, `version`, `include` and the last `models`.',
-      'A `rewritten` key keeps its meaning. A warning names each `replaced` and `granted` key, and each key that is not listed.',
+      'A `rewritten` key keeps its meaning. A warning names each `replaced` key.',
+      'A `granted` key, and any key of a service that is not listed, needs the label `umpire.host-access: allow` on that service.',
       'Keys that begin with `x-` are ignored.',
     ].join('\n'),
     table(['keys', 'values', 'kind', 'effect or remedy'], rows),

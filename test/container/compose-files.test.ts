@@ -115,7 +115,7 @@ volumes: { kept: { name: umpire-test-${randomUUID()} } }`,
   expect(made.output).toContain('the nodes are app.');
   const options = '--nemesis kill,pause,reset,lose-reply --time-limit 6s';
   const { output, run } = await runStack(join(folder, 'umpire.ts'), options, FIRST);
-  expect(verdictIn(output)).toContain('✓ PASS');
+  expect(verdictIn(output)).toMatch(/NOT EXERCISED.*checks no data yet/);
   expect(logOf(run)).toMatch(/^umpire-\w+ \$five\n.*its policy starts it again/);
   for (const list of ['ps -a', 'network ls', 'volume ls', 'images'])
     expect(docker(...list.split(' '))).not.toContain(logOf(run).split(' ')[0]);
@@ -154,7 +154,8 @@ test.each([
     build: { context: app, args: { BASE: ${base} } }
     command: node /app.cjs
     tty: true
-    cap_add: [IPC_LOCK]
+    cap_add: [SYS_PTRACE]
+    labels: [umpire.host-access=allow]
     expose: [8000]
     environment: { COMMIT: "1234e56", ZIP: "08540", FROM: base }
     secrets: [word]
@@ -174,7 +175,7 @@ networks: { default: { ipam: { config: [{ subnet: ${subnet} }] } } }`,
   });
   const { output, run } = await runStack(file, QUIET, { ...environment, HERE: folder });
   expect(verdictIn(output)).toContain('✓ PASS');
-  expect(output).toContain('Warning: Compose: services.n1.cap_add has IPC_LOCK.');
+  expect(output).toContain('Warning: Compose: services.n1.cap_add has SYS_PTRACE.');
   expect(logOf(run)).toContain('\nnew 1234e56 08540 override mine bound secret seeded true\n');
   expect(run.readResult().environment['compose services']).toBe('n1, seed');
   expect(logOf(run, 'services/seed.log')).toBe('done\n');

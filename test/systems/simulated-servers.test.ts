@@ -165,7 +165,7 @@ const TEN_MINUTES = {
 test.each([
   [TEN_MINUTES, false, 600],
   [{ tcp_keepalives_idle: 10, tcp_keepalives_interval: 10 }, true, 30],
-  [{}, true, 7200],
+  [{ ...TEN_MINUTES, tcp_user_timeout: 560_000 }, false, 560],
 ])(
   'keep-alive with %j frees the lock of a machine without power; it comes back: %s',
   async (settings, comesBack, seconds) => {

@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { PRELOAD } from '../../src/harness/interfaces/service-program.ts';
 import { NOWHERE, Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { BUILDS, C_FOLDER } from '../../src/harness/world/stepped/stepper-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
@@ -51,7 +52,47 @@ test.each([
   // A cancel counts only if a statement happens to wait.
   const kinds = verified().flatMap(({ kind }) => (kind.endsWith('cancel') ? [] : kind));
   expect(new Set(kinds).size).toBe(16);
+  expect(output.includes('ran with appendonly yes and appendfsync always')).toBe(
+    service === 'queue',
+  );
   expect(output).toContain('blackhole (it needs `callLimitMs` in the workload)');
+});
+
+test.each([
+  [{}, /VIOLATION.*keeps the locks.*tcp_keepalives_idle.*idle_in_transaction_session_timeout/s],
+  [{ tcp_keepalives_idle: 10 }, /✓ PASS/],
+  [{ idle_in_transaction_session_timeout: '10s' }, /✓ PASS/],
+])(
+  'a node without power keeps its locks unless a setting frees them: %j',
+  async (settings, verdict) => {
+    const file = join(import.meta.dirname, '../support/stacks/row-lock-test.mjs');
+    const options = `${SIMULATED} --concurrency 1 --time-limit 20s`;
+    const { output } = await runStack(file, options, { SETTINGS: JSON.stringify(settings) });
+    expect(output).toMatch(verdict);
+  },
+);
+
+test('a power loss can undo all of a large overwrite', () => {
+  const folder = newFolder();
+  const source = `#include <fcntl.h>
+    #include <string.h>
+    #include <unistd.h>
+    char bytes[3 << 20];
+    int main(void) {
+      int fd = open("data/file", O_RDWR | O_CREAT, 0600);
+      pwrite(fd, bytes, sizeof bytes, 0);
+      fsync(fd);
+      pwrite(fd, memset(bytes, 1, sizeof bytes), sizeof bytes, 0);
+    }`;
+  spawnSync('cc', ['-xc', '-', '-o', join(folder, 'overwrite')], { input: source });
+  const command = ['sh', '-c', `LD_PRELOAD=$${PRELOAD} exec ${folder}/overwrite`];
+  const stepper = new Stepper(NOWHERE, { command });
+  onTestFinished(() => stepper.close());
+  mkdirSync(`${stepper.folder}/data`);
+  stepper.exchange(0, [{ kind: 'start' }]);
+  stepper.exchange(1e6, []);
+  const { ino } = statSync(`${stepper.folder}/data/file`);
+  expect(statSync(`${stepper.folder}/undo/${ino}`).size).toBeGreaterThan(3 << 20);
 });
 
 test('the C files compile without a warning', () => {

@@ -8,7 +8,9 @@ import { mariadb } from './services.mjs';
 const accounts = Array.from({ length: 20 }, (_, id) => `${id}`);
 const schema = `CREATE TABLE accounts (id INT PRIMARY KEY, balance INT);
 INSERT INTO accounts VALUES ${accounts.map((id) => `(${id}, 100)`).join(', ')};`;
-const db = isLibrary('knex') ? mariadb(schema) : postgres({ schema });
+// Without this, a node that loses its power inside of a transaction keeps its accounts locked for two hours.
+const settings = { tcp_keepalives_idle: 10 };
+const db = isLibrary('knex') ? mariadb(schema) : postgres({ schema, settings });
 
 export const workload = defineWorkload(systemOf('bank', db), {
   name: 'bank',

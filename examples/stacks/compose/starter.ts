@@ -12,8 +12,8 @@ export const system = defineSystem({
   open: (node) => node,
 });
 
-// This only shows that the nodes survive the faults and accept connections. It checks none of their data.
-// Replace it by your own operations and a check: see docs/guides/test-your-stack.md in the package.
+// This finds nodes that crash or stop accepting connections. It checks none of their data, so it cannot pass.
+// Replace it with your own operations and a check: see docs/guides/test-your-stack.md in the package.
 export const workload = defineWorkload(system, {
   name: 'accepts-connections',
   pauseMs: 200,
@@ -25,5 +25,9 @@ export const workload = defineWorkload(system, {
       socket.destroy();
     },
   },
-  check: checkStats,
+  check: (operations) => ({
+    ...checkStats(operations),
+    verdict: 'not-exercised',
+    summary: 'this test checks no data yet: replace its operations and its check with your own',
+  }),
 });

@@ -6,13 +6,19 @@ import { call } from '../http.ts';
 
 const { FIXED = '' } = process.env;
 
+const db = postgres({
+  schema: 'CREATE TABLE invoice AS SELECT ARRAY[]::INT[] AS payments',
+  // Without this, a node that loses its power inside of a transaction keeps the row locked for two hours.
+  settings: { idle_in_transaction_session_timeout: '10s' },
+});
+
 const system = defineSystem({
   name: 'payments',
   ports: { http: 7000 },
-  uses: { db: postgres({ schema: 'CREATE TABLE invoice AS SELECT ARRAY[]::INT[] AS payments' }) },
-  program: ({ host, ports }, _all, { db }) => ({
+  uses: { db },
+  program: ({ host, ports }, _all, used) => ({
     command: ['node', `${import.meta.dirname}/app.mjs`],
-    environment: { HOST: host, PORT: `${ports.http}`, DATABASE_URL: db.url, FIXED },
+    environment: { HOST: host, PORT: `${ports.http}`, DATABASE_URL: used.db.url, FIXED },
   }),
   open: (node) => node,
 });

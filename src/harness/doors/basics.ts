@@ -56,6 +56,7 @@ export type { ScriptStep } from '../interfaces/script-step.ts';
 export { type Choices, demand, type Search, type Subject } from '../interfaces/search.ts';
 export {
   type HostAndPort,
+  type Orphan,
   PRELOAD,
   type ReadChunk,
   type RefusalCommands,

@@ -58,12 +58,16 @@ export interface ServiceTarget {
   ): void;
 }
 
+export interface Orphan {
+  readonly holdsLocks: boolean;
+}
+
 /** A service that the harness starts, and whose addresses it gives to the nodes. */
 export interface ServiceProgram extends ServiceTarget, HostAndPort {
   linkOf(node: number): ServiceLink & HostAndPort;
   failure(): string | undefined;
-  /** True if a node has lost its power, and the server still keeps locks for one of its sessions. */
-  hasOrphanedLocks?(): boolean;
+  /** The sessions that the server still keeps for nodes that have lost their power. */
+  orphans?(): readonly Orphan[];
 }
 
 /** Reads the next bytes of one connection. `texts` has the messages that end in them. `holdsLocks` describes its session afterwards. */

@@ -6,6 +6,7 @@ import {
   type HostAndPort,
   type MessageText,
   narrateAny,
+  type Orphan,
   type Parser,
   type ReadChunk,
   type Refusals,
@@ -43,8 +44,8 @@ export interface ServiceDescription
   readonly refusals?: Refusals;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
-  /** The note of a run in which a node without power has kept its locks. */
-  readonly orphanNote?: string;
+  /** The note of a run at whose end these sessions are in the way of others. */
+  orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */
   readonly durabilityNote?: string | undefined;
   urlOf(at: Login): string;

@@ -1,5 +1,5 @@
 /** PostgreSQL as a service that an application under test uses. */
-import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
+import { type Orphan, PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { MOUNT } from '../../harness/doors/running.ts';
 import { shellWord } from '../../harness/doors/store.ts';
@@ -51,10 +51,15 @@ const sharePassword = (password: string): string => `DO $$ DECLARE name name; BE
   END LOOP;
 END $$`;
 
-const ORPHAN_NOTE =
-  'still keeps the locks of a node that lost its power. By default PostgreSQL notices a dead client only after two hours. ' +
-  "Set idle_in_transaction_session_timeout: '10s' or tcp_keepalives_idle: 10 in `settings` of postgres(), and in production. " +
-  'Only the tcp_keepalives_* settings also free the advisory locks of a session';
+const REMEDY =
+  'By default PostgreSQL notices a dead client only after two hours. Set tcp_keepalives_idle: 10 in `settings` of postgres(), and in production';
+
+function orphanNoteOf(orphans: readonly Orphan[], maxConnections: number): string | undefined {
+  if (orphans.some(({ holdsLocks }) => holdsLocks))
+    return `still keeps the locks of a node that lost its power. ${REMEDY}. idle_in_transaction_session_timeout: '10s' also frees the locks of a transaction`;
+  if (orphans.length < maxConnections / 2) return undefined;
+  return `still keeps ${orphans.length} of its ${maxConnections} connections for nodes that lost their power. ${REMEDY}`;
+}
 
 /**
  * After a kill, the pid in the lock file may belong to another process. SIGTERM becomes the fast shutdown that service managers use,
@@ -101,7 +106,7 @@ export function postgres(
     port: 5432,
     protocol: postgresProtocol,
     makePassword: randomPassword,
-    orphanNote: ORPHAN_NOTE,
+    orphanNote: (orphans) => orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
     refusals: postgresRefusals(() => database),
     stepped: {
       versionScript: `${FIND}\ncommand -v postgres; postgres --version`,

@@ -163,11 +163,10 @@ export async function startService(
         for (const { target } of left) endAtNextProbe(target);
         orphans.push(...left);
       },
-      hasOrphanedLocks: () =>
-        orphans.some(
-          ({ target, follow }) =>
-            !target.destroyed && follow !== undefined && withLocks.has(follow),
-        ),
+      orphans: () =>
+        orphans
+          .filter(({ target }) => !target.destroyed)
+          .map(({ follow }) => ({ holdsLocks: follow !== undefined && withLocks.has(follow) })),
       failure,
       stop,
     };

@@ -125,7 +125,7 @@ export function describedService(
       },
       notes: (): string[] =>
         [
-          server.hasOrphanedLocks?.() === true && description.orphanNote,
+          description.orphanNote?.(server.orphans?.() ?? []),
           wasKilled && description.durabilityNote,
         ].filter((note) => typeof note === 'string'),
     };

@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import pg from 'pg';
 
 const [url, ...names] = process.argv.slice(2);
-const { hostname: host, port } = new URL(url);
+const { hostname: host, port, password } = new URL(url);
 const ROUNDS = Number(process.env.ROUNDS ?? 60);
 const closers = [];
 
@@ -204,8 +204,8 @@ const cases = {
     return [answers[1999][1], answers[2000][1] === value];
   },
   async 'redis half close'() {
-    const socket = connect({ port, host, allowHalfOpen: true }).end('PING\r\n');
-    return Buffer.concat(await socket.toArray()).toString();
+    const socket = connect({ port, host, allowHalfOpen: true }).end(`${password && `AUTH ${password}\r\n`}PING\r\n`);
+    return Buffer.concat(await socket.toArray()).toString().replace('+OK\r\n', '');
   },
   async 'redis rewrite'() {
     const client = redis();

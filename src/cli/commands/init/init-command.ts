@@ -29,7 +29,7 @@ async function initForCompose(compose: string, shell: Shell): Promise<number> {
   const { nodes, text, hasPorts } = await (await import('./compose-test.ts')).composeTest(compose);
   write(path, text);
   shell.print(
-    `wrote   ${path}: the nodes are ${nodes.join(', ')}. It checks no data until you add your operations.`,
+    `wrote   ${path}: the nodes are ${nodes.join(', ')}. It checks no data, and so does not pass, until you add your operations.`,
   );
   const steps = [
     ...(hasPorts

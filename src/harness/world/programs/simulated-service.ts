@@ -134,7 +134,7 @@ export class ProgramServiceSite extends SimulatedServiceSite {
         }),
       operate: (command, done) => ask(operator, PREPARE_MS, () => command(at), done),
       failure: () => server.failure,
-      hasOrphanedLocks: () => server.hasOrphanedLocks(),
+      orphans: () => server.orphans(),
     };
   }
 

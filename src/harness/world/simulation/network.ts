@@ -679,6 +679,13 @@ export class Socket {
     this.#network.queue.after(delayUs, () => peer.pump());
   }
 
+  /** How long its oldest segment has waited for an acknowledgement because of a fault. */
+  get stalledUs(): number | undefined {
+    return this.#stalled.length === 0
+      ? undefined
+      : this.#network.queue.nowUs - this.#stalledSinceUs;
+  }
+
   /** How often its stalled segments have been sent again so far, and the time of the next retransmission. */
   backoff(): { readonly count: number; readonly atUs: number } {
     let [count, stepUs] = [0, RETRANSMISSION_US];

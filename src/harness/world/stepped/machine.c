@@ -94,9 +94,11 @@ int setsockopt(int fd, int level, int name, const void *value, socklen_t size) {
   struct sockaddr_in peer = { 0 };
   bool isSwitch = level == SOL_SOCKET && name == SO_KEEPALIVE;
   bool isTiming = level == IPPROTO_TCP && name >= TCP_KEEPIDLE && name <= TCP_KEEPCNT;
-  if ((isSwitch || isTiming) && getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }) == 0) {
+  bool isLimit = level == IPPROTO_TCP && name == TCP_USER_TIMEOUT;
+  if ((isSwitch || isTiming || isLimit) && getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){ sizeof peer }) == 0) {
     int given = *(const int *)value;
-    emit(KEEP_IDLE + (isSwitch ? 0 : name - TCP_KEEPIDLE), ntohs(peer.sin_port), isSwitch && given ? KEEP_IDLE_SECONDS : given, NULL, 0);
+    enum kind kind = isLimit ? USER_TIMEOUT : KEEP_IDLE + (isSwitch ? 0 : name - TCP_KEEPIDLE);
+    emit(kind, ntohs(peer.sin_port), isSwitch && given ? KEEP_IDLE_SECONDS : given, NULL, 0);
   }
   return level == IPPROTO_TCP ? 0 : syscall(SYS_setsockopt, fd, level, name, value, size);
 }

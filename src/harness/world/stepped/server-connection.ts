@@ -13,6 +13,7 @@ export class ServerConnection implements SocketOwner {
     hasUnread: (): boolean => this.#input.length > 0,
     ended: (): void => this.#end('shut'),
   };
+  holdsLocks = false;
   readonly #id: number;
   readonly #socket: Socket;
   readonly #read: ReadChunk;
@@ -26,9 +27,10 @@ export class ServerConnection implements SocketOwner {
   #undrainedBytes = 0;
   #creditBytes = 0;
   #isClosedByServer = false;
-  #holdsLocks = false;
   readonly #keepAlive = { 'keep-idle': 0, 'keep-interval': 75, 'keep-count': 9 };
   #probe: Scheduled | undefined;
+  /** TCP_USER_TIMEOUT, or 0. */
+  #timeoutUs = 0;
 
   /** `onOrders` is called when `takeOrders` has something. */
   constructor(
@@ -46,14 +48,14 @@ export class ServerConnection implements SocketOwner {
     ];
     socket.writeIn = (bytes) => {
       const { write, holdsLocks } = read(bytes, false);
-      this.#holdsLocks = holdsLocks;
+      this.holdsLocks = holdsLocks;
       return write;
     };
     onOrders(this);
   }
 
-  get hasOrphanedLocks(): boolean {
-    return this.#holdsLocks && !this.#socket.isEnded && this.#socket.peer?.isAbandoned === true;
+  get isOrphan(): boolean {
+    return !this.#socket.isEnded && this.#socket.peer?.isAbandoned === true;
   }
 
   takeOrders(): Order[] {
@@ -71,6 +73,9 @@ export class ServerConnection implements SocketOwner {
     if (kind === 'data') {
       this.#undrainedBytes += bytes.length;
       this.#socket.send(bytes);
+      if (this.#timeoutUs > 0) this.#awaitAcknowledgement(this.#timeoutUs);
+    } else if (kind === 'user-timeout') {
+      this.#timeoutUs = value * 1000;
     } else if (kind === 'taken') {
       this.#input = this.#input.subarray(value);
       this.#isFull = this.#input.length > 0;
@@ -122,14 +127,26 @@ export class ServerConnection implements SocketOwner {
     this.#onOrders(this);
   }
 
+  #awaitAcknowledgement(waitUs: number): void {
+    const socket = this.#socket;
+    socket.network.queue.after(waitUs, () => {
+      const { isEnded, stalledUs } = socket;
+      if (isEnded || stalledUs === undefined || this.#timeoutUs === 0) return;
+      if (stalledUs < this.#timeoutUs) this.#awaitAcknowledgement(this.#timeoutUs - stalledUs);
+      else socket.fail('its data was not acknowledged in time', 'ETIMEDOUT');
+    });
+  }
+
   #probeLater(missed: number): void {
     const socket = this.#socket;
     const { 'keep-idle': idle, 'keep-interval': interval, 'keep-count': count } = this.#keepAlive;
     this.#probe?.cancel();
     if (idle === 0 || socket.isEnded) return;
     this.#probe = socket.network.queue.after((missed === 0 ? idle : interval) * 1e6, () => {
+      // As on Linux, the user's timeout replaces the count of probes.
+      const isInTime = missed === 0 || (idle + missed * interval) * 1e6 < this.#timeoutUs;
       if (socket.isEnded || socket.keepAlive()) this.#probeLater(0);
-      else if (missed < count) this.#probeLater(missed + 1);
+      else if (this.#timeoutUs > 0 ? isInTime : missed < count) this.#probeLater(missed + 1);
       else socket.fail('no probe of keep-alive was answered', 'ETIMEDOUT');
     });
   }

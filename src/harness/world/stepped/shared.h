@@ -32,7 +32,7 @@ enum { SLOTS = 4096, SHARED_FD = 900, DONE_FD = 901, SOCKET_BYTES = 64 << 10, OU
 enum kind {
   STEP, START, SIGNAL, OPEN, SHUT, CREDIT, /* from the harness */
   DATA, CLOSE, /* both ways */
-  TAKEN, ROOM, KEEP_IDLE, KEEP_INTERVAL, KEEP_COUNT, LOG, ENDED, FAILED, IDLE /* to the harness */
+  TAKEN, ROOM, KEEP_IDLE, KEEP_INTERVAL, KEEP_COUNT, USER_TIMEOUT, LOG, ENDED, FAILED, IDLE /* to the harness */
 };
 /* `size` bytes follow. The id of a connection is the port of its client. */
 struct record { uint16_t kind, id; uint32_t size; double value; };

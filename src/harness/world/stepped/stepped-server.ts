@@ -1,7 +1,7 @@
 /** A real server as a machine of the simulated network. It runs only in steps, which take no simulated time. */
 import { constants } from 'node:os';
 import type { Prng } from '../../../base/prng.ts';
-import type { ServiceChange, SteppedProgram } from '../../interfaces/service-program.ts';
+import type { Orphan, ServiceChange, SteppedProgram } from '../../interfaces/service-program.ts';
 import { keepServiceData } from '../../support/service-files.ts';
 import type { Scheduled } from '../simulation/event-queue.ts';
 import type { Stage } from '../simulation/host.ts';
@@ -98,8 +98,8 @@ export class SteppedServer {
     if (!this.isRunning) this.#options.machine.listeners.clear();
   }
 
-  hasOrphanedLocks(): boolean {
-    return [...this.#connections.values()].some((one) => one.hasOrphanedLocks);
+  orphans(): readonly Orphan[] {
+    return [...this.#connections.values()].filter(({ isOrphan }) => isOrphan);
   }
 
   #start(): void {

@@ -24,6 +24,7 @@ const KINDS = [
   'keep-idle',
   'keep-interval',
   'keep-count',
+  'user-timeout',
   'log',
   'ended',
   'failed',

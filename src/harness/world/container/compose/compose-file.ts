@@ -215,3 +215,20 @@ export function firstPortOf({ ports = [], expose = [] }: ComposeService): number
   );
   return texts.map((text) => Number(/(\d+)(-\d+)?(\/tcp)?$/.exec(text)?.[1])).find(Boolean);
 }
+
+const CONSENT_LABEL = 'umpire.host-access';
+
+/** Returns `what` as a warning if the service has consent to reach beyond its run, and throws otherwise. */
+export function requireConsent(
+  file: ComposeFile,
+  key: string,
+  what: string,
+  refuse: Refuse,
+): string {
+  const labels: Record<string, unknown> = { ...file.services[key]?.labels };
+  if (labels[CONSENT_LABEL] === 'allow') return what;
+  throw refuse(
+    `${what} So faults in the test could damage data outside of the run.`,
+    `Remove it for the test. Or, if that is safe, add to the service ${key}: labels: { ${CONSENT_LABEL}: allow }`,
+  );
+}

@@ -1,8 +1,8 @@
-/** What a run does with each key of the Compose specification. A key that is not listed here is named in a warning. */
-import type { ComposeFile, Refuse } from './compose-file.ts';
+/** What a run does with each key of the Compose specification. An unknown key of a service needs consent, and any other is named in a warning. */
+import { type ComposeFile, type Refuse, requireConsent } from './compose-file.ts';
 
 export interface KeyRule {
-  /** A `rewritten` key keeps its meaning, and a `replaced` one does not. A warning names each `replaced` and `granted` key. */
+  /** A `rewritten` key keeps its meaning, and a `replaced` one does not. A `granted` key needs consent. */
   readonly kind: 'harmless' | 'rewritten' | 'replaced' | 'granted' | 'refused';
   /** A key includes all below it, unless some of those are listed too. `*` is a name that the file chooses. */
   readonly keys: readonly string[];
@@ -24,6 +24,12 @@ export const KEY_RULES: readonly KeyRule[] = [
     kind: 'harmless',
     keys: ofService('network_mode ipc pid uts cgroup security_opt'),
     when: /^(none|private|shareable|no-new-privileges.*)$/,
+    text: 'It stays as it is.',
+  },
+  {
+    kind: 'harmless',
+    keys: ofService('cap_add'),
+    when: /^(CAP_)?(CHOWN|DAC_OVERRIDE|FOWNER|IPC_LOCK|KILL|NET_BIND_SERVICE|SETGID|SETUID|SYS_NICE|SYS_RESOURCE)$/,
     text: 'It stays as it is.',
   },
   {
@@ -187,27 +193,33 @@ const textOf = (value: unknown): string =>
 export const ruleOf = (key: string, value: unknown): KeyRule | undefined =>
   KEY_RULES.find(({ keys, when }) => keys.includes(key) && when?.test(textOf(value)) !== false);
 
-/** Returns the warnings about a file, and throws for its first refused key. */
+/** Returns the warnings about a file, and throws for its first key that is refused or lacks consent. */
 export function reviewKeys(file: ComposeFile, refuse: Refuse): string[] {
-  const review = (key: string, shown: string, value: unknown): string[] => {
-    if (Array.isArray(value)) return value.flatMap((element) => review(key, shown, element));
+  const review = (key: string, path: readonly string[], value: unknown): string[] => {
+    if (Array.isArray(value)) return value.flatMap((element) => review(key, path, element));
     if (value === null || value === undefined || value === false || value === '') return [];
     if (hasKeysBelow(key) && typeof value === 'object') {
       const areNames = hasKeysBelow(`${key}.*`);
       return Object.entries(value).flatMap(([name, member]) =>
         name.startsWith('x-') && !areNames
           ? []
-          : review(`${key}.${areNames ? '*' : name}`, `${shown}.${name}`, member),
+          : review(`${key}.${areNames ? '*' : name}`, [...path, name], member),
       );
     }
+    const [part, service = ''] = path;
+    const shown = path.join('.');
+    const granted = (text: string): string[] => [
+      part === 'services' ? requireConsent(file, service, text, refuse) : text,
+    ];
     const rule = ruleOf(key, value);
     if (rule === undefined)
-      return [`Umpire does not know the key ${shown}, and does not check what it reaches.`];
+      return granted(`Umpire does not know the key ${shown}, and does not check what it reaches.`);
     const what = value === true ? `${shown} is set.` : `${shown} has ${textOf(value)}.`;
     if (rule.kind === 'refused') throw refuse(what, rule.text);
-    return rule.kind === 'granted' || rule.kind === 'replaced' ? [`${what} ${rule.text}`] : [];
+    if (rule.kind === 'granted') return granted(`${what} ${rule.text}`);
+    return rule.kind === 'replaced' ? [`${what} ${rule.text}`] : [];
   };
   return Object.entries(file).flatMap(([key, value]) =>
-    key.startsWith('x-') ? [] : review(key, key, value),
+    key.startsWith('x-') ? [] : review(key, [key], value),
   );
 }

@@ -1,11 +1,20 @@
 /** Keeps the containers of a run away from the user's files and volumes. All comparisons are between real paths. */
-import { existsSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type Docker from 'dockerode';
-import type { ComposeFile, Mount, Refuse } from './compose-file.ts';
+import { type ComposeFile, type Mount, type Refuse, requireConsent } from './compose-file.ts';
 
 /** These modes of a short mount leave its files as they are. Others, such as `z`, change their labels or owners. */
 const PLAIN_MODE = /^(ro|rw|cached|delegated|consistent|nocopy|r?(private|shared|slave)|)$/;
+
+const HARMLESS_DEVICE = /^\/dev\/(null|zero|u?random)$/;
 
 export function mountOf(given: string | Mount): Mount {
   if (typeof given !== 'string') return given;
@@ -65,6 +74,16 @@ function unprotectedPaths(): string[] {
   return [realPathOf('/var/run/docker.sock'), ...points];
 }
 
+/** A socket takes connections also with `:ro`, as that of a database in /run/postgresql does. */
+function socketIn(folder: string): string | undefined {
+  try {
+    const socket = readdirSync(folder, { withFileTypes: true }).find((entry) => entry.isSocket());
+    return socket && join(folder, socket.name);
+  } catch {
+    return undefined;
+  }
+}
+
 export interface Copies {
   /** The real paths of which a run gets copies. None lies within another. */
   readonly copied: readonly string[];
@@ -91,8 +110,12 @@ export function planCopies(file: ComposeFile, folders: readonly string[], refuse
       if (type !== 'bind') continue;
       const real = realPathOf(source);
       const kind = kindOf(real);
-      const exposed = unprotected.find((one) => one !== real && isWithin(one, [real]));
-      if (kind === 'special') warnings.push(`${name} gets the socket or device ${source}.`);
+      const exposed =
+        unprotected.find((one) => one !== real && isWithin(one, [real])) ?? socketIn(real);
+      const grant = (what: string): void =>
+        void warnings.push(requireConsent(file, name, what, refuse));
+      if (HARMLESS_DEVICE.test(real)) continue;
+      if (kind === 'special') grant(`${name} gets the socket or device ${source}.`);
       else if (read_only !== true && !isOwn(source))
         throw refuse(
           `${name} can write to ${source}, which lies outside of the project.`,
@@ -102,7 +125,7 @@ export function planCopies(file: ComposeFile, folders: readonly string[], refuse
       else if (read_only !== true || kind === 'missing' || bind?.selinux) copied.push(real);
       else if (exposed !== undefined && isOwn(source)) copied.push(real);
       else if (exposed !== undefined)
-        warnings.push(`${name} gets ${source}, and :ro may not protect ${exposed} in it.`);
+        grant(`${name} gets ${source}, and :ro may not protect ${exposed} in it.`);
       else if (isOwn(source)) onlyRead.push(real);
     }
   }

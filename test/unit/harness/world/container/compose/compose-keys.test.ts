@@ -4,7 +4,7 @@ import {
   KEY_RULES,
   ruleOf,
 } from '../../../../../../src/harness/world/container/compose/compose-keys.ts';
-import { fileWith, runFileOf, systemOf } from './support.ts';
+import { CONSENT, fileWith, LACKS_CONSENT, runFileOf, systemOf } from './support.ts';
 
 const HOOKS = ['pre_start', 'post_start', 'pre_stop'];
 const ofService = (key) => `services.*.${key}`;
@@ -12,6 +12,7 @@ const each = (parent, keys, value) => keys.split(/\s+/).map((key) => [`${parent}
 const inService = (keys, value) => each('services.*.', keys, value);
 
 const HARMLESS = [
+  [ofService('cap_add'), ['IPC_LOCK']],
   ...each('', 'include models', ['x']),
   ['version', '3', undefined],
   ...inService(
@@ -126,7 +127,7 @@ const pathOf = (key) => key.replaceAll('*', 'other');
 /** A case is a key, its value, the value in the run if that differs, and further members of the service. */
 function expectInRun(kind, [key, value, ...rest]) {
   const [wanted, more] = rest.length === 0 ? [value] : rest;
-  const system = systemOf(fileWith(pathOf(key), value, more));
+  const system = systemOf(fileWith(pathOf(key), value, kind === 'granted' ? CONSENT : more));
   const isNamed = kind === 'replaced' || kind === 'granted';
   expect(system.warnings).toEqual(isNamed ? [expect.stringContaining(`${pathOf(key)} `)] : []);
   const found = pathOf(key)
@@ -142,6 +143,10 @@ for (const [kind, cases] of Object.entries(ALLOWED))
     for (const one of cases) expectInRun(kind, one);
   });
 
+test.each([...GRANTED, [ofService('teleport'), 'x']])('%s with %j needs consent', (key, value) => {
+  expect(() => systemOf(fileWith(pathOf(key), value))).toThrow(LACKS_CONSENT);
+});
+
 test.each(REFUSED)('%s with %j is refused, with a remedy', (key, value) => {
   expect(() => systemOf(fileWith(pathOf(key), value))).toThrow(
     expect.objectContaining({ code: 'compose-unfit', why: expect.stringContaining(pathOf(key)) }),
@@ -151,7 +156,7 @@ test.each(REFUSED)('%s with %j is refused, with a remedy', (key, value) => {
 test.each(['services.other.teleport', 'services.other.build.teleport', 'teleport'])(
   'the unknown key %s stays, and is named',
   (path) => {
-    const system = systemOf(fileWith(path, 'x'));
+    const system = systemOf(fileWith(path, 'x', CONSENT));
     expect(system.warnings).toEqual([expect.stringContaining(`does not know the key ${path},`)]);
     expect(JSON.stringify(runFileOf(system))).toContain('"teleport":"x"');
   },

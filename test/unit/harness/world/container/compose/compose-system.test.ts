@@ -14,7 +14,7 @@ import {
 } from '../../../../../../src/harness/world/container/compose/compose-file.ts';
 import { foreignMount } from '../../../../../../src/harness/world/container/compose/host-paths.ts';
 import { newFolder } from '../../../../../support/stacks/run.ts';
-import { fileWith, runFileOf, systemOf } from './support.ts';
+import { CONSENT, fileWith, LACKS_CONSENT, runFileOf, systemOf } from './support.ts';
 
 const refusal = (why) => expect.objectContaining({ why: expect.stringContaining(why) });
 
@@ -78,20 +78,26 @@ test.each([
   expect(system.warnings).toEqual([]);
 });
 
-test('a socket is granted with a warning, also inside of a copied folder', async () => {
+test('a socket needs consent, also inside of a copied folder', async () => {
   const { project } = places();
   const socket = join(project, 'engine.sock');
   const server = createServer();
   await new Promise((listens) => server.listen(socket, listens));
   onTestFinished(() => void server.close());
   const volumes = [`${project}:/app`, `${socket}:/engine.sock`];
-  const system = systemOf(fileWith('services.other.volumes', volumes), project);
+  expect(() => systemOf(fileWith('services.other.volumes', volumes), project)).toThrow(
+    LACKS_CONSENT,
+  );
+  expect(() => systemOf(fileWith('services.other.volumes', [`${project}:/run:ro`]))).toThrow(
+    LACKS_CONSENT,
+  );
+  const system = systemOf(fileWith('services.other.volumes', volumes, CONSENT), project);
   expect(runFileOf(system).services.other.volumes[1]).toBe(volumes[1]);
   expect(system.warnings).toEqual([`other gets the socket or device ${socket}.`]);
 });
 
 test('a folder whose content :ro does not protect is named', () => {
-  const { warnings } = systemOf(fileWith('services.other.volumes', ['/:/host:ro']));
+  const { warnings } = systemOf(fileWith('services.other.volumes', ['/:/host:ro'], CONSENT));
   expect(warnings).toEqual([expect.stringContaining(':ro may not protect')]);
 });
 

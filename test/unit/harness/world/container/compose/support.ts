@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import { composeSystem } from '../../../../../../src/harness/world/container/compose/compose-system.ts';
 import { projectFile } from '../../../../../../src/harness/world/container/compose/project-file.ts';
 
@@ -28,3 +29,8 @@ export const systemOf = (file, folder = '/project', taken = []) =>
   composeSystem(`${folder}/compose.yaml`, file, ['node'], {}, taken);
 
 export const runFileOf = (system) => projectFile(system, PROJECT);
+
+export const CONSENT = { labels: { 'umpire.host-access': 'allow' } };
+export const LACKS_CONSENT = expect.objectContaining({
+  advice: expect.stringContaining('umpire.host-access: allow'),
+});
