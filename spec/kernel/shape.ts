@@ -1,5 +1,5 @@
 /** Checks the shape of a user's model, which no compiler may have seen. A misspelt member would silently check nothing. */
-import { nearest } from '../../src/base/nearest.ts';
+import { refuseUnknown } from '../../src/base/nearest.ts';
 import { type Action, initialStates, type Model, type Params, type Spec } from './model.ts';
 import { isRecord } from './value.ts';
 
@@ -91,19 +91,6 @@ export function withCheckedActions(spec: Spec<object>): Spec<object> {
     return [label, { ...action, next }];
   });
   return { ...spec, actions: Object.fromEntries(actions) };
-}
-
-export function refuseUnknown(
-  subject: string,
-  names: readonly string[],
-  known: readonly string[],
-): void {
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown === undefined) return;
-  const near = nearest(unknown, known);
-  const help =
-    near === undefined ? `There are: ${known.join(', ') || 'none'}.` : `Did you mean \`${near}\`?`;
-  throw new TypeError(`${subject} has the unknown name \`${unknown}\`. ${help}`);
 }
 
 function demandLabels(subject: string, value: unknown = {}): void {

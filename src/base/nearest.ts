@@ -13,6 +13,27 @@ export function nearest(name: string, known: readonly string[]): string | undefi
   return best;
 }
 
+/** What to tell a user who wrote a name that is not among the known ones. */
+export function adviceForName(name: string, known: readonly string[]): string {
+  const near = known.find((one) => one.startsWith(name)) ?? nearest(name, known);
+  return near === undefined
+    ? `There are: ${known.join(', ') || 'none'}.`
+    : `Did you mean \`${near}\`?`;
+}
+
+/** Throws a TypeError for the first name that is not known. */
+export function refuseUnknown(
+  subject: string,
+  names: readonly string[],
+  known: readonly string[],
+): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  throw new TypeError(
+    `${subject} has the unknown name \`${unknown}\`. ${adviceForName(unknown, known)}`,
+  );
+}
+
 /** Insertions, deletions and substitutions from one word to the other. */
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);

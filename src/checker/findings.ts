@@ -73,9 +73,12 @@ function wentWrongAt(finding: Finding): number | undefined {
 }
 
 /** True if the finding has the time of a write that was lost or repeated. The mistake may have come later. */
-export function isAboutWrite({ property: broken }: Finding): boolean {
-  return broken === property('Acknowledged write lost') || broken === property('Duplicate');
+export function isAboutWrite(finding: Finding): boolean {
+  return finding.property === property('Acknowledged write lost') || isDuplicate(finding);
 }
+
+export const isDuplicate = (finding: Finding): boolean =>
+  finding.property === property('Duplicate');
 
 /** A later finding counts as a consequence only if it is about an operation of the cause. */
 export function relationOf(

@@ -1,7 +1,8 @@
 /** Checks that a driver has a function for each action, and that the behaviours have used them all. */
-import { refuseUnknown } from '../../spec/kernel/shape.ts';
+
 import { isRecord, record } from '../../spec/kernel/value.ts';
 import { counted } from '../base/counted.ts';
+import { refuseUnknown } from '../base/nearest.ts';
 import type { Source } from './sources.ts';
 import { type Behaviour, DriveError, type DriveResult, type Driver } from './types.ts';
 

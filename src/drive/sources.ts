@@ -1,14 +1,10 @@
 /** The behaviours that `drive` carries out: random walks of a model, or ITF traces. */
 import { renderTrace } from '../../spec/kernel/explain.ts';
 import type { Spec } from '../../spec/kernel/model.ts';
-import {
-  checkedSpec,
-  isModel,
-  refuseUnknown,
-  withCheckedActions,
-} from '../../spec/kernel/shape.ts';
+import { checkedSpec, isModel, withCheckedActions } from '../../spec/kernel/shape.ts';
 import { simulate } from '../../spec/kernel/simulate.ts';
 import type { Trace } from '../../spec/kernel/trace.ts';
+import { refuseUnknown } from '../base/nearest.ts';
 import type { ItfTrace } from './itf.ts';
 import { type Behaviour, DriveError, type DriveOptions } from './types.ts';
 

@@ -2,7 +2,7 @@
 
 export { type Checker, checkersOf, type Need, needing } from '../checker.ts';
 export { type Composed, checkSafely } from '../compose.ts';
-export { type Finding, isAboutWrite, relationOf, violationsIn } from '../findings.ts';
+export { type Finding, isAboutWrite, isDuplicate, relationOf, violationsIn } from '../findings.ts';
 export { HistoryFormatError } from '../history/builder.ts';
 export { type History, NEVER, type Op } from '../history/columns.ts';
 export { hasRoundedInteger, parseExactJson, parseJson } from '../history/json.ts';
@@ -12,6 +12,7 @@ export { plainValue } from '../history/plain-value.ts';
 export { compareProcesses, type ProcessName } from '../history/processes.ts';
 export { canonicalText, isSameValue, jsonText, shownValue } from '../history/values.ts';
 export type { HistoryEntry, Operation } from '../history.ts';
+export { INITIAL_ID } from '../input/initial-state.ts';
 export {
   type HistoryError,
   operationsIn,

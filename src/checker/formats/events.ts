@@ -19,7 +19,7 @@ export interface ReadOptions extends BuilderOptions {
   readonly isIndependent?: boolean;
   /** Returns what is wrong with a well-formed event, for example that the model does not have its operation. */
   readonly misfitOf?: (event: HistoryEvent) => Misfit | undefined;
-  /** Called if the file may mean something else than the history does, for example if its times go back. */
+  /** Called if the file may mean something else than the history does, for example if an answer is in an unknown field. */
   readonly onWarning?: (text: string) => void;
 }
 
@@ -50,16 +50,13 @@ export class Events {
   isOfHarness = false;
   readonly #options: ReadOptions;
   readonly #mayLackInvocations: boolean;
-  readonly #builder: HistoryBuilder;
+  #builder: HistoryBuilder;
   /** The open operations, if the file names no processes. */
   #unnamed: Set<Draft> | undefined;
+  #unnamedCount = 0;
   #lacksF = false;
   #hasStrayAnswers = false;
   #firstLine = 0;
-  /** The greatest times so far. */
-  #lastStart = Number.NEGATIVE_INFINITY;
-  #lastEnd = Number.NEGATIVE_INFINITY;
-  #timesBack: { readonly line: number; count: number; most: number } | undefined;
 
   constructor(options: ReadOptions, mayLackInvocations: boolean = false) {
     this.#options = options;
@@ -96,17 +93,9 @@ export class Events {
     this.#builder.push(event as HistoryEvent, line);
     const misfit = this.#options.misfitOf?.(event as HistoryEvent);
     if (misfit !== undefined) throw new HistoryFormatError(line, misfit.field, misfit.why);
-    if (time !== undefined && type !== 'info') this.#noteTime(time, type === 'invoke', line);
   }
 
   build(): History {
-    if (this.#timesBack !== undefined) {
-      const { line, count, most } = this.#timesBack;
-      this.#options.onWarning?.(
-        `the time goes back on line ${line}${count > 1 ? ` and ${count - 1} more` : ''}, by up to ${most}. ` +
-          'The verdict follows the order of the lines. If the file joins several logs, sort its events by time.',
-      );
-    }
     return this.#builder.build();
   }
 
@@ -114,6 +103,12 @@ export class Events {
     this.#firstLine = line;
     if (isNothing(process) && type !== undefined) this.#unnamed = new Set();
     this.lacksInvocations = this.#mayLackInvocations && type !== 'invoke';
+    // Without invocations the file shows no real time, so its times cannot contradict it.
+    if (this.lacksInvocations)
+      this.#builder = new HistoryBuilder({
+        ...this.#options,
+        orderBy: this.#options.orderBy ?? 'lines',
+      });
     this.isOfHarness = typeof op === 'string' && typeof client === 'number';
   }
 
@@ -148,7 +143,7 @@ export class Events {
   /** Gives each operation a process of its own. A completion must fit exactly one open operation. */
   #pair(event: Draft, open: Set<Draft>, line: number): void {
     if (event.type === 'invoke' || this.lacksInvocations) {
-      event.process = `#${this.#builder.count + 1}`;
+      event.process = `#${++this.#unnamedCount}`;
       if (!this.lacksInvocations) open.add(event);
       return;
     }
@@ -161,17 +156,6 @@ export class Events {
     }
     open.delete(invoke);
     event.process = invoke.process;
-  }
-
-  /** Only the order between an invocation and a completion can change a verdict. */
-  #noteTime(time: number, isStart: boolean, line: number): void {
-    const back = (isStart ? this.#lastEnd : this.#lastStart) - time;
-    if (isStart) this.#lastStart = Math.max(this.#lastStart, time);
-    else this.#lastEnd = Math.max(this.#lastEnd, time);
-    if (back <= 0) return;
-    this.#timesBack ??= { line, count: 0, most: 0 };
-    this.#timesBack.count++;
-    this.#timesBack.most = Math.max(this.#timesBack.most, back);
   }
 }
 

@@ -55,6 +55,11 @@ export interface BuilderOptions {
    * mistake, or (`crash`) the answer was lost; some tools record lost answers in this way.
    */
   readonly lostCalls?: 'error' | 'crash';
+  /**
+   * Which order counts if the times of the events contradict their order, as in joined logs. `lines` ignores the times, and
+   * `time` sorts the events. Without it, such a history is refused, because the two orders may give different verdicts.
+   */
+  readonly orderBy?: 'lines' | 'time' | undefined;
 }
 
 /** An `info` ends a process for good, so its number must not be used again. */
@@ -81,6 +86,11 @@ export class HistoryBuilder {
   readonly #partialAnswers = new Map<number, PartialAnswer>();
   #rank = 0;
   #hasTimes = false;
+  /** The greatest times so far. */
+  #lastStart = Number.NEGATIVE_INFINITY;
+  #lastEnd = Number.NEGATIVE_INFINITY;
+  /** With `orderBy: 'time'`, the events wait here until the end. */
+  readonly #unsorted: { readonly event: HistoryEvent; readonly line: number }[] = [];
   readonly #finals = new Map<number, number | string | undefined>();
   /** The node in the latest invocation of each process. */
   readonly #askedNodes = new Map<number | string, unknown>();
@@ -90,6 +100,8 @@ export class HistoryBuilder {
   readonly #invokedAt = new Map<number | string, number>();
 
   constructor(options: BuilderOptions = {}, dictionaries: Dictionaries = newDictionaries()) {
+    if (![undefined, 'lines', 'time'].includes(options.orderBy))
+      throw new TypeError('The option orderBy must be "lines" or "time".');
     this.#options = options;
     this.#dictionaries = dictionaries;
   }
@@ -100,10 +112,30 @@ export class HistoryBuilder {
   }
 
   /** `line`: the event's line in its file; by default the event's number. */
-  push(event: HistoryEvent, line: number = this.#rank + 1): void {
-    const { process } = event;
-    if (process === 'nemesis') return;
+  push(event: HistoryEvent, line: number = this.#rank + this.#unsorted.length + 1): void {
+    if (event.process === 'nemesis') return;
     this.#validate(event, line);
+    const { orderBy } = this.#options;
+    if (orderBy === undefined) this.#checkTime(event, line);
+    if (orderBy !== 'time') this.#add(event, line);
+    else if (event.time !== undefined) this.#unsorted.push({ event, line });
+    else
+      throw new HistoryFormatError(line, 'time', 'it is missing, so the events cannot be sorted');
+  }
+
+  /** Only the order between an invocation and a completion can change a verdict. */
+  #checkTime({ type, time }: HistoryEvent, line: number): void {
+    if (time === undefined || Number.isNaN(time) || type === 'info') return;
+    const back = (type === 'invoke' ? this.#lastEnd : this.#lastStart) - time;
+    if (type === 'invoke') this.#lastStart = Math.max(this.#lastStart, time);
+    else this.#lastEnd = Math.max(this.#lastEnd, time);
+    if (back <= 0) return;
+    const why = `it goes back by ${back}, so the lines and the times give different orders. Set the option orderBy to "lines" or "time"`;
+    throw new HistoryFormatError(line, 'time', why);
+  }
+
+  #add(event: HistoryEvent, line: number): void {
+    const { process } = event;
     const rank = this.#rank++;
     this.#lines.push(line);
     const open = this.#open.get(process);
@@ -144,6 +176,9 @@ export class HistoryBuilder {
 
   /** Ends the history. Operations that never completed stay `info`. */
   build(): History {
+    const unsorted = this.#unsorted.splice(0);
+    unsorted.sort((a, b) => (a.event.time as number) - (b.event.time as number));
+    for (const { event, line } of unsorted) this.#add(event, line);
     const count = this.#count;
     const times = this.#hasTimes
       ? { startTime: this.#startTime.subarray(0, count), endTime: this.#endTime.subarray(0, count) }
@@ -299,8 +334,8 @@ function show(value: unknown): string {
 }
 
 /** Builds a history from all of its events. */
-export function historyOf(events: Iterable<HistoryEvent>): History {
-  const builder = new HistoryBuilder();
+export function historyOf(events: Iterable<HistoryEvent>, options: BuilderOptions = {}): History {
+  const builder = new HistoryBuilder(options);
   for (const event of events) builder.push(event);
   return builder.build();
 }

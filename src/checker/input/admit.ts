@@ -9,6 +9,7 @@ import type { CheckResult } from '../verdict.ts';
 import { type JudgeOperations, judgeByKey } from './by-key.ts';
 import { lackOfExercise } from './exercise.ts';
 import { fitRows, type Rows } from './fit.ts';
+import { fromInitialState } from './initial-state.ts';
 
 /**
  * The verdict is `unknown` if a value does not have its declared form. Operations of other names may belong to another
@@ -24,7 +25,7 @@ export function admit(
     const vocabulary = vocabularyOf(name, renamed);
     const own: Operation[] = [];
     const foreign = new Map<string, number>();
-    for (const operation of operations) {
+    for (const operation of fromInitialState(name, operations, { add: renamed?.add })) {
       if (formOf(vocabulary, operation.f) !== undefined) own.push(operation);
       else foreign.set(operation.f, (foreign.get(operation.f) ?? 0) + 1);
     }

@@ -3,6 +3,7 @@
  * of the adds without an answer. Earlier reads may return anything. Maelstrom: workloads g-counter and pn-counter.
  */
 
+import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
@@ -45,8 +46,10 @@ export function checkGCounter(
 function checkFinalCounter(
   name: 'g-counter' | 'pn-counter',
   operations: readonly Operation[],
-  { isFinal }: FinalCounterOptions,
+  options: FinalCounterOptions,
 ): CheckResult {
+  refuseUnknown('The argument of a counter checker', Object.keys(options), ['isFinal']);
+  const { isFinal } = options;
   const findings = new Findings();
   const adds = operations.filter((operation) => operation.f === 'add' && !isRefused(operation));
   const amountOf = ({ invoke }: Operation): bigint => BigInt(invoke.value as number | bigint);

@@ -10,6 +10,7 @@
  */
 
 import { formatCount } from '../../base/counted.ts';
+import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { produced } from '../produced.ts';
@@ -60,6 +61,11 @@ export function checkSetFull(
   operations: readonly Operation[],
   options: SetFullOptions = {},
 ): CheckResult {
+  refuseUnknown('The argument of checkSetFull', Object.keys(options), [
+    'add',
+    'read',
+    'isLinearizable',
+  ]);
   return produced(() => {
     const unread: Element[] = [];
     const result = admit('set-full', operations, (own) => judgeSetFull(own, options, unread), {
@@ -103,7 +109,7 @@ function judgeSetFull(
   // An earlier read may lag, so it cannot stand in for final reads that got no answer.
   const newest = finalReads.length > 0 && answered.length === 0 ? [] : reads.slice(-1);
   for (const last of new Set([...answered, ...newest])) {
-    const missing = judgeLastRead(findings, elements, last);
+    const missing = judgeLastRead(findings, elements, last, isLinearizable);
     for (const element of missing) lost.add(element);
     sizes.push(missing.length);
   }
@@ -226,6 +232,7 @@ function judgeLastRead(
   findings: Findings,
   elements: ReadonlyMap<string, Element>,
   read: Operation,
+  isLinearizable: boolean,
 ): readonly Element[] {
   const listed = new Set(listOf(read.completion?.value).map(nameOf));
   const known = [...elements.values()].filter((element) => knownAt(element) < read.invoke.index);
@@ -242,6 +249,10 @@ function judgeLastRead(
   const advice = lacksFinal
     ? ". No final read ran: add final: [{ f: 'read' }] to the workload"
     : '';
+  if (lacksFinal && !isLinearizable && lost.every((one) => one.present === undefined)) {
+    findings.leaveOpen(`element ${name} is in no read, but it may only be late${advice}`);
+    return [];
+  }
   const message =
     `${formatCount(lost.length)} of ${formatCount(known.length)} elements lost${where}; element ${name} is lost: it was known ${sinceText(first)}, ` +
     `but the ${operationText(read)} does not list it; ${seen}${advice}`;

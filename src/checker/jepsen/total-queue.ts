@@ -10,6 +10,7 @@
  */
 
 import { formatCount } from '../../base/counted.ts';
+import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
 import { Findings } from '../report.ts';
@@ -50,6 +51,10 @@ export function checkTotalQueue(
   operations: readonly Operation[],
   options: TotalQueueOptions = {},
 ): CheckResult {
+  refuseUnknown('The argument of checkTotalQueue', Object.keys(options), [
+    'isOnce',
+    'isRedelivered',
+  ]);
   return admit('total-queue', operations, (own) => judgeTotalQueue(own, options));
 }
 

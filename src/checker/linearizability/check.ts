@@ -11,7 +11,9 @@ import {
   Outcome,
 } from '../history/columns.ts';
 import type { Operation } from '../history.ts';
+import { fromInitialState } from '../input/initial-state.ts';
 import { type Call, callOf, type Model } from '../models/model.ts';
+import { declaredNameOf } from '../models/vocabulary.ts';
 import { produced } from '../produced.ts';
 import type { Budget, UnknownCause } from './budget.ts';
 import { check } from './check-history.ts';
@@ -92,7 +94,9 @@ export function checkLinearizable<State>(
   return produced(() => {
     const toCall = options.callOf ?? callOf;
     const keyOf = options.partition ?? ((operation: Operation) => operation.key ?? '');
-    const calls = operations.map(toCall).sort((a, b) => a.start - b.start);
+    const calls = fromInitialState(declaredNameOf(model as Model), operations, model)
+      .map(toCall)
+      .sort((a, b) => a.start - b.start);
     const keys = calls.map(({ operation }) => keyOf(operation));
     const history = columnsOf(calls, keys);
     const judge = options.callOf === undefined ? check : decide;

@@ -1,5 +1,6 @@
 /** Objects to which values are appended. */
 
+import { refuseUnknown } from '../../base/nearest.ts';
 import { appends } from '../fast/appends.ts';
 import type { Op } from '../history/columns.ts';
 import { isSameValue, shownValue as show } from '../history/values.ts';
@@ -15,6 +16,7 @@ const describe = (op: Op): string => {
 
 /** A key's text: `put` value, `append` value, `get` → the text. */
 export function kvModel(options: { readonly init?: string } = {}): Model<string> {
+  refuseUnknown('The argument of kvModel', Object.keys(options), ['init']);
   const { init = '' } = options;
   return builtIn({
     name: 'kv',

@@ -1,5 +1,6 @@
 /** Counters: `add` amount, `increment` → the new value, `read` → the value. */
 
+import { refuseUnknown } from '../../base/nearest.ts';
 import { unitCounter } from '../fast/unit-counter.ts';
 import type { Op } from '../history/columns.ts';
 import { addNumbers, type Exact, plainNumber } from '../history/numbers.ts';
@@ -12,7 +13,9 @@ export interface CounterOptions {
 }
 
 /** A counter with `add`, `increment` and `read`. */
-export function counterModel({ init = 0 }: CounterOptions = {}): Model<Exact> {
+export function counterModel(options: CounterOptions = {}): Model<Exact> {
+  refuseUnknown('The argument of counterModel', Object.keys(options), ['init']);
+  const { init = 0 } = options;
   const after = (state: Exact, op: Op): Exact => {
     if (op.f === 'read') return state;
     return addNumbers(state, op.f === 'add' ? (op.input as Exact) : 1);
@@ -40,7 +43,9 @@ export function counterModel({ init = 0 }: CounterOptions = {}): Model<Exact> {
 }
 
 /** `generate` → 1, 2, 3 …: fetch-and-increment. */
-export function sequenceModel({ init = 0 }: CounterOptions = {}): Model<Exact> {
+export function sequenceModel(options: CounterOptions = {}): Model<Exact> {
+  refuseUnknown('The argument of sequenceModel', Object.keys(options), ['init']);
+  const { init = 0 } = options;
   const { step, fastPaths: _, ...counter } = counterModel({ init });
   const asIncrement = (op: Op): Op => (op.f === 'generate' ? { ...op, f: 'increment' } : op);
   return builtIn({

@@ -1,5 +1,6 @@
 /** Registers: `write` value, `read`, and `cas` [from, to]. */
 
+import { refuseUnknown } from '../../base/nearest.ts';
 import { ownMember } from '../../base/own-member.ts';
 import { zones } from '../fast/zones.ts';
 import { type History, type Op, Outcome } from '../history/columns.ts';
@@ -32,11 +33,17 @@ const pair = (op: Op): readonly [Primitive, Primitive] =>
 
 /** `write` value, `read`. */
 export function registerModel(options: RegisterOptions = {}): Model<Primitive> {
+  refuseUnknown('The argument of registerModel', Object.keys(options), ['init', 'nilReads']);
   return { ...casRegisterModel({ ...options, failedCas: 'no-effect' }), name: 'register' };
 }
 
 /** `write` value, `read`, `cas` [from, to]. */
 export function casRegisterModel(options: CasRegisterOptions = {}): Model<Primitive> {
+  refuseUnknown('The argument of casRegisterModel', Object.keys(options), [
+    'init',
+    'nilReads',
+    'failedCas',
+  ]);
   const { init = null, nilReads = 'value', failedCas = 'no-effect' } = options;
   const readsAnything = (op: Op): boolean =>
     op.outcome === 'info' || (nilReads === 'any' && (op.output ?? null) === null);
@@ -141,6 +148,7 @@ const casPair = (history: History, index: number): readonly unknown[] =>
 export function multiRegisterModel(
   options: MultiRegisterOptions = {},
 ): Model<Readonly<Record<string, Primitive>>> {
+  refuseUnknown('The argument of multiRegisterModel', Object.keys(options), ['init', 'nilReads']);
   const { init = {}, nilReads = 'value' } = options;
   type Micro = readonly [f: string, name: string, value: Primitive];
   /** The answers of reads are in the completion; the requests are in the invocation. */

@@ -6,6 +6,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { formatCount } from '../../base/counted.ts';
+import { refuseUnknown } from '../../base/nearest.ts';
 import type { History } from '../history/columns.ts';
 import { type Budget, DEFAULT_BUDGET, Meter, SearchStopped } from '../linearizability/budget.ts';
 import { coreOf, hasOrder } from './core.ts';
@@ -94,6 +95,12 @@ function judge(
   recovered: Recovered,
   options: TransactionOptions,
 ): TransactionVerdict {
+  refuseUnknown('The argument of a transaction checker', Object.keys(options), [
+    'level',
+    'order',
+    'budget',
+    'isExplained',
+  ]);
   const { level = 'strict-serializable' } = options;
   const order = level === 'strict-serializable' ? 'real-time' : (options.order ?? 'any');
   const rules = { level, order };

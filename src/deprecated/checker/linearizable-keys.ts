@@ -22,10 +22,13 @@ export function checkRwRegister(
   return produced(() => judge(history, options));
 }
 
-function judge(history: current.History, options: RegisterTransactionOptions): TransactionVerdict {
+function judge(
+  history: current.History,
+  { hasLinearizableKeys, ...options }: RegisterTransactionOptions,
+): TransactionVerdict {
   const plain = current.checkRwRegister(history, options);
   const isDecided = plain.verdict !== 'valid' || plain.order === 'real-time';
-  if (options.hasLinearizableKeys !== true || isDecided) return plain;
+  if (hasLinearizableKeys !== true || isDecided) return plain;
   // Under read-atomic, the read of a marker would demand that all writes of its transaction are visible.
   const level = plain.level === 'read-atomic' ? 'read-committed' : plain.level;
   const ordered = current.checkRwRegister(withWriteOrder(history), { ...options, level });

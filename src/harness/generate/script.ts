@@ -1,5 +1,5 @@
 /** Checks a fixed script of faults, and turns it into the faults of a plan. */
-import { nearest } from '../../base/nearest.ts';
+import { adviceForName } from '../../base/nearest.ts';
 import { prngStream } from '../../base/prng.ts';
 import type { DrawContext, FaultKind, FaultParams } from '../interfaces/fault-kind.ts';
 import type { ScriptStep, ScriptTarget } from '../interfaces/script-step.ts';
@@ -423,10 +423,7 @@ function unknown(
   name: string,
   known: readonly string[],
 ): HarnessError {
-  const near = known.find((one) => one.startsWith(name)) ?? nearest(name, known);
-  const advice =
-    near === undefined ? `There are: ${known.join(', ') || 'none'}.` : `Did you mean \`${near}\`?`;
-  return mistake(subject, `has the unknown ${what} \`${name}\``, advice);
+  return mistake(subject, `has the unknown ${what} \`${name}\``, adviceForName(name, known));
 }
 
 function mistake(subject: string, what: string, advice: string): HarnessError {

@@ -23,7 +23,7 @@ import { TimeBudget } from './time-budget.ts';
 export interface HistoryRequest {
   /** A name from the table of checkers. */
   readonly model: string;
-  /** The options of the checker, and `independent` for values that are [key, value]. */
+  /** The options of the checker, `independent` for values that are [key, value], and `orderBy` for times that go back. */
   readonly options: Options;
   readonly engine: Engine;
   readonly budgetMs: number;
@@ -44,7 +44,7 @@ export function checkHistory(
   request: HistoryRequest,
 ): CheckOutput & { readonly exitCode: number } {
   const { engine, html, onWarning } = request;
-  const { independent: isIndependent = false, ...options } = request.options;
+  const { independent: isIndependent = false, orderBy, ...options } = request.options;
   if (typeof isIndependent !== 'boolean') {
     throw new UsageError({
       code: 'bad-options',
@@ -52,8 +52,15 @@ export function checkHistory(
       next: `Write --options '{"independent": true}' if the values are [key, value].`,
     });
   }
+  if (orderBy !== undefined && orderBy !== 'lines' && orderBy !== 'time') {
+    throw new UsageError({
+      code: 'bad-options',
+      what: 'The option orderBy must be "lines" or "time".',
+      next: `Write --options '{"orderBy": "time"}' to sort the events by their times.`,
+    });
+  }
   const asked = checkerFor(request.model, options, request);
-  const file = readHistoryFile(path, asked.name, { isIndependent, onWarning });
+  const file = readHistoryFile(path, asked.name, { isIndependent, orderBy, onWarning });
   const rules = file.lacksInvocations ? withoutRealTime(path, options) : options;
   const checker = checkerFor(file.model, rules, request);
   const budget = new TimeBudget(request.budgetMs);

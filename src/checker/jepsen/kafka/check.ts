@@ -8,6 +8,7 @@
  */
 
 import { counted, formatCount } from '../../../base/counted.ts';
+import { refuseUnknown } from '../../../base/nearest.ts';
 import type { Operation } from '../../history.ts';
 import { admit } from '../../input/admit.ts';
 import { Findings } from '../../report.ts';
@@ -34,6 +35,7 @@ export function checkKafka(
   operations: readonly Operation[],
   options: KafkaOptions = {},
 ): CheckResult {
+  refuseUnknown('The argument of checkKafka', Object.keys(options), ['isReadToEnd']);
   return admit('kafka', operations, (own) => judgeKafka(own, options));
 }
 

@@ -18,12 +18,12 @@ import { readHistoryFile } from '../../../../src/jobs/check/history-file.ts';
 const folder = mkdtempSync(join(tmpdir(), 'umpire-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function open(content: string | Buffer, model = 'register') {
+function open(content: string | Buffer, model = 'register', options = {}) {
   const path = join(folder, 'history');
   writeFileSync(path, content);
   const warnings: string[] = [];
   return {
-    ...readHistoryFile(path, model, { onWarning: (text) => warnings.push(text) }),
+    ...readHistoryFile(path, model, { ...options, onWarning: (text) => warnings.push(text) }),
     warnings,
   };
 }
@@ -84,11 +84,14 @@ test('a line without an end is refused at the limit', () => {
   expect(() => reader.feed(chunk)).toThrow('line 1: the event does not end within the limit');
 });
 
-test('times that go back are a warning, also as texts', () => {
+test('times that go back need a choice of the order, also as texts', () => {
   const at = (second: number) => call('read', 'nil', 'nil', `:time "2026-01-05T10:00:0${second}Z"`);
   expect(open(at(1)).history.startTime?.[0]).toBe(Date.parse('2026-01-05T10:00:01Z') * 1e6);
   expect(open(at(1) + at(2)).warnings).toEqual([]);
-  expect(open(at(2) + at(1)).warnings.join()).toContain('the time goes back on line 3');
+  const joined = at(2) + at(1);
+  expect(() => open(joined)).toThrow(/line 3, time: it goes back .* orderBy/);
+  const firstLineBy = (orderBy) => open(joined, 'register', { orderBy }).history.linesOf(0)[0];
+  expect(['lines', 'time'].map(firstLineBy)).toEqual([1, 3]);
 });
 
 test("Elle's bare completions, and Jepsen's set, bank and final reads", () => {
