@@ -85,7 +85,7 @@ export function recordsIn(history: FactSource['history']): readonly FaultRecord[
       ...{ id, kind, nodes, requested, evidence: '', overlappedOperations: 0 },
       ...(steps.has('failed') ? {} : { applied: requested }),
       ...timeOf('applied'),
-      ...timeOf('verified'),
+      ...(steps.has('not verified') ? {} : timeOf('verified')),
       ...timeOf('healed'),
       ...(steps.has('heal not verified') ? {} : timeOf('healVerified', 'healed')),
       ...timeOf('healVerified', 'heal verified'),

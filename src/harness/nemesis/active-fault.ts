@@ -29,6 +29,7 @@ export interface ActiveFault {
   state: 'applying' | 'held' | 'healing' | 'done';
   strobing: { cancel(): void } | undefined;
   turns: number;
+  hasFailedTurn?: true;
   healWhenHeld: boolean;
   /** Present if it has found a leader to strike. */
   led: Led | undefined;

@@ -15,7 +15,7 @@ import {
 import { type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
 import type { World } from '../interfaces/world.ts';
-import type { FaultTarget } from '../plan/plan.ts';
+import type { FaultTarget, Plan } from '../plan/plan.ts';
 import { type Abilities, gapOf } from '../world/shared/released-world.ts';
 import { connectionFaults } from './connection-faults.ts';
 import { diskFaults } from './disk-faults.ts';
@@ -658,6 +658,11 @@ export function excludeEachOther(
 /** Real nodes get the faults of their disks, and slow links, only on request. */
 export function isUsualOnlyInSimulation({ family }: FaultKind): boolean {
   return family === 'latency' || family === 'disk';
+}
+
+/** False in the default run of a system without `disk`. Its nodes get power losses, although they may have no files. */
+export function mustWrite(plan: Pick<Plan, 'phases'>, system: Pick<System, 'disk'>): boolean {
+  return plan.phases === undefined || system.disk !== undefined;
 }
 
 /** The family under which reports show a kind. A system's own kinds stand for themselves. */

@@ -67,7 +67,10 @@ export class Injector {
     for (const injection of wanted) {
       if (injection.action === 'start') this.#site.failedStarts?.watch(injection.node);
       injectInto(this.#site.world, injection, (error) => {
-        if (error !== undefined) errors.push(error);
+        // A node that has exited cannot take a signal. The nemesis then counts the fault as missed.
+        const isExplained =
+          injection.action !== 'start' && this.#site.failedStarts?.hasEnded(injection) === true;
+        if (error !== undefined && !isExplained) errors.push(error);
         if (--left === 0) done(errors);
       });
     }

@@ -28,6 +28,7 @@ import {
   injects,
   laneOf,
   leavesAlive,
+  mustWrite,
   whyNoSteps,
 } from './faults.ts';
 import { Holds, whyUnmet } from './holds.ts';
@@ -71,6 +72,7 @@ export class Nemesis {
   readonly #oldConnections: OldConnections;
   readonly #plan: Plan;
   readonly #word: NodeWord;
+  readonly #mustWrite: boolean;
   readonly #kinds: FaultKinds;
   readonly #world: World;
   readonly #recorder: HistoryRecorder;
@@ -98,12 +100,13 @@ export class Nemesis {
     world: World,
     recorder: HistoryRecorder,
     kinds: FaultKinds,
-    system: Pick<System, 'kindOf' | 'compose'> = {},
+    system: Pick<System, 'kindOf' | 'compose' | 'disk'> = {},
     progress?: ProgressWatch,
   ) {
     this.#kinds = kinds;
     this.#plan = plan;
     this.#word = nodeWordOf(plan);
+    this.#mustWrite = mustWrite(plan, system);
     this.#world = world;
     this.#recorder = recorder;
     this.#streams = world.streams ?? new RandomStreams(plan.seed);
@@ -272,7 +275,7 @@ export class Nemesis {
 
   /** A power loss or damage tests nothing before its victim has written, and a slow node may take seconds for that. */
   #awaitFirstWrites(): void {
-    if (this.#world.disks?.haveAllWritten === undefined) return;
+    if (this.#world.disks?.haveAllWritten === undefined || !this.#mustWrite) return;
     const needsWrites = (fault: PlanFault): boolean =>
       fault.isScripted !== true &&
       !this.bound.has(fault) &&
@@ -424,6 +427,7 @@ export class Nemesis {
       return;
     }
     this.#due.add(fault);
+    this.failedStarts?.noticeExits();
     if (this.#mustWait(fault)) {
       this.#waiting.push(due);
       return;
@@ -563,12 +567,22 @@ export class Nemesis {
       if (active.state === 'healing' || active.state === 'done') return;
       const wasHeld = active.held.length > 0;
       const wanted = this.#injector.exchange(active, strobe.turn(++active.turns));
-      this.#injector.injectAll(wanted, () => {
+      this.#injector.injectAll(wanted, (errors) => {
+        if (errors.length > 0) return this.#disprove(active, errors);
         const isHeld = active.held.length > 0;
         if (isHeld !== wasHeld) this.#note(active, isHeld ? 'renewed' : 'suspended');
         this.#strobe(active, strobe);
       });
     });
+  }
+
+  /** A later turn of a flapping fault has failed, so the fault no longer counts. */
+  #disprove(active: ActiveFault, errors: readonly string[]): void {
+    const { record } = active;
+    active.hasFailedTurn = true;
+    delete record.verified;
+    record.evidence = `turn ${active.turns} failed: ${errors.join('; ')}`;
+    this.#note(active, 'not verified', { evidence: record.evidence });
   }
 
   #verifyApplied(active: ActiveFault, effect: FaultEffect, isApplied: boolean): void {
@@ -581,7 +595,13 @@ export class Nemesis {
     );
     const hasNoTarget = expectations.length === 0 && effect.expectations.length > 0;
     const verified = (failures: readonly string[]): void => {
-      if (failures.length === 0 && isApplied) {
+      const ended = effect.injections.filter((one) => this.failedStarts?.hasEnded(one) === true);
+      const isInVain = failures.length > 0 || ended.length === effect.injections.length;
+      if (isApplied && ended.length > 0 && isInVain) {
+        record.isMissed = true;
+        record.evidence = `its ${this.#word} had already exited during its start`;
+        this.#note(active, 'missed', { evidence: record.evidence });
+      } else if (failures.length === 0 && isApplied && active.hasFailedTurn !== true) {
         record.evidence = expectations
           .map((one) => describe(one, this.#word))
           .concat(steps?.evidence ?? [])
@@ -683,9 +703,11 @@ export class Nemesis {
         this.#finish(active);
       };
       const isWaived = (one: Expectation): boolean =>
-        one.probe === 'process' && this.failedStarts?.waiting.has(one.node ?? 0) === true;
+        one.probe === 'process' && this.failedStarts?.hasEnded(one) === true;
       const probed = (failures: readonly string[]): void => {
-        const isSound = record.verified !== undefined && errors.length + failures.length === 0;
+        // A start that was refused halfway may have left something behind.
+        const hasStarted = record.verified !== undefined || steps?.isMissed === true;
+        const isSound = hasStarted && errors.length + failures.length === 0;
         if (steps?.heal !== undefined && isSound) verifyStep(this.#world, steps, 'heal', verified);
         else verified(failures);
       };

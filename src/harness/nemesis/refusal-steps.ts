@@ -2,6 +2,7 @@
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { FaultSteps } from '../interfaces/fault-kind.ts';
+import type { Done } from '../interfaces/primitives.ts';
 import type {
   Refusal,
   RefusalCommands,
@@ -21,6 +22,9 @@ interface Scene {
   readonly prng: Prng;
 }
 
+const isOwnMistake = (error: unknown): boolean =>
+  error instanceof TypeError || error instanceof ReferenceError;
+
 export function refusalSteps(
   { name, service, world, prng }: Scene,
   commandsAt: Refusals[Refusal],
@@ -30,16 +34,17 @@ export function refusalSteps(
   const operate = <T>(
     run: (own: RefusalCommands) => Promise<T>,
     answered: (value: T) => void,
-    failed: (error: string) => void,
+    failed: (message: string, error: unknown) => void,
   ): void =>
     service.operate?.(
       (at) => {
         commands ??= commandsAt(at, prng);
         return run(commands);
       },
-      (answer) => ('value' in answer ? answered(answer.value) : failed(messageOf(answer.error))),
+      (answer) =>
+        'value' in answer ? answered(answer.value) : failed(messageOf(answer.error), answer.error),
     );
-  const strike = (untilNs: number, done: () => void): void => {
+  const strike = (untilNs: number, done: Done): void => {
     const started = (struck: string | undefined): void => {
       const hasMissed = struck === undefined && commands?.heal === undefined;
       if (hasMissed && world.nowNs() < untilNs) {
@@ -51,8 +56,12 @@ export function refusalSteps(
       done();
     };
     // The settings of a test may forbid these commands.
-    const refused = (error: string): void => {
-      Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${error}` });
+    const refused = (message: string, error: unknown): void => {
+      if (isOwnMistake(error)) {
+        done(message);
+        return;
+      }
+      Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${message}` });
       done();
     };
     operate((own) => own.start(), started, refused);
@@ -60,16 +69,17 @@ export function refusalSteps(
   const steps = {
     evidence: `${name} had no waiting statement or session to end`,
     isMissed: false,
-    start(done: () => void): void {
+    start(done: Done): void {
       isOpen = true;
       strike(world.nowNs() + SEARCH_MS * 1e6, done);
     },
-    heal(done: (error?: string) => void): void {
+    heal(done: Done): void {
       isOpen = false;
       operate(
         async (own) => await own.heal?.(),
         () => done(),
-        (error) => done(steps.isMissed ? undefined : error),
+        // A server that refused the start may refuse the heal too. The trial then has to show that nothing is left.
+        (message, error) => done(steps.isMissed && !isOwnMistake(error) ? undefined : message),
       );
     },
     verify(done: (answer: boolean | string) => void): void {
@@ -77,8 +87,13 @@ export function refusalSteps(
         if (error !== undefined) steps.evidence = `${name} answers: ${error}`;
         done(error !== undefined);
       };
-      if (steps.isMissed || commands?.trial === undefined) done(isOpen);
-      else operate(async (own) => await own.trial?.(), tried, done);
+      if ((steps.isMissed && isOpen) || commands?.trial === undefined) done(isOpen);
+      else
+        operate(
+          async (own) => await own.trial?.(),
+          tried,
+          (message) => done(message),
+        );
     },
   };
   return steps;

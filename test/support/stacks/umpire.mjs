@@ -72,6 +72,14 @@ export const workloads = [
     }, {
       script: [{ fault: 'db-kill', atMs: 500, forMs: 3000 }, { fault: 'kill', target: 1, atMs: 700, forMs: 300 }],
     })),
+  ...['kill', 'pause'].map((fault) =>
+    workload(`${fault}-after-exit`, {
+      ...onService({ FIXED: '1' }),
+      program: ({ host, ports }, _, { db }) => list(host, ports.http, db.url, { NEEDS_UPSTREAM: '1' }),
+    }, {
+      // The second fault of node 1 comes just after its failed start.
+      script: [{ fault: 'db-kill', afterMs: 500, forMs: 3000, during: [{ fault: 'kill', target: 1, forMs: 300 }, { fault, target: 1, afterMs: 60, forMs: 20 }] }, { fault, target: 1 }],
+    })),
   workload('wrong-schema', { uses: { db: postgres({ schema: 'CREATE TABEL' }) } }),
   workload('images', {
     uses: { db: postgres({ image: IMAGE }), queue: redis({ image: IMAGE }) },

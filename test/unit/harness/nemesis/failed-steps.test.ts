@@ -1,0 +1,58 @@
+/** A fault or a heal that failed is never recorded as verified. */
+import { expect, test } from 'vitest';
+import { defineSystem, defineWorkload, generatePlan } from '../../../../src/harness/index.ts';
+import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
+import { refusalSteps } from '../../../../src/harness/nemesis/refusal-steps.ts';
+import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
+
+async function run(cluster, step, faults = []) {
+  const workload = defineWorkload(defineSystem({ ...mockSystem, role: cluster.role, faults }), {
+    ...{ name: 'idle', draw: () => ({ f: 'idle' }), operations: { idle() {} }, check() {} },
+    script: [step],
+  });
+  const size = { nodes: 3, concurrency: 3, timeLimitMs: 1000 };
+  const plan = generatePlan({ seed: '1', workload, nemesis: [], world: 'process', ...size });
+  return (await cluster.run(plan, workload)).result;
+}
+
+test.each([
+  [Infinity, 'pass'],
+  [2000, 'harness-error'],
+])('a flapping cut whose turns fail from %d ms on: %s', async (failsMs, verdict) => {
+  const cluster = new MockCluster();
+  const inject = cluster.inject.bind(cluster);
+  cluster.inject = (injection, done) =>
+    injection.action === 'cut' && cluster.nowMs > failsMs
+      ? cluster.schedule(1, () => done('the filter is gone'))
+      : inject(injection, done);
+  const step = { fault: 'partition-datacenters', params: { periodMs: 300 }, forMs: 3000 };
+  const result = await run(cluster, step);
+  expect(result.verdict, result.sentence).toBe(verdict);
+  expect(result.faults[0].verified !== undefined).toBe(verdict === 'pass');
+});
+
+const refuse = () => Promise.reject(new Error('permission denied'));
+
+test.each([
+  ['is refused halfway, like its heal', refuse, true, /heal of fault s1 .* could not be verified/],
+  ['is refused and changes nothing', refuse, false, /^The run did not test/],
+  ['has a bug', async () => undefined.name, false, /fault s1 .* could not be verified: start/],
+])('a start of an error reply that %s', async (_, start, staysReadOnly, sentence) => {
+  const cluster = new MockCluster();
+  const service = {
+    operate: (use, done) =>
+      use({}).then(
+        (value) => done({ value }),
+        (error) => done({ error }),
+      ),
+  };
+  const trial = async () => (staysReadOnly ? 'read-only transaction' : undefined);
+  const steps = () =>
+    refusalSteps({ name: 'db', service, world: cluster }, () => ({ start, heal: refuse, trial }));
+  const kind = {
+    ...faultKinds.get('kill'),
+    ...{ name: 'read-only', family: 'own', needs: [] },
+    effect: () => ({ nodes: [1], injections: [], expectations: [], steps }),
+  };
+  expect((await run(cluster, { fault: 'read-only' }, [kind])).sentence).toMatch(sentence);
+});
