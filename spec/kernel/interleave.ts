@@ -94,7 +94,8 @@ export function interleave<S extends object, Seen extends SeenStep>(
     for (let node = 0; node < places.length; node++) first = Math.min(first, timeOf(node));
     const nodes: number[] = [];
     for (let node = 0; node < places.length; node++) {
-      if (timeOf(node) < Infinity && timeOf(node) <= first + maxDelay) nodes.push(node);
+      const step: Seen | undefined = nextOf(places, node);
+      if (step !== undefined && (step.since ?? step.time) <= first + maxDelay) nodes.push(node);
     }
     return nodes.length < 2 ? nodes : nodes.sort((a, b) => timeOf(a) - timeOf(b));
   }

@@ -16,6 +16,8 @@ export interface SeenStep {
   readonly params: Params;
   /** When the step was seen. It does not decrease within the steps of one node. */
   readonly time: number;
+  /** Present if it was reported late, and may have happened at any time from this one on. */
+  readonly since?: number;
 }
 
 export interface Refusal {

@@ -3,8 +3,9 @@
 import { showStep } from '../../../spec/kernel/explain.ts';
 import { initialStates, type Model, type ParamsOf, type Spec } from '../../../spec/kernel/model.ts';
 import { ModelFailure } from '../../../spec/kernel/seen-step.ts';
-import { checkedSpec, refuseUnknown } from '../../../spec/kernel/shape.ts';
+import { checkedSpec } from '../../../spec/kernel/shape.ts';
 import { counted } from '../../base/counted.ts';
+import { refuseUnknown } from '../../base/nearest.ts';
 import { nodeWord } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { Checker, CheckResult } from '../../checker/doors/results.ts';
@@ -17,6 +18,7 @@ import type { OutputLine } from '../output/timed-output.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import { type LoggedSteps, type LoggingNode, quotedLine, readSteps } from './logged-steps.ts';
 import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
+import { defaultDelayMs, withLateSteps } from './step-times.ts';
 
 /** An action of a model with its parameters. Those that are left out are searched. */
 export type LoggedStep<Actions> = {
@@ -52,7 +54,7 @@ interface Judged {
 
 /**
  * Returns a check for `defineWorkload` that follows the JSON lines of the nodes through a model. A run passes if the model allows
- * all steps in some order that keeps the order of each node, and its invariants hold on the way. The nodes need no common clock.
+ * all steps in an order that fits the times at which Umpire received them, and its invariants hold on the way.
  *
  * @example
  * ```ts
@@ -126,7 +128,7 @@ function checkArguments(model: Model<object>, options: Options): void {
   }
   requireMembers(subject, options, ['step']);
   const { maxDelayMs, budget = 0, eager = [], optional = [] } = options;
-  checkMilliseconds(subject, 'maxDelayMs', maxDelayMs, 0);
+  if (maxDelayMs !== Infinity) checkMilliseconds(subject, 'maxDelayMs', maxDelayMs, 0);
   if (!Number.isSafeInteger(budget) || budget < 0) {
     throw new HarnessError(
       'definition-invalid',
@@ -215,9 +217,11 @@ function judgeOutput(model: Model<object>, options: Options, evidence: Evidence)
   try {
     const spec = specOf(model, options, nodes);
     const logs = outputs.map((lines, index) => readSteps(spec, index + 1, lines, options.step));
-    const streams = logs.map(({ steps }) => steps);
+    const isTimed = options.maxDelayMs !== undefined;
+    const streams = logs.map(({ steps }) => (isTimed ? steps : withLateSteps(steps, evidence)));
     const { result, goals, reached } = conform({
       ...options,
+      maxDelayMs: options.maxDelayMs ?? defaultDelayMs(evidence),
       checker,
       model: model.name,
       spec,
@@ -302,7 +306,7 @@ function withUnusedLines(
   if (verdict === 'unknown')
     return {
       ...annotated,
-      summary: `${summary}. To decide it, set \`maxDelayMs\` or \`eager\`, or raise \`budget\``,
+      summary: `${summary}. To decide it, lower \`maxDelayMs\`, set \`eager\`, or raise \`budget\``,
     };
   if (gap === undefined) return annotated;
   return {

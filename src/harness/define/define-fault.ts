@@ -7,8 +7,12 @@ import type { ScriptTarget } from '../interfaces/script-step.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import type { Node } from './define-system.ts';
-import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
-import { memberWarner } from './unknown-members.ts';
+import {
+  checkMilliseconds,
+  refuseUnknownMembers,
+  requireMembers,
+  withCheckedChance,
+} from './required-members.ts';
 
 /** One use of a fault. All its functions get the same object. */
 export interface Strike<Port extends string = string> {
@@ -93,7 +97,7 @@ export function defineFault<Port extends string = string, Name extends string = 
       'Pass the function itself, and do not call it.',
     );
   }
-  const warn = memberWarner<typeof definition>(subject, members);
+  refuseUnknownMembers(subject, definition, members);
   return {
     name,
     title,
@@ -107,7 +111,6 @@ export function defineFault<Port extends string = string, Name extends string = 
     ...(definition.isOnRequest === true ? { isSpecial: true } : {}),
     ...(isRole(definition.target) ? { needsRoles: true } : {}),
     draw(prng, { nodes }) {
-      warn(definition);
       const target = checkedTarget(subject, definition.target ?? 'any', nodes);
       try {
         return {

@@ -5,7 +5,7 @@
 
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
-import { CANCELLED, FAILED_ASSERTION, PROGRAM_FAILED } from '../history/outcome.ts';
+import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
@@ -20,6 +20,7 @@ import type {
 import type { UsedService } from '../interfaces/used-service.ts';
 import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { outside } from '../world/programs/guest.ts';
 import { checkArgument, RULES } from '../world/programs/script-arguments.ts';
 import { NotConnectedError } from '../world/real/library-client.ts';
 import type { FaultsOf, ModuleClient, Observed, TypedModule } from './checked-names.ts';
@@ -34,10 +35,15 @@ import {
   kindsOf,
   withoutModule,
 } from './node-members.ts';
+import { PartlyDoneError } from './partly-done.ts';
 import { ProgramClient } from './program-client.ts';
 import { Refused } from './refused.ts';
-import { checkChoice, checkMilliseconds, requireMembers } from './required-members.ts';
-import { memberWarner, warnOnce } from './unknown-members.ts';
+import {
+  checkChoice,
+  checkMilliseconds,
+  refuseUnknownMembers,
+  requireMembers,
+} from './required-members.ts';
 import { faultsOfUsed, withAccess } from './uses.ts';
 
 /** One node of a system under test, with its address and its ports. */
@@ -119,7 +125,7 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
   /**
    * What a power loss may do to unflushed changes below `data`. `ordered`, the default, is close to a journaling file
    * system. `strict` keeps only what was flushed explicitly, so each new name needs a flush of its directory. With
-   * either value, real nodes get power losses by default, as simulated ones always do.
+   * either value, a run on real nodes is not exercised if no node has written there before a power loss.
    */
   readonly disk?: 'ordered' | 'strict';
   /** Files that simulated programs get in the place of modules, by the names that they import. Paths start at the test file. */
@@ -283,18 +289,12 @@ export function defineSystem<
 export function defineSystem<Client, const Port extends string, Uses = object>(
   given: object,
 ): DefinedSystem<Client> {
-  // Earlier releases ignored `module` beside `program`.
-  if (Reflect.get(given, 'module') !== undefined && !('program' in given || 'compose' in given)) {
+  if (Reflect.get(given, 'module') !== undefined) {
     const { module, definition: plain } = withoutModule(given);
     return { ...defineSystem(plain as SystemDefinition<Client>), module };
   }
   const definition = given as AnyDefinition<Client, Port, Uses>;
-  const { role, isReady, bootstrap, clock, linkProbe, failoverMs } = definition;
-  // Earlier releases ignored such members, so a definition may have them with a meaning of its own.
-  const compose =
-    'program' in given && definition.nodes === undefined ? undefined : definition.compose;
-  const client =
-    'open' in given && definition.client?.command === undefined ? undefined : definition.client;
+  const { role, isReady, bootstrap, clock, linkProbe, failoverMs, compose, client } = definition;
   const name = compose === undefined ? definition.name : (definition.name ?? 'compose');
   const ports = definition.ports ?? {};
   requireMembers(`the system ${name}`, definition, [
@@ -302,6 +302,11 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     client === undefined ? 'open' : 'client',
   ]);
   if (client !== undefined) checkClient(name, definition);
+  refuseUnknownMembers<SystemDefinition<Client, Port, Uses>>(`the system ${name}`, definition, {
+    ...members,
+    ...(compose && { compose: true, nodes: true }),
+    ...(client && { client: true }),
+  });
   checkMilliseconds(`the system ${name}`, 'failoverMs', failoverMs, 1, 'never');
   checkArgument(
     `simulatedModules of the system ${name}`,
@@ -320,18 +325,15 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     requireMembers(`the system ${name}, whose fault ${aimed.name} targets a role,`, definition, [
       'role',
     ]);
-  const warn = memberWarner<SystemDefinition<Client, Port, Uses>>(`the system ${name}`, {
-    ...members,
-    ...(compose && { compose: true, nodes: true }),
-    ...(client && { client: true }),
-  });
-  const warnOfProgram = memberWarner<NodeProgram>(`the program of ${name}`, programMembers);
+  let hasWarned = false;
   const isRefusal = (error: unknown): boolean => {
     const answer: unknown = definition.isRefusal?.(error);
-    if (answer && answer !== true)
-      warnOnce(
-        `isRefusal of the system ${name} returned a value that is not true or false, which counts as false.`,
-      );
+    if (answer && answer !== true && !hasWarned) {
+      hasWarned = true;
+      const warning = `Warning: isRefusal of the system ${name} returned a value that is not true or false, which counts as false.\n`;
+      // In a simulation the warning is no output of the run, because a second run of the seed would lack it.
+      outside(() => process.stderr.write(warning));
+    }
     return answer === true;
   };
   const nodeOf = ({ node: id, host, ports: numbers, dial, call }: NodeAddress): Node<Port> =>
@@ -342,10 +344,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ports,
     ...(disk && { disk }),
     simulatedModules: definition.simulatedModules,
-    cluster(nodes) {
-      warn(definition);
-      return { nodes, tickTimeMs: 100 };
-    },
+    cluster: (nodes) => ({ nodes, tickTimeMs: 100 }),
     faults: checkedFaults(name, [...ownFaults, ...faultsOfUsed(name, uses ?? {}, ownFaults)]),
     ...(uses === undefined ? {} : { uses }),
     hasSingleLeader,
@@ -354,7 +353,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
     ...(compose !== undefined && composeOf(name, definition)),
     program(self, all, _, start = { count: 1, variant: undefined }) {
       const program = definition.program(nodeOf(self), nodesOf(all), withAccess<Uses>(start, self));
-      warnOfProgram(program);
+      refuseUnknownMembers(`the program of ${name}`, program, programMembers);
       checkImageMembers(definition, program);
       return program;
     },
@@ -480,6 +479,12 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   if (error instanceof NotConnectedError) {
     return { code: 'NotConnected', isDefinite: true, reason: messageOf(error.cause) };
   }
+  if (error instanceof PartlyDoneError) {
+    const known = errorOf(error.cause, isRefusal);
+    return known && { ...known, isDefinite: false, reason: error.message };
+  }
+  if (isFailedAssertion(error))
+    return { code: 'ERR_ASSERTION', isDefinite: false, reason: firstLineOf(error) };
   const refusal = { isDefinite: true, isAnswered: true };
   if (error instanceof Refused) return { code: error.message || 'refused', ...refusal };
   if (isRefusal(error)) return { code: codeOf(error), ...refusal };
@@ -489,8 +494,6 @@ function errorOf(error: unknown, isRefusal: (error: unknown) => boolean): KnownE
   // A module is the system under test, so its TypeError is no mistake of the test.
   const origin = originOf(error);
   if (origin !== undefined) return { code, isDefinite: false, reason: origin };
-  if (isFailedAssertion(error))
-    return { code: FAILED_ASSERTION, isDefinite: false, reason: firstLineOf(error) };
   return isMistake(error) ? undefined : { code, isDefinite: false };
 }
 

@@ -20,8 +20,11 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { ScriptStep } from '../interfaces/script-step.ts';
 import type { OperationResult, Workload, WorkloadParams } from '../interfaces/workload.ts';
+import { missedSuccessGoal } from '../judge/answers.ts';
 import { assertionsOfChecks } from '../judge/assertions.ts';
+import { judgeDespiteStall } from '../judge/stalls.ts';
 import { mistakesIn } from '../judge/workload-mistakes.ts';
+import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { PlanClient, PlanOperation } from '../plan/plan.ts';
 import { canonicalJson } from '../plan/plan-hash.ts';
@@ -32,11 +35,16 @@ import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
 import type { DefinedSystem } from './define-system.ts';
 import { withPlace } from './failing-prefix.ts';
-import { runCheck } from './function-check.ts';
+import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
-import { forbidBroken, withAssertions } from './own-assertions.ts';
-import { checkMilliseconds, requireMembers, withCheckedChance } from './required-members.ts';
-import { memberWarner, warnOnce } from './unknown-members.ts';
+import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
+import { watchCalls } from './partly-done.ts';
+import {
+  checkMilliseconds,
+  refuseUnknownMembers,
+  requireMembers,
+  withCheckedChance,
+} from './required-members.ts';
 import { judgeBothWays, staysVoid } from './void-answers.ts';
 
 /** An operation as it is drawn. It is stored as JSON. */
@@ -100,13 +108,13 @@ export interface WorkloadDefinition<
   /** Operations that run at the end on each node in turn, when all faults are over. */
   readonly final?: readonly Final[];
   /**
-   * Milliseconds that replicas get to catch up before `final`. If all final operations are called `read`, they are tried
-   * until the nodes agree, or have made no progress for this time, by default 30,000. Otherwise the whole time passes, by
-   * default 2000. A model allows no lag, so there the default is 0.
+   * Milliseconds without progress after which a missing write counts as lost. If all final operations are called `read`, they
+   * are tried until the nodes agree and `check` accepts their answers. Default: 60,000, or `progressMs` if that is longer. Other
+   * final operations wait for the whole time if it is set. A model allows no lag, so there the default is 0.
    */
   readonly catchUpMs?: number;
   /**
-   * For systems that work in the background, such as queues. It takes the place of `catchUpMs`: the final reads are tried until
+   * For systems whose nodes need not agree. It takes the place of `catchUpMs`: the final reads are tried until
    * `check` accepts their answers, or the system has made no progress for so many milliseconds.
    */
   readonly settleMs?: number;
@@ -134,6 +142,11 @@ export interface WorkloadDefinition<
   readonly mayHang?: readonly string[];
   /** Messages of `sometimes` and `reachable` in the programs. The verdict is `not-exercised` if no run reaches one of them. */
   readonly mustReach?: readonly string[];
+  /**
+   * The run is not exercised if fewer than this share of the operations succeed while no fault is active. Lower it if the system
+   * refuses nearly all of them by design, as a contended lock does. Default: 5.
+   */
+  readonly minSuccessPercent?: number;
   /** In a burst, a client begins so many operations at once. Use it only if they are independent of each other. Default: 1. */
   readonly pipeline?: number;
   /**
@@ -161,13 +174,13 @@ const members = {
   callLimitMs: true,
   mayHang: true,
   mustReach: true,
+  minSuccessPercent: true,
   pipeline: true,
   operations: true,
   check: true,
   script: true,
 } as const;
 
-const DEFAULT_CATCH_UP_MS = 30_000;
 const textsRule = (what: string): Rule => [
   `a list of ${what}`,
   (value) => Array.isArray(value) && value.every((one) => typeof one === 'string'),
@@ -175,6 +188,7 @@ const textsRule = (what: string): Rule => [
 const DEFAULT_TIMEOUT_MS = 5000;
 const DEFAULT_QUIET_MS = 2000;
 const DEFAULT_PAUSE_MS = 20;
+const DEFAULT_SUCCESS_PERCENT = 5;
 /**
  * Without pauses a client has one operation for each millisecond of the run. A fast client may be ahead by so many. Then
  * it waits, because its operations must last until the faults are over.
@@ -231,6 +245,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     ...(forwards ? [] : ['operations' as const]),
     'check',
   ]);
+  refuseUnknownMembers(`the workload ${name}`, definition, members);
   const { timeoutMs, catchUpMs, settleMs, progressMs, mayHang, mustReach, pipeline } = definition;
   checkMilliseconds(`the workload ${name}`, 'progressMs', progressMs, 1, 'never');
   const { failoverProgressMs, callLimitMs } = definition;
@@ -259,6 +274,11 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     'a number from 0',
     () => pauseMs >= 0,
   ]);
+  const { minSuccessPercent = DEFAULT_SUCCESS_PERCENT } = definition;
+  checkArgument(`minSuccessPercent of the workload ${name}`, minSuccessPercent, [
+    'a number from 0 to 100',
+    (value) => typeof value === 'number' && value >= 0 && value <= 100,
+  ]);
   checkArgument(`mayHang of the workload ${name}`, mayHang ?? [], textsRule('names of operations'));
   checkArgument(`mustReach of the workload ${name}`, mustReach ?? [], textsRule('messages'));
   const expectsLosses =
@@ -276,7 +296,13 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       "Write final: [{ f: 'read' }], with a read that changes nothing.",
     );
   }
-  const warn = memberWarner<typeof definition>(`the workload ${name}`, members);
+  if (catchUpMs && final.length === 0) {
+    throw new HarnessError(
+      'definition-invalid',
+      `\`catchUpMs\` of the workload ${name} has no effect without \`final\``,
+      "Add final: [{ f: 'read' }], or leave `catchUpMs` out.",
+    );
+  }
   const mayBeRead = (f: string): boolean => staysVoid(f, system.module !== undefined);
   const checks = checksOf(name, check);
   const allowsLag = checks.some((one) => typeof one === 'function');
@@ -308,14 +334,11 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       });
       return { id, ops };
     });
-  return {
+  const workload: Workload = {
     name,
     title: `${system.name}: ${name}`,
     system,
     plan(params) {
-      warn(definition);
-      if (catchUpMs && final.length === 0)
-        warnOnce(`\`catchUpMs\` of the workload ${name} is ignored, because it has no \`final\`.`);
       // A mistake in `kind` must not be reported as one of `draw`.
       nodesTaking('clients', system, params.nodes);
       const clients = drawnTwice(name, () => draw(params));
@@ -338,10 +361,19 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
         ...(key === undefined ? {} : { key }),
         ...(drawn === undefined ? {} : { value: drawn }),
       };
-      const value = yield withClient((client: Client) => {
-        const answer = run.call(operations, client, draft);
+      const value = yield withClient(async (client: Client) => {
         const end = mustEnd(f) ? context?.beginCall?.() : undefined;
-        return end === undefined ? answer : Promise.resolve(answer).finally(end);
+        const call = (): unknown => run.call(operations, client, draft);
+        try {
+          return await (forwards && run !== forward
+            ? watchCalls(client as CommandClient, system.errorOf, call)
+            : call());
+        } catch (error) {
+          if (isFailedAssertion(error)) context?.assertionFailed?.(thrownAssertion(error));
+          throw error;
+        } finally {
+          end?.();
+        }
       });
       if (value !== undefined) return { type: 'ok', value: storable(f, value) };
       const isVoid = (drawn ?? null) !== null && mayBeRead(f);
@@ -349,7 +381,7 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
     },
     final: () => finals,
     ...(settleMs === undefined
-      ? catchUpOf(finals, catchUpMs ?? (allowsLag ? undefined : 0))
+      ? catchUpOf(finals, catchUpMs ?? (allowsLag ? undefined : 0), progressMs)
       : { catchUp: { reads: finals, withinMs: settleMs, isUntilAccepted: true } }),
     mayRefuseFinal: true,
     script: definition.script,
@@ -366,9 +398,13 @@ export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>
       ...new Set(checks.flatMap((one) => mistakesIn(history, one, mayBeRead))),
     ],
     readsOutput: ofOutput.length > 0,
-    goals: (evidence) => ofOutput.flatMap((one) => one.goals(evidence)),
+    goals: (evidence) => [
+      ...missedSuccessGoal(workload, minSuccessPercent, evidence),
+      ...ofOutput.flatMap((one) => one.goals(evidence)),
+    ],
     checkers: checks.map((one) => ({ ...checkerOf(one), toleratesStalls: true })),
   };
+  return workload;
 }
 
 const forward = (client: unknown, draft: Draft): Promise<unknown> =>
@@ -389,10 +425,14 @@ function withClient<Client>(use: (client: Client) => unknown): ClientCall {
 function catchUpOf(
   finals: readonly PlanOperation[],
   ms: number | undefined,
+  progressMs: number | 'never' = 'never',
 ): Pick<Workload, 'catchUp' | 'quietMs'> {
-  return finals.every(({ f }) => f === 'read')
-    ? { catchUp: { reads: finals, withinMs: ms ?? DEFAULT_CATCH_UP_MS } }
-    : { quietMs: ms ?? DEFAULT_QUIET_MS };
+  const patienceMs = Math.max(MIN_SERVING_LIMIT_MS, progressMs === 'never' ? 0 : progressMs);
+  if (finals.every(({ f }) => f === 'read'))
+    return { catchUp: { reads: finals, withinMs: ms ?? patienceMs } };
+  return ms === undefined
+    ? { quietMs: DEFAULT_QUIET_MS, catchUp: { reads: [], withinMs: patienceMs } }
+    : { quietMs: ms };
 }
 
 function isOutputCheck(check: Check): check is OutputCheck {
@@ -436,17 +476,15 @@ function checkerOf(check: Check): Checker<Evidence> {
     return {
       name,
       promise: `the function \`${name === 'operations' ? 'check' : name}\` of the workload accepts the operations`,
-      check: (evidence) =>
-        judgeBothWays(name, factsOf(evidence).operations, (operations) =>
-          judgeWithGarbled(
-            name,
-            (some) =>
-              withPlace(runCheck(name, check, some, assertionsOfChecks(evidence)), some, (prefix) =>
-                runCheck(name, check, prefix),
-              ),
-            operations,
-          ),
-        ),
+      check(evidence) {
+        const judge = (some: readonly Operation[]): readonly CheckResult[] =>
+          withPlace(runCheck(name, check, some, assertionsOfChecks(evidence)), some, (prefix) =>
+            runCheck(name, check, prefix),
+          );
+        return judgeDespiteStall(evidence.maxLagMs ?? 0, factsOf(evidence).operations, (all) =>
+          judgeBothWays(name, all, (operations) => judgeWithGarbled(name, judge, operations)),
+        );
+      },
     };
   }
   const model = check;

@@ -131,7 +131,7 @@ export function withoutModule(given: object): {
     );
   }
   const name = `${others.name ?? parse(module).name}`;
-  forbidBeside(name, given, 'module', ['image', 'client', 'open', 'close']);
+  forbidBeside(name, given, 'module', ['program', 'compose', 'image', 'client', 'open', 'close']);
   const services = Object.keys(others.uses ?? {});
   const taken = services.find((one) => START_MEMBERS.includes(one));
   if (taken !== undefined) {

@@ -1,4 +1,5 @@
 /** What a definition of a system or workload has to have. */
+import { adviceForName } from '../../base/nearest.ts';
 import type { Prng } from '../../base/prng.ts';
 import { HarnessError } from '../support/harness-error.ts';
 
@@ -15,6 +16,22 @@ export function requireMembers<Definition extends object>(
     `${subject} has no ${missing.map((name) => `\`${name}\``).join(' and no ')}`,
     'Add it to the definition: docs/reference/api/harness.md lists all members.',
   );
+}
+
+/** Throws for a property that the harness would not read. A misspelt name could otherwise turn a check off. */
+export function refuseUnknownMembers<Definition extends object>(
+  subject: string,
+  definition: Definition,
+  known: Readonly<Record<keyof Definition, true>>,
+): void {
+  for (const [name, value] of Object.entries(definition ?? {})) {
+    if (value === undefined || Object.hasOwn(known, name)) continue;
+    throw new HarnessError(
+      'definition-invalid',
+      `${subject} has the unknown property \`${name}\``,
+      adviceForName(name, Object.keys(known)),
+    );
+  }
 }
 
 /** Throws if a member is not one of the choices. */

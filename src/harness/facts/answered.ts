@@ -9,9 +9,10 @@ const UNMARKED_ERRORS: ReadonlySet<string> = new Set([
   'SessionExpired',
 ]);
 
-/** A refusal by a server, such as a lost compare-and-set, is an answer. An operation that ended as `info` has none. */
+/** A refusal by a server, such as a lost compare-and-set, is an answer. An `info` has one only if its last call was refused. */
 export function isAnswered(completion: HistoryEntry | undefined): boolean {
-  if (completion?.type !== 'fail') return completion?.type === 'ok';
+  if (completion?.type !== 'fail')
+    return completion?.type === 'ok' || completion?.isAnswered === true;
   return completion.isAnswered ?? !UNMARKED_ERRORS.has(completion.error ?? '');
 }
 

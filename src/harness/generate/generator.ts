@@ -47,6 +47,8 @@ export interface PlanOptions {
   readonly nemesis: readonly string[];
   /** The user has chosen `nemesis`. It then replaces the script of the workload. */
   readonly isNemesisChosen?: boolean;
+  /** Names of faults whose steps are left out of the workload's script. */
+  readonly without?: readonly string[];
   /** The faults run in phases, some with long faults. Otherwise all kinds are mixed for the whole time. */
   readonly hasPhases?: boolean;
   readonly nodes: number;
@@ -236,7 +238,7 @@ function withSizes(
 
 /** Returns undefined if the faults are drawn. */
 function scriptOf(
-  { workload, isNemesisChosen, seed, nodes, failoverMs: askedMs }: PlanOptions,
+  { workload, isNemesisChosen, without = [], seed, nodes, failoverMs: askedMs }: PlanOptions,
   scenario: Scenario | undefined,
   draw: ScenarioDraw,
 ): PlannedScript | undefined {
@@ -248,7 +250,7 @@ function scriptOf(
   if (steps === undefined) return undefined;
   const { system } = workload;
   const failoverMs = askedMs ?? system.failover?.timeMs;
-  return planScript(steps, {
+  const planned = planScript(steps, {
     hasRoles: system.failover?.hasRoles !== false,
     seed,
     nodes,
@@ -260,6 +262,7 @@ function scriptOf(
       typeof failoverMs === 'number' ? 2 * failoverMs : 0,
     ),
   });
+  return { ...planned, faults: planned.faults.filter(({ kind }) => !without.includes(kind)) };
 }
 
 function mayFailOver(

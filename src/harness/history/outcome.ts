@@ -19,9 +19,6 @@ export interface Ending {
   readonly problem?: string;
 }
 
-/** The code of node:assert. The failed assertions of other libraries get it too. */
-export const FAILED_ASSERTION = 'ERR_ASSERTION';
-
 export const NETWORK_ERRORS: ReadonlySet<string> = new Set([
   ...['ECONNREFUSED', 'ECONNRESET', 'ECONNABORTED', 'EPIPE'],
   ...['ETIMEDOUT', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ENETDOWN', 'EADDRNOTAVAIL'],
@@ -60,9 +57,9 @@ function isNetworkError(error: unknown): boolean {
   return false;
 }
 
-/** True if the client was open and the operation certainly did not happen. A node may do that to the final operations. */
+/** True if the client was open and the node declined the operation. A node may do that to the final operations. */
 export function isRefusal({ type, error, isAnswered }: Ending): boolean {
-  return type === 'fail' && (isAnswered === true || error !== 'NotConnected');
+  return isAnswered === true || (type === 'fail' && error !== 'NotConnected');
 }
 
 /** `hasBegun`: the operation's program has started. Before that, it cannot have had an effect. */
@@ -77,7 +74,7 @@ export function endingOf(
   if (known !== undefined) {
     const { code, isDefinite, isAnswered, reason } = known;
     const type = isDefinite || !hasBegun ? 'fail' : 'info';
-    const isLost = type === 'fail' && isNetworkError(error);
+    const isLost = (type === 'fail' || isAnswered === true) && isNetworkError(error);
     return {
       type,
       error: code,

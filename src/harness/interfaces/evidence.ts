@@ -28,6 +28,10 @@ export interface Evidence {
   readonly plan: Plan;
   /** Absent in runs of earlier releases. */
   readonly isSimulated?: boolean | undefined;
+  /** The nodes of a test file ran in containers, so their output came through the engine. */
+  readonly isInContainers?: boolean;
+  /** The longest time for which the harness's own event loop was late. */
+  readonly maxLagMs?: number;
   readonly history: readonly HistoryEntry[];
   /** Everything that passed between clients and servers, where the system's clients record it. */
   readonly sessions?: readonly SessionRecord[];

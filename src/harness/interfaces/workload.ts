@@ -3,6 +3,7 @@
 import type { Prng } from '../../base/prng.ts';
 import type { Checker } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
+import type { Assertion } from '../output/assertion-line.ts';
 import type { Behaviour, ComparedStep } from '../plan/behaviour.ts';
 import type { Plan, PlanClient, PlanOperation } from '../plan/plan.ts';
 import type { Evidence } from './evidence.ts';
@@ -74,11 +75,14 @@ export interface WorkloadPhases {
   readonly needsNewCluster?: boolean;
   /** Milliseconds without clients before the final phase: for systems that agree only after a while. */
   readonly quietMs?: number;
-  /** Before the final phase, these reads are repeated until all nodes give the same good answers, or make no progress for `withinMs`. */
+  /**
+   * Before the final phase, these reads are repeated until all nodes give the same good answers, or make no progress for `withinMs`.
+   * Without reads, the final operations themselves are repeated while writes are missing.
+   */
   readonly catchUp?: {
     readonly reads: readonly PlanOperation[];
     readonly withinMs: number;
-    /** The nodes need not agree, and may all rest for the whole time. */
+    /** The nodes need not agree. */
     readonly isUntilAccepted?: true;
   };
   /** A node may refuse an operation of the final phase, as long as another node answers it. */
@@ -156,6 +160,8 @@ export interface OperationContext {
   readonly memory: Map<string, unknown>;
   /** Announces a call that has to end, also if the operation times out. The returned function reports its end. */
   readonly beginCall?: (() => () => void) | undefined;
+  /** Reports an assertion that the operation has thrown, also after its timeout. */
+  readonly assertionFailed?: ((assertion: Assertion) => void) | undefined;
 }
 
 /** Carries out the behaviours of a model. The harness itself imports no model. */

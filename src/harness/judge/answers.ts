@@ -18,6 +18,7 @@ import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
 import { quorumRuleOf } from '../plan/voters.ts';
 import { recoveryPhase } from './recovery-phase.ts';
+import { errorsIn } from './workload-mistakes.ts';
 
 const hasAnswer = ({ completion }: Operation): boolean => isAnswered(completion);
 
@@ -30,12 +31,9 @@ function operationsAsked(evidence: Evidence, { idleErrors = [] }: Workload): rea
   return factsOf(evidence).operations.filter(isAsked);
 }
 
-/**
- * Every run must reach this goal. If most operations get no answer, the run tests little, even if all checks
- * pass.
- */
-export function answersGoal(workload: Workload, evidence: Evidence): Goal {
-  const { plan, faults = [] } = evidence;
+/** The operations that the system should have served: those that began while it had enough nodes connected and had recovered. */
+function undisturbedOperations(workload: Workload, evidence: Evidence): readonly Operation[] {
+  const { plan } = evidence;
   const rule = quorumRuleOf(plan.cluster);
   // How many nodes a described system needs is not known.
   const isMajorityEnough = workload.system.mayBeMisdescribed !== true;
@@ -44,8 +42,35 @@ export function answersGoal(workload: Workload, evidence: Evidence): Goal {
   const connected = operationsAsked(evidence, workload).filter(({ invoke }) =>
     spans.some((span) => contains(span, invoke.time)),
   );
-  const mayBeSlow = workload.system.failover !== undefined && faults.length > 0;
-  const asked = mayBeSlow ? withoutRecoveries(connected, evidence) : connected;
+  return mayRecoverSlowly(workload, evidence) ? withoutRecoveries(connected, evidence) : connected;
+}
+
+const mayRecoverSlowly = ({ system }: Workload, { faults = [] }: Evidence): boolean =>
+  system.failover !== undefined && faults.length > 0;
+
+/** A refusal is an answer, but only a success gives the checkers something to judge. Empty if enough operations succeeded. */
+export function missedSuccessGoal(
+  workload: Workload,
+  minSuccessPercent: number,
+  evidence: Evidence,
+): readonly Goal[] {
+  const asked = undisturbedOperations(workload, evidence);
+  const succeeded = asked.filter(({ completion }) => completion?.type === 'ok').length;
+  if (100 * succeeded >= minSuccessPercent * asked.length) return [];
+  const errors = errorsIn(asked.flatMap(({ completion }) => completion ?? []));
+  const name = `${minSuccessPercent} % of the operations succeeded while no fault was active`;
+  const detail = `${succeeded} of ${asked.length}; ${errors}. If the system refuses them by design, lower \`minSuccessPercent\` of the workload`;
+  return [{ name, isOwed: true, count: 0, detail }];
+}
+
+/**
+ * Every run must reach this goal. If most operations get no answer, the run tests little, even if all checks
+ * pass.
+ */
+export function answersGoal(workload: Workload, evidence: Evidence): Goal {
+  const isMajorityEnough = workload.system.mayBeMisdescribed !== true;
+  const mayBeSlow = mayRecoverSlowly(workload, evidence);
+  const asked = undisturbedOperations(workload, evidence);
   const { timeoutErrors = [] } = workload;
   const answered = asked.filter(
     ({ completion }) => isAnswered(completion) && !timeoutErrors.includes(completion?.error ?? ''),

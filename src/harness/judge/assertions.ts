@@ -2,13 +2,11 @@
 import { counted } from '../../base/counted.ts';
 import { type Anomaly, type Checker, formatTime } from '../../checker/doors/results.ts';
 import { factsOf } from '../facts/facts.ts';
-import { FAILED_ASSERTION, unknownOutcomeOf } from '../history/outcome.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import { type Assertion, describeBroken } from '../output/assertion-line.ts';
-import { errorsIn } from './workload-mistakes.ts';
 
 const GOAL = 'assertion ';
 const LISTED_MAX = 20;
@@ -23,7 +21,7 @@ const whereIs = ({ node, source = 'the test file' }: Noted): string =>
 export const anomalyOf = (broken: Assertion, where: string): Anomaly => ({
   kind: `broken-${broken.kind}`,
   message: describeBroken(broken, where),
-  entries: [],
+  entries: broken.entry === undefined ? [] : [broken.entry],
   ...(broken.place !== undefined && { story: [`at ${broken.place}`] }),
 });
 
@@ -49,10 +47,14 @@ export const assertions: Checker<Evidence> = {
     const notes = factsOf(evidence).notes('assertion');
     const anomalies = notes
       .filter(({ value }) => value.state === 'broken')
-      .map(({ value, time }) => ({
-        ...anomalyOf(value, ` ${whereIs(value)} at ${formatTime(time)}`),
-        ...{ time, nodes: value.node === CLIENTS ? [] : [value.node] },
-      }));
+      .map(({ value, time }) => {
+        const invoke = evidence.history[value.entry ?? -1];
+        const operation = invoke === undefined ? '' : ` in ${invoke.f}`;
+        return {
+          ...anomalyOf(value, `${operation} ${whereIs(value)} at ${formatTime(time)}`),
+          ...{ time, nodes: value.node === CLIENTS ? [] : [value.node] },
+        };
+      });
     const read = notes.filter(({ value }) => ['broken', 'held', 'open'].includes(value.state));
     const looked = new Set(read.map(({ value }) => value.message)).size;
     const result = { checker: 'assertions', looked, items: 'assertions', anomalies };
@@ -68,31 +70,16 @@ export const assertions: Checker<Evidence> = {
       const summary = `the file of assertions ${whereIs(cut)} ${cut.message}, so a broken one may be lost. ${HOW_TO_FLUSH}`;
       return [{ ...result, verdict: 'unknown', summary }];
     }
+    const overwritten = notes.find(({ value }) => value.state === 'overwritten')?.value;
+    if (overwritten !== undefined) {
+      const summary = `the file of assertions ${whereIs(overwritten)} ${overwritten.message}, so a broken one may be lost. Let only one process of a node use an SDK`;
+      return [{ ...result, verdict: 'unknown', summary }];
+    }
     if (looked === 0) return [];
     const summary = `none of ${counted(looked, 'assertion')} was broken`;
     return [{ ...result, verdict: 'pass', summary }];
   },
 };
-
-/** A client may assert that a status is 200, which faults break. So a pass only mentions operations that failed in this way. */
-function thrownNotes({ history }: Evidence): string[] {
-  const errors = errorsIn(history.filter((one) => unknownOutcomeOf(one) === FAILED_ASSERTION));
-  const advice =
-    'That counts as "may have happened". For a violation, use `always` of umpire/assert';
-  return errors === '' ? [] : [`operations threw failed assertions: ${errors}. ${advice}`];
-}
-
-/** A line is only lost if it is overwritten between two readings of the file, so a pass just mentions it. */
-export function assertionNotes(evidence: Evidence): string[] {
-  const overwritten = factsOf(evidence)
-    .notes('assertion')
-    .filter(({ value }) => value.state === 'overwritten')
-    .map(
-      ({ value }) =>
-        `the file of assertions ${whereIs(value)} ${value.message} during the run, so lines may be missing`,
-    );
-  return [...thrownNotes(evidence), ...overwritten];
-}
 
 export function assertionGoals({ mustReach = [] }: Workload, evidence: Evidence): Goal[] {
   const noted = factsOf(evidence).notes('assertion');

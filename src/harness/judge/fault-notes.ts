@@ -5,7 +5,7 @@ import type { Evidence } from '../interfaces/evidence.ts';
 import type { Primitive } from '../interfaces/primitives.ts';
 import { type FaultRecord, hasCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
-import { injects } from '../nemesis/faults.ts';
+import { injects, mustWrite } from '../nemesis/faults.ts';
 
 export const hasMetNothing = ({ isMissed, whyUnmet }: FaultRecord): boolean =>
   isMissed === true || whyUnmet !== undefined;
@@ -24,20 +24,21 @@ export function faultNotes(evidence: Evidence, workload: Workload): string[] {
       : [
           `a quick look, with no time for: ${omitted.slice(0, OMITTED_MAX).join(', ')}${more}. For those, use --time-limit 90s`,
         ]),
-    ...leftOut(evidence),
+    ...leftOut(evidence, mustWrite(plan, workload.system)),
     ...(plan.phases === undefined ? [] : neverTried(evidence, workload)),
   ];
 }
 
 /** The faults that a default run has only with a further member of the system or the workload. */
 function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workload): string[] {
-  const { disk, clock, linkProbe, failover, image, compose } = system;
+  const { clock, linkProbe, failover, image, compose } = system;
   const lacks = (primitive: Primitive): boolean =>
     !plan.faults.some(({ kind }) => injects(kind, primitive));
   const hasPeers = plan.cluster.nodes > 1;
   const gaps = {
-    'a power loss of a node (add `disk`)': isSimulated !== true && !disk && lacks('power-loss'),
-    'a wrong clock (add `clock`)': !(clock ?? image ?? compose) && lacks('set-clock'),
+    'a power loss of a node': isSimulated !== true && lacks('power-loss'),
+    'a wrong clock (add `clock`)':
+      isSimulated !== true && !(clock ?? image ?? compose) && lacks('set-clock'),
     'a partition (as processes, nodes need `linkProbe`)':
       isSimulated !== true && hasPeers && !linkProbe && lacks('cut'),
     'a fault that lasts until a failover (add `role` or `failoverMs`)':
@@ -65,10 +66,11 @@ export function metTraffic(all: readonly FaultRecord[]): string[] {
 }
 
 /** Kinds with the same reason share a line. A single fault of a disk has a line, because its reason says what to change. */
-function leftOut(evidence: Evidence): string[] {
+function leftOut(evidence: Evidence, isWritingExpected: boolean): string[] {
   const { faults = [] } = evidence;
   const { timeline } = factsOf(evidence);
   const isOfDisk = ({ id, whyUnmet }: FaultRecord): boolean =>
+    isWritingExpected &&
     whyUnmet !== undefined &&
     timeline.faults.some((one) => one.id === id && one.injections.every((item) => 'node' in item));
   const unmet = [

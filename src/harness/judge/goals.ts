@@ -11,7 +11,7 @@ import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
-import { faultKindsOf } from '../nemesis/faults.ts';
+import { faultKindsOf, mustWrite } from '../nemesis/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { answersGoal } from './answers.ts';
@@ -85,6 +85,8 @@ function faultGoals(
     const isUsed = counted.some((one) => kinds.get(one)?.service === service);
     if (system.uses?.[service ?? ''] !== undefined && !isUsed) return true;
     if (needsPhase === true) return false;
+    // Nodes need not keep files, unless the system says how its disk behaves.
+    if (family === 'disk' && hasReason && !mustWrite(evidence.plan, system)) return false;
     // They need not talk to each other, and a service need not write.
     return !(hasReason && (isBetweenNodes || service !== undefined));
   };

@@ -27,7 +27,7 @@ import { SERVICE_START_MS } from '../nemesis/own-steps.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import { checkAnswers } from './answers.ts';
-import { assertionNotes, assertions, unreachedAssertions } from './assertions.ts';
+import { assertions, unreachedAssertions } from './assertions.ts';
 import { checkAvailability, checkServersLived, excusedStarts } from './availability.ts';
 import { diskNotes } from './disk-notes.ts';
 import { faultNotes } from './fault-notes.ts';
@@ -144,6 +144,8 @@ function judgeRun(
   const seen: Evidence = {
     plan,
     isSimulated: recording.isSimulated,
+    isInContainers: (system.image ?? system.compose) !== undefined,
+    maxLagMs: recording.maxLagMs,
     history,
     events,
     faults,
@@ -219,12 +221,7 @@ function judgeRun(
   if (verdict === 'violation') found.delete('not-exercised');
   const uncounted =
     verdict === 'pass'
-      ? [
-          ...faultNotes(evidence, workload),
-          ...unservedNotes(about),
-          ...assertionNotes(evidence),
-          ...unreachedAssertions(goals),
-        ]
+      ? [...faultNotes(evidence, workload), ...unservedNotes(about), ...unreachedAssertions(goals)]
       : [];
   const all = [
     ...found.values(),

@@ -21,7 +21,7 @@ export interface NodeStep extends SeenStep {
 export interface ConformanceSearch<ActionName extends string = string> {
   /**
    * The harness receives a line at most so many milliseconds after its step. Lines that are further apart then keep their order.
-   * By default times rule out no order.
+   * Default: 0 in simulation, and on real nodes the time that Umpire may need to read a line. With `Infinity`, times rule out no order.
    */
   readonly maxDelayMs?: number;
   /**
@@ -84,7 +84,7 @@ export function conform(given: Conformance): Conformed {
 }
 
 function verdictOf(
-  { model, streams, sourceOf }: Conformance,
+  { model, streams, sourceOf, maxDelayMs = Infinity }: Conformance,
   { outcome, taken, refused, reads }: Interleaving<object, NodeStep>,
   unused: readonly string[],
 ): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
@@ -136,6 +136,11 @@ function verdictOf(
       ? [`It also read ${counted(reads.length - READS_MAX, 'older value')}.`]
       : []),
     ...others.map((other) => `The next step of another node does not help: ${other}`),
+    ...(maxDelayMs === Infinity || streams.length === 1
+      ? []
+      : [
+          `Lines that are more than ${maxDelayMs} ms apart keep their order. If a node prints a step after others can see its effect, raise \`maxDelayMs\`.`,
+        ]),
   ];
   const { node, time } = step;
   const summary = values[0] === undefined ? message : `${message}. It read that ${values[0]}`;

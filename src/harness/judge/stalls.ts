@@ -1,5 +1,5 @@
 /** A stall of the harness takes away only the verdicts that depend on time. */
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult, HistoryEntry, Operation } from '../../checker/doors/results.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -33,6 +33,35 @@ export function unlessStalled(
 ): CheckResult {
   const isLong = finalLagMs > LAG_MARGIN_MS && finalLagMs >= knobs.operationTimeoutMs;
   if (result.verdict !== 'violation' || !isLong) return result;
-  const summary = `${result.summary}. But ${stoodStill(finalLagMs)} after the heal: ${ADVICE}`;
+  return undecided(result, `${stoodStill(finalLagMs)} after the heal`);
+}
+
+/**
+ * For a user's check, which may measure how long operations took. After a stall, its violation counts only if it stays when the
+ * operations keep their order and take no time.
+ */
+export function judgeDespiteStall(
+  maxLagMs: number,
+  operations: readonly Operation[],
+  judge: (operations: readonly Operation[]) => readonly CheckResult[],
+): readonly CheckResult[] {
+  const isViolation = ({ verdict }: CheckResult): boolean => verdict === 'violation';
+  const results = judge(operations);
+  if (maxLagMs <= LAG_MARGIN_MS || !results.some(isViolation)) return results;
+  const instant = (entry: HistoryEntry): HistoryEntry => ({ ...entry, time: entry.index });
+  const instantly = operations.map(({ invoke, completion, ...operation }) =>
+    Object.assign(operation, {
+      invoke: instant(invoke),
+      completion: completion && instant(completion),
+    }),
+  );
+  if (judge(instantly).some(isViolation)) return results;
+  return results.map((result) =>
+    isViolation(result) ? undecided(result, stoodStill(maxLagMs)) : result,
+  );
+}
+
+function undecided(result: CheckResult, stall: string): CheckResult {
+  const summary = `${result.summary}. But ${stall}: ${ADVICE}`;
   return { ...result, verdict: 'unknown', summary, anomalies: [] };
 }

@@ -6,7 +6,7 @@ import { factsOf, type Unsettled } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 
 /** Other anomalies, such as a duplicate, stay however long one waits. A function that asserts may mean either. */
-function mayBeLag({ verdict, loss, anomalies }: CheckResult): boolean {
+export function mayBeLag({ verdict, loss, anomalies }: CheckResult): boolean {
   const kinds = new Set(anomalies.map(({ kind }) => kind));
   const isLoss = loss !== undefined || kinds.has('assertion-failed') || kinds.has('broken-always');
   return verdict === 'violation' && isLoss && kinds.size === 1;

@@ -11,6 +11,8 @@ export interface FaultRequest {
   readonly nemesis: readonly string[];
   /** The faults and families that the user has named. Each has to run; of a family, at least one kind. */
   readonly namedFaults?: readonly string[] | undefined;
+  /** Each workload needs at least one fault that counts, because the user has not asked for a run without faults. */
+  readonly isFaultRequired?: boolean;
   /** @deprecated Use `namedFaults`. True means that the user has named each kind of `nemesis`. */
   readonly isNemesisOwed?: boolean;
 }
@@ -47,7 +49,7 @@ interface NamedFaultsJudgement {
   readonly notes: readonly string[];
 }
 
-type Result = Pick<RunResult, 'faults' | 'notInjected'>;
+type Result = Pick<RunResult, 'workload' | 'faults' | 'notInjected'>;
 
 /** `results`: all runs of the request. A shard is not judged, because another shard may have the fault. */
 export function judgeNamedFaults(
@@ -83,7 +85,19 @@ export function judgeNamedFaults(
       );
     }
   }
+  if (request.isFaultRequired === true && reasons.length === 0)
+    reasons.push(...withoutFaults(results));
   return { reasons, notes };
+}
+
+function withoutFaults(results: readonly Result[]): string[] {
+  const untested = new Set(results.map(({ workload }) => workload));
+  for (const { workload, faults } of results)
+    if (faults.some(hasCounted)) untested.delete(workload);
+  if (untested.size === 0) return [];
+  return [
+    `No fault affected the workload ${[...untested].join(', ')}. For a run without faults, use --nemesis none.`,
+  ];
 }
 
 const NOT_DRAWN = 'no run had it';

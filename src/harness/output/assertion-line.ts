@@ -10,13 +10,16 @@ export interface Assertion {
    * may lack lines, and `message` says why.
    */
   readonly state: 'broken' | 'held' | 'open' | 'unreadable' | 'cut' | 'overwritten';
-  readonly kind: 'always' | 'unreachable' | 'goal';
+  /** `thrown` is the error of an assertion library in an operation. */
+  readonly kind: 'always' | 'unreachable' | 'goal' | 'thrown';
   readonly message: string;
   /** The service or client, if it is not a node. */
   readonly source?: string;
   /** These are only kept for a broken one. `place` is `file:line`. */
   readonly place?: string;
   readonly details?: string;
+  /** Of a thrown assertion: the index of the operation's invocation in the history. */
+  readonly entry?: number;
 }
 
 export const ASSERTION_MARK = '{"antithesis_assert"';
@@ -102,7 +105,11 @@ export function membersOf(text: string): Map<string, string> | undefined {
 
 /** `always("it is sorted") is false (app.mjs:12): {"list":[2,1]}`, with `where` in front of the line. */
 export function describeBroken({ kind, message, place, details }: Assertion, where = ''): string {
-  const what = `${kind}(${JSON.stringify(message)}) ${kind === 'always' ? 'is false' : 'is reached'}`;
+  const quoted = JSON.stringify(message);
+  const what =
+    kind === 'thrown'
+      ? `the assertion ${quoted} failed`
+      : `${kind}(${quoted}) ${kind === 'always' ? 'is false' : 'is reached'}`;
   const line = place === undefined ? '' : ` (${place.replace(/.*[\\/]/, '')})`;
   return `${what}${where}${line}${details === undefined ? '' : `: ${details}`}`;
 }

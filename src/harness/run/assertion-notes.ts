@@ -1,21 +1,23 @@
 /** Notes the assertions of the programs in the history: each broken one once for each node, and the others once. */
 import type { HistoryRecorder } from '../history/history.ts';
-import { describeBroken } from '../output/assertion-line.ts';
-import type { TimedOutput } from '../output/timed-output.ts';
+import { type Assertion, describeBroken } from '../output/assertion-line.ts';
 
 /** Of each kind and state. A program that puts values into its messages would flood the history. */
 const NOTES_MAX = 1000;
 
-export function noteAssertions(
-  output: TimedOutput,
+export type NoteAssertion = (node: number, assertion: Assertion) => void;
+
+export function assertionNotes(
   recorder: HistoryRecorder,
   onBroken?: (text: string) => void,
-): void {
+): NoteAssertion {
   const groups = new Map<string, Set<string>>();
-  output.onAssertion = (node, assertion) => {
+  return (node, assertion) => {
     const { kind, state, message } = assertion;
     const seen = groups.get(`${kind} ${state}`) ?? new Set();
-    const key = state === 'broken' ? `${node} ${message}` : message;
+    // The message of an assertion library has the compared values.
+    const name = (kind === 'thrown' && assertion.place) || message;
+    const key = state === 'broken' ? `${node} ${name}` : name;
     if (seen.has(key) || seen.size === NOTES_MAX) return;
     groups.set(`${kind} ${state}`, seen.add(key));
     const value = { ...assertion, node };

@@ -10,20 +10,13 @@ import {
 import type { RunContext } from './client-runner.ts';
 import {
   areAnswers,
+  OF_PREFIXES,
   patienceMsOf,
   pauseAfterMs,
   readEverywhere,
   violationsWith,
 } from './trial-reads.ts';
 
-/** If one of these checkers rejects the beginning of a history, it rejects the whole. */
-const OF_PREFIXES: readonly string[] = [
-  'linearizability',
-  'unique-ids',
-  'list-append',
-  'rw-register',
-  'bank',
-];
 /** The history must have grown by this factor since the last look. So all looks together cost about three checks. */
 const GROWTH = 1.5;
 /** A system that needed so long to deliver a write would hold up each later look too. */
@@ -41,8 +34,8 @@ export function betweenPhases(run: RunContext, nodes: readonly number[]): (found
     const { length } = recorder.entries;
     if (length < GROWTH * lookedAt) return found(undefined);
     lookedAt = length;
-    const isCertain = ({ checker }: CheckResult): boolean => OF_PREFIXES.includes(checker);
-    const [certain] = violationsIn(violationsWith(run, []).filter(isCertain));
+    const isOfPrefix = ({ checker }: CheckResult): boolean => OF_PREFIXES.includes(checker);
+    const [certain] = violationsIn(violationsWith(run, []).filter(isOfPrefix));
     if (certain !== undefined || !triesReads) return found(certain);
     const startNs = world.nowNs();
     awaitStandstill(run, nodes, (finding) => {
@@ -70,7 +63,8 @@ function awaitStandstill(run: RunContext, nodes: readonly number[], found: Found
       first ??= wrongIn(finding).length;
       if (wrongIn(finding).length < first) return found(undefined);
       const waitedMs = (world.nowNs() - startNs) / 1e6;
-      if (waitedMs >= patienceMsOf(run, finding.check.loss?.isPartial !== true)) found(finding);
+      if (waitedMs >= patienceMsOf(workload.catchUp?.withinMs ?? 0, [finding.check]))
+        found(finding);
       else world.schedule(pauseAfterMs(waitedMs), read);
     });
   read();

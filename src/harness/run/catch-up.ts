@@ -6,10 +6,12 @@
 import type { CheckResult } from '../../checker/doors/results.ts';
 import type { Unsettled } from '../facts/facts.ts';
 import type { Ending } from '../history/outcome.ts';
+import { mayBeLag } from '../judge/unsettled.ts';
 import { canonicalJson, toJson } from '../plan/plan-hash.ts';
 import type { RunContext } from './client-runner.ts';
 import {
   areAnswers,
+  CERTAIN_MS,
   patienceMsOf,
   pauseAfterMs,
   readEverywhere,
@@ -20,55 +22,118 @@ import {
 /** The whole wait ends after so many times the workload's limit, or after `MIN_UPPER_MS` if that is longer. */
 const UPPER_FACTOR = 10;
 const MIN_UPPER_MS = 300_000;
+/** Recorded operations make the history longer, so they are repeated less often than trial reads. */
+const REPEAT_MS = 2000;
 
-/** Calls back when the answers to the workload's trial reads are good enough, or no longer get better. */
-export function awaitCatchUp(run: RunContext, nodes: readonly number[], done: () => void): void {
-  const { world, recorder } = run;
-  const { reads = [], withinMs = 0, isUntilAccepted = false } = run.workload.catchUp ?? {};
-  if (reads.length === 0 || withinMs === 0) {
+/** Follows the progress of a system that may still deliver writes, and decides when the wait for it ends. */
+class Patience {
+  readonly #run: RunContext;
+  readonly #withinMs: number;
+  readonly #startNs: number;
+  /** For each look, the number of missing writes, if a checker counts them. */
+  readonly #missing: number[] = [];
+  #progressNs: number;
+  #changes = -1;
+
+  constructor(run: RunContext, withinMs: number) {
+    this.#run = run;
+    this.#withinMs = withinMs;
+    this.#startNs = run.world.nowNs();
+    this.#progressNs = this.#startNs;
+  }
+
+  get waitedMs(): number {
+    return (this.#run.world.nowNs() - this.#startNs) / 1e6;
+  }
+
+  /** `violations` is undefined if the answers were not judged. `isChanged`: they differ from those of the last look. */
+  isOver(violations: readonly CheckResult[] | undefined, isChanged: boolean): boolean {
+    if (violations?.length === 0) return true;
+    const { world, recorder } = this.#run;
+    const missing = this.#missing;
+    if (isChanged) this.#changes++;
+    const lost = violations?.find(({ loss }) => loss)?.loss?.lost;
+    const isCounted = lost !== undefined && missing.length > 0;
+    if (isCounted ? lost < Math.min(...missing) : isChanged) this.#progressNs = world.nowNs();
+    if (lost !== undefined) missing.push(lost);
+    const stillMs = (world.nowNs() - this.#progressNs) / 1e6;
+    if (stillMs >= patienceMsOf(this.#withinMs, violations ?? [])) return true;
+    const waitedMs = Math.round(this.waitedMs);
+    if (waitedMs < Math.max(MIN_UPPER_MS, UPPER_FACTOR * this.#withinMs)) return false;
+    const gained = lost === undefined ? this.#changes : (missing[0] as number) - lost;
+    const value: Unsettled = { waitedMs, gained, ...(lost !== undefined && { missing: lost }) };
+    recorder.add({ process: 'nemesis', type: 'info', f: 'unsettled', value });
+    return true;
+  }
+}
+
+/**
+ * Calls back when the answers to the workload's trial reads are good enough, or no longer get better. `hasWaited`: a look
+ * between two phases has already waited in vain for a write, so the same wait would only delay the verdict.
+ */
+export function awaitCatchUp(
+  run: RunContext,
+  nodes: readonly number[],
+  hasWaited: boolean,
+  done: () => void,
+): void {
+  const { reads = [], withinMs: limitMs = 0, isUntilAccepted = false } = run.workload.catchUp ?? {};
+  if (reads.length === 0 || limitMs === 0) {
     done();
     return;
   }
-  const startNs = world.nowNs();
-  const msSince = (timeNs: number): number => (world.nowNs() - timeNs) / 1e6;
-  const missing: number[] = [];
-  let [progressNs, changes] = [startNs, -1];
+  const withinMs = hasWaited ? Math.min(limitMs, CERTAIN_MS) : limitMs;
+  const patience = new Patience(run, withinMs);
   let lastContent: string | undefined;
   let violations: readonly CheckResult[] | undefined;
 
   const isOver = (trial: Trial): boolean => {
     const { endings } = trial;
     if (endings.flat().some(({ problem }) => problem !== undefined)) return true;
-    const isAgreed = endings.every(agree);
     const isAnswered = endings.every(areAnswers);
     const content = endings.flatMap((own) => own.map(({ value }) => contentOf(value))).join('\n');
     const isChanged = isAnswered && content !== lastContent;
     if (isChanged) {
-      changes++;
       lastContent = content;
       violations = undefined;
     }
     // A check takes time. It is of no use while replicas may still come to agree.
-    const isDue = isUntilAccepted || isAgreed || msSince(startNs) >= withinMs;
+    const isDue = isUntilAccepted || endings.every(agree) || patience.waitedMs >= withinMs;
     if (isAnswered && isDue) violations ??= violationsWith(run, trial.entries);
-    if (violations?.length === 0) return true;
-    const lost = violations?.find(({ loss }) => loss)?.loss?.lost;
-    const isCounted = lost !== undefined && missing.length > 0;
-    if (isCounted ? lost < Math.min(...missing) : isChanged) progressNs = world.nowNs();
-    if (lost !== undefined) missing.push(lost);
-    if (msSince(progressNs) >= patienceMsOf(run, isAgreed)) return true;
-    const waitedMs = Math.round(msSince(startNs));
-    if (waitedMs < Math.max(MIN_UPPER_MS, UPPER_FACTOR * withinMs)) return false;
-    const gained = lost === undefined ? changes : (missing[0] as number) - lost;
-    const value: Unsettled = { waitedMs, gained, ...(lost !== undefined && { missing: lost }) };
-    recorder.add({ process: 'nemesis', type: 'info', f: 'unsettled', value });
-    return true;
+    return patience.isOver(violations, isChanged);
   };
   const read = (): void =>
     readEverywhere(run, nodes, reads, (trial) =>
-      isOver(trial) ? done() : world.schedule(pauseAfterMs(msSince(startNs)), read),
+      isOver(trial) ? done() : run.world.schedule(pauseAfterMs(patience.waitedMs), read),
     );
   read();
+}
+
+/**
+ * Runs the final operations. Those that may change the data, such as `drain`, cannot be tried beforehand. So they run again, as
+ * part of the history, while writes are missing that may only be late.
+ */
+export function runFinals(
+  run: RunContext,
+  runRound: (done: (isAnswered: boolean) => void) => void,
+  done: () => void,
+): void {
+  const { plan, workload } = run;
+  const isRepeated =
+    workload.catchUp?.reads.length === 0 && workload.final?.(plan.workloadParams).length !== 0;
+  const patience = new Patience(run, workload.catchUp?.withinMs ?? 0);
+  let lastSummary: string | undefined;
+  const round = (): void =>
+    runRound((isAnswered) => {
+      if (!isRepeated || !isAnswered) return done();
+      const late = violationsWith(run, []).filter(mayBeLag);
+      const summary = late.map((result) => result.summary).join();
+      const isChanged = summary !== lastSummary;
+      lastSummary = summary;
+      if (patience.isOver(late, isChanged)) done();
+      else run.world.schedule(Math.max(REPEAT_MS, patience.waitedMs / 2), round);
+    });
+  round();
 }
 
 function agree(endings: readonly Ending[]): boolean {

@@ -12,9 +12,10 @@ import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';
-import type { World, WorldClient } from '../interfaces/world.ts';
+import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
+import type { NoteAssertion } from './assertion-notes.ts';
 import type { Pace } from './load.ts';
 import type { Progress as NodeProgress } from './progress.ts';
 
@@ -28,6 +29,8 @@ export interface RunContext {
   readonly begins?: (id: string) => void;
   /** Gets the completion of each operation that ended as `ok`. */
   readonly succeeded?: (entry: HistoryEntry) => void;
+  /** Gets each assertion that an operation throws, with the node of its client. */
+  readonly assertionFailed?: NoteAssertion | undefined;
   readonly progress?: NodeProgress | undefined;
   /** Adds a fault of the harness or of the workload. */
   readonly problem: (text: string) => void;
@@ -206,10 +209,16 @@ export class ClientRunner {
     progress.hasBegun = true;
     const { plan, world, workload, progress: watch } = this.#run;
     const label = `op/${op.id}`;
+    const client = this.#client;
     return yield* workload.operation(op, {
       client: this.#options.id,
       memory: this.#memory,
       ...(watch && { beginCall: () => watch.beginCall(progress.invoke) }),
+      assertionFailed: (assertion) =>
+        this.#run.assertionFailed?.(client.session().server ?? CLIENTS, {
+          ...assertion,
+          entry: progress.invoke.index,
+        }),
       prng: world.streams?.stream(label) ?? prngStream(plan.seed, label),
     });
   }

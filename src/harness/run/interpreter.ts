@@ -9,10 +9,9 @@
 
 import { nodeWordOf } from '../../base/node-word.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { FINAL_CLIENT_ID } from '../../checker/doors/results.ts';
+import { isAboutWrite } from '../../checker/doors/results.ts';
 import type { Program } from '../../program/program.ts';
 import { HistoryRecorder } from '../history/history.ts';
-import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';
 import { nodesTaking } from '../interfaces/node-kinds.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
@@ -25,14 +24,16 @@ import { errorsIn, mayBeMisconfigured } from '../judge/workload-mistakes.ts';
 import { faultKindsOf } from '../nemesis/faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { Fork } from '../plan/fork.ts';
-import type { Plan, PlanOperation } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { Recording, Unavailability } from '../recording/recording.ts';
 import { awaitServing, bootstrap, type Modes, probeModes } from '../world/shared/ensemble.ts';
-import { noteAssertions } from './assertion-notes.ts';
+import { assertionNotes } from './assertion-notes.ts';
 import { betweenPhases } from './between-phases.ts';
-import { awaitCatchUp } from './catch-up.ts';
+import { awaitCatchUp, runFinals } from './catch-up.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
+import { FinalOperations } from './final-operations.ts';
 import { followSteps } from './follow-steps.ts';
+import { readInitialState } from './initial-state.ts';
 import { watchLeaders } from './leader-watch.ts';
 import { paceOf } from './load.ts';
 import { visitOldLeaders } from './old-leader.ts';
@@ -56,8 +57,7 @@ export interface RunStatus {
 
 const SETUP_ATTEMPTS = 5;
 const SETUP_RETRY_MS = 1000;
-const FINAL_ATTEMPTS = 8;
-const FINAL_RETRY_MS = 500;
+const PENDING_POLL_MS = 500;
 /** After so long without a success, the status of a run has its errors. */
 const FAILING_MS = 3000;
 const LAG_POLL_MS = 250;
@@ -126,6 +126,9 @@ class Interpreter {
   readonly #unavailable: Unavailability[] = [];
   readonly #problems: string[] = [];
   readonly #runners: ClientRunner[] = [];
+  /** The kinds of operations that have succeeded, also as reads outside the history. */
+  readonly #succeeded = new Set<string>();
+  #hasWaitedForWrite = false;
   #maxLagMs = 0;
   #finalLagMs = 0;
   #waitingFor: string | undefined;
@@ -159,6 +162,7 @@ class Interpreter {
       system,
       progress,
     );
+    const noteAssertion = assertionNotes(this.#recorder, (text) => this.#nemesis.decide(text));
     this.#run = {
       plan,
       world,
@@ -166,12 +170,17 @@ class Interpreter {
       recorder: this.#recorder,
       journal: this.#journal,
       begins: (id) => this.#nemesis.operationBegins(id),
-      succeeded: (entry) => this.#nemesis.operationSucceeded(entry),
+      succeeded: (entry) => {
+        this.#succeeded.add(entry.f);
+        this.#nemesis.operationSucceeded(entry);
+      },
+      assertionFailed: (node, assertion) => {
+        if (!this.#isFinished) noteAssertion(node, assertion);
+      },
       progress,
       problem: (text) => this.#problem(text),
     };
-    if (world.output !== undefined)
-      noteAssertions(world.output, this.#recorder, (text) => this.#nemesis.decide(text));
+    if (world.output !== undefined) world.output.onAssertion = noteAssertion;
     world.onProblem?.((text) => this.#problem(text));
     world.disks?.onEvent((event) => this.#noteDisk(event));
     const readDurable = world.durableFiles && system.readsDurableStates?.();
@@ -415,7 +424,7 @@ class Interpreter {
       timeout.cancel();
       client.drop();
       if (error === undefined) {
-        this.#work();
+        readInitialState(this.#run, this.#clientNodes, () => this.#work());
       } else if (attempt < attempts.length && mayRetry && this.#problems.length === 0) {
         world.schedule(SETUP_RETRY_MS, () => this.#setup(attempt + 1, modes));
       } else {
@@ -440,6 +449,7 @@ class Interpreter {
     this.#nemesis.start((next) =>
       look((finding) => {
         if (finding !== undefined) this.#nemesis.decide(tell(finding).headline);
+        this.#hasWaitedForWrite ||= finding !== undefined && isAboutWrite(finding);
         next();
       }),
     );
@@ -572,7 +582,7 @@ class Interpreter {
     };
     const finish = (): void => {
       // A call may be open when the clients have no operations left.
-      if (isPending()) return void this.#world.schedule(FINAL_RETRY_MS, finish);
+      if (isPending()) return void this.#world.schedule(PENDING_POLL_MS, finish);
       resume?.();
       progress?.stop();
       this.#phase('final');
@@ -639,10 +649,10 @@ class Interpreter {
   #catchUp(survivors = this.#world.disks?.survivorsOfErrors() ?? []): void {
     const settles = this.#workload.catchUp?.isUntilAccepted === true;
     this.#waitingFor = settles ? 'the system to settle' : 'the replicas to agree';
-    awaitCatchUp(this.#run, this.#clientNodes, () => {
+    awaitCatchUp(this.#run, this.#clientNodes, this.#hasWaitedForWrite, () => {
       this.#waitingFor = undefined;
       const [node, ...others] = survivors;
-      if (node === undefined) this.#readFrom(0);
+      if (node === undefined) this.#runFinals();
       else this.#restartSurvivor(node, () => this.#catchUp(others));
     });
   }
@@ -666,73 +676,21 @@ class Interpreter {
     inject('kill', () => inject('start', () => this.#awaitServing('final', next)));
   }
 
-  #readFrom(index: number): void {
-    const sid = this.#clientNodes[index];
-    if (sid === undefined) {
-      const quietMs = QUIET_TICKS * this.#plan.cluster.tickTimeMs;
-      this.#world.schedule(quietMs, () => this.#drill());
-      return;
-    }
-    const now = this.#world.nowNs();
-    const runner = new ClientRunner(this.#run, {
-      id: FINAL_CLIENT_ID + sid,
-      servers: [sid],
-      startNs: now,
-      firstProcess: this.#recorder.newProcess(),
-      sessionTimeoutMs: this.#extremeTimeoutMs(sid),
+  #runFinals(): void {
+    const finals = new FinalOperations({
+      run: this.#run,
+      nodes: this.#clientNodes,
+      succeeded: this.#succeeded,
+      sessionTimeoutMs: (node) => this.#extremeTimeoutMs(node),
+      hasFailed: () => this.#unavailable.length + this.#problems.length > 0,
+      unavailable: (message, time) => this.#unavailable.push({ phase: 'final', message, time }),
     });
-    const ops = this.#workload.final(this.#plan.workloadParams).map((op) => ({
-      ...op,
-      id: `${op.id}@${sid}`,
-    }));
-    this.#readAll(runner, ops, 0, sid, () =>
-      runner.close(CLOSE_TIMEOUT_MS, () => this.#readFrom(index + 1)),
+    const quietMs = QUIET_TICKS * this.#plan.cluster.tickTimeMs;
+    runFinals(
+      this.#run,
+      (done) => finals.runRound(done),
+      () => this.#world.schedule(quietMs, () => this.#drill()),
     );
-  }
-
-  #readAll(
-    runner: ClientRunner,
-    ops: readonly PlanOperation[],
-    index: number,
-    sid: number,
-    next: () => void,
-  ): void {
-    const op = ops[index];
-    if (op === undefined) {
-      next();
-      return;
-    }
-    const mayBeSilent = this.#workload.system.kindOf?.(sid, this.#nodes.length)?.progress === false;
-    // A node may be called here for the first time since its last start. It gets the limit of progress too.
-    const untilNs = this.#world.nowNs() + (this.#plan.knobs.progressMs ?? 0) * 1e6;
-    const mayWait = (ending: Ending): boolean =>
-      this.#world.nowNs() < untilNs &&
-      this.#run.progress?.isBroken === false &&
-      this.#unavailable.length + this.#problems.length === 0 &&
-      !(isRefusal(ending) || mayBeSilent);
-    const attempt = (count: number): void =>
-      runner.runOne(op, (ending) => {
-        if (ending.type === 'ok') {
-          this.#readAll(runner, ops, index + 1, sid, next);
-        } else if (count < FINAL_ATTEMPTS || mayWait(ending)) {
-          this.#world.schedule(FINAL_RETRY_MS, () => attempt(count + 1));
-        } else if (this.#workload.mayRefuseFinal === true && (isRefusal(ending) || mayBeSilent)) {
-          this.#readAll(runner, ops, index + 1, sid, next);
-        } else {
-          // An error thrown by a program does not concern the server. It was recorded as a problem already.
-          if (ending.problem !== undefined) {
-            next();
-            return;
-          }
-          const error = ending.error ?? ending.type;
-          this.#unavailableIn(
-            'final',
-            `the operation ${op.f}${op.key === undefined ? '' : ` ${op.key}`} did not succeed on ${nodeWordOf(this.#plan)} ${sid} after the heal: ${error}`,
-          );
-          next();
-        }
-      });
-    attempt(1);
   }
 
   #drill(): void {

@@ -5,7 +5,10 @@ import {
   type CheckResult,
   checkSafely,
   FINAL_CLIENT_ID,
+  type Finding,
   type HistoryEntry,
+  isDuplicate,
+  violationsIn,
 } from '../../checker/doors/results.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
@@ -13,12 +16,20 @@ import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 
 const CLOSE_TIMEOUT_MS = 3000;
-const TRIAL_CLIENT_ID = 2000;
+export const TRIAL_CLIENT_ID = 2000;
 const RETRY_MS = 500;
 /** Each round may need a check of the whole history. So its pause grows to this share of the wait so far. */
 const PAUSE_SHARE = 0.1;
-/** Nodes that agree may all lag alike. Unless the workload expects that, they get so long to show it. */
-const AGREED_MS = 5000;
+/** A system may show a duplicate for a moment, such as a row that it is moving. */
+export const CERTAIN_MS = 5000;
+/** If one of these checkers rejects the beginning of a history, it rejects the whole. */
+export const OF_PREFIXES: readonly string[] = [
+  'linearizability',
+  'unique-ids',
+  'list-append',
+  'rw-register',
+  'bank',
+];
 
 /** One round of trial reads. */
 export interface Trial {
@@ -30,10 +41,13 @@ export interface Trial {
 export const pauseAfterMs = (waitedMs: number): number =>
   Math.max(RETRY_MS, PAUSE_SHARE * waitedMs);
 
-/** The time without progress after which the answers count as they are. */
-export function patienceMsOf({ workload }: RunContext, isAgreed: boolean): number {
-  const { withinMs = 0, isUntilAccepted = false } = workload.catchUp ?? {};
-  return isAgreed && !isUntilAccepted ? Math.min(withinMs, AGREED_MS) : withinMs;
+/** The time without progress after which these violations count. A missing write may only be late, but a duplicate stays. */
+export function patienceMsOf(withinMs: number, violations: readonly CheckResult[]): number {
+  const findings = violationsIn(violations);
+  const isLasting = (finding: Finding): boolean =>
+    OF_PREFIXES.includes(finding.check.checker) || isDuplicate(finding);
+  const isCertain = findings.length > 0 && findings.every(isLasting);
+  return isCertain ? Math.min(withinMs, CERTAIN_MS) : withinMs;
 }
 
 export function readEverywhere(
@@ -45,7 +59,12 @@ export function readEverywhere(
   // No process of the history has a number as high as its length.
   const unused = run.plan.clients.length + run.recorder.entries.length;
   const recorder = new HistoryRecorder(run.world, unused);
-  const unrecorded: RunContext = { ...run, progress: undefined, recorder };
+  const unrecorded: RunContext = {
+    ...run,
+    progress: undefined,
+    assertionFailed: undefined,
+    recorder,
+  };
   const endings = reads.map(() => new Map<number, Ending>());
   const readAt = (node: number, ended: () => void): void => {
     const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0 };

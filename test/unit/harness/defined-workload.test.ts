@@ -1,6 +1,6 @@
 /** The members of `defineWorkload`, and the start and the end of its runs. */
 import { describe, expect, test, vi } from 'vitest';
-import { checkSetFull, checkStats, compose } from '../../../src/checker/index.ts';
+import { checkSetFull, checkStats, compose, registerModel } from '../../../src/checker/index.ts';
 import { defineSystem, defineWorkload, generatePlan, Refused } from '../../../src/harness/index.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { MockCluster, mockSystem } from '../../support/harness/mock-cluster.ts';
@@ -58,8 +58,8 @@ describe('final reads', () => {
   });
 
   test('wait as long as the workload says', async () => {
-    expect(await verdictOf(lagging(50_000))).toBe('violation');
-    expect(await verdictOf({ ...lagging(50_000), workload: { catchUpMs: 60_000 } })).toBe('pass');
+    expect(await verdictOf(lagging(80_000))).toBe('violation');
+    expect(await verdictOf({ ...lagging(80_000), workload: { catchUpMs: 90_000 } })).toBe('pass');
   });
 
   test('do not wait for replicas that differ only in their order', async () => {
@@ -126,13 +126,20 @@ test.each([
   );
 });
 
-test('an unknown member gets one warning, with the nearest name', async () => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  await run({ system: { compose: 'redis' }, workload: { finals: [] } });
-  expect(write.mock.calls.flat()).toEqual([
-    expect.stringMatching(/system mock .* `compose`.* There are: name, ports/),
-    expect.stringMatching(/workload set .* `finals`.* Did you mean `final`\?/),
-  ]);
+test.each([
+  [{ system: { tickTime: 1 } }, /system mock .* `tickTime`/, /There are: name, ports/],
+  [{ workload: { finals: [] } }, /workload set .* `finals`/, /Did you mean `final`\?/],
+  [{ workload: { final: [], catchUpMs: 1 } }, /`catchUpMs` .* no effect/, /Add final/],
+])('a property that the run would ignore is refused: %j', async (changes, message, advice) => {
+  await expect(run(changes)).rejects.toMatchObject({
+    message: expect.stringMatching(message),
+    advice: expect.stringMatching(advice),
+  });
+});
+
+test('a misspelt option of a checker is refused', () => {
+  expect(() => checkSetFull([], { isLinearisable: true })).toThrow('mean `isLinearizable`?');
+  expect(() => registerModel({ initial: 0 })).toThrow('unknown name `initial`');
 });
 
 test('an interrupted run keeps its history and logs, and is not judged', async () => {

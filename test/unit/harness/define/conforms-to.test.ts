@@ -93,14 +93,10 @@ const turns = (node: number, count: number): string[] =>
   range(count).flatMap(() => [`${node} take`, `${node} free`]);
 
 test('a pass counts the unused lines, the actions and the goals', () => {
-  const { checks, goals } = judged([
-    '2 take',
-    '1 take',
-    '1 hello, world',
-    '1 {}',
-    '1 free',
-    '2 {"ste',
-  ]);
+  const { checks, goals } = judged(
+    ['2 take', '1 take', '1 hello, world', '1 {}', '1 free', '2 {"ste'],
+    { maxDelayMs: Infinity },
+  );
   expect(checks[0]).toMatchObject({
     verdict: 'pass',
     summary: 'The model lock allows the 3 steps of the nodes; never taken: force, melt, fail',
@@ -156,12 +152,26 @@ test('a line may stand for several steps, whose absent parameters are searched',
   });
 });
 
-test('times order the steps only with maxDelayMs', () => {
+test('times order the steps, as far as the harness can know them', () => {
   const lines = ['1 take', '2 take', '1 free', '2 free'];
-  const verdicts = [{}, { maxDelayMs: 1 }, { maxDelayMs: 0 }].map(
+  const verdicts = [{}, { maxDelayMs: 1 }, { maxDelayMs: Infinity }].map(
     (options) => checked(lines, options)?.verdict,
   );
-  expect(verdicts).toEqual(['pass', 'pass', 'violation']);
+  expect(verdicts).toEqual(['violation', 'pass', 'pass']);
+  const longHold = ['1 take', '2 take', ...range(100).map(() => '1 text only'), '1 free', '2 free'];
+  const onRealNodes = (maxLagMs) =>
+    checked(longHold, {}, { isSimulated: false, maxLagMs })?.verdict;
+  expect([0, 30].map(onRealNodes)).toEqual(['violation', 'pass']);
+});
+
+test('a step that a later line reports may have happened earlier', () => {
+  const late = `1 ${JSON.stringify({
+    step: [
+      ['free', { by: 1 }],
+      ['take', { by: 1 }],
+    ],
+  })}`;
+  expect(checked(['1 take', '2 take', '2 free', late])?.verdict).toBe('pass');
 });
 
 test('no line is dropped or shortened, although the output of the report is bounded', () => {
@@ -190,7 +200,7 @@ test('a whole line of wrong JSON is refused, because it may be a step', () => {
 
 test('beyond the budget the verdict is unknown, and names the suspect', () => {
   const lines = [...turns(1, 20), ...turns(2, 20), '2 free'];
-  expect(judged(lines, { budget: 10 }).sentence).toMatch(
+  expect(judged(lines, { budget: 10, maxDelayMs: Infinity }).sentence).toMatch(
     /^Undecided: .*80 of 81 steps. Then server 2 took the step free.*`budget`/,
   );
   expect(judged(lines).verdict).toBe('violation');

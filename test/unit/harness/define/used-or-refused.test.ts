@@ -14,7 +14,9 @@ import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.t
 
 async function run(members, { module, ...ofSystem } = {}) {
   const cluster = new MockCluster();
-  const system = { ...defineSystem({ ...mockSystem, role: cluster.role, ...ofSystem }), module };
+  const ofModule = module && { open: () => ({ invoke() {} }) };
+  const definition = { ...mockSystem, role: cluster.role, ...ofModule, ...ofSystem };
+  const system = { ...defineSystem(definition), module };
   const workload = defineWorkload(system, {
     name: 'own',
     pauseMs: 50,
@@ -74,10 +76,11 @@ describe('an assertion', () => {
     expect(await sentenceOf({ check })).toMatch(sentence);
   });
 
-  test('of node:assert in an operation is named by a pass', async () => {
+  test('of node:assert in an operation is a violation, also if `isRefusal` accepts it', async () => {
     const add = (_, { value }) => assert(value % 9 > 0, 'it is odd');
-    const { result } = await run({ operations: { add } });
-    expect(result.reasons.join()).toMatch(/add: ERR_ASSERTION \(it is odd\).*use `always`/);
+    expect(await sentenceOf({ operations: { add } }, { isRefusal: () => true })).toMatch(
+      /^Assertion broken: the assertion "it is odd" failed in add on node 3 .*\(used-or-refused/,
+    );
   });
 
   test('in a model or in draw is a mistake if it is broken', async () => {

@@ -46,7 +46,7 @@ test('a fault that cannot apply to a service is left out, unless no fault has me
   };
   expect(missedGoals([missed, faultOf('db-kill', [])])).toBe(0);
   expect(missedGoals([missed, faultOf('kill', [1])])).toBe(1);
-  expect(faultNotes({ plan, history: [], faults: [missed, { ...missed }] })).toEqual([
+  expect(faultNotes({ plan, history: [], faults: [missed, { ...missed }] }, workload)).toEqual([
     'db-power-loss is left out: db had written nothing',
   ]);
 });

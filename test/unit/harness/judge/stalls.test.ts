@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { registerModel } from '../../../../src/checker/models/register.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
@@ -32,7 +33,7 @@ function judged({ read = 1, checkers = workload.checkers, ...more } = {}) {
     ['ok', 'write', 1],
     ['invoke', 'read'],
     ['ok', 'read', read],
-  ].map(([type, f, value], index) => ({ index, time: index, process: 0, type, f, value }));
+  ].map(([type, f, value], index) => ({ index, time: index * 1e9, process: 0, type, f, value }));
   const recording = {
     ...{ history, events: new Map([[1, []]]), files: new Map(), faults: [], exits: [] },
     ...{ unavailable: [], problems: [], maxLagMs: 1300, workloadNs: [1, 9], ...more },
@@ -46,6 +47,16 @@ test('checks of the order of events keep their verdict after a stall, with a not
     reasons: ['the harness itself stood still for 1300 ms'],
   });
   expect(judged({ read: 2 }).verdict).toBe('violation');
+});
+
+test('a stall takes away the violation of a check that measures time, and no other', () => {
+  const verdictOf = (check, maxLagMs) => {
+    const own = defineWorkload(system, { name: 'own', draw() {}, operations: {}, check });
+    return judged({ checkers: own.checkers, maxLagMs }).verdict;
+  };
+  const isFast = ([{ invoke, completion }]) => assert(completion.time - invoke.time < 1e8);
+  expect([0, 1300].map((lagMs) => verdictOf(isFast, lagMs))).toEqual(['violation', 'unknown']);
+  expect(verdictOf(([{ f }]) => assert.equal(f, 'read'), 1300)).toBe('violation');
 });
 
 test("a checker without the mark makes the run unknown, and none of ZooKeeper's has it", () => {
