@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { FAULT_GOAL } from '../../src/harness/judge/goals.ts';
+import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
 import { whyNoTool } from '../../src/harness/world/namespace/link-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
@@ -16,6 +17,7 @@ import {
   troubleRows,
 } from '../support/controls/rows.ts';
 import { runRow, simulateRow, writeTestFile } from '../support/controls/run.ts';
+import { commandRows } from '../support/controls/verdict-rows.ts';
 import { sized } from '../support/setup/size.ts';
 
 const isReal = ({ world }) => world !== 'simulation';
@@ -52,6 +54,16 @@ describe.concurrent('a correct system passes', () => {
     const result = await runRow({ ...row, image }, folder);
     const expected = row.mayMiss && hasOnlyMissedFault(result) ? 'not-exercised' : 'pass';
     expect(result.verdict, `${result.sentence} (the run stays in ${folder})`).toBe(expected);
+    rmSync(folder, { recursive: true, force: true });
+  });
+});
+
+describe.concurrent('the defaults of the command line give the right verdict', () => {
+  test.for(commandRows.map((row) => [row.title, row]))('%s', async ([, row], { expect, skip }) => {
+    skip(row.needsDisks === true && whyNoMount() !== undefined, whyNoMount());
+    const folder = mkdtempSync(join(tmpdir(), 'umpire-control-'));
+    const { verdict, sentence } = await runRow(row, folder);
+    expect(`${verdict}: ${sentence}`, `the run stays in ${folder}`).toMatch(row.expected);
     rmSync(folder, { recursive: true, force: true });
   });
 });

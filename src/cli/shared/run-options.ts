@@ -76,7 +76,8 @@ export const runOptions = {
   },
   without: {
     flags: '--without <names>',
-    about: 'for a test file: faults or families that are not drawn, such as kill-all,db-kill',
+    about:
+      'for a test file: faults or families to leave out, also of a script, such as kill-all,db-kill',
   },
   nodes: {
     flags: '--nodes <count>',
@@ -207,12 +208,13 @@ export function parseRunOptions(
     concurrency: DEFAULT_CONCURRENCY,
     ...asked,
     nemesis: nemesis.filter((name) => !leftOut.includes(name)),
+    ...(leftOut.length > 0 && { without: leftOut }),
     ...parseTiming(options, asked.timeLimitMs),
   };
-  if (asked.nemesis !== undefined && request.nemesis.length === 0) {
+  if ((asked.nemesis !== undefined || !isOfFile) && request.nemesis.length === 0) {
     throw new UsageError({
       code: 'no-fault-left',
-      what: `--without ${options.without} leaves out all faults of --nemesis ${options.nemesis}.`,
+      what: `--without ${options.without} leaves out all faults${options.nemesis === undefined ? '' : ` of --nemesis ${options.nemesis}`}.`,
       why: 'The run would pass without a fault.',
       next: 'Change one of them. For a run without faults, use --nemesis none.',
     });

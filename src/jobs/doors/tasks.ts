@@ -14,7 +14,6 @@ export { shrink } from '../tasks/shrink.ts';
 export { Triage } from '../tasks/triage.ts';
 export { makeImageWorld } from '../test-file/image-world.ts';
 export type { TestFileOptions } from '../test-file/run-test-file.ts';
-export { QUICK_LOOK } from '../test-file/run-test-file.ts';
 export {
   fileSource,
   loadSystemFile,

@@ -156,9 +156,8 @@ async function fitFaults(
   }
   const named = namedKinds(request, kinds);
   const takesAll = world === 'simulation' || named.size > 0 || request.isNemesisChosen === true;
-  // A system that says what a power loss may do to its files promises to survive one.
-  const isPromised = ({ manner }: FaultKind): boolean =>
-    hasPhases && manner === 'stops' && workload.system.disk !== undefined;
+  // Only a power loss shows a missing fsync, so the default run has it wherever the host can inject it.
+  const isPromised = ({ manner }: FaultKind): boolean => hasPhases && manner === 'stops';
   const isSurvivable = ({ name: own, needsCallLimit }: FaultKind): boolean =>
     needsCallLimit !== true || workload.progress?.callMs !== undefined || named.has(own);
   const wanted = known
@@ -171,9 +170,22 @@ async function fitFaults(
     ...(keepsPorts && request.file && { keepsClientPorts: 1 }),
   };
   const cluster = { ...faultless.cluster, ...settings };
-  const gaps = await findGaps({ ...faultless, cluster }, world, wanted, named, context);
+  const required = hasPhases ? partitionsToRequire(workload.system, nodes, wanted) : named;
+  const gaps = await findGaps({ ...faultless, cluster }, world, wanted, required, context);
   const nemesis = wanted.map((kind) => kind.name).filter((one) => !gaps.has(one));
   return { kinds, gaps, draw: () => engine.generatePlan({ ...options, settings, nemesis }) };
+}
+
+/** Nodes that elect a leader among themselves must not pass a default run that could not separate them. */
+function partitionsToRequire(
+  { failover, uses, module, ports }: System,
+  nodes: number,
+  wanted: readonly FaultKind[],
+): ReadonlyMap<string, readonly FaultKind[]> {
+  const mayTalk = module === undefined || Object.keys(ports).length > 0;
+  const isReplicated = nodes > 1 && mayTalk && failover?.hasRoles === true && uses === undefined;
+  const partitions = wanted.filter(({ family }) => family === 'partition');
+  return new Map(isReplicated && partitions.length > 0 ? [['partition', partitions]] : []);
 }
 
 /** Rejects with a HarnessError if this host cannot inject a fault of the plan. Nothing is started. */
@@ -261,7 +273,7 @@ async function findGaps(
     throw new HarnessError(
       'fault-not-injectable',
       `${titleOf(name, faultKindsOf(system))} cannot be injected in ${world === 'simulation' ? 'the simulation' : describeWorld(world)} here.`,
-      `Leave it out${instead}. See: ${commandLine('doctor')}`,
+      `Leave it out${plan.file === undefined ? '' : ` with --without ${name}`}${instead}. See: ${commandLine('doctor')}`,
       [...new Set(members.map((kind) => gaps.get(kind.name)))].join('; '),
     );
   }

@@ -27,7 +27,7 @@ export interface TestFileOptions {
   readonly without?: string | readonly string[];
   readonly nodes?: number;
   readonly concurrency?: number;
-  /** Default: `'10s'`, a quick look. `'90s'` has time for all phases. */
+  /** Default: that of `umpire test`, which is `'90s'` and has time for all phases. `'10s'` is a quick look. */
   readonly timeLimit?: string;
   readonly seed?: string;
   readonly runs?: number;
@@ -50,7 +50,7 @@ export interface TestFileOptions {
   readonly resume?: string;
   /** The folder for results. Default: `store`. */
   readonly out?: string;
-  /** Further environment variables for the test file and its nodes. */
+  /** Further environment variables for the test file. Nodes get only those that their system passes on. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Ends the run and its nodes, as Ctrl-C does. */
   readonly signal?: AbortSignal;
@@ -70,9 +70,6 @@ interface Summary extends Omit<TestFileResult, 'report'> {
   readonly reasons: readonly string[];
   readonly paths: { readonly report?: string; readonly result: string };
 }
-
-/** With this variable, the default time limit of `umpire test` is 10 s. */
-export const QUICK_LOOK = 'UMPIRE_QUICK_LOOK';
 
 const REASONS_MAX = 3;
 const OUTPUT_MAX = 4_000_000;
@@ -111,7 +108,6 @@ export async function runTestFile(
         ...process.env,
         GITHUB_ACTIONS: undefined,
         GITHUB_STEP_SUMMARY: undefined,
-        [QUICK_LOOK]: '1',
         ...environment,
       },
     },

@@ -11,6 +11,7 @@ import {
   WITHOUT_ROW,
 } from '../../support/controls/rows.ts';
 import { simulateRow } from '../../support/controls/run.ts';
+import { verdictRows } from '../../support/controls/verdict-rows.ts';
 import { sized } from '../../support/setup/size.ts';
 
 const titled = (rows) => rows.map((row) => [row.title, row]);
@@ -30,6 +31,13 @@ describe('a correct system passes', () => {
   test.for(titled(rows))('%s', async ([, row]) => {
     const { verdict, sentence } = await simulateRow(row);
     expect(verdict, sentence).toBe('pass');
+  });
+});
+
+describe('the defaults give the right verdict', () => {
+  test.for(titled(verdictRows))('%s', async ([, row]) => {
+    const { verdict, sentence } = await simulateRow(row);
+    expect(`${verdict}: ${sentence}`).toMatch(row.expected);
   });
 });
 

@@ -11,11 +11,10 @@ import { runDecided } from '../cli/command-line.ts';
 import { scratchFolder } from '../cli/releases.ts';
 import { simulatedWorkload } from '../programs/test-files.ts';
 
-const CONTROL = JSON.stringify(join(import.meta.dirname, 'control.mjs'));
-
 export function writeTestFile(folder, row) {
   const file = join(folder, 'umpire.mjs');
-  const text = `import { control } from ${CONTROL};\nexport const workload = control(${JSON.stringify(row)});`;
+  const source = join(import.meta.dirname, row.test === undefined ? 'control.mjs' : 'cases.mjs');
+  const text = `import { control } from ${JSON.stringify(source)};\nexport const workload = control(${JSON.stringify(row)});`;
   writeFileSync(file, text);
   return file;
 }
@@ -23,13 +22,13 @@ export function writeTestFile(folder, row) {
 export async function simulateRow(row) {
   const file = writeTestFile(scratchFolder(), row);
   const workload = await simulatedWorkload(file);
-  const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3 } = row;
+  const { timeLimitMs = 90_000, hasNoFaults = false, concurrency = 3, nodes = 3 } = row;
   const isOfSystem = (kind) =>
     !/^client|slow-disk|blackhole/.test(kind) &&
     (workload.system.clock || !kind.startsWith('clock'));
   const usual = parseRunOptions({}, faultKindsOf(workload.system), true).nemesis.filter(isOfSystem);
   const plan = generatePlan({
-    ...{ workload, file, seed: '1', world: 'simulation', nodes: 3, concurrency, timeLimitMs },
+    ...{ workload, file, seed: '1', world: 'simulation', nodes, concurrency, timeLimitMs },
     ...{ nemesis: hasNoFaults ? [] : usual, hasPhases: !hasNoFaults },
   });
   const settings = { now: Date.now, commit: null };
@@ -39,7 +38,7 @@ export async function simulateRow(row) {
 /** `folder` gets the test file and the store. */
 export async function runRow(row, folder) {
   const argv = ['test', writeTestFile(folder, row), '--world', row.world, '--seed', '1'];
-  argv.push('--concurrency', '3', '--time-limit', `${row.timeLimitMs}ms`);
+  argv.push('--concurrency', '3', '--time-limit', `${row.timeLimitMs}ms`, ...(row.argv ?? []));
   const { output } = await runDecided(folder, [
     ...argv,
     ...(row.hasNoFaults ? ['--nemesis', 'none'] : []),

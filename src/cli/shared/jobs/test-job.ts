@@ -10,7 +10,6 @@ import {
   type Job,
   loadSystemFile,
   neededWorld,
-  QUICK_LOOK,
   requireFit,
   type SystemFile,
   systemsOf,
@@ -64,13 +63,12 @@ export type TestOptions = Pick<RunOptions, (typeof forAnySystem)[number]> & Conn
 /** `path`: the file. Without it, a running cluster is one of ZooKeeper. */
 export async function testJob(
   path: string | undefined,
-  asked: TestOptions,
+  given: TestOptions,
   shell: Shell,
 ): Promise<Job> {
-  const isZooKeeper = path === undefined && asked.connect !== undefined;
+  const isZooKeeper = path === undefined && given.connect !== undefined;
   const file = isZooKeeper ? undefined : await loadSystemFile(path ?? DEFAULT_SYSTEM_FILE);
-  for (const line of file === undefined ? [] : strayExports(file)) shell.progress.line(line);
-  const given = withQuickLook(asked, file);
+  if (file !== undefined) refuseStrayExports(file);
   const named = Object.entries(given).filter(([name]) => Object.hasOwn(testOptions, name));
   const options: TestOptions = { ...(file && optionsOf(file)), ...Object.fromEntries(named) };
   const testbed = file === undefined ? (await systems.running()).runningTestbed() : testbedOf(file);
@@ -103,13 +101,6 @@ export async function testJob(
       return seedArguments(run, ...fileWord, ...optionWords(own, testOptions));
     },
   };
-}
-
-/** `runTestFile` keeps a short default, because its callers have timeouts of their own. */
-function withQuickLook(asked: TestOptions, file: SystemFile | undefined): TestOptions {
-  const { timeLimit, faultLength, nemesisInterval } = { ...file?.options, ...asked };
-  const isTimed = (timeLimit ?? faultLength ?? nemesisInterval) !== undefined;
-  return isTimed || process.env[QUICK_LOOK] === undefined ? asked : { ...asked, timeLimit: '10s' };
 }
 
 function askedWorld(
@@ -146,8 +137,10 @@ function requestOf(
 ): RunRequest {
   const { world: _, workload, shard, ...others } = options;
   const tested = [...(file?.workloads.values() ?? [])].map(({ system }) => system);
+  const parsed = parseRunOptions(others, faultKindsOf(...tested), file !== undefined);
   const request = {
-    ...parseRunOptions(others, faultKindsOf(...tested), file !== undefined),
+    ...parsed,
+    isFaultRequired: parsed.namedFaults?.includes('none') !== true,
     workloads: workload === undefined ? names : parseNames(workload, '--workload', names),
     areWorkloadsRequired: file !== undefined || workload !== undefined,
     ...(file === undefined ? {} : { file: file.path }),
@@ -170,22 +163,24 @@ function requestOf(
   return { ...request, nemesis, nodes: nodes.length, running };
 }
 
-/** Warnings for exports that look like options, and for unlisted faults. They are not refused, because another file may import them. */
-function strayExports({ path, options, others, workloads }: SystemFile): string[] {
+/** Throws for an export that looks like an option, and for a fault that no system lists. The run would ignore both. */
+function refuseStrayExports({ path, options, others, workloads }: SystemFile): void {
   const listed = [...workloads.values()].flatMap(({ system }) => [...faultKindsOf(system).keys()]);
   const isStray = (name: string): boolean =>
     name !== 'workload' && Object.hasOwn(testOptions, name) && !Object.hasOwn(options, name);
-  return Object.entries(others).flatMap(([name, value]) => {
+  for (const [name, value] of Object.entries(others)) {
     const members = typeof value === 'object' ? Object.keys(value ?? {}) : [];
     const isOption = isStray(name) && typeof value !== 'function';
-    const warning = `Warning: ${path} exports \`${name}\`, which is ignored.`;
+    const refuse = (next: string): never => {
+      const what = `${path} exports \`${name}\`, which the run would ignore.`;
+      throw new UsageError({ code: 'unused-export', what, next });
+    };
     const fault = value as Partial<FaultKind> | undefined;
     if (fault?.family === 'own' && !listed.includes(`${fault.name}`))
-      return `${warning} Add the fault to \`faults\` of the system.`;
-    return isOption || (members.length > 0 && members.every(isStray))
-      ? `${warning} Options belong in \`export const options = { … }\`.`
-      : [];
-  });
+      refuse('Add the fault to `faults` of the system, or do not export it.');
+    if (isOption || (members.length > 0 && members.every(isStray)))
+      refuse('Put options into `export const options = { … }`, or do not export this name.');
+  }
 }
 
 /** The file's own options, which those of the command line replace. */

@@ -1,0 +1,142 @@
+/**
+ * The third table of controls: cases in which a default setting decides the verdict. Most come in pairs of a correct and a
+ * broken system. A row has:
+ *
+ *   test       a name in cases.mjs
+ *   app        the settings of app.mjs
+ *   expected   the pattern of the verdict and its sentence
+ *   argv       further options of `umpire test`, if the row needs the command line
+ */
+const PASS = /^pass/;
+const LOST = /^violation: Acknowledged write lost/;
+const ASSERTION = /^violation: Assertion broken: the assertion "the balance is negative" failed/;
+const NO_FAULT = /^not-exercised: .*No fault affected/;
+const seeded = [-1, -2, 4, 7];
+/** Some of these faults hit a node while it holds its lease. */
+const stops = (fault) =>
+  Array.from({ length: 12 }, (_, turn) => ({
+    fault,
+    target: 1,
+    afterMs: 700 + 110 * turn,
+    forMs: 2500,
+  }));
+const killsAll = [{ fault: 'kill-all', forMs: 100 }];
+
+const rows = [
+  ...['in an operation', 'in the module', 'after the timeout'].map((where) => ({
+    title: `a failed assertion ${where}`,
+    test: `assertion ${where}`,
+    timeLimitMs: 10_000,
+    expected: ASSERTION,
+  })),
+  { title: 'no lock', test: 'no lock', nodes: 3, expected: /^violation: Differs from the model/ },
+  ...['pause', 'kill'].map((fault) => ({
+    title: `a lease whose holder gets a ${fault}`,
+    test: 'leases',
+    nodes: 3,
+    script: stops(fault),
+    expected: PASS,
+  })),
+  {
+    title: '99 % of the calls are refused',
+    test: 'mostly refused',
+    timeLimitMs: 20_000,
+    expected: /^not-exercised: .*5 % of the operations succeeded/,
+  },
+  {
+    title: '99 % of the calls are refused by design',
+    test: 'mostly refused',
+    members: { minSuccessPercent: 0.5 },
+    timeLimitMs: 20_000,
+    expected: PASS,
+  },
+  { title: 'the second call is refused', test: 'two calls', expected: PASS },
+  { title: 'two calls, and a loss', test: 'two calls', app: { isLossy: true }, expected: LOST },
+  ...['set', 'queue'].flatMap((test) => [
+    { title: `${test}: a retry after 45 s`, test, app: { lateMs: 45_000 }, expected: PASS },
+    { title: `${test}: a job is lost`, test, app: { isLossy: true }, expected: LOST },
+  ]),
+  {
+    title: 'a retry after 45 s, and no final read',
+    test: 'set without a final read',
+    app: { lateMs: 45_000 },
+    expected: /^unknown: .*may only be late/,
+  },
+  ...['set', 'linearizable set', 'register'].flatMap((test) => [
+    { title: `${test}: data from before the run`, test, app: { seeded }, expected: PASS },
+    {
+      title: `${test}: data from before the run, and a lost write`,
+      test,
+      app: { seeded, isLossy: true },
+      expected: /^violation/,
+    },
+  ]),
+  {
+    title: 'data from before the run, and a row from nowhere',
+    test: 'set',
+    app: { seeded, hasPhantom: true },
+    expected: /^violation: .*-99, which was not added/,
+  },
+  {
+    title: 'data from before the run is lost',
+    test: 'set',
+    app: { seeded, losesSeeded: true },
+    expected: LOST,
+  },
+  {
+    title: 'a final read that never worked',
+    test: 'misspelt final read',
+    expected: /^harness-error: .*read has never succeeded.*no column rowz/,
+  },
+];
+
+export const verdictRows = rows.map((row) => ({
+  ...{ nodes: 1, timeLimitMs: 2000, hasNoFaults: row.script === undefined },
+  ...row,
+}));
+
+export const commandRows = [
+  {
+    title: '--without leaves only faults that find no traffic',
+    argv: ['--without', 'process,power,clock,shutdown'],
+    expected: NO_FAULT,
+  },
+  {
+    title: '--without leaves a script empty',
+    script: killsAll,
+    argv: ['--without', 'kill-all'],
+    expected: NO_FAULT,
+  },
+  {
+    title: '--without takes a step out of a script',
+    test: 'register',
+    script: [{ fault: 'pause', during: killsAll }],
+    argv: ['--without', 'kill-all'],
+    expected: /^pass: .* 1 fault verified/,
+  },
+  {
+    title: 'real nodes without a lock',
+    test: 'no lock',
+    world: 'process',
+    hasNoFaults: true,
+    argv: ['--nodes', '3'],
+    timeLimitMs: 6000,
+    expected: /^violation: Differs from the model/,
+  },
+  ...[true, false].map((skipsFsync) => ({
+    title: `real nodes ${skipsFsync ? 'without' : 'with'} fsync`,
+    world: 'process',
+    app: { skipsFsync },
+    members: { catchUpMs: 1000 },
+    argv: ['--without', 'kill,kill-all,pause,sigterm'],
+    timeLimitMs: 8000,
+    needsDisks: true,
+    expected: skipsFsync ? LOST : /^pass/,
+  })),
+].map((row) => ({
+  test: 'set',
+  world: 'simulation',
+  timeLimitMs: 3000,
+  ...row,
+  argv: ['--nodes', '1', ...row.argv],
+}));
