@@ -50,7 +50,7 @@ export interface TestFileOptions {
   readonly resume?: string;
   /** The folder for results. Default: `store`. */
   readonly out?: string;
-  /** Further environment variables for the test file. Nodes get only those that their system passes on. */
+  /** Further environment variables for the test file and its nodes. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Ends the run and its nodes, as Ctrl-C does. */
   readonly signal?: AbortSignal;
