@@ -4,12 +4,16 @@ import {
   bringTo,
   processState,
   processTree,
-  psChildren,
-  psLetters,
+  psRows,
 } from '../../src/harness/world/real/process-state.ts';
 
 let child: ChildProcess | undefined;
 afterEach(() => child?.kill('SIGKILL'));
+
+const psLetters = (pid) =>
+  psRows()
+    .filter((row) => row.pid === pid)
+    .map(({ letter }) => letter);
 
 test('a stopped process is seen as paused, and its end as dead', async () => {
   child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1)'], { stdio: 'ignore' });
@@ -38,7 +42,12 @@ test('a signal reaches a process and its descendants', async () => {
   const members = () => processTree(pid);
   while (members().length < 3) await new Promise((wake) => setTimeout(wake, 10));
   const all = members();
-  expect(psChildren()(pid).toSorted()).toEqual(all.slice(1).toSorted());
+  expect(
+    psRows()
+      .filter(({ parent }) => parent === pid)
+      .map((row) => row.pid)
+      .toSorted(),
+  ).toEqual(all.slice(1).toSorted());
   expect(await bringTo('paused', members)).toBe(true);
   expect(all.map((each) => processState(each))).toEqual(['paused', 'paused', 'paused']);
   expect(await bringTo('dead', members)).toBe(true);

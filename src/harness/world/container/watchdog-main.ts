@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { addressOf, type EngineAddress } from './engine-address.ts';
 
 const [engine = '', label = ''] = process.argv.slice(2);
+const [labelName = '', run] = label.split('=');
 const address = addressOf(engine) as EngineAddress;
 const folders: string[] = [];
 const ROUNDS = 20;
@@ -43,8 +44,10 @@ async function clean(): Promise<boolean> {
   let count = 0;
   for (const [kind, path] of Object.entries(LISTS)) {
     const answer = JSON.parse(await call('GET', `/${kind}${path}filters=${filters}`));
-    const found: { Id?: string; Name: string }[] =
+    const listed: { Id?: string; Name: string; Labels?: Record<string, string> | null }[] =
       (kind === 'volumes' ? answer.Volumes : answer) ?? [];
+    // An engine or a proxy that ignores the filter must not cause the removal of everything.
+    const found = listed.filter(({ Labels }) => Labels?.[labelName] === run);
     await Promise.all(
       found.map(({ Name, Id = Name }) => call('DELETE', `/${kind}/${Id}?force=true&v=true`)),
     );

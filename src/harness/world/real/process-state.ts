@@ -15,10 +15,20 @@ const ROUNDS_PER_TRY = 20;
 const signals = { running: 'SIGCONT', paused: 'SIGSTOP', dead: 'SIGKILL' } as const;
 
 export function processState(...pids: readonly number[]): RunState {
-  const lettersOf = existsSync('/proc/self/stat') ? threadLetters : psLetters;
-  const living = pids.flatMap((pid) => lettersOf(pid)).filter((letter) => !/[ZX]/i.test(letter));
+  return stateOf(pids.flatMap(letterReader()));
+}
+
+function stateOf(letters: readonly string[]): RunState {
+  const living = letters.filter((letter) => !/[ZX]/i.test(letter));
   if (living.length === 0) return 'dead';
   return living.every((letter) => /T/i.test(letter)) ? 'paused' : 'running';
+}
+
+/** Without /proc, the function answers from one call of `ps`. */
+function letterReader(): (pid: number) => string[] {
+  if (existsSync('/proc/self/stat')) return threadLetters;
+  const rows = psRows();
+  return (pid) => rows.filter((row) => row.pid === pid).map(({ letter }) => letter);
 }
 
 /**
@@ -37,8 +47,9 @@ export async function bringTo(
   const known = new Set(list());
   if (group !== undefined) signal(-group, signals[state]);
   for (let round = 1; ; round++) {
-    const living = [...known].filter((pid) => processState(pid) !== 'dead');
-    const others = living.filter((pid) => processState(pid) !== state);
+    const lettersOf = letterReader();
+    const living = [...known].filter((pid) => stateOf(lettersOf(pid)) !== 'dead');
+    const others = living.filter((pid) => stateOf(lettersOf(pid)) !== state);
     if (others.length === 0) return state === 'dead' || living.length > 0;
     if (performance.now() > giveUpMs) return false;
     // A child that stands still between vfork and exec keeps its parent from stopping. Let both go on for a moment.
@@ -99,7 +110,9 @@ function orNone<T>(list: () => T[]): T[] {
 /** A process and all that descend from it, also those that have left its process group. */
 export function processTree(root: number): number[] {
   const hasLists = existsSync(`/proc/${process.pid}/task/${process.pid}/children`);
-  const childrenOf = hasLists ? listedChildren : psChildren();
+  const rows = hasLists ? undefined : psRows();
+  const childrenOf = (parent: number): number[] =>
+    rows?.filter((row) => row.parent === parent).map(({ pid }) => pid) ?? listedChildren(parent);
   const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
   return treeOf(root);
 }
@@ -107,14 +120,6 @@ export function processTree(root: number): number[] {
 function listedChildren(pid: number): number[] {
   const lists = threadsOf(pid).map((thread) => readFile(`${thread}/children`) ?? '');
   return (lists.join(' ').match(/\d+/g) ?? []).map(Number);
-}
-
-/** For macOS, and for kernels whose /proc does not list children. */
-export function psChildren(): (pid: number) => number[] {
-  const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'latin1' });
-  const rows = [...(stdout ?? '').matchAll(/(\d+) +(\d+)/g)];
-  return (pid) =>
-    rows.flatMap(([, child, parent]) => (Number(parent) === pid ? Number(child) : []));
 }
 
 /** The state letter of each thread, from Linux's /proc. */
@@ -145,9 +150,21 @@ function readFile(file: string): string | undefined {
   }
 }
 
-/** One letter for the whole process. Platforms without /proc, such as macOS, stop all threads at once. */
-export function psLetters(pid: number): string[] {
-  const { stdout } = spawnSync('ps', ['-o', 'state=', '-p', `${pid}`], { encoding: 'latin1' });
-  const letter = (stdout ?? '').trim().charAt(0);
-  return letter === '' ? [] : [letter];
+/** All processes, for platforms without /proc or its lists of children. macOS stops all threads at once, so one letter is enough. */
+export function psRows(): {
+  readonly pid: number;
+  readonly parent: number;
+  readonly letter: string;
+}[] {
+  const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'state='], {
+    encoding: 'latin1',
+  });
+  return Array.from(
+    (stdout ?? '').matchAll(/(\d+) +(\d+) +(\S)/g),
+    ([, pid, parent, letter = '']) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      letter,
+    }),
+  );
 }
