@@ -230,7 +230,7 @@ test('a service that a node dials gets the faults of `uses`, and one that none d
         `const script = ${JSON.stringify(script)};\n const system`,
       ),
     'compose.yaml': `services:
-  db: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000, restart: always }
+  db: { image: ${image}, volumes: ['.:/app:ro', /data], command: node /app/echo.mjs 0.0.0.0 9000, restart: always }
   idle: { ${common}, command: node /app/echo.mjs 0.0.0.0 9000 }
   n1: { ${common}, command: node /app/echo-client.mjs 0.0.0.0 8000 db 9000, expose: [8000], environment: [BUG=times-out] }`,
   });

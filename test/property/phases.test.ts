@@ -14,8 +14,8 @@ const using = (uses) => defineSystem({ name: 'a', ports: { http: 1 }, program: o
 const composed = withComposeFaults(defineSystem({ compose: 'c', nodes: ['n'], open }), {
   services: {
     n: {},
-    cache: {},
-    client: {},
+    cache: { volumes: ['/cache.conf:/cache.conf:ro'] },
+    client: { volumes: ['kept:/data'] },
     seed: {},
     app: { depends_on: { seed: { condition: 'service_completed_successfully' } } },
   },
@@ -122,4 +122,10 @@ test('a quick look has the faults of a run without phases, apart from those that
 test('the other services of a Compose file have faults under their keys, apart from jobs', () => {
   const kills = composed.faults.map(({ name }) => name).filter((name) => name.endsWith('kill'));
   expect(kills).toEqual(['cache-kill', 'service-client-kill', 'app-kill']);
+});
+
+test('a service of a Compose file is killed by default only if it has a volume', () => {
+  const { nemesis } = parseRunOptions({}, faultKindsOf(composed), true);
+  expect(nemesis).toEqual(expect.arrayContaining(['service-client-kill', 'cache-pause']));
+  expect(nemesis.filter((name) => /^cache-(kill|sigterm)/.test(name))).toEqual([]);
 });

@@ -3,15 +3,28 @@ import type { FaultKind } from '../interfaces/fault-kind.ts';
 import type { System } from '../interfaces/system.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { SERVICE_FAULTS, type ServiceFault, serviceFault } from '../nemesis/service-faults.ts';
-import { type ComposeFile, isJob, replicasOf } from '../world/container/compose/compose-file.ts';
+import {
+  type ComposeFile,
+  type ComposeService,
+  isJob,
+  replicasOf,
+} from '../world/container/compose/compose-file.ts';
+import { mountOf } from '../world/container/compose/host-paths.ts';
 import { gapOf } from '../world/shared/released-world.ts';
 
 /** The volumes are on no disk of the harness, so there is no power loss. */
 const FAULTS = SERVICE_FAULTS.filter((fault) => fault !== 'power-loss');
 
-function kindOf(key: string, fault: ServiceFault): FaultKind {
+/** A service without a volume, such as a cache, does not promise to keep its data over a restart. */
+const keepsData = ({ volumes = [], volumes_from = [] }: ComposeService): boolean =>
+  volumes_from.length > 0 ||
+  volumes.map(mountOf).some(({ type, read_only }) => type !== 'tmpfs' && read_only !== true);
+
+function kindOf(key: string, service: ComposeService, fault: ServiceFault): FaultKind {
+  const mayForget = (fault === 'kill' || fault === 'sigterm') && !keepsData(service);
   return {
     ...serviceFault(key, fault),
+    ...(mayForget && { isSpecial: true }),
     ...(isBuiltInName(key) && { name: `service-${key}-${fault}` }),
     // The filter of a node carries out one fault at a time, and also shows whether the node uses the service.
     uses: 'addresses',
@@ -27,7 +40,7 @@ export function withComposeFaults(system: System, file: ComposeFile): System {
     .filter(
       ([key, one]) => !compose?.nodes.includes(key) && !isJob(file, key) && replicasOf(one) > 0,
     )
-    .flatMap(([key]) => FAULTS.map((fault) => kindOf(key, fault)));
+    .flatMap(([key, one]) => FAULTS.map((fault) => kindOf(key, one, fault)));
   const isFree = ({ name }: FaultKind): boolean => own.every((kind) => kind.name !== name);
   return { ...system, faults: [...own, ...kinds.filter(isFree)] };
 }
