@@ -79,6 +79,7 @@ export type { UsedService } from '../interfaces/used-service.ts';
 export type {
   Resume,
   RunningService,
+  ServiceEnd,
   ServiceRun,
   ServiceSite,
   SimulatedService,

@@ -12,11 +12,11 @@ import type { NodeProgram } from './node-program.ts';
 import type { ServiceProgram, SteppedProgram } from './service-program.ts';
 
 /**
- * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. A `note` is no end, but
- * something about the service that explains the verdict.
+ * A service has ended by itself. While it is `restarting` by a policy of its own, it does not serve. Two states are no ends: an
+ * `obstacle` may explain why nodes are stuck, and a `premise` is something on which a pass rests.
  */
 export interface ServiceEnd {
-  readonly state: 'failed' | 'restarting' | 'restarted' | 'note';
+  readonly state: 'failed' | 'restarting' | 'restarted' | 'obstacle' | 'premise';
   readonly text: string;
 }
 
@@ -26,8 +26,7 @@ export interface RunningService<Access = unknown> {
   /** Why the service has failed by itself. The run then proves nothing. */
   failure(): string | undefined;
   restarts?(): ServiceEnd | undefined;
-  /** Each continues the words "the service NAME". */
-  notes?(): readonly string[];
+  notes?(): readonly ServiceEnd[];
   /** A real node loses its power, so it will not close its connections. */
   abandon?(node: number): void;
   /** Called before the nodes are killed at the end of the run. Later ends of the service do not count. */
@@ -200,8 +199,7 @@ export class UsedServices {
       const failure = service.failure();
       if (failure !== undefined)
         return [{ state: 'failed', text: `the service ${name} failed: ${failure}` }];
-      const notes = (service.notes?.() ?? []).map((text): ServiceEnd => ({ state: 'note', text }));
-      const ends = [service.restarts?.() ?? [], notes].flat();
+      const ends = [service.restarts?.() ?? [], service.notes?.() ?? []].flat();
       return ends.map((end) => ({ ...end, text: `the service ${name} ${end.text}` }));
     });
   }

@@ -237,7 +237,9 @@ function judgeRun(
     reasons: all.toSpliced(
       verdict === 'violation' ? 3 : 1,
       0,
-      ...serviceEnds.map(({ text }) => text),
+      ...serviceEnds
+        .filter(({ state }) => state !== 'premise' || verdict === 'pass')
+        .map(({ text }) => text),
     ),
     checks,
     ...(Object.keys(notJudged).length === 0 ? {} : { notJudged }),

@@ -41,12 +41,12 @@ function cacheOf(run: string): string {
 /** Moves a held folder of all services to its place. The run gets a script that leads there. */
 export function storeServiceData(held: string, run: string): void {
   if (!existsSync(held)) return;
+  mkdirSync(join(run, SERVICES), { recursive: true });
   const target = isAskedFor() ? join(run, SERVICES) : cacheOf(run);
   mkdirSync(dirname(target), { recursive: true, mode: 0o700 });
   moveFiles(held, target);
   rmSync(held, { recursive: true, force: true });
   if (isAskedFor()) return;
-  mkdirSync(join(run, SERVICES), { recursive: true });
   utimesSync(target, new Date(), new Date());
   removeOldData(dirname(target));
   for (const { name, script } of keptServices(run)) {

@@ -83,7 +83,7 @@ export function saveFailures(
     return {
       ...{ verdict, property, count: results.length, sentence, seed },
       command: commandLine('replay', argumentsFor(first)),
-      ...explanationOf(first),
+      ...withObstacles(explanationOf(first), run),
       ...(shrunk && { shrunk: saveShrunk(shrunk, property) }),
       ...(run && { run: save(run) }),
     };
@@ -95,6 +95,17 @@ export function saveFailures(
   for (const [index, run] of setAside.entries()) store.offer(`set-aside/${index + 1}`, run, false);
   offer(many.kept);
   return { kept: [...saved.values()].filter((run) => run !== undefined), failures };
+}
+
+/** A group shows only two lines, so what a service knows about the cause joins the first. */
+function withObstacles(
+  explanation: ReturnType<typeof explanationOf>,
+  run: FinishedRun | undefined,
+): typeof explanation {
+  const obstacles = (run?.recording.serviceEnds ?? []).filter(({ state }) => state === 'obstacle');
+  if (obstacles.length === 0) return explanation;
+  const parts = [explanation.detail ?? [], obstacles.map(({ text }) => text)].flat();
+  return { ...explanation, detail: parts.join('; ') };
 }
 
 function pathOf(folder: string, { result }: FinishedRun): string {

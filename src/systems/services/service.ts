@@ -6,6 +6,7 @@ import {
   REFUSALS,
   type Resume,
   SERVICE_FAULTS,
+  type ServiceEnd,
   type ServiceFault,
   type ServiceProgram,
   type SteppedProgram,
@@ -123,11 +124,14 @@ export function describedService(
         wasKilled ||= change.action === 'kill' || change.action === 'power-loss';
         server.change(change, done);
       },
-      notes: (): string[] =>
-        [
-          description.orphanNote?.(server.orphans?.() ?? []),
-          wasKilled && description.durabilityNote,
-        ].filter((note) => typeof note === 'string'),
+      notes(): ServiceEnd[] {
+        const notes: ServiceEnd[] = [];
+        const obstacle = description.orphanNote?.(server.orphans?.() ?? []);
+        if (obstacle !== undefined) notes.push({ state: 'obstacle', text: obstacle });
+        const premise = wasKilled ? description.durabilityNote : undefined;
+        if (premise !== undefined) notes.push({ state: 'premise', text: premise });
+        return notes;
+      },
     };
   };
   return {

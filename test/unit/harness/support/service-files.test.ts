@@ -32,7 +32,7 @@ function scratch() {
 
 function kept(sizeBytes: number, folder = scratch(), name = 'run') {
   const run = join(folder, name);
-  for (const path of [run, join(folder, 'data')]) mkdirSync(path);
+  mkdirSync(join(folder, 'data'));
   writeFileSync(join(folder, 'data/rows'), 'abc');
   truncateSync(join(folder, 'data/rows'), sizeBytes);
   keepServiceData(join(folder, 'data'), join(folder, 'held/db'), 'ls');
