@@ -45,6 +45,18 @@ jobs:
             !store/ci/**/latest
           include-hidden-files: true # `check` reads the folders `.removed` of the servers.
           retention-days: 14
+  programs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      # Unlike that of conda-forge, this build has Temporal.
+      - run: bash .ci/programs test/process/temporal.test.ts test/process/node-clock.test.ts
   jepsen:
     if: github.event_name != 'push'
     runs-on: ubuntu-24.04
@@ -82,4 +94,6 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - name: Allow ordinary users to make user namespaces
+        run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/in-debian 24 .ci/long --shard ${{ matrix.shard }}/8

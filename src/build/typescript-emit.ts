@@ -19,14 +19,37 @@ export interface Translated {
 type Trait =
   | 'top-level await'
   | 'CommonJS'
+  | 'own name of CommonJS'
   | 'test file'
   | 'namespace import'
   | 'parameter decorator';
 
 const OF_TEST_FILES = /^.umpire\/(harness|checker|services|spec).$/;
 
-function traitsOf({ ts }: Project, source: TypeScript.SourceFile): ReadonlySet<Trait> {
+const OF_COMMON_JS = /^(__(dir|file)name|require|module)$/;
+
+/** The names that a file declares outside of its functions and blocks. One with `declare` only describes what exists. */
+function declaredNames({ ts }: Project, source: TypeScript.SourceFile): ReadonlySet<string> {
+  const names = new Set<string>();
+  const visit = (node: TypeScript.Node): void => {
+    const { name = node, initializer } = node as Partial<TypeScript.VariableDeclaration>;
+    if (ts.isIdentifier(name)) names.add(name.text);
+    else ts.forEachChild(node, (child) => void (child === initializer || visit(child)));
+  };
+  for (const one of source.statements) {
+    if (ts.isImportDeclaration(one)) ts.forEachChild(one.importClause ?? one, visit);
+    if (/^declare\s/.test(one.getText())) continue;
+    if (ts.isVariableStatement(one) || ts.isFunctionDeclaration(one)) visit(one);
+  }
+  return names;
+}
+
+function traitsOf(project: Project, source: TypeScript.SourceFile): ReadonlySet<Trait> {
+  const { ts } = project;
   const traits = new Set<Trait>();
+  const declared = declaredNames(project, source);
+  if ([...declared].some((name) => OF_COMMON_JS.test(name))) traits.add('own name of CommonJS');
+  const isGiven = (name: string): boolean => !declared.has(name);
   const visit = (node: TypeScript.Node, isTopLevel: boolean): void => {
     const awaits = ts.isAwaitExpression(node) || node.kind === ts.SyntaxKind.AwaitKeyword;
     if (awaits && isTopLevel) traits.add('top-level await');
@@ -34,9 +57,13 @@ function traitsOf({ ts }: Project, source: TypeScript.SourceFile): ReadonlySet<T
       if (!/^type\s/.test(node.getText())) traits.add('test file');
     } else if (ts.isNamespaceImport(node)) traits.add('namespace import');
     else if (
-      (ts.isIdentifier(node) && /^__(dir|file)name$/.test(node.text)) ||
-      (ts.isCallExpression(node) && node.expression.getText() === 'require') ||
-      (ts.isPropertyAccessExpression(node) && node.getText() === 'module.exports') ||
+      (ts.isIdentifier(node) && /^__(dir|file)name$/.test(node.text) && isGiven(node.text)) ||
+      (ts.isCallExpression(node) &&
+        node.expression.getText() === 'require' &&
+        isGiven('require')) ||
+      (ts.isPropertyAccessExpression(node) &&
+        node.getText() === 'module.exports' &&
+        isGiven('module')) ||
       (ts.isExportAssignment(node) && node.isExportEquals === true)
     )
       traits.add('CommonJS');
@@ -124,13 +151,31 @@ const META =
   "({ url: require('node:url').pathToFileURL(__filename).href, filename: __filename, dirname: __dirname, " +
   "resolve: (name) => new URL(name[0] === '.' ? name : require.resolve(name), require('node:url').pathToFileURL(__filename)).href })";
 
+/** A file that declares a name of CommonJS runs in a block. The code that the compiler adds finds Node's values under other names. */
+function inBlock(code: string): string {
+  const [start = ''] = /^(#!.*\n)?("use strict";)?/.exec(code) ?? [];
+  const kept = `const $require = require, $module = module, $meta = ${META};`;
+  return `${start}${kept} {${code.slice(start.length)}\n}`;
+}
+
 /** As in tsx, CommonJS has `import.meta` too. The compiler would leave it as it is. */
-function withMeta({ ts }: Project): TypeScript.TransformerFactory<TypeScript.SourceFile> {
+function forCommonJs(
+  { ts }: Project,
+  isInBlock: boolean,
+): TypeScript.TransformerFactory<TypeScript.SourceFile> {
   return (context) => {
-    const visit = (node: TypeScript.Node): TypeScript.Node =>
-      ts.isMetaProperty(node) && node.name.text === 'meta'
-        ? ts.factory.createIdentifier(META)
-        : ts.visitEachChild(node, visit, context);
+    const visit = (node: TypeScript.Node): TypeScript.Node => {
+      if (ts.isMetaProperty(node) && node.name.text === 'meta')
+        return ts.factory.createIdentifier(isInBlock ? '$meta' : META);
+      const next = ts.visitEachChild(node, visit, context);
+      if (!isInBlock || !(ts.isCallExpression(next) || ts.isPropertyAccessExpression(next)))
+        return next;
+      const { expression } = next;
+      const isAdded = ts.isIdentifier(expression) && ts.getOriginalNode(expression).pos < 0;
+      if (!isAdded || !OF_COMMON_JS.test(expression.text)) return next;
+      const renamed = ts.factory.createIdentifier(`$${expression.text}`);
+      return ts.visitEachChild(next, (child) => (child === expression ? renamed : child), context);
+    };
     return (source) => ts.visitEachChild(source, visit, context);
   };
 }
@@ -167,7 +212,9 @@ export function emitFile(file: string, isRequired: boolean): Translated {
     if (name.endsWith('.map')) written.map = text;
     else written.code = text.replace(/\/\/# sourceMappingURL=.*\s*$/, '');
   };
-  program.emit(source, write, undefined, false, { after: isCommonJs ? [withMeta(project)] : [] });
+  const isInBlock = isCommonJs && traits.has('own name of CommonJS');
+  const after = isCommonJs ? [forCommonJs(project, isInBlock)] : [];
+  program.emit(source, write, undefined, false, { after });
   if (written.map === '') throw untranslated(file, 'it has only declarations');
   const exported = program.getTypeChecker().getSymbolAtLocation(source)?.exports?.values() ?? [];
   const names = Array.from(exported, ({ name }) => name).filter(
@@ -178,10 +225,11 @@ export function emitFile(file: string, isRequired: boolean): Translated {
     .filter(({ exportClause, isTypeOnly }) => exportClause === undefined && !isTypeOnly)
     .map(({ moduleSpecifier }) => (moduleSpecifier as TypeScript.StringLiteral).text);
   const imports = ts
-    .preProcessFile(written.code, true, true)
+    .preProcessFile(written.code.replaceAll('$require(', 'require('), true, true)
     .importedFiles.map((one) => one.fileName);
   const hasVariables = source.statements
     .filter(ts.isVariableStatement)
     .some(({ declarationList }) => (declarationList.flags & ts.NodeFlags.Const) === 0);
-  return { ...written, isCommonJs, hasVariables, names, stars, imports };
+  const code = isInBlock ? inBlock(written.code) : written.code;
+  return { ...written, code, isCommonJs, hasVariables, names, stars, imports };
 }

@@ -34,6 +34,21 @@ test('every way to ask Date for the time is moved, and given dates are not', () 
   expect(kept).toEqual([5, true, true]);
 });
 
+test('Intl and Temporal.Now are moved too', (context) => {
+  const clock = nodeClock(bundle.directory());
+  clock.set({ offsetMs: 3 * DAY_MS, ratePerMille: 1000, ageMs: 0 });
+  const script = `globalThis.Temporal ? JSON.stringify([
+    Temporal.Now.instant().epochMilliseconds, Temporal.Now.zonedDateTimeISO().epochMilliseconds,
+    Date.parse(Temporal.Now.plainDateTimeISO('UTC').toString() + 'Z'),
+    Date.parse(new Intl.DateTimeFormat('sv', { dateStyle: 'short', timeStyle: 'medium' }).format()),
+  ]) : 'null'`;
+  const flags = 'Temporal' in globalThis ? [] : ['--harmony-temporal'];
+  const options = { env: clock.environment(), encoding: 'utf8' } as const;
+  const moved = JSON.parse(execFileSync(process.execPath, [...flags, '-p', script], options));
+  if (moved === null) context.skip('this Node.js has no Temporal');
+  expect(moved.map(daysAhead)).toEqual([3, 3, 3, 3]);
+});
+
 test('libfaketime moves the clock of another program', (context) => {
   const clock = faketimeClock(bundle.directory()) ?? context.skip('libfaketime is not installed');
   clock.set({ offsetMs: 3 * DAY_MS, ratePerMille: 1000, ageMs: 0 });

@@ -22,6 +22,8 @@ export function programEngine(
 ): Engine {
   const audited = new Set<string>();
   let audit: Audit | undefined;
+  let world: ProgramWorld | undefined;
+  let refusesLack = false;
   /** The run that records the messages of a violation also keeps the data of its services. */
   let nodeFiles: string | undefined;
   const servicesFolder = (): string => {
@@ -39,15 +41,18 @@ export function programEngine(
     };
     const { system } = outer;
     // The audit compares two runs, so the run that records the messages is not a part of it.
-    const simulation = (plan: Plan, recorder?: MessageRecorder): ProgramWorld =>
-      new ProgramWorld({
+    const simulation = (plan: Plan, recorder?: MessageRecorder): ProgramWorld => {
+      world = new ProgramWorld({
         plan,
+        refusesLack,
         system,
         loadSystem,
         folder: dirname(file),
         aliases: new Map([...aliases, ...replacements(system.simulatedModules, dirname(file))]),
         ...(recorder === undefined ? { audit } : { recorder, servicesFolder }),
       });
+      return world;
+    };
     return {
       ...outer,
       system: { ...system, simulation, errorOf: (error) => own.system.errorOf(error) },
@@ -80,11 +85,22 @@ export function programEngine(
     }
   }
 
+  /** A run that fails after a program did not get its native addon says nothing about the system. It is repeated to be refused there. */
+  function withoutBlame(run: SimulationRun, task: SimulationTask): SimulationRun {
+    if (world?.hasLack !== true || ['pass', 'unknown'].includes(run.result.verdict)) return run;
+    refusesLack = true;
+    try {
+      return engine.simulate(task);
+    } finally {
+      refusesLack = false;
+    }
+  }
+
   return {
     ...engine,
     simulate(task, say) {
       nodeFiles = undefined;
-      const run = simulate(task, say);
+      const run = withoutBlame(simulate(task, say), task);
       return nodeFiles === undefined ? run : { ...run, nodeFiles };
     },
   };

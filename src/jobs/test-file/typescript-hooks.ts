@@ -1,6 +1,6 @@
 /**
  * Hooks for Node's two module loaders. With them a file of the user may be TypeScript on every supported Node.js, and `umpire/…`
- * means this very copy of the package. Node runs the hooks of `import` in a thread of their own.
+ * means this very copy of the package. Before version 26, Node runs the hooks of `import` in a thread of their own.
  */
 import { channel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
@@ -38,11 +38,11 @@ function isForeign(url: string): boolean {
   return url.startsWith('file:') && !known.own.some((folder) => url.startsWith(folder));
 }
 
-export const resolve: ResolveHook = async (specifier, context, next) => {
+export const resolve: ResolveHook = (specifier, context, next) => {
   const url = known.exports[specifier];
   if (url !== undefined) return { url, format: 'module', shortCircuit: true };
   const { parentURL = '' } = context;
-  if (isBuiltin(specifier) || !isForeign(parentURL)) return await next(specifier, context);
+  if (isBuiltin(specifier) || !isForeign(parentURL)) return next(specifier, context);
   const source = (when: 'before' | 'after'): string | undefined => {
     const file = sourceFor(when, specifier, fileURLToPath(parentURL), 'import');
     return file && pathToFileURL(file).href;
@@ -50,23 +50,27 @@ export const resolve: ResolveHook = async (specifier, context, next) => {
   const first =
     source('before') ??
     (/^\.\.?\//.test(specifier) ? new URL(specifier, parentURL).href : specifier);
-  try {
-    return await next(known.exports[first] ?? first, context);
-  } catch (error) {
+  const retry = (error: unknown): ReturnType<ResolveHook> => {
     const second = source('after');
     if (second === undefined) throw error;
-    return await next(second, context);
+    return next(second, context);
+  };
+  try {
+    const found = next(known.exports[first] ?? first, context);
+    return found instanceof Promise ? found.catch(retry) : found;
+  } catch (error) {
+    return retry(error);
   }
 };
 
-export const load: LoadHook = async (url, context, next) => {
+export const load: LoadHook = (url, context, next) => {
   const file = isForeign(url) ? fileURLToPath(url) : '';
   const asModule = (source: string) => ({ format: 'module', source, shortCircuit: true }) as const;
   if (file.endsWith('.json') && context.importAttributes.type === undefined) {
     const value: unknown = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
     return asModule(importedForm(file, Array.isArray(value) ? [] : Object.keys(value ?? {}), []));
   }
-  if (!isTypeScriptFile(file)) return await next(url, context);
+  if (!isTypeScriptFile(file)) return next(url, context);
   const { code, isCommonJs, names, stars } = translate(file);
   if (!isCommonJs) return asModule(code);
   if (names.length + stars.length === 0) return { format: 'commonjs', shortCircuit: true };
@@ -114,10 +118,27 @@ const announcing: ProxyHandler<object> = {
   },
 };
 
+/** Node.js 26 warns of the hooks that run in a thread. The other kind also gets each `require`, which `install` handles itself. */
+function registerForImports(data: HookData): void {
+  if (Number.parseInt(process.versions.node, 10) < 26) {
+    Module.register(data.url, { data });
+    return;
+  }
+  const isRequire = ({ conditions }: { conditions: Iterable<string> }): boolean =>
+    [...conditions].includes('require');
+  const hooks: { resolve: ResolveHook; load: LoadHook } = {
+    resolve: (specifier, context, next) =>
+      isRequire(context) ? next(specifier, context) : resolve(specifier, context, next),
+    load: (url, context, next) =>
+      isRequire(context) ? next(url, context) : load(url, context, next),
+  };
+  Reflect.get(Module, 'registerHooks')(hooks);
+}
+
 /** Adds the hooks to this thread. Its stacks then show the places of the sources. */
 export function install(data: HookData): void {
   known = data;
-  Module.register(data.url, { data });
+  registerForImports(data);
   const isOfUser = (file: string): boolean => isForeign(pathToFileURL(file).href);
   const { _resolveFilename: resolveFilename, _extensions: extensions } = commonJs;
   commonJs._resolveFilename = (specifier, parent, ...rest) => {

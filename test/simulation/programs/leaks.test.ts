@@ -26,6 +26,11 @@ test.each([
   ['http2.connect', "require('http2').connect('http://127.0.0.1:PORT')"],
   ['fs.watch', "require('fs').watch(__dirname)"],
   ['crypto.subtle.generateKey', "crypto.subtle.generateKey('Ed25519', true, ['sign'])"],
+  ['fs.openAsBlob', "require('fs').openAsBlob(__filename)"],
+  [
+    'as only root may',
+    "for (const _ of '12') require('fs').writeFileSync('a', '', { mode: 0o444 })",
+  ],
   ['MessageChannel', 'new MessageChannel()'],
   ['crypto.generateKeyPairSync', "require('crypto').generateKeyPairSync('ed25519')"],
   ['a hook on require', "require.extensions['.x'] = () => {}"],
@@ -67,6 +72,24 @@ test.each([
   });
   expect(await outputOf(written(`console.log(${code})`))).toEqual([output]);
   expect(new Date(0).getHours()).toBe(9);
+});
+
+test('a native class of a later Node.js is refused before any program runs', async () => {
+  const native = Reflect.get(process, 'binding')('fs');
+  native.FutureJob = class {};
+  onTestFinished(() => void Reflect.deleteProperty(native, 'FutureJob'));
+  await expect(outputOf(written(''))).rejects.toMatchObject({
+    message: expect.stringContaining('cannot simulate programs'),
+    why: expect.stringContaining('fs.FutureJob'),
+  });
+});
+
+test('programs do not have the globals of the test runner', async () => {
+  Object.assign(globalThis, { ofRunner: 1 });
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, 'ofRunner'));
+  expect(await outputOf(written("console.log(typeof ofRunner, 'ofRunner' in globalThis)"))).toEqual(
+    ['undefined false'],
+  );
 });
 
 test('a real server is out of reach', async () => {

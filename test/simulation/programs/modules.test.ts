@@ -66,6 +66,40 @@ test.each(Object.entries(graphs))('%s', async (_, sources) => {
   expect(await runInSimulation('', main)).toEqual(real);
 });
 
+test.each([
+  "import { computed } from './b.cjs'",
+  "export { computed } from './b.cjs'",
+  "import { computed } from './c.mjs'",
+  "import { plain, later } from './b.cjs'; import { plain as again } from './c.mjs'; log(plain, later, again)",
+  "import * as b from './b.cjs'; log(Object.keys(b), b.computed, b.default.computed)",
+  "import { max } from './d.json' with { type: 'json' }",
+  "import d from './d.json'",
+  "await import('./d.json')",
+  "import d from './d.json' with { type: 'json' }; log(d)",
+])('%s means what it means to Node.js', async (source) => {
+  const main = written(
+    "globalThis.log = console.log; import('./a.mjs').catch((error) => log(error.name))",
+  );
+  const files = {
+    'a.mjs': source,
+    'b.cjs':
+      "log('runs'); exports.plain = 1; exports['com' + 'puted'] = 2; () => { exports.later = 3 }",
+    'c.mjs': "export * from './b.cjs'",
+    'd.json': '{ "max": 7 }',
+  };
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(main.replace('app.cjs', name), text);
+  const real = runReal('', main);
+  expect(real.output).not.toBe('');
+  expect(await runInSimulation('', main)).toEqual(real);
+});
+
+test.each(['b.mts', 'b.cts'])('TypeScript cannot import a name that %s lacks', async (name) => {
+  const main = written(`import { lacking } from './${name}'; console.log(lacking)`, 'a.mts');
+  writeFileSync(main.replace('a.mts', name), 'export const other = 1');
+  await expect(outputOf(main)).rejects.toThrow("does not provide an export named 'lacking'");
+});
+
 test('decorators in JavaScript are refused', async () => {
   await expect(outputOf(written('@sealed\nclass A {}'))).rejects.toThrow(
     'only TypeScript may have',
@@ -88,6 +122,7 @@ test('a program that can do without its addon runs', async () => {
 test.each([
   'throw error',
   'process.exit(1)',
+  "setTimeout(() => { throw new Error('no driver') }, 10)",
   "setTimeout(() => { throw new Error('no driver', { cause: error }) }, 10)",
 ])('a program that needs its addon is refused: %s', async (onError) => {
   await expect(loadingAddon(onError)).rejects.toThrow(/uses the native addon .*--world process/);

@@ -1,7 +1,7 @@
 /** Programs that a test writes into a temporary folder. */
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type SimulateOptions, simulate } from '../../../src/harness/world/programs/simulate.ts';
 
@@ -10,6 +10,20 @@ export function written(source: string, name = 'app.cjs'): string {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, name), source);
   return join(folder, name);
+}
+
+/** Returns the folder of a test file whose one operation is `ping`. */
+export function project(app: string, system = "module: './app.mjs'", start = ''): string {
+  const folder = dirname(written(app, 'app.mjs'));
+  writeFileSync(
+    join(folder, 'umpire.mjs'),
+    `import { defineSystem, defineWorkload } from 'umpire/harness';
+    ${start}
+    export const workload = defineWorkload(defineSystem({ ${system} }), {
+      name: 'ping', pauseMs: 100, draw: () => ({ f: 'ping' }), check() {}, ${start.includes('operations') ? 'operations' : ''}
+    });`,
+  );
+  return folder;
 }
 
 /** Simulates the program until it ends. */

@@ -108,6 +108,28 @@ export const forms = [
     'a.ts': "export const ping = () => [typeof __dirname, require('./b').ping()];",
     'b.ts': SEVEN,
   }),
+  ...Object.entries({ alone: {}, 'in a project': { 'tsconfig.json': config({}) } }).map(
+    ([where, files]) =>
+      form(`its own \`__dirname\`, \`require\` and \`module\`, ${where}`, [true, 7, 7, 'own'], {
+        'a.ts': `import { createRequire } from 'node:module';
+          import { dirname } from 'node:path';
+          import { fileURLToPath } from 'node:url';
+          import { ping as seven } from './b';
+          const __filename = fileURLToPath(import.meta.url), __dirname = dirname(__filename);
+          const require = createRequire(import.meta.url);
+          const { module } = { module: { exports: 'own' } };
+          export const ping = () => [__filename === __dirname + '/a.ts', require('./c.json'), seven(), module.exports];`,
+        'b.ts': SEVEN,
+        'c.json': '7',
+        ...files,
+      }),
+  ),
+  form('its own `require` beside the `__filename` of CommonJS', 7, {
+    'a.ts': `import { createRequire } from 'node:module';
+      const require = createRequire(__filename);
+      export const ping = () => require('./c.json');`,
+    'c.json': '7',
+  }),
   form('`import.meta` and a top-level await', true, {
     'a.ts': "const url = await import.meta.url; export const ping = () => url.endsWith('a.ts');",
     ...ESM,

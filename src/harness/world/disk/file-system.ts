@@ -19,6 +19,7 @@ import {
 import { type NameEdit, NameJournal } from './name-journal.ts';
 
 type ErrorCode =
+  | 'EACCES'
   | 'EEXIST'
   | 'EINVAL'
   | 'EIO'

@@ -10,6 +10,7 @@ type StateIndex =
   | 'kReadBytesOrError'
   | 'kArrayBufferOffset'
   | 'kBytesWritten'
+  | 'kLastWriteErr'
   | 'kLastWriteWasAsync';
 
 interface Bindings {
@@ -27,6 +28,7 @@ interface Bindings {
 /** Node passes one to each asynchronous call of the native layer. */
 export interface NativeRequest {
   oncomplete?: AnyFunction;
+  readonly writeStatus?: null;
 }
 
 const loaded: Partial<Bindings> = {};
@@ -38,9 +40,12 @@ export function binding<Name extends keyof Bindings>(name: Name): Bindings[Name]
 
 /** Node reads the outcome of a write from a shared array. */
 export function reportWrite(sizeBytes: number, isPending: boolean): void {
-  const { streamBaseState, kBytesWritten, kLastWriteWasAsync } = binding('stream_wrap');
+  const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } =
+    binding('stream_wrap');
   streamBaseState[kBytesWritten] = sizeBytes;
-  streamBaseState[kLastWriteWasAsync] = Number(isPending);
+  // Each version of Node.js has one of these two.
+  if (kLastWriteErr === undefined) streamBaseState[kLastWriteWasAsync] = Number(isPending);
+  else streamBaseState[kLastWriteErr] = 0;
 }
 
 /** Calls a handle's `onread` with a number of bytes, or with that of an error. */

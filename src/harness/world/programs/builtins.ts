@@ -1,4 +1,4 @@
-/** Node's built-in modules as a guest sees them. A function is refused unless this file lets it through or replaces it. */
+/** Node's built-in modules as a guest sees them. A function is refused unless it is known to be safe, or this file replaces it. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import process from 'node:process';
@@ -8,18 +8,12 @@ import { crypto } from './crypto.ts';
 import { dns, dnsPromises } from './dns.ts';
 import { fs, fsPromises } from './fs.ts';
 import { guest, outside, perGuest, refuse } from './guest.ts';
+import { PASSED_EXPORTS, PASSED_MODULES } from './known-parts.ts';
 import { heapFigures, os } from './machine-figures.ts';
 import { perfHooks } from './performance.ts';
 import { consoleObject, processObject } from './process-object.ts';
 import { refusal, refusing, watching } from './refusals.ts';
 import { timers } from './timers.ts';
-
-/** Apart from their replaced members these only compute, or act through the patches of `globals.ts`. */
-export const PASSED = new Set([
-  ...['assert', 'async_hooks', 'buffer', 'constants', 'crypto', 'diagnostics_channel', 'events'],
-  ...['http', 'https', 'net', 'path', 'punycode', 'querystring', 'readline', 'stream'],
-  ...['fs', 'string_decoder', 'timers', 'url', 'util', 'zlib'],
-]);
 
 class GuestStorage<T> extends AsyncLocalStorage<T> {
   constructor(...args: []) {
@@ -92,6 +86,13 @@ const replacements: Readonly<Record<string, (real: Readonly<Record<string, unkno
 const templates = new Map<string, PropertyDescriptorMap>();
 const copies = perGuest(() => new Map<string, object>());
 
+function passedMembers(name: string, real: Record<string, unknown>): PropertyDescriptorMap {
+  const members = Object.getOwnPropertyDescriptors(real);
+  const unknown = Object.keys(members).filter((key) => PASSED_EXPORTS[name]?.test(key) === false);
+  const refused = refusing(name, Object.fromEntries(unknown.map((key) => [key, real[key]])));
+  return { ...members, ...Object.getOwnPropertyDescriptors(refused) };
+}
+
 function copyOf(name: string): object {
   // Loading these would change the harness's own event emitters.
   if (name === 'domain')
@@ -103,11 +104,13 @@ function copyOf(name: string): object {
     };
   if (name === 'repl') refuse('node:repl');
   const real = outside(() => process.getBuiltinModule(`node:${name}`)) as Record<string, unknown>;
-  const isPassed = PASSED.has(name.split('/')[0] as string);
+  const isPassed = PASSED_MODULES.test(name);
   if (isPassed && typeof real === 'function') return real;
   const template =
     templates.get(name) ??
-    outside(() => Object.getOwnPropertyDescriptors(isPassed ? real : refusing(name, real)));
+    outside(() =>
+      isPassed ? passedMembers(name, real) : Object.getOwnPropertyDescriptors(refusing(name, real)),
+    );
   templates.set(name, template);
   const own = Object.getOwnPropertyDescriptors(watching(replacements[name]?.(real) ?? {}));
   return Object.defineProperties(typeof real === 'function' ? refusal(`node:${name}`) : {}, {

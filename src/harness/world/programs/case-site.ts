@@ -18,7 +18,7 @@ import { countOpenFiles } from './descriptors.ts';
 import { patchErrors } from './errors.ts';
 import { patchFiles } from './fs.ts';
 import { guest, runningGuest } from './guest.ts';
-import { checkInternals, lackingInternals } from './internals.ts';
+import { checkInternals, whyUnfit } from './internals.ts';
 import { patchSockets } from './net.ts';
 import { type ChooseResult, ODD_RESULTS, type OddCall, type OddResult } from './odd-results.ts';
 import type { Patches } from './patches.ts';
@@ -40,10 +40,8 @@ const LINGER_MS = 3000;
 
 /** Returns undefined if this version of Node.js can run such cases. */
 export function whyNoCaseSite(): string | undefined {
-  const lacking = lackingInternals();
-  return lacking.length === 0
-    ? undefined
-    : `Node.js ${process.version} lacks ${lacking.join(', ')}.`;
+  const why = whyUnfit();
+  return why && `Node.js ${process.version} cannot be simulated. ${why}`;
 }
 
 /** The search gives each call one of its odd results with the chance that `perMille` returns for it. */

@@ -1,7 +1,7 @@
 /** Reads `node FILE ARGUMENTS` from the command of a node, also where it is the only line of a shell script. */
 import { existsSync } from 'node:fs';
 import { basename, isAbsolute } from 'node:path';
-import { TRANSLATIONS } from '../../../build/typescript-sources.ts';
+import { isTypeScriptFile, TRANSLATIONS } from '../../../build/typescript-sources.ts';
 import type { NodeProgram } from '../../interfaces/node-program.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { inheritedVariables } from '../../support/node-variables.ts';
@@ -19,6 +19,14 @@ export function withInherited(environment: Launch['environment']): Launch['envir
   return { ...inheritedVariables(), ...OF_WORLD, ...environment };
 }
 
+const NOBODY = 65_534;
+
+/** A simulated machine has no list of users, so each name other than root stands for one ordinary user. */
+function uidOf({ user, refusesRoot }: NodeProgram): number | undefined {
+  if (user === undefined) return refusesRoot === true ? NOBODY : undefined;
+  return user === 'root' ? 0 : Number(/^\d+(?=:|$)/.exec(`${user}`)?.[0] ?? NOBODY);
+}
+
 /** Undefined if the script does more than to start one program with literal arguments. */
 function wordsOfScript(script: string): readonly string[] | undefined {
   const line = script
@@ -31,7 +39,8 @@ function wordsOfScript(script: string): readonly string[] | undefined {
   return words?.map((word) => word.replace(quoted, (text) => text.slice(1, -1)));
 }
 
-export function launchOf({ command, files = {}, environment = {} }: NodeProgram): Launch {
+export function launchOf(node: NodeProgram): Launch {
+  const { command, files = {}, environment = {} } = node;
   const refused = (why: string): HarnessError =>
     new HarnessError(
       'not-simulated',
@@ -48,8 +57,10 @@ export function launchOf({ command, files = {}, environment = {} }: NodeProgram)
       'A simulation runs only `node FILE ARGUMENTS`, also as the one line of a shell script.',
     );
   }
+  let hasHooks = basename(program).startsWith('tsx');
   while (argv[0]?.startsWith('-')) {
     const option = argv.splice(0, argv[0] === '--import' ? 2 : 1).join('=');
+    hasHooks ||= option === '--import=tsx';
     if (!IDLE_OPTION.test(option))
       throw refused(`A simulation does not have Node's option ${option}.`);
   }
@@ -57,5 +68,6 @@ export function launchOf({ command, files = {}, environment = {} }: NodeProgram)
   if (!isAbsolute(file) || ![file, `${file}.js`].some((path) => existsSync(path))) {
     throw refused(`A simulation needs the absolute path of an existing file, and got "${file}".`);
   }
-  return { argv, environment: withInherited(environment) };
+  const isPlainNode = !hasHooks && !isTypeScriptFile(file);
+  return { argv, environment: withInherited(environment), uid: uidOf(node), isPlainNode };
 }

@@ -9,6 +9,7 @@ import { untranslated } from '../../../build/typescript-project.ts';
 import { isTypeScriptFile, translate } from '../../../build/typescript-sources.ts';
 import { isInspected } from '../../support/inspector.ts';
 import { EsModule, type ModuleShape } from './es-module.ts';
+import { changedLater } from './extensions.ts';
 import type { AnyFunction } from './patches.ts';
 import { manifestOf } from './versions.ts';
 
@@ -21,7 +22,11 @@ export interface Compiled {
    */
   readonly instantiate: (...scope: unknown[]) => AnyFunction;
   readonly digest: string;
+  /** The built-in objects that it may change after it has loaded. */
+  readonly changes: readonly object[];
 }
+
+export type Code = Pick<Compiled, 'shape' | 'instantiate'>;
 
 const SCOPE = ['global', 'globalThis', '$mport'];
 const cache = new Map<string, { readonly stamp: string; readonly compiled: Compiled }>();
@@ -36,7 +41,7 @@ export function compileFile(file: string): Compiled {
   const plain = isTypeScriptFile(file) ? translate(file).code.replace(/^#!.*/, '') : source;
   const digest = createHash('sha256').update(plain).digest('hex');
   try {
-    const compiled = { ...compile(file, source, plain), digest };
+    const compiled = { ...compile(file, source, plain), digest, changes: changedLater(plain) };
     cache.set(file, { stamp, compiled });
     return compiled;
   } catch (error) {
@@ -44,7 +49,7 @@ export function compileFile(file: string): Compiled {
   }
 }
 
-function compile(file: string, source: string, plain: string): Omit<Compiled, 'digest'> {
+function compile(file: string, source: string, plain: string): Code {
   if (file.endsWith('.json'))
     return commonJs(
       file,
@@ -92,7 +97,7 @@ function sourceMapOf(file: string, source: string): string {
   return `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
-export function commonJs(file: string, code: string): Omit<Compiled, 'digest'> {
+export function commonJs(file: string, code: string): Code {
   const head = 'return function (exports, require, module, __filename, __dirname) {';
   return { instantiate: wrap(file, head, code) };
 }
@@ -111,7 +116,7 @@ export function withOwnImport(file: string, source: string): string {
   return code;
 }
 
-function esModule(file: string, source: string): Omit<Compiled, 'digest'> {
+function esModule(file: string, source: string): Code {
   // Node.js 20 also has the earlier keyword of import attributes.
   const { shape, head, body } = new EsModule(
     source.replace(/(?<=\.json['"] *)assert(?= *\{)/g, 'with'),

@@ -18,7 +18,7 @@ export interface ComputerOptions
 }
 
 /** `argv` begins with the absolute path of the file. */
-export type Launch = Pick<GuestOptions, 'argv' | 'environment'>;
+export type Launch = Pick<GuestOptions, 'argv' | 'environment' | 'cwd' | 'uid' | 'isPlainNode'>;
 
 export class Computer {
   readonly machine: Machine;
@@ -93,9 +93,9 @@ export class Computer {
     return started;
   }
 
-  /** Starts a process for code of the test, which sees the real environment variables. */
-  startResident(): Guest {
-    return this.#boot({ argv: [], environment: process.env }, true);
+  /** Starts a process for code of the test, which sees the real environment variables. With `cwd`, its relative paths are real. */
+  startResident(cwd?: string): Guest {
+    return this.#boot({ argv: [], environment: process.env, cwd }, true);
   }
 
   /** The kernel keeps what was written, and closes the connections. */

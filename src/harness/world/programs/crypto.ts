@@ -2,8 +2,8 @@
 
 import real from 'node:crypto';
 import { guest, outside } from './guest.ts';
+import { PASSED_EXPORTS } from './known-parts.ts';
 import type { AnyFunction } from './patches.ts';
-import { refusing } from './refusals.ts';
 import { subtle } from './subtle.ts';
 import { withCallback } from './timers.ts';
 
@@ -45,14 +45,10 @@ export const webcrypto = (): object => ({
   CryptoKey: Reflect.get(globalThis, 'CryptoKey'),
 });
 
-/** They draw from OpenSSL's generator, which takes no seed. */
-const UNSEEDED =
-  /^generate|DiffieHellman|ECDH|^publicEncrypt|^encapsulate|^setEngine|^setFips|UUIDv7/;
-
 export function crypto(): object {
   const members = Object.keys(real).flatMap((name): [string, unknown][] => {
-    if (UNSEEDED.test(name))
-      return Object.entries(refusing('crypto', { [name]: Reflect.get(real, name) }));
+    // Among the others are those that draw from OpenSSL's generator, which takes no seed.
+    if (PASSED_EXPORTS.crypto?.test(name) !== true) return [];
     const synchronous: AnyFunction | undefined = Reflect.get(real, `${name}Sync`);
     return synchronous === undefined ? [] : [[name, withCallback(synchronous)]];
   });

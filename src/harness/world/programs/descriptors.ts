@@ -5,10 +5,12 @@ import { FileSystem, FileSystemError, type Place } from '../disk/file-system.ts'
 import type { Inode, RegularFile } from '../disk/inode.ts';
 import {
   atPlace,
+  changeable,
   disk,
   hasEndSlash,
   hostPath,
   type Path,
+  permit,
   settings,
   syscall,
 } from './file-paths.ts';
@@ -26,7 +28,7 @@ interface Descriptor {
   readonly source?: 'host' | 'output' | 'null';
 }
 
-const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = real.constants;
+const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, R_OK, W_OK } = real.constants;
 /** Windows lacks the first four, so a program gets the values of Linux there. */
 export const constants = Object.assign(
   {
@@ -97,10 +99,11 @@ function opened(path: Path, flags: number, mode: number): Descriptor {
   const onDisk = (place: Place): Inode => {
     if (flags & O_CREAT && hasEndSlash(path)) throw new FileSystemError('EISDIR');
     if (isNew || (flags & O_CREAT && disk().find(place) === undefined))
-      return disk().createFile(place, { mode: mode & 0o7777 & ~settings().umask });
+      return disk().createFile(changeable(place), { mode: mode & 0o7777 & ~settings().umask });
     const found = disk().get(place);
     if (flags & O_DIRECTORY && found.kind !== 'directory') throw new FileSystemError('ENOTDIR');
     if (found.kind === 'symlink') throw new FileSystemError('ELOOP');
+    permit(found, (flags & O_WRONLY ? 0 : R_OK) | (flags & (WRITES | O_TRUNC) ? W_OK : 0));
     if (flags & O_TRUNC) disk().truncate(regular(found), 0);
     return flags & (WRITES | O_CREAT) ? regular(found) : found;
   };

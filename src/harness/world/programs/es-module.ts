@@ -28,6 +28,8 @@ export interface ModuleShape {
   readonly forwarded: Map<string, Imported>;
   /** The specifiers of `export *`. */
   readonly stars: string[];
+  /** The specifiers that are imported with attributes. */
+  readonly typed: string[];
   hasAwait: boolean;
 }
 
@@ -46,6 +48,7 @@ export class EsModule {
     imports: new Map(),
     forwarded: new Map(),
     stars: [],
+    typed: [],
     hasAwait: false,
   };
   readonly #source: string;
@@ -128,9 +131,10 @@ export class EsModule {
   }
 
   #declare(node: AnyNode): void {
-    const { requests, imports, forwarded, stars } = this.shape;
+    const { requests, imports, forwarded, stars, typed } = this.shape;
     const specifier = 'source' in node && node.source ? textOf(node.source as Literal) : undefined;
     if (specifier !== undefined) requests.push(specifier);
+    if ('attributes' in node && node.attributes.length > 0) typed.push(`${specifier}`);
     if (node.type === 'ExportDefaultDeclaration') this.#declareDefault(node);
     else if (node.type === 'ExportNamedDeclaration' && node.declaration) {
       for (const { name, scope } of this.#scopes.getDeclaredVariables(node.declaration as never))

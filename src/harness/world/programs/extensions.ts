@@ -1,9 +1,5 @@
 /** Keeps apart what guests change in built-in classes, which they all share. A change is in place only while its guest runs. */
 
-import { EventEmitter } from 'node:events';
-import http from 'node:http';
-import net from 'node:net';
-
 type Key = string | symbol;
 type Snapshot = Map<object, ReadonlyMap<Key, PropertyDescriptor | undefined>>;
 
@@ -15,22 +11,10 @@ interface Change {
 }
 
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect;
-/** The objects whose changes belong to one guest. */
-const shared = new Set<object>([Math, JSON, Reflect, Intl]);
+/** The objects that all guests share, as they were before the run. */
+let beforeRun: Snapshot = new Map();
 
 export const isShared = (object: object): boolean => beforeRun.has(object);
-
-export function shareClasses(...classes: readonly { readonly prototype: object }[]): void {
-  for (const one of classes) shared.add(one).add(one.prototype);
-}
-
-shareClasses(
-  ...[Object, Function, Array, String, Number, Boolean, BigInt, Symbol, RegExp, Promise],
-  ...[Error, TypeError, RangeError, SyntaxError, AggregateError, Map, Set, WeakMap, WeakSet],
-  ...[ArrayBuffer, DataView, Uint8Array, Object.getPrototypeOf(Uint8Array), Buffer],
-  ...[URL, URLSearchParams, EventEmitter, EventTarget, AbortSignal],
-  ...[net.Socket, net.Server, http.Server, http.Agent, http.IncomingMessage, http.ServerResponse],
-);
 
 const snapshot = (objects: Iterable<object>): Snapshot =>
   new Map(
@@ -43,7 +27,8 @@ const snapshot = (objects: Iterable<object>): Snapshot =>
 function changesSince(before: Snapshot): Change[] {
   const changes: Change[] = [];
   for (const [object, members] of before) {
-    for (const key of ownKeys(object))
+    // `global-object.ts` keeps new globals apart.
+    for (const key of object === globalThis ? [] : ownKeys(object))
       if (!members.has(key)) changes.push({ object, key, other: undefined });
     for (const [key, other] of members) {
       const now = getOwnPropertyDescriptor(object, key);
@@ -66,41 +51,89 @@ function swap(changes: readonly Change[]): void {
   }
 }
 
-let beforeRun: Snapshot = new Map();
-
-/** From now on, the changes of these objects end with each run. */
+/** From now on, the changes of these objects belong to one guest. */
 export function track(objects: Iterable<object>): void {
   for (const [object, members] of snapshot([...objects].filter((one) => !beforeRun.has(one))))
     beforeRun.set(object, members);
 }
 
-/** Call it before a run. The result undoes the changes that no guest has taken with it. */
-export function trackClasses(others: Iterable<object>): () => void {
-  beforeRun = snapshot(beforeRun.keys());
-  track([...shared, ...others]);
-  return () => swap(changesSince(beforeRun));
+function describe({ object, key }: Change): string {
+  const { constructor: owner } = object;
+  if (typeof object === 'function') return `${object.name}.${String(key)}`;
+  if (owner?.prototype === object) return `${owner.name}.prototype.${String(key)}`;
+  return `the member ${String(key)} of a built-in object`;
+}
+
+/** Call it before a run. The result undoes the changes that no guest has taken with it, and names them, because they reached all guests. */
+export function trackClasses(objects: Iterable<object>): () => string[] {
+  beforeRun = snapshot(new Set([...beforeRun.keys(), ...objects]));
+  return () => {
+    const changes = changesSince(beforeRun);
+    // Node replaces some getters by their values at the first use.
+    const ofGuests = changes.filter(({ other }) => other?.get === undefined);
+    swap(changes);
+    return ofGuests.map(describe);
+  };
+}
+
+/** Further state of Node that belongs to the running guest. */
+interface Around {
+  enter(): void;
+  leave(): void;
+}
+
+const arounds = new Set<Around>();
+
+/** Returns the function that ends it. */
+export function aroundCallbacks(around: Around): () => void {
+  arounds.add(around);
+  return () => arounds.delete(around);
+}
+
+/** An assignment to a member of a class, in a line that it does not begin. It may be in a function that runs later. */
+const NESTED_ASSIGNMENT =
+  /(?<=[^\n\w$.])([A-Z]\w+)(\.prototype)?(?:\.\w+|\[[^\]\n]+\]) *(?:\?\?|\|\|)?=(?!=)/g;
+
+/** The global classes and their prototypes that a module may change after it has loaded. */
+export function changedLater(source: string): object[] {
+  return Array.from(source.matchAll(NESTED_ASSIGNMENT), ([, name = '', isOfPrototype]) => {
+    const { value } = getOwnPropertyDescriptor(globalThis, name) ?? {};
+    const Class = name === 'Date' ? Date.prototype.constructor : value;
+    return isOfPrototype ? Class?.prototype : Class;
+  }).filter(isShared);
 }
 
 /** The changes of one guest. */
 export class Extensions {
   readonly #changes: Change[] = [];
-  #before: Snapshot | undefined;
+  /** These are watched in every callback. */
+  readonly #followed = new Set<object>();
+  #before: Snapshot = new Map();
 
   enter(): void {
     swap(this.#changes);
+    for (const around of arounds) around.enter();
+    if (this.#followed.size > 0) this.watch(this.#followed);
   }
 
-  /** Looks for changes in the rest of this callback. That is too slow to do for every callback. */
-  watch(): void {
-    this.#before ??= snapshot(shared);
+  /** Looks for changes in the rest of this callback. For all objects that is too slow to do in every callback. */
+  watch(objects?: Iterable<object>): void {
+    if (this.#before.size === beforeRun.size) return;
+    const unwatched = [...(objects ?? beforeRun.keys())].filter((one) => !this.#before.has(one));
+    for (const [object, members] of snapshot(unwatched)) this.#before.set(object, members);
+  }
+
+  follow(objects: readonly object[]): void {
+    for (const object of objects) this.#followed.add(object);
   }
 
   leave(): void {
-    if (this.#before !== undefined) {
+    for (const around of arounds) around.leave();
+    if (this.#before.size > 0) {
       const isNew = ({ object, key }: Change): boolean =>
         !this.#changes.some((known) => known.object === object && known.key === key);
       this.#changes.push(...changesSince(this.#before).filter(isNew));
-      this.#before = undefined;
+      this.#before = new Map();
     }
     swap(this.#changes);
   }

@@ -2,7 +2,7 @@
 
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
-import { type FileSystem, FileSystemError } from '../disk/file-system.ts';
+import { type FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
 import type { Inode } from '../disk/inode.ts';
 import { binding } from './bindings.ts';
 import {
@@ -19,6 +19,7 @@ import {
 } from './descriptors.ts';
 import {
   atPlace,
+  changeable,
   decoded,
   disk,
   hasEndSlash,
@@ -26,8 +27,10 @@ import {
   inodeAt,
   nameOf,
   noteLink,
+  ownUid,
   type Path,
   pathOf,
+  permit,
   placeOf,
   settings,
   syscall,
@@ -43,7 +46,7 @@ export type Steps<T = unknown> = Generator<undefined, T, undefined>;
 type Encoding = Parameters<typeof decoded>[1];
 type Figures = Float64Array | BigInt64Array;
 
-const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, X_OK } =
+const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, R_OK, X_OK } =
   constants;
 const TYPE_BITS = {
   file: 0o100000,
@@ -56,7 +59,7 @@ const TYPE_BITS = {
 const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, fifo: 4, socket: 5 };
 const BLOCK_BYTES = 4096;
 
-const bytesOf = (view: ArrayBufferView): Buffer =>
+export const bytesOf = (view: ArrayBufferView): Buffer =>
   Buffer.from(view.buffer, view.byteOffset, view.byteLength);
 const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
@@ -90,8 +93,8 @@ function statsOf(inode: Inode, isBig: boolean): Figures {
     1,
     TYPE_BITS[inode.kind] | inode.mode,
     links,
-    uid,
-    gid,
+    uid || ownUid(),
+    gid || ownUid(),
     0,
     BLOCK_BYTES,
     id,
@@ -146,7 +149,7 @@ export const readdir = orHost(
   'readdir',
   true,
   (path: Path, encoding: Encoding, hasTypes: boolean) => {
-    const find = (odd?: OddResult) => [disk().get(placeOf(path, true)), odd] as const;
+    const find = (odd?: OddResult) => [permit(disk().get(placeOf(path, true)), R_OK), odd] as const;
     const [inode, odd] = syscall('scandir', path, find, path);
     if (inode.kind !== 'directory') throw fileError('scandir', 'ENOTDIR', `${path}`);
     const entries = [...inode.entries].sort(([one], [other]) => (one < other ? -1 : 1));
@@ -156,9 +159,28 @@ export const readdir = orHost(
   },
 );
 
+/** Lists the directories level by level, also those behind symbolic links. With types, the entries are grouped by their directories. */
+function readdirRecursive(path: Path, encoding: Encoding, hasTypes: boolean): unknown[] {
+  const below = (name: string): Path => decoded(`${nameOf(path)}/${name}`, 'buffer');
+  const [folders, listed, kinds, counts] = [[''], [] as string[], [] as number[], [] as number[]];
+  for (const folder of folders) {
+    const entries = readdir(folder === '' ? path : below(folder), 'latin1', true);
+    const [names, types] = entries as [string[], number[]];
+    counts.push(names.length);
+    for (const [at, name] of names.entries()) {
+      const relative = posix.join(folder, name);
+      listed.push(hasTypes ? name : relative);
+      kinds.push(types[at] as number);
+      if (types[at] !== ENTRY_TYPES.file && kindAt(below(relative)) === 1) folders.push(relative);
+    }
+  }
+  const encoded = (names: string[]): unknown[] => names.map((name) => decoded(name, encoding));
+  return hasTypes ? [encoded(listed), kinds, counts, encoded(folders)] : encoded(listed);
+}
+
 function mkdir(path: Path, mode: number, name = 'mkdir'): void {
   atPlace(name, path, (place) =>
-    disk().createDirectory(place, { mode: mode & 0o1777 & ~settings().umask }),
+    disk().createDirectory(changeable(place), { mode: mode & 0o1777 & ~settings().umask }),
   );
 }
 
@@ -220,9 +242,10 @@ function* copyFile(from: Path, to: Path, how: number): Steps<void> {
   }
 }
 
-const unlink = (path: Path): void => atPlace('unlink', path, (place) => disk().unlink(place));
+const unlink = (path: Path): void =>
+  atPlace('unlink', path, (place) => disk().unlink(changeable(place)));
 const rmdir = (path: Path): void =>
-  atPlace('rmdir', path, (place) => disk().removeDirectory(place));
+  atPlace('rmdir', path, (place) => disk().removeDirectory(changeable(place)));
 
 function remove(path: Path): void {
   try {
@@ -270,7 +293,18 @@ const partOf = (view: ArrayBufferView, offset: number | null, length: number | n
 
 /** By their names in the native layer, in any supported version. */
 export const fileCalls: Readonly<Record<string, AnyFunction>> = {
-  ...{ open, close, ftruncate, unlink, rmdir, readdir, readBuffers, copyFile, stat },
+  ...{
+    open,
+    close,
+    ftruncate,
+    unlink,
+    rmdir,
+    readdir,
+    readdirRecursive,
+    readBuffers,
+    copyFile,
+    stat,
+  },
   fsync: (fd: number) => flush('fsync', fd),
   fdatasync: (fd: number) => flush('fdatasync', fd),
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: Position) =>
@@ -295,7 +329,7 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
       const [source, target] = [placeOf(from), placeOf(to)];
       if (hasEndSlash(to) && disk().get(source).kind !== 'directory')
         throw new FileSystemError('ENOTDIR');
-      disk().rename(source, target);
+      disk().rename(changeable(source), changeable(target));
     };
     syscall('rename', [from, to], rename, from, to);
   },
@@ -303,7 +337,7 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
     const link = (): void => {
       const [inode, place] = [disk().get(placeOf(from)), placeOf(to)];
       if (disk().find(place) !== undefined) throw new FileSystemError('EEXIST');
-      disk().link(place, inode);
+      disk().link(changeable(place), inode);
     };
     syscall('link', [from, to], link, from, to);
   },
@@ -312,7 +346,7 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
     syscall(
       'symlink',
       path,
-      () => disk().createSymlink(placeOf(path), nameOf(target)),
+      () => disk().createSymlink(changeable(placeOf(path)), nameOf(target)),
       target,
       path,
     );
@@ -339,9 +373,13 @@ export const fileCalls: Readonly<Record<string, AnyFunction>> = {
   // Some versions pass the native layer itself first.
   internalModuleStat: (...args) => kindAt(args.at(-1) as Path),
   access: orHost('access', true, (path: Path, wanted: number) => {
-    const { kind, mode } = inodeAt('access', path);
-    if (wanted & X_OK && kind === 'file' && (mode & 0o111) === 0)
-      throw fileError('access', 'EACCES', `${path}`);
+    const check = (place: Place): void => {
+      const inode = disk().get(place);
+      if (wanted & X_OK && inode.kind === 'file' && (inode.mode & 0o111) === 0)
+        throw new FileSystemError('EACCES');
+      permit(inode, wanted);
+    };
+    atPlace('access', path, check, true);
   }),
   realpath: orHost('realpath', true, (path: Path, encoding: Encoding) => {
     inodeAt('realpath', path);

@@ -3,6 +3,7 @@
  * package, and can only be read.
  */
 
+import { constants } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import process from 'node:process';
 import { type FileSystem, FileSystemError, type Place } from '../disk/file-system.ts';
@@ -11,11 +12,14 @@ import { ENDED, guest, perGuest, refuse } from './guest.ts';
 import { isError, isOddCall, type OddResult } from './odd-results.ts';
 import { errnoOf, fileError } from './system-error.ts';
 
+const { W_OK, X_OK } = constants;
+
 export const HOME = '/simulated';
 
 export type Path = string | Uint8Array;
 
-export const settings = perGuest(() => ({ cwd: HOME, umask: 0o22 }));
+export const settings = perGuest(({ options }) => ({ cwd: options.cwd ?? HOME, umask: 0o22 }));
+export const ownUid = (): number => guest().options.uid ?? 0;
 export const disk = (): FileSystem => guest().options.files;
 const isWindows = (): boolean => process.platform === 'win32';
 
@@ -72,6 +76,21 @@ function find(name: string): Inode | undefined {
   }
 }
 
+/** `bits` are those of `access`. The program owns all files of its disk, so the bits of the owner decide. */
+export function permit<Found extends Inode>(inode: Found, bits: number): Found {
+  const { uid } = guest().options;
+  if (uid === 0 || ((inode.mode >> 6) & bits) === bits) return inode;
+  if (uid === undefined)
+    refuse(`a file against its mode ${inode.mode.toString(8)}, as only root may`);
+  throw new FileSystemError('EACCES');
+}
+
+/** For a call that adds or removes the name. */
+export function changeable(place: Place): Place {
+  permit(place.directory, W_OK);
+  return place;
+}
+
 export function placeOf(path: Path, follows = false): Place {
   const real = hostPath(path, follows);
   if (real !== undefined) refuse(`a write to ${real}, outside of its working directory`);
@@ -79,6 +98,7 @@ export function placeOf(path: Path, follows = false): Place {
   const name = absolute(path);
   // A path may begin among the real directories.
   const place = disk().locate(name.startsWith(HOME) ? name : posix.normalize(name), follows);
+  permit(place.directory, X_OK);
   if (name.endsWith('/') && disk().find(place)?.kind === 'file')
     throw new FileSystemError('ENOTDIR');
   return place;

@@ -7,17 +7,16 @@ import { binding, type NativeRequest, reportRead } from './bindings.ts';
 import { close, constants, keepingSync, open, readBytes } from './descriptors.ts';
 import { track } from './extensions.ts';
 import { fileCalls, readdir, type Steps } from './file-calls.ts';
+import { PIECE_BYTES, patchJobs } from './file-jobs.ts';
 import { hostPath, type Path } from './file-paths.ts';
-import { guest, outside } from './guest.ts';
+import { guest, outside, refuse } from './guest.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { callSite, onBehalfOf } from './place.ts';
-import { refusal } from './refusals.ts';
+import { methodsOf, refusal } from './refusals.ts';
 import { errnoOf } from './system-error.ts';
 import { withCallback } from './timers.ts';
 
 const FLUSH_US = [500, 8000] as const;
-/** Node reads whole files in pieces of this size. */
-const PIECE_BYTES = 512 * 1024;
 const TAKES_DESCRIPTOR = /^(close|f.*|read|readBuffers|write(Buffers?|String))$/;
 
 function* stepsOf(call: AnyFunction, args: readonly unknown[]): Steps {
@@ -92,6 +91,7 @@ interface Reading {
   readonly buffers: Uint8Array[];
   readonly signal?: AbortSignal;
   readonly isUserFd: boolean;
+  readonly userBuffer?: boolean;
   pos: number;
   read(): void;
   close(error?: unknown): void;
@@ -108,6 +108,7 @@ function redirect(reading: Reading): void {
     return bytes.length === 0 || reading.pos === reading.size ? reading.close() : reading.read();
   };
   reading.read = () => {
+    if (reading.userBuffer === true) refuse('fs.readFile with a callback and the option `buffer`');
     const { fd, size, pos, signal } = reading;
     if (signal?.aborted === true) abort();
     else inPool('read', readBytes, [fd, Math.min(PIECE_BYTES, (size || Infinity) - pos)], took);
@@ -130,6 +131,7 @@ function openFileHandle(path: Path, flags: number, mode: number): object {
     onread: undefined,
     getAsyncId: (): number => 0,
     close: (): Promise<unknown> => promisedInPool('close', close, [fd]),
+    closeSync: (): void => close(fd),
     readStart: (): void =>
       inPool('read', readBytes, [fd, 64 * 1024], (_, bytes?: Uint8Array) => {
         if (isOpen) reportRead(handle, bytes?.length || errnoOf('EOF'), bytes);
@@ -147,12 +149,19 @@ function openFileHandle(path: Path, flags: number, mode: number): object {
 export function patchFiles(patches: Patches): void {
   const native = binding('fs');
   const calls: typeof fileCalls = { ...fileCalls, openFileHandle };
+  const methods = patchJobs(patches, inPool);
+  const replace = (holder: object, name: string, simulated: AnyFunction): void => {
+    const ofHost = patches.method(holder, name, function (...args): unknown {
+      return (guest().options.isScript === true ? ofHost : simulated).apply(this, args);
+    });
+  };
   for (const [name, member] of Object.entries(native)) {
-    if (typeof member !== 'function' || /^[A-Z]/.test(name)) continue;
-    const simulated = inAllForms(name, calls[name] ?? refusal(`fs.${name}`));
-    const ofHost = patches.method(native, name, (...args): unknown =>
-      guest().options.isScript === true ? ofHost.apply(native, args) : simulated(...args),
-    );
+    if (typeof member !== 'function' || name === 'FSReqCallback') continue;
+    if (/^[a-z]/.test(name))
+      replace(native, name, inAllForms(name, calls[name] ?? refusal(`fs.${name}`)));
+    else
+      for (const key of methodsOf(member.prototype))
+        replace(member.prototype, key, methods[`${name}.${key}`] ?? refusal(`fs.${name}`));
   }
 }
 
@@ -190,10 +199,6 @@ const streamMaker =
     return stream;
   };
 
-/** These use other native layers. */
-const refused = (...names: readonly string[]): object =>
-  Object.fromEntries(names.map((name) => [name, refusal(`fs.${name}`)]));
-
 /** The functions of a module that take a flag for writing, as their second argument or as an option in their third. */
 function takingFlags(module: object): object {
   const names = Object.keys(module).filter((name) =>
@@ -211,7 +216,6 @@ function takingFlags(module: object): object {
 
 export const fsPromises: object = {
   ...takingFlags(real.promises),
-  ...refused('cp', 'watch'),
   opendir: promisify(withCallback(opendirSync)),
   /** No module exports the class of the result. */
   async open(path: string, flag?: unknown, mode?: number): Promise<object> {
@@ -224,7 +228,6 @@ export const fsPromises: object = {
 /** `own` returns the guest's copy of the module. */
 export const fs = (own: () => object): object => ({
   ...takingFlags(real),
-  ...refused('cp', 'cpSync', 'watch', 'watchFile', 'openAsBlob'),
   opendirSync,
   opendir(path: string, ...rest: unknown[]): void {
     // This checks the path at once.

@@ -1,5 +1,6 @@
 /** Points the globals and the shared parts of Node at the running guest. Other code still gets the real ones. */
 
+import dns from 'node:dns';
 import process from 'node:process';
 import {
   plainStack,
@@ -9,22 +10,26 @@ import {
 } from '../../../build/source-maps.ts';
 import { HarnessError } from '../../support/harness-error.ts';
 import { BroadcastChannel } from './broadcast-channel.ts';
+import { builtin } from './builtins.ts';
 import { randomFraction, webcrypto } from './crypto.ts';
 import { guarded, patchErrors } from './errors.ts';
-import { isShared, shareClasses } from './extensions.ts';
+import { isShared } from './extensions.ts';
 import { settings } from './file-paths.ts';
 import { patchFiles } from './fs.ts';
-import { ownGlobals, trackGlobals } from './global-object.ts';
+import { globalObject, trackGlobals } from './global-object.ts';
 import { guest, outside, perGuest, refuse, runningGuest } from './guest.ts';
 import { patchHttp } from './http.ts';
 import { patchCompression } from './internals.ts';
+import { isGlobalOfNode, KNOWN_GLOBALS } from './known-parts.ts';
 import { fetchModule } from './loader.ts';
+import { navigatorOf } from './machine-figures.ts';
 import { patchSockets } from './net.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { PerformanceObserver, performanceObject } from './performance.ts';
 import { consoleObject, environment, processObject } from './process-object.ts';
-import { refusal, watching } from './refusals.ts';
+import { refusal, refusing, watching } from './refusals.ts';
 import { trackShared } from './shared-state.ts';
+import { patchTemporal } from './temporal.ts';
 import { fromLocal, parseLocal } from './time-zone.ts';
 import { patchTimers, timers } from './timers.ts';
 
@@ -82,7 +87,6 @@ for (const [value, Class] of Object.entries({
   Object.defineProperty(Class, 'name', { value });
   Object.defineProperty(Class.prototype, Symbol.toStringTag, { value });
 }
-shareClasses(GuestDate, StrongRef, IdleRegistry);
 
 const sharedValues: Readonly<Record<string, unknown>> = {
   ...timers,
@@ -120,25 +124,26 @@ const FETCH_CLASSES = [
 ];
 
 function patchVariables(patches: Patches): void {
-  const replace = (key: string, simulated: () => unknown, before: unknown): void => {
-    let real = before;
-    patches.define(globalThis, key, {
-      get: () => (runningGuest() === undefined ? real : (ownGlobals().get(key) ?? simulated())),
-      set(value: unknown): void {
-        if (runningGuest() === undefined) real = value;
-        else ownGlobals().set(key, value);
-      },
-    });
-  };
-  patches.atEnd(trackGlobals());
-  for (const [key, value] of Object.entries(watching(sharedValues)))
-    replace(key, () => value, Reflect.get(globalThis, key));
-  for (const [key, get] of Object.entries(ownValues))
-    replace(key, get, Reflect.get(globalThis, key));
-  // Reading the real classes would load the real `fetch`, which the harness does not use during a run.
-  for (const key of FETCH_CLASSES)
-    if (key in globalThis) replace(key, () => fetchModule()[key], undefined);
+  const { replace, hide } = trackGlobals(patches);
+  for (const [key, value] of Object.entries(watching(sharedValues))) replace(key, () => value);
+  for (const [key, get] of Object.entries(ownValues)) replace(key, get);
+  for (const key of Object.getOwnPropertyNames(globalThis)) {
+    if (FETCH_CLASSES.includes(key)) replace(key, () => fetchModule()[key]);
+    // Node.js has this storage only with a flag, which a simulated program cannot have.
+    else if (key === 'localStorage') replace(key, () => undefined);
+    else if (key === 'navigator') replace(key, standIn(key, navigatorOf));
+    else if (KNOWN_GLOBALS.test(key)) continue;
+    else if (!isGlobalOfNode(key)) hide(key);
+    else
+      replace(
+        key,
+        standIn(key, (real) => refusing('globalThis', { [key]: real })[key]),
+      );
+  }
 }
+
+const standIn = (key: string, make: (real: object) => unknown): (() => unknown) =>
+  perGuest(() => outside(() => make(Reflect.get(globalThis, key))));
 
 function pinTimeZone(patches: Patches): void {
   const isUtc = (): boolean =>
@@ -216,8 +221,9 @@ function patchDefinitions(patches: Patches): void {
       holder,
       'defineProperty',
       (object: object, key: PropertyKey, member: PropertyDescriptor): unknown => {
+        if (object === globalThis) return define(globalObject(), key, member);
         if (!isShared(object)) return define(object, key, member);
-        guest().extensions.watch();
+        guest().extensions.watch([object]);
         const { configurable = true } = Object.getOwnPropertyDescriptor(object, key) ?? {};
         return define(object, key, { ...member, configurable });
       },
@@ -263,9 +269,12 @@ export function patchGlobals(patches: Patches): void {
   pinTimeZone(patches);
   patchVariables(patches);
   patchClocks(patches);
+  patchTemporal(patches);
   patchWebAssembly(patches);
   patchTimers(patches);
   patchSockets(patches);
+  // Node's sockets call the function that a program has put into its module `dns`, such as a cache.
+  patches.method(dns, 'lookup', (...args) => Reflect.get(builtin('dns'), 'lookup')(...args));
   patchHttp(patches);
   patchFiles(patches);
   patchCompression(patches, (action) => guest().later(action));
@@ -292,5 +301,5 @@ export function patchGlobals(patches: Patches): void {
     clone(value === environment() ? { ...environment() } : value, options),
   );
   patchDefinitions(patches);
-  trackShared(patches);
+  trackShared(patches, [GuestDate, StrongRef, IdleRegistry]);
 }

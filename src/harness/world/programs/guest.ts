@@ -45,6 +45,8 @@ export interface Surroundings extends Stage {
   fail(what: string, next: string): void;
   /** The same, but the run goes on for a while to find other refusals. */
   refuse(what: string): void;
+  /** A program may do without what it did not get. But then a failure of the run cannot be blamed on the system. */
+  noteLack(what: string): void;
   /** Told of every effect. `text` is output, which is not in the trace hash because it may hold paths. */
   witness(who: string, kind: string, text?: string): void;
 }
@@ -67,6 +69,12 @@ export interface GuestOptions {
   readonly files: FileSystem;
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Its first working directory. Default: that of the simulated disk. */
+  readonly cwd?: string | undefined;
+  /** The user that it has been given. Without one it is root, but must not depend on that. */
+  readonly uid?: number | undefined;
+  /** Its modules load without the hooks of Umpire or tsx. */
+  readonly isPlainNode?: boolean;
   /** It runs code of the test, and goes on when it is idle or has crashed. */
   readonly isResident: boolean;
   /** The script of `simulate` keeps the real files. */
@@ -89,6 +97,9 @@ const SPIN_MS = 0.01;
 const UNSETTLED_AWAIT_CODE = 13;
 const KILL_WITHIN_US = 4000;
 const KILL_WITHIN_EFFECTS = 8;
+/** The packages that load these addons do the same in plain JavaScript. */
+const OPTIONAL_ADDON =
+  /node_modules[\\/]@?(msgpackr-extract|cbor-extract|bufferutil|utf-8-validate|cpu-features|ssh2)[\\/]/;
 
 let running: Guest | undefined;
 
@@ -243,7 +254,8 @@ export class Guest {
   /** Returns the error of Node.js for an addon that cannot be loaded. Many packages then take a path in plain JavaScript. */
   denyAddon(file: string): Error {
     const message = `the native addon ${file}, which cannot be simulated`;
-    this.write(`umpire: the program does not get ${message}\n`);
+    this.write(`umpire: the program does not get ${message}. See simulatedModules.\n`);
+    if (!OPTIONAL_ADDON.test(file)) this.site.noteLack(`${this.options.name} uses ${message}`);
     this.#addon = { message, atUs: this.site.queue.nowUs };
     return Object.assign(new Error(`cannot load ${message}`), { code: 'ERR_DLOPEN_FAILED' });
   }

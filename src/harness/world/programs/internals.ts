@@ -7,6 +7,7 @@ import process from 'node:process';
 import zlib from 'node:zlib';
 import { HarnessError } from '../../support/harness-error.ts';
 import { binding } from './bindings.ts';
+import { unknownNativeParts } from './known-parts.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 
 const hidden = process as unknown as {
@@ -95,7 +96,7 @@ const needs: Readonly<Record<string, () => boolean>> = {
 };
 let lacking: readonly string[] | undefined;
 
-export function lackingInternals(): readonly string[] {
+function lackingInternals(): readonly string[] {
   lacking ??= Object.entries(needs).flatMap(([name, has]) => {
     try {
       return has() ? [] : name;
@@ -104,6 +105,15 @@ export function lackingInternals(): readonly string[] {
     }
   });
   return lacking;
+}
+
+/** Returns undefined if this version of Node.js can simulate programs. */
+export function whyUnfit(): string | undefined {
+  if (lackingInternals().length > 0) return `It lacks ${lackingInternals().join(', ')}.`;
+  const unknown = unknownNativeParts().join(', ');
+  return unknown === ''
+    ? undefined
+    : `Umpire does not know these parts of its native layer, which could reach the real machine: ${unknown}.`;
 }
 
 /** Throws if a simulation cannot begin here and now. It leaves no tick of the caller behind. */
@@ -118,12 +128,13 @@ export function checkInternals(): void {
   }
   // Node makes these streams at their first use, which must not be that of a guest.
   void [process.stdout, process.stderr];
-  if (lackingInternals().length > 0) {
+  const why = whyUnfit();
+  if (why !== undefined) {
     throw new HarnessError(
       'not-simulated',
       `Node.js ${process.version} cannot simulate programs.`,
-      'Use Node.js 20, 22 or 24, or --world process.',
-      `It lacks ${lackingInternals().join(', ')}.`,
+      'Use Node.js 20, 22, 24 or 26, a newer Umpire, or --world process.',
+      why,
     );
   }
   let isDrained = false;

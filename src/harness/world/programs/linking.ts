@@ -1,4 +1,5 @@
 /** Links and evaluates ES modules by the rules of the language. */
+import { types } from 'node:util';
 import type { Imported, ModuleShape } from './es-module.ts';
 
 export type Exports = Record<string, unknown>;
@@ -9,19 +10,22 @@ const AMBIGUOUS: Reader = () => undefined;
 
 /** A module as `import` sees it. */
 export class Linked {
-  /** Its own exports. Those of a CommonJS module are known only after it has run. */
+  /** Its own exports. Those of an open module are known only after it has run. */
   readonly readers = new Map<string, Reader>();
   /** Returns a promise if the module has top-level await. */
   run: () => unknown = () => undefined;
   /** Any name can be imported from it. */
   isOpen = false;
   outcome: { pending?: Promise<unknown> | undefined } | { readonly error: unknown } | undefined;
+  /** The specifiers whose names it has too, as by `export *`. */
+  stars: readonly string[];
   readonly #shape: ModuleShape | undefined;
   readonly #dependency: (specifier: string) => Linked;
   #namespace: Exports | undefined;
 
   constructor(shape: ModuleShape | undefined, dependency: (specifier: string) => Linked) {
     this.#shape = shape;
+    this.stars = shape?.stars ?? [];
     this.#dependency = dependency;
   }
 
@@ -43,15 +47,15 @@ export class Linked {
     return Object.preventExtensions(namespace);
   }
 
-  /** Returns the readers of its imports. `isLenient`: a missing export may be a type, and is undefined. */
-  link(isLenient: boolean): Reader[] {
+  /** Returns the readers of its imports. */
+  link(): Reader[] {
     const { imports, forwarded } = this.#shape as ModuleShape;
     this.#dependencies();
     const readerOf = (imported: Imported): Reader => {
       const { specifier, name } = imported;
       const found = this.#follow(imported);
       if (found !== undefined && found !== AMBIGUOUS) return found;
-      if (isLenient || (found === undefined && this.#dependency(specifier).#mayGet(name))) {
+      if (found === undefined && this.#dependency(specifier).#mayGet(name)) {
         let late: Reader | undefined;
         return () => {
           late ??= this.#follow(imported);
@@ -83,7 +87,7 @@ export class Linked {
         const awaited = this.#dependencies().flatMap((one) => one.evaluate() ?? []);
         const result =
           awaited.length === 0 ? this.run() : Promise.all(awaited).then(() => this.run());
-        if (result instanceof Promise)
+        if (types.isPromise(result))
           this.outcome = { pending: result.then(() => Object.assign(this, { outcome: {} })) };
       } catch (error) {
         this.outcome = { error };
@@ -100,8 +104,7 @@ export class Linked {
   /** This module, and all whose exports it has by `export *`. */
   #withStars(): Linked[] {
     const all = new Set<Linked>([this]);
-    for (const one of all)
-      for (const specifier of one.#shape?.stars ?? []) all.add(one.#dependency(specifier));
+    for (const one of all) for (const specifier of one.stars) all.add(one.#dependency(specifier));
     return [...all];
   }
 
@@ -112,7 +115,7 @@ export class Linked {
     ]);
   }
 
-  /** True if the name may come from a CommonJS module. A module that forwards it checks it by itself. */
+  /** True if the name may come from an open module. A module that forwards it checks it by itself. */
   #mayGet(name = ''): boolean {
     return this.#withStars().some((one) => one.isOpen || one.#shape?.forwarded.has(name));
   }
@@ -123,14 +126,14 @@ export class Linked {
   }
 
   #resolve(name: string, seen: [Linked, string][] = []): Reader | undefined {
-    if (this.readers.has(name) || this.#shape === undefined) return this.readers.get(name);
+    if (this.readers.has(name)) return this.readers.get(name);
     if (seen.some(([module, asked]) => module === this && asked === name)) return undefined;
     seen.push([this, name]);
-    const forwarded = this.#shape.forwarded.get(name);
+    const forwarded = this.#shape?.forwarded.get(name);
     if (forwarded !== undefined) return this.#follow(forwarded, seen);
     if (name === 'default') return undefined;
     const [found, other] = new Set(
-      this.#shape.stars.flatMap((specifier) => this.#follow({ specifier, name }, seen) ?? []),
+      this.stars.flatMap((specifier) => this.#follow({ specifier, name }, seen) ?? []),
     );
     return other === undefined ? found : AMBIGUOUS;
   }

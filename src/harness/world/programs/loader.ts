@@ -6,9 +6,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { UNTRANSLATED } from '../../../build/typescript-project.ts';
-import { type Condition, isTypeScriptFile } from '../../../build/typescript-sources.ts';
+import { type Condition, isTypeScriptFile, translate } from '../../../build/typescript-sources.ts';
 import { builtin } from './builtins.ts';
-import { type Compiled, commonJs, compileFile, withOwnImport } from './compile.ts';
+import { type Code, type Compiled, commonJs, compileFile, withOwnImport } from './compile.ts';
+import { exportedNames } from './exported-names.ts';
 import { HOME } from './file-paths.ts';
 import { adoptUndeclared, globalObject } from './global-object.ts';
 import { guest, outside, perGuest, refuse } from './guest.ts';
@@ -71,6 +72,7 @@ function compiledOf(file: string): Compiled {
   try {
     const compiled = outside(() => compileFile(file));
     guest().site.sources.set(file, compiled.digest);
+    guest().extensions.follow(compiled.changes);
     return compiled;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
@@ -79,10 +81,10 @@ function compiledOf(file: string): Compiled {
   }
 }
 
-function instantiate(compiled: Pick<Compiled, 'instantiate'>, file: string): AnyFunction {
-  const importLater = async (specifier: unknown): Promise<Exports> => {
+function instantiate(compiled: Code, file: string): AnyFunction {
+  const importLater = async (specifier: unknown, options?: object): Promise<Exports> => {
     await new Promise<void>((wake) => guest().later(wake));
-    return await importModule(idOf(`${specifier}`, file, 'import'));
+    return await importModule(importedId(`${specifier}`, file, options !== undefined));
   };
   const make = (args: string[]): object => {
     const text = withOwnImport(file, `${Reflect.construct(Function, args)}`);
@@ -166,7 +168,7 @@ function requireModule(id: string, from = ''): unknown {
   return exports;
 }
 
-function runCommonJs(compiled: Pick<Compiled, 'instantiate'>, file: string, from: string): unknown {
+function runCommonJs(compiled: Code, file: string, from: string): unknown {
   const { required } = registry();
   const module: CommonModule = { filename: file, exports: {}, loaded: false, children: [] };
   required[file] = module;
@@ -202,22 +204,56 @@ function runCommonJs(compiled: Pick<Compiled, 'instantiate'>, file: string, from
   return module.exports;
 }
 
+const lexed = new WeakMap<Compiled, readonly string[]>();
+
+/** The names that a file which is no ES module offers on a real node. Undefined if it offers all that it has when it has run. */
+function namesOf(file: string, compiled: Compiled): readonly string[] | undefined {
+  // A replacement stands for a module that may be of another kind.
+  if ([...guest().site.aliases.values()].includes(file)) return undefined;
+  if (file.endsWith('.json')) return guest().options.isPlainNode === true ? [] : undefined;
+  if (isTypeScriptFile(file)) {
+    const { names, stars } = outside(() => translate(file));
+    return names.length + stars.length > 0 ? names : undefined;
+  }
+  const names = lexed.get(compiled) ?? outside(() => exportedNames(file));
+  lexed.set(compiled, names);
+  return names;
+}
+
 /** An import has the value that the export had when the module ended. Getters wait for their first use, because some print warnings. */
-function linkCommonJs(module: Linked, id: string): void {
+function linkCommonJs(module: Linked, id: string, compiled?: Compiled): void {
   const values = new Map<string, Reader>();
+  const offer = (names: Iterable<string>): void => {
+    for (const name of names) module.readers.set(name, () => values.get(name)?.());
+  };
+  const names = compiled && namesOf(id, compiled);
   module.run = () => {
     const exports = requireModule(id) as Exports;
-    for (const [name, { value, get }] of Object.entries(
+    for (const [name, { value, get, enumerable }] of Object.entries(
       Object.getOwnPropertyDescriptors(exports ?? {}),
     ))
-      if (Object.prototype.propertyIsEnumerable.call(exports, name))
+      if (enumerable === true || names !== undefined)
         values.set(name, get || isTypeScriptFile(id) ? () => exports[name] : () => value);
     // TypeScript that is written as an ES module keeps its own default export, as on real nodes.
     if (!(/\.tsx?$/.test(id) && values.has('default'))) values.set('default', () => exports);
-    for (const name of values.keys()) module.readers.set(name, () => values.get(name)?.());
+    if (names === undefined) offer(values.keys());
+    else values.set('module.exports', () => exports);
   };
-  module.isOpen = isFile(id);
-  if (!module.isOpen) void module.evaluate();
+  if (compiled === undefined) void module.evaluate();
+  else if (names === undefined) module.isOpen = true;
+  else offer(['default', ...names]);
+  if (compiled !== undefined && isTypeScriptFile(id))
+    module.stars = outside(() => translate(id)).stars;
+}
+
+/** The `id` of an import. Without the hooks of Umpire or tsx, Node.js imports JSON only with its attribute. */
+function importedId(specifier: string, from: string, hasAttributes: boolean): string {
+  const id = idOf(specifier, from, 'import');
+  if (hasAttributes || !id.endsWith('.json') || guest().options.isPlainNode !== true) return id;
+  const error = new TypeError(
+    `Module "${pathToFileURL(id)}" needs an import attribute of "type: json"`,
+  );
+  throw Object.assign(error, { code: 'ERR_IMPORT_ATTRIBUTE_MISSING' });
 }
 
 /** The `id` of an ES module may be a URL with a query, which makes another instance. */
@@ -227,10 +263,12 @@ function link(id: string): Linked {
   if (known !== undefined) return known;
   const file = id.startsWith('file:') ? fileURLToPath(id) : id;
   const compiled = isFile(file) ? compiledOf(file) : undefined;
-  const module = new Linked(compiled?.shape, (specifier) => link(idOf(specifier, file, 'import')));
+  const module = new Linked(compiled?.shape, (specifier) =>
+    link(importedId(specifier, file, compiled?.shape?.typed.includes(specifier) ?? true)),
+  );
   linked.set(id, module);
   if (compiled?.shape === undefined) {
-    linkCommonJs(module, file);
+    linkCommonJs(module, file, compiled);
     return module;
   }
   const url = file === id ? pathToFileURL(id).href : id;
@@ -239,11 +277,12 @@ function link(id: string): Linked {
     if (specifier.startsWith('.')) return new URL(specifier, url).href;
     return isFile(specifier) ? pathToFileURL(idOf(specifier, file, 'import')).href : specifier;
   };
-  const meta = { url, filename: file, dirname: dirname(file), main: id === main, resolve };
+  const meta = { url, filename: file, dirname: dirname(file), resolve };
+  if ('main' in import.meta) Object.assign(meta, { main: id === main });
   const exchange = (exports: [string, Reader][]): Reader[] => {
     for (const [name, reader] of exports) module.readers.set(name, reader);
     try {
-      return module.link(isTypeScriptFile(file));
+      return module.link();
     } catch (error) {
       // An asynchronous generator would turn it into a rejection.
       module.outcome = { error };
@@ -286,7 +325,7 @@ export function runMain(path: string): void {
 }
 
 const FETCH_FILE = 'node:internal/deps/undici/undici';
-let compiledFetch: Pick<Compiled, 'instantiate'> | undefined;
+let compiledFetch: Code | undefined;
 
 /** Node's `fetch` has one pool of connections and one timer, so each guest needs its own instance. */
 export const fetchModule = perGuest((): Exports => {

@@ -1,8 +1,9 @@
 /** The constant figures that a guest learns about its machine, its memory and its use of the processor. */
 import real from 'node:process';
 import v8 from 'node:v8';
-import { HOME } from './file-paths.ts';
+import { HOME, ownUid } from './file-paths.ts';
 import { guest } from './guest.ts';
+import { refusing } from './refusals.ts';
 
 /** On every host, because the simulated disk needs the flushes of directories that programs leave out on Windows. */
 export const PLATFORM = 'linux';
@@ -23,7 +24,8 @@ export const processFigures: object = {
   getActiveResourcesInfo: () => [],
   _getActiveHandles: () => [],
   _getActiveRequests: () => [],
-  ...{ getuid: () => 0, geteuid: () => 0, getgid: () => 0, getegid: () => 0, getgroups: () => [0] },
+  ...{ getuid: ownUid, geteuid: ownUid, getgid: ownUid, getegid: ownUid },
+  getgroups: () => [ownUid()],
 };
 
 export const heapFigures: object = {
@@ -38,6 +40,13 @@ export const heapFigures: object = {
   getHeapCodeStatistics: () => zeroed(v8.getHeapCodeStatistics()),
 };
 
+/** `real` is the `navigator` of the host. */
+export const navigatorOf = (real: object): object => ({
+  ...refusing('navigator', real),
+  hardwareConcurrency: 1,
+  platform: 'Linux x86_64',
+});
+
 /** The global `process` is that of the guest. Code of the test has the variables of the host, which do not count. */
 const variable = (name: string): string | undefined =>
   guest().options.isResident ? undefined : process.env[name];
@@ -46,7 +55,13 @@ export const os: object = {
   hostname: () => guest().options.hostname,
   tmpdir: () => variable('TMPDIR')?.replace(/(?<=.)\/$/, '') || `${HOME}/tmp`,
   homedir: () => variable('HOME') ?? HOME,
-  userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: HOME, shell: null }),
+  userInfo: () => ({
+    uid: ownUid(),
+    gid: ownUid(),
+    username: ownUid() === 0 ? 'root' : 'nobody',
+    homedir: HOME,
+    shell: null,
+  }),
   platform: () => PLATFORM,
   arch: () => real.arch,
   type: () => 'Linux',

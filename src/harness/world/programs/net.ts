@@ -8,8 +8,10 @@ import { binding } from './bindings.ts';
 import { lookup } from './dns.ts';
 import { socketFileAt } from './file-paths.ts';
 import { guest, refuse, runningGuest } from './guest.ts';
+import { KNOWN_SOCKET_METHODS } from './known-parts.ts';
 import { isError } from './odd-results.ts';
 import type { AnyFunction, Patches } from './patches.ts';
+import { methodsOf, refusal } from './refusals.ts';
 import { SocketHandle } from './socket-handle.ts';
 import { errnoOf } from './system-error.ts';
 
@@ -142,6 +144,8 @@ export function patchSockets(patches: Patches): void {
     patches.method(prototype, 'listen', function (this: NativeHandle): number {
       return replace(this, new ListenerHandle(this)).listen();
     });
+    for (const name of methodsOf(prototype).filter((one) => !KNOWN_SOCKET_METHODS.test(one)))
+      patches.method(prototype, name, refusal(`the method ${name} of a native socket`));
     for (const name of ['open', 'connect', 'connect6']) {
       patches.method(prototype, name, function (this: NativeHandle): never {
         this.close();

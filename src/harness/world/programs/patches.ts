@@ -10,7 +10,11 @@ export class Patches {
   readonly #running: Running;
   readonly #undo: (() => void)[] = [];
 
-  constructor(running: Running) {
+  /** Ends the run without a verdict, also while the patches are undone. */
+  readonly refuse: (what: string) => void;
+
+  constructor(running: Running, refuse: (what: string) => void) {
+    this.refuse = refuse;
     this.#running = running;
   }
 

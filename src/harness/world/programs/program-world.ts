@@ -38,7 +38,8 @@ import { Site, type SiteOptions } from './site.ts';
 import { ask, TestProcess } from './test-process.ts';
 import { versionsOf } from './versions.ts';
 
-export interface ProgramWorldOptions extends Pick<SiteOptions, 'aliases' | 'audit'> {
+export interface ProgramWorldOptions
+  extends Pick<SiteOptions, 'aliases' | 'audit' | 'refusesLack'> {
   readonly recorder?: MessageRecorder | undefined;
   readonly plan: Plan;
   readonly system: System;
@@ -73,7 +74,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
 
   constructor(options: ProgramWorldOptions) {
     super();
-    const { plan, system, aliases, audit, recorder } = options;
+    const { plan, system, aliases, audit, refusesLack, recorder } = options;
     const tracer = recorder && new SocketTracer(recorder, system);
     const watch = tracer?.watch;
     const { ports } = system;
@@ -83,6 +84,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
       knobs: plan.knobs.simulation,
       aliases,
       audit,
+      refusesLack,
       watch,
       patch: patchGlobals,
     });
@@ -100,7 +102,7 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
     tracer?.follow(clients.machine, TEST_ENDPOINT);
     for (const [index, { machine }] of this.#computers.entries())
       tracer?.follow(machine, index + 1, `node ${index + 1}`);
-    const test = clients.startResident();
+    const test = clients.startResident(process.cwd());
     this.#test = new TestProcess(test, system, () => this.#addresses);
     if (system.module === undefined) return;
     const file = realpathSync(resolve(options.folder ?? '.', system.module));
@@ -113,6 +115,11 @@ export class ProgramWorld extends ListingWorld implements DrivenWorld {
 
   get streams(): RandomStreams {
     return this.#site.streams;
+  }
+
+  /** True if a program did not get something that it may have needed. */
+  get hasLack(): boolean {
+    return this.#site.lack !== undefined;
   }
 
   drive(isDone: () => boolean): string | undefined {

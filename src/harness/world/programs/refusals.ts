@@ -17,6 +17,12 @@ function membersOf(object: object | null): string[] {
   return [...own, ...membersOf(Object.getPrototypeOf(object))];
 }
 
+/** The names of the methods that a native prototype itself has. On Node.js 20, a use of its `onread` would abort the process. */
+export const methodsOf = (prototype: object): string[] =>
+  Object.getOwnPropertyNames(prototype)
+    .filter((name) => name !== 'constructor' && name !== 'onread')
+    .filter((name) => typeof Object.getOwnPropertyDescriptor(prototype, name)?.value === 'function');
+
 /** A copy with the same data, in which every function is refused. */
 export function refusing(name: string, real: object, depth = 2): Record<string, unknown> {
   const copy: Record<string, unknown> = {};

@@ -1,4 +1,4 @@
-/** Undoes at the end of a run all that guests have changed in the parts of Node that they share with the harness. */
+/** Finds the parts of Node that guests share with each other and with the harness, so that no change of them reaches another guest. */
 import channels from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
 import https from 'node:https';
@@ -7,9 +7,9 @@ import net from 'node:net';
 import process from 'node:process';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
-import { PASSED } from './builtins.ts';
-import { trackClasses } from './extensions.ts';
+import { aroundCallbacks, trackClasses } from './extensions.ts';
 import { guest, perGuest, runningGuest } from './guest.ts';
+import { KNOWN_GLOBALS, PASSED_EXPORTS, PASSED_MODULES } from './known-parts.ts';
 import type { AnyFunction, Patches } from './patches.ts';
 import { requireCallback, sampleTimers } from './timers.ts';
 
@@ -33,14 +33,19 @@ function sharedObjects(): ReadonlySet<object> {
     for (const key of keys) if (!UNREAD.test(key)) add(Reflect.get(holder, key));
   };
   for (const name of builtinModules) {
-    if (!PASSED.has(name.split('/')[0] as string) || UNREAD.test(name)) continue;
+    if (!PASSED_MODULES.test(name) || UNREAD.test(name)) continue;
     const module = process.getBuiltinModule(name) as object;
     if (typeof module === 'function') add(module);
-    addMembers(module);
+    addMembers(
+      module,
+      Object.keys(module).filter((key) => PASSED_EXPORTS[name]?.test(key) !== false),
+    );
   }
   addMembers(
     globalThis,
-    Object.getOwnPropertyNames(globalThis).filter((key) => /^[A-Z]/.test(key)),
+    Object.getOwnPropertyNames(globalThis).filter(
+      (key) => /^[A-Z]/.test(key) && KNOWN_GLOBALS.test(key),
+    ),
   );
   addMembers(Intl, Object.getOwnPropertyNames(Intl));
   for (const sample of [
@@ -64,25 +69,48 @@ function sharedObjects(): ReadonlySet<object> {
   return found;
 }
 
-/** Node keeps these settings in variables. Each function reads one, and returns the function that sets it back. */
-const settings: readonly (() => () => unknown)[] = [
-  () => net.setDefaultAutoSelectFamily.bind(net, net.getDefaultAutoSelectFamily()),
-  () =>
-    net.setDefaultAutoSelectFamilyAttemptTimeout.bind(
-      net,
-      net.getDefaultAutoSelectFamilyAttemptTimeout(),
-    ),
-  () => stream.setDefaultHighWaterMark.bind(stream, false, stream.getDefaultHighWaterMark(false)),
-  () => stream.setDefaultHighWaterMark.bind(stream, true, stream.getDefaultHighWaterMark(true)),
-  () =>
-    Reflect.set.bind(
-      Reflect,
-      EventEmitter,
-      'defaultMaxListeners',
-      EventEmitter.defaultMaxListeners,
-    ),
-  () => Reflect.set.bind(Reflect, https, 'globalAgent', https.globalAgent),
+type Setting = readonly [read: () => unknown, write: AnyFunction];
+
+const member = (holder: object, key: string): Setting => [
+  () => Reflect.get(holder, key),
+  (value) => Reflect.set(holder, key, value),
 ];
+
+/** Node keeps these settings in variables. */
+const settings: readonly Setting[] = [
+  [net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily],
+  [net.getDefaultAutoSelectFamilyAttemptTimeout, net.setDefaultAutoSelectFamilyAttemptTimeout],
+  ...[false, true].map(
+    (isOfObjects): Setting => [
+      () => stream.getDefaultHighWaterMark(isOfObjects),
+      (value: number) => stream.setDefaultHighWaterMark(isOfObjects, value),
+    ],
+  ),
+  member(EventEmitter, 'defaultMaxListeners'),
+  member(https, 'globalAgent'),
+];
+
+const ownSettings = perGuest(() => new Map<Setting, unknown>());
+
+/** A setting that a guest changes has that value only in its callbacks. */
+function keepSettingsApart(patches: Patches): void {
+  const usual = settings.map(([read]) => read());
+  const restore = (own?: Map<Setting, unknown>): void => {
+    for (const [at, setting] of settings.entries()) {
+      const [read, write] = setting;
+      if (read() === usual[at]) own?.delete(setting);
+      else {
+        own?.set(setting, read());
+        write(usual[at]);
+      }
+    }
+  };
+  const enter = (): void => {
+    for (const [[, write], value] of ownSettings()) write(value);
+  };
+  patches.atEnd(aroundCallbacks({ enter, leave: () => restore(ownSettings()) }));
+  patches.atEnd(restore);
+}
 
 /** A subscriber gets only the messages of its own guest. */
 function patchChannels(patches: Patches): void {
@@ -115,9 +143,16 @@ function patchChannels(patches: Patches): void {
 
 const listeners = perGuest(() => new WeakMap<AnyFunction, AnyFunction>());
 
-/** Call it after all other patches. */
-export function trackShared(patches: Patches): void {
+/** Call it after all other patches. `classes` stand for those of Node. */
+export function trackShared(patches: Patches, classes: readonly { prototype: object }[]): void {
   patchChannels(patches);
-  for (const read of settings) patches.atEnd(read());
-  patches.atEnd(trackClasses(sharedObjects()));
+  keepSettingsApart(patches);
+  const own = classes.flatMap((one) => [one, one.prototype]);
+  const undo = trackClasses([globalThis, ...own, ...sharedObjects()]);
+  patches.atEnd(() => {
+    for (const name of undo())
+      patches.refuse(
+        `a process uses a change of ${name} that it made after its modules had loaded, which cannot be simulated`,
+      );
+  });
 }

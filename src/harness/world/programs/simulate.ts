@@ -20,7 +20,7 @@ import { type Guest, outside } from './guest.ts';
 import { replacements } from './resolve.ts';
 import { CheckedPrng, checkArgument, checkOptions, RULES } from './script-arguments.ts';
 import { ProgramServiceSite } from './simulated-service.ts';
-import { Site } from './site.ts';
+import { AFTER_REFUSAL, Site } from './site.ts';
 import { computerOf, type SimulatedProgram, spawnProgram } from './spawned.ts';
 import { sleep } from './timers.ts';
 import { versionsOf } from './versions.ts';
@@ -204,7 +204,7 @@ function runScript<T>(
       reporter.print('test', line);
     },
     onExit: ({ reason }) => reporter.fail(`the script ended: ${reason}`),
-  }).startResident();
+  }).startResident(process.cwd());
   const used = new UsedServices();
   const use = serviceStarter(main, new ProgramServiceSite(site, [], reporter.print), used);
   const programs: SimulatedProgram[] = [];
@@ -233,6 +233,10 @@ function runScript<T>(
   // The callback in which the script returns may also leave an unhandled rejection.
   const errors = ends.filter((one) => 'error' in one);
   const [end = { error: failure }] = failure === undefined ? [...errors, ...ends] : [];
+  if ('error' in end && failure === undefined && site.lack !== undefined) {
+    const error = new Error(`${site.lack}. ${AFTER_REFUSAL}`, { cause: end.error });
+    return { error, lines, isOfSimulator: true };
+  }
   if ('error' in end) return { error: end.error, lines, isOfSimulator: failure !== undefined };
   return {
     seed,

@@ -35,6 +35,8 @@ export interface SiteOptions {
   /** Real time after which a callback counts as an endless loop. */
   readonly callbackLimitMs?: number | undefined;
   readonly odd?: ChooseResult | undefined;
+  /** A program that does not get something ends the run, also if it could do without. */
+  readonly refusesLack?: boolean | undefined;
   /** Replaces the parts of Node.js that the guests use. */
   readonly patch: (patches: Patches) => void;
 }
@@ -48,6 +50,8 @@ const STARVED_SHARE = 0.1;
 /** A run goes on for so much simulated time after its first refusal. */
 const AFTER_REFUSAL_US = 5e6;
 const REFUSALS_MAX = 20;
+export const AFTER_REFUSAL =
+  'Use umpire test with --world process, or replace the module by simulatedModules.';
 
 const processorMs = (): number => outside(() => process.cpuUsage().user) / 1000;
 
@@ -71,6 +75,8 @@ export class Site implements Surroundings {
   readonly hooks = new HookGuard(() => this.#failAsEndless(runningGuest()));
   readonly odd: ChooseResult | undefined;
   onTurn: Surroundings['onTurn'];
+  /** The first thing that a program did not get, and may have needed. */
+  lack: string | undefined;
   /** The watchdog has ended the run while this process hardly ran. That says nothing about the simulated code. */
   protected isStarved = false;
   readonly #options: SiteOptions;
@@ -110,6 +116,11 @@ export class Site implements Surroundings {
     if (!this.#refusals.has(key)) this.#refusals.set(key, text);
   }
 
+  noteLack(what: string): void {
+    this.lack ??= withPlace(what);
+    if (this.#options.refusesLack === true) this.refuse(what);
+  }
+
   witness(who: string, kind: string, text?: string): void {
     if (this.#options.audit?.agrees(this.hash.hex(), text) !== false) return;
     this.fail(
@@ -123,7 +134,7 @@ export class Site implements Surroundings {
     checkInternals();
     const { audit, callbackLimitMs = STEP_LIMIT_MS, patch } = this.#options;
     const isOver = (): boolean => this.#failure !== undefined || isDone();
-    const patches = new Patches(runningGuest);
+    const patches = new Patches(runningGuest, (what) => this.refuse(what));
     const hook = audit?.watchResources();
     if (hook !== undefined) this.hooks.add(hook);
     const limitMs = Math.ceil(callbackLimitMs) + SLICE_MS;
@@ -147,7 +158,7 @@ export class Site implements Surroundings {
       this.queue.clear();
     }
     if (this.#refusals.size > 0)
-      this.#failure = `${[...this.#refusals.values()].join('.\n')}. Use umpire test with --world process, or replace the module by simulatedModules.`;
+      this.#failure = `${[...this.#refusals.values()].join('.\n')}. ${AFTER_REFUSAL}`;
     if (audit !== undefined) audit.failure = this.#failure;
     return this.#failure;
   }

@@ -29,6 +29,7 @@ const FRESH_US = 200;
 /** Node gives a connection up after so many probes of keep-alive, one each second. */
 const PROBES = 10;
 
+type Written = number | NativeRequest;
 type Complete = (status: number) => void;
 
 /** Both ends of each connection, as its dialler sees them. */
@@ -259,7 +260,8 @@ export class SocketHandle {
     return errnoOf(this.#ending === 'EOF' ? 'EPIPE' : (this.#ending ?? 'EBADF'));
   }
 
-  writeBuffer(request: NativeRequest, bytes: Uint8Array): number {
+  /** Node.js 26 passes no request, and expects one as the result if the write ends later. */
+  writeBuffer(given: NativeRequest | null, bytes: Uint8Array): Written {
     const wire = this.#wire;
     reportWrite(0, false);
     if (!this.#owner.effect('send', bytes)) return 0;
@@ -280,21 +282,22 @@ export class SocketHandle {
       wire.fail('reset by the other end');
     if (isLate) this.#owner.later(() => this.#onWritten?.(0));
     else if (this.writeQueueSize === 0) return 0;
+    const request: NativeRequest = given ?? { writeStatus: null };
     this.#onWritten = this.#owner.bind((status: number) => {
       this.#onWritten = undefined;
       this.#update();
       request.oncomplete?.(status);
     });
     this.#update();
-    return 0;
+    return given === null ? request : 0;
   }
 
   /** Unless all chunks are buffers, each is followed by its encoding. */
   writev(
-    request: NativeRequest,
+    request: NativeRequest | null,
     chunks: readonly (Buffer | string)[],
     areBuffers: boolean,
-  ): number {
+  ): Written {
     const parts = chunks.flatMap((chunk, at) => {
       if (!areBuffers && at % 2 === 1) return [];
       return typeof chunk === 'string'
@@ -366,7 +369,7 @@ for (const encoding of ['Ascii', 'Latin1', 'Ucs2', 'Utf8']) {
   Reflect.set(
     SocketHandle.prototype,
     `write${encoding}String`,
-    function (this: SocketHandle, request: NativeRequest, text: string): number {
+    function (this: SocketHandle, request: NativeRequest | null, text: string): Written {
       return this.writeBuffer(request, Buffer.from(text, encoding as BufferEncoding));
     },
   );

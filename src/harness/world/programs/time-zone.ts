@@ -11,6 +11,8 @@ const ABSOLUTE = /^[+-]?\d{4,6}(-\d\d){0,2}$|\dZ|\b(Z|GMT|UTC?|[ECMP][SD]T)\b|:[
 
 const zone = perGuest((): { name?: string; offsets?: Intl.DateTimeFormat } => ({}));
 
+export const zoneName = (): string => zone().name ?? 'UTC';
+
 function offsetMs(ms: number): number {
   const text = Number.isNaN(ms) ? '' : ((runningGuest() && zone().offsets?.format(ms)) ?? '');
   const [, sign, hours = 0, minutes = 0, seconds = 0] =
@@ -66,7 +68,7 @@ export function setTimeZone(name: string): void {
     refuse(`the time zone ${name}`);
   }
   if (!isFirst) return;
-  guest().extensions.watch();
+  guest().extensions.watch([RealDate.prototype, Intl]);
   for (const key of Object.getOwnPropertyNames(RealDate.prototype)) {
     if (/^([gs]et(?!UTC|Time$)|to(Locale)?(Date|Time)?String)/.test(key))
       Reflect.set(RealDate.prototype, key, localized(key, Reflect.get(RealDate.prototype, key)));

@@ -1,6 +1,6 @@
 /**
  * The wall clock of a Node.js program, moved by a module that is preloaded into its process. It needs nothing but Node,
- * and no support from the program. Only `Date` changes: timers and the monotonic clock are not affected.
+ * and no support from the program. `Date`, `Intl` and `Temporal.Now` change, but timers and the monotonic clock are not affected.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,6 +37,28 @@ globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
   construct: (target, args, newTarget) =>
     Reflect.construct(target, args.length === 0 ? [Date.now()] : args, newTarget),
 });
+
+const { prototype } = Intl.DateTimeFormat;
+const { formatToParts } = prototype;
+const { get: formatOf } = Object.getOwnPropertyDescriptor(prototype, 'format');
+prototype.formatToParts = function (date = Date.now()) {
+  return formatToParts.call(this, date);
+};
+Object.defineProperty(prototype, 'format', {
+  get() {
+    return (date = Date.now()) => formatOf.call(this)(date);
+  },
+});
+
+if (globalThis.Temporal !== undefined) {
+  const { Now, Instant } = Temporal;
+  const zoned = (zone = new Intl.DateTimeFormat().resolvedOptions().timeZone) =>
+    Instant.fromEpochMilliseconds(Date.now()).toZonedDateTimeISO(zone);
+  Now.instant = () => Instant.fromEpochMilliseconds(Date.now());
+  Now.zonedDateTimeISO = zoned;
+  for (const kind of ['DateTime', 'Date', 'Time'])
+    Now['plain' + kind + 'ISO'] = (zone) => zoned(zone)['toPlain' + kind]();
+}
 `;
 
 /**
