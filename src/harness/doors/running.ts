@@ -11,7 +11,7 @@ export {
 } from '../run/one-run.ts';
 export { selectMessages, withMessageTrace } from '../run/trace-violation.ts';
 export { inspector, isInspected, passOnInspection } from '../support/inspector.ts';
-export { inheritedVariables } from '../support/node-variables.ts';
+export { inheritedVariables, NAMED_VARIABLES } from '../support/node-variables.ts';
 export { MOUNT } from '../world/container/agent-protocol.ts';
 export {
   type ContainerHost,

@@ -11,6 +11,7 @@ import { plainLines } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import type { Verdict } from '../../checker/doors/results.ts';
 import type { RunResult } from '../../harness/doors/basics.ts';
+import { NAMED_VARIABLES } from '../../harness/doors/running.ts';
 
 /** The options of `umpire test`, in camel case. Times have a unit, as in `'20s'`. They replace the file's own options. */
 export interface TestFileOptions {
@@ -109,6 +110,7 @@ export async function runTestFile(
         GITHUB_ACTIONS: undefined,
         GITHUB_STEP_SUMMARY: undefined,
         ...environment,
+        [NAMED_VARIABLES]: Object.keys(environment ?? {}).join(),
       },
     },
   );
