@@ -141,8 +141,6 @@ export interface OwnEvidence {
    * kept with the event. Made anew for each run.
    */
   readonly readsDurableStates?: () => (event: TracedEvent, files: () => DurableFiles) => unknown;
-  /** @deprecated It has no effect. The storage search tries the starts after a power loss. */
-  readonly hasTrialStarts?: true;
   /** Adds evidence from the files of the nodes. */
   examine?(evidence: Evidence, files: ReadonlyMap<number, ServerFiles>): Evidence;
   /** Returns the likely causes for which these nodes do not serve, as the end of a sentence. */

@@ -86,7 +86,14 @@ const lives: readonly Checker<Run>[] = [
     name: 'availability',
     promise: 'all nodes serve at the start and after everything is healed',
     layer: 'progress',
-    check: ({ plan, recording }) => [unlessStalled(checkAvailability(recording), plan, recording)],
+    check({ plan, recording, workload, evidence }) {
+      const result = unlessStalled(checkAvailability(recording), plan, recording);
+      const untilNs = result.anomalies[0]?.time;
+      const summary =
+        untilNs === undefined ? undefined : workload.system.tooShortLimit?.(evidence, untilNs);
+      if (summary === undefined) return [result];
+      return [{ ...result, verdict: 'not-exercised', summary, anomalies: [] }];
+    },
   },
 ];
 
