@@ -56,7 +56,7 @@ export function faultsPage(): string {
       '* The world `running` is a cluster that `--connect` names. It kills and pauses only with `--kill` and `--pause`.',
       '* A system of `defineSystem` has no faults of the family `client`, and no `members`. Its [simulated](simulated-programs.md) disks only lose power.',
       '* In the world `process`, partitions and slow links need a `linkProbe` in the definition of the system.',
-      '* On real servers, `slow-links` and all faults of disks run only on request, except for the power losses of a test file's default run, and in two runs of the full main job: see [Injecting faults](injecting-faults.md).',
+      '* On real servers, `slow-links` and all faults of disks run only on request, except for the power losses in the default run of a test file, and in two runs of the full main job: see [Injecting faults](injecting-faults.md).',
       '* `close`, `truncate`, `fragment`, `half-open`, `late-reply` and `sigterm` are default faults only in [the later phases](default-run.md#phases) of a test file. `blackhole` also needs `callLimitMs`.',
       '* The table does not cover the nodes of `umpire maelstrom`, which have worlds of their own.',
     ].join('\n'),

@@ -55,6 +55,15 @@ test.skipIf(engineMissing !== undefined)(
       const seen = "[process.getuid(), fs.readFileSync('/conf/zoo.cfg', 'utf8')].join()";
       expect(docker('exec', name, 'node', '-p', seen)).toMatch(/^1000,[\s\S]*^tickTime=700$/m);
       expect(docker('exec', name, 'zkServer.sh', 'status')).toMatch(/^Mode: standalone$/m);
+      // A published port reaches the container's own address, and not its loopback.
+      const address = docker(
+        'inspect',
+        '-f',
+        '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}',
+        name,
+      );
+      const ask = `fetch('http://${address}:8080/commands/ruok').then((one) => console.log(one.status))`;
+      expect(docker('exec', name, 'node', '-e', ask)).toBe('200');
       // Only the flag allows a TTL.
       const create = ['zkCli.sh', '-server', '127.0.0.1:2181', 'create', '-t', '9000', '/a'];
       expect(docker('exec', name, ...create)).toContain('/a');

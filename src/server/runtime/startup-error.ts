@@ -1,6 +1,6 @@
+/** The error that a user sees when a server cannot start. Exit codes are upstream's. */
 import { DIVERGED } from '../core/replica/divergence.ts';
 
-/** The error that a user sees when a server cannot start. Exit codes are upstream's. */
 export const ServerExitCode = {
   ok: 0,
   unexpected: 1,

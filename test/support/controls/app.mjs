@@ -23,7 +23,7 @@ export function add(row) {
   if (isTenth && lateMs > 0) setTimeout(() => rows.push(row), lateMs);
   else rows.push(row);
 }
-export const enqueue = add;
+export const enqueue = (value) => add(value);
 export const read = () => rows;
 export const drain = () => rows.slice(drained, (drained = rows.length));
 export const get = () => value;

@@ -21,7 +21,9 @@ function membersOf(object: object | null): string[] {
 export const methodsOf = (prototype: object): string[] =>
   Object.getOwnPropertyNames(prototype)
     .filter((name) => name !== 'constructor' && name !== 'onread')
-    .filter((name) => typeof Object.getOwnPropertyDescriptor(prototype, name)?.value === 'function');
+    .filter(
+      (name) => typeof Object.getOwnPropertyDescriptor(prototype, name)?.value === 'function',
+    );
 
 /** A copy with the same data, in which every function is refused. */
 export function refusing(name: string, real: object, depth = 2): Record<string, unknown> {
