@@ -62,8 +62,9 @@ describe.concurrent('the defaults of the command line give the right verdict', (
   test.for(commandRows.map((row) => [row.title, row]))('%s', async ([, row], { expect, skip }) => {
     skip(row.needsDisks === true && whyNoMount() !== undefined, whyNoMount());
     const folder = mkdtempSync(join(tmpdir(), 'umpire-control-'));
-    const { verdict, sentence } = await runRow(row, folder);
-    expect(`${verdict}: ${sentence}`, `the run stays in ${folder}`).toMatch(row.expected);
+    const { verdict, sentence, reasons } = await runRow(row, folder);
+    const said = [`${verdict}: ${sentence}`, ...reasons].join('\n');
+    expect(said, `the run stays in ${folder}`).toMatch(row.expected);
     rmSync(folder, { recursive: true, force: true });
   });
 });

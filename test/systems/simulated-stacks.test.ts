@@ -58,20 +58,6 @@ test.each([
   expect(output).toContain('blackhole (it needs `callLimitMs` in the workload)');
 });
 
-test.each([
-  [{}, /VIOLATION.*keeps the locks.*tcp_keepalives_idle.*idle_in_transaction_session_timeout/s],
-  [{ tcp_keepalives_idle: 10 }, /✓ PASS/],
-  [{ idle_in_transaction_session_timeout: '10s' }, /✓ PASS/],
-])(
-  'a node without power keeps its locks unless a setting frees them: %j',
-  async (settings, verdict) => {
-    const file = join(import.meta.dirname, '../support/stacks/row-lock-test.mjs');
-    const options = `${SIMULATED} --concurrency 1 --time-limit 20s`;
-    const { output } = await runStack(file, options, { SETTINGS: JSON.stringify(settings) });
-    expect(output).toMatch(verdict);
-  },
-);
-
 test('a power loss can undo all of a large overwrite', () => {
   const folder = newFolder();
   const source = `#include <fcntl.h>

@@ -2,6 +2,7 @@
 import assert from 'node:assert';
 import { checkSetFull, checkTotalQueue, checkUniqueIds, growOnlySetModel, registerModel } from 'umpire/checker';
 import { conformsTo, defineSystem, defineWorkload } from 'umpire/harness';
+import { postgres } from 'umpire/services';
 import { actionsOn, model } from 'umpire/spec';
 
 const always = (f) => (_, id) => ({ f, value: id });
@@ -35,6 +36,7 @@ const locking = (f) => ({
 
 const cases = {
   set,
+  ids: { draw: () => ({ f: 'generate' }), check: checkUniqueIds },
   'set without a final read': { draw: (random, id) => (random.chance(200) ? { f: 'read' } : { f: 'add', value: id }), check: checkSetFull },
   'linearizable set': { ...set, check: growOnlySetModel() },
   queue: { draw: always('enqueue'), final: [{ f: 'drain' }], check: checkTotalQueue },
@@ -59,7 +61,11 @@ const cases = {
   leases: locking('holdInTurn'),
 };
 
-export function control({ test, app = {}, script, members }) {
-  const system = defineSystem({ module: `${import.meta.dirname}/app.mjs`, environment: { CONTROL: JSON.stringify(app) } });
+export function control({ test, module = 'app.mjs', app = {}, settings, script, members }) {
+  const system = defineSystem({
+    module: `${import.meta.dirname}/${module}`,
+    environment: { CONTROL: JSON.stringify(app) },
+    ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings }) } }),
+  });
   return defineWorkload(system, { name: 'case', pauseMs: 100, ...cases[test], ...(script && { script }), ...members });
 }

@@ -3,14 +3,18 @@
  * broken system. A row has:
  *
  *   test       a name in cases.mjs
+ *   module     the file that each node runs, by default app.mjs
  *   app        the settings of app.mjs
- *   expected   the pattern of the verdict and its sentence
+ *   settings   those of a PostgreSQL server, if the module uses one
+ *   expected   the pattern of the verdict and its sentence. For the command line, the reasons follow
  *   argv       further options of `umpire test`, if the row needs the command line
  */
 const PASS = /^pass/;
 const LOST = /^violation: Acknowledged write lost/;
 const ASSERTION = /^violation: Assertion broken: the assertion "the balance is negative" failed/;
 const NO_FAULT = /^not-exercised: .*No fault affected/;
+const STUCK =
+  /^violation: .*keeps the locks.*tcp_keepalives_idle.*idle_in_transaction_session_timeout/s;
 const seeded = [-1, -2, 4, 7];
 /** Some of these faults hit a node while it holds its lease. */
 const stops = (fault) =>
@@ -88,6 +92,19 @@ const rows = [
     test: 'misspelt final read',
     expected: /^harness-error: .*read has never succeeded.*no column rowz/,
   },
+  {
+    title: 'each process has its own undeclared variable',
+    test: 'ids',
+    module: 'undeclared.cjs',
+    nodes: 3,
+    expected: PASS,
+  },
+  {
+    title: 'an import that Node.js refuses',
+    test: 'ids',
+    module: 'missing-import.mjs',
+    expected: /^harness-error: .*does not provide an export named 'newId'/,
+  },
 ];
 
 export const verdictRows = rows.map((row) => ({
@@ -123,6 +140,26 @@ export const commandRows = [
     timeLimitMs: 6000,
     expected: /^violation: Differs from the model/,
   },
+  {
+    title: 'a duplicate because the simulation has no native addon',
+    test: 'ids',
+    module: 'lazy-addon.cjs',
+    hasNoFaults: true,
+    expected: /^harness-error: .*uses the native addon/,
+  },
+  ...[{}, { tcp_keepalives_idle: 10 }, { idle_in_transaction_session_timeout: '10s' }].map(
+    (settings, index) => ({
+      title: `a node loses its power while it has a row locked, with ${JSON.stringify(settings)}`,
+      test: 'ids',
+      module: 'row-lock.mjs',
+      settings,
+      members: { progressMs: 15_000 },
+      script: [{ fault: 'power-loss', target: 1, afterMs: 1300, forMs: 500 }],
+      argv: ['--concurrency', '1'],
+      timeLimitMs: 20_000,
+      expected: index === 0 ? STUCK : PASS,
+    }),
+  ),
   ...[true, false].map((skipsFsync) => ({
     title: `real nodes ${skipsFsync ? 'without' : 'with'} fsync`,
     world: 'process',
@@ -138,5 +175,5 @@ export const commandRows = [
   world: 'simulation',
   timeLimitMs: 3000,
   ...row,
-  argv: ['--nodes', '1', ...row.argv],
+  argv: ['--nodes', '1', ...(row.argv ?? [])],
 }));

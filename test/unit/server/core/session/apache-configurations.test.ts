@@ -32,8 +32,6 @@ test.each([
   'autopurge.purgeInterval=-1',
   'maxCnxns=-1',
   'initLimit=0',
-  'extendedTypesEnabled=yes',
-  'skipACL=true',
 ])('%s has no effect, and a warning names its line', (line) => {
   const { config, warnings } = load(line);
   expect(config).toEqual(load().config);
@@ -48,6 +46,8 @@ test('a flag is off unless it is true', () => {
 test.each([
   [['enforce.auth.enabled=yes'], 'neither true nor false'],
   [['audit.enable=on'], 'neither true nor false'],
+  [['extendedTypesEnabled=yes'], 'neither true nor false'],
+  [['skipACL=true'], 'neither yes nor no'],
   [[...ensemble(1, 2, 3), 'initLimit=0'], 'initLimit=0'],
   [ensemble(1, 2, 257), 'the same session ids'],
   [[...ensemble(1, 2, 255), 'extendedTypesEnabled=true'], 'marks TTL nodes'],

@@ -1,0 +1,1 @@
+module.exports = Object.assign({}, { newId: () => require('node:crypto').randomUUID() });
