@@ -110,11 +110,18 @@ async function runForReal(
 
 type Fault = NonNullable<Experiment['without']>;
 
-export function patchesOfFault(fault: Fault): readonly SourcePatch[] {
+function patchesOfFault(fault: Fault): readonly SourcePatch[] {
   return typeof fault === 'string'
     ? patchesOf(zooEntries([fault]))
     : [{ file: fault.file, find: fault.find, replacement: fault.replace }];
 }
+
+/** A learner whose digest differs exits. With this patch it keeps serving, so that a check from outside can see the difference. */
+export const IGNORES_DIGESTS: SourcePatch = {
+  file: 'src/server/core/zab/follower.ts',
+  find: 'if (this.#isEnded || !divergence.isFound) return false;',
+  replacement: 'return false;',
+};
 
 /** Runs the same script on a copy of the sources that contains the fault. */
 export async function isWorseWith(
@@ -123,7 +130,7 @@ export async function isWorseWith(
   healthy: RecordedVerdict,
   seeds: readonly string[],
 ): Promise<boolean> {
-  const patches = () => patchesOfFault(fault);
+  const patches = () => [...patchesOfFault(fault), IGNORES_DIGESTS];
   const name = typeof fault === 'string' ? fault : fault.title.replaceAll(/[^a-z]+/gi, '-');
   const entryPoint = 'experiments/index.ts';
   const file = await bundleOnce({ name: 'experiments', entryPoint, bugs: [name], patches });

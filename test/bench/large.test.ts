@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { measureNodes } from '../../bench/large/nodes.ts';
 import { measureSessions } from '../../bench/large/sessions.ts';
+import { IGNORES_DIGESTS } from '../../experiments/evidence-trials.ts';
 import { bundleServer, type SourcePatch } from '../../src/build/bundle.ts';
 import { largeBugs } from '../support/server/large-bugs.ts';
 import { sized } from '../support/setup/size.ts';
@@ -13,7 +14,7 @@ const NODES = sized(5000, 100_000);
 const quiet = (): void => undefined;
 
 async function serverWith(patch: SourcePatch): Promise<string> {
-  const program = await bundleServer({ patches: [patch] });
+  const program = await bundleServer({ patches: [patch, IGNORES_DIGESTS] });
   onTestFinished(() => rmSync(dirname(program), { recursive: true }));
   return program;
 }

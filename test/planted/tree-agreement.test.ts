@@ -1,5 +1,6 @@
 /** Model-planted bugs that store another ACL or Stat on the servers that do not answer the write. */
 import { expect, test } from 'vitest';
+import { IGNORES_DIGESTS } from '../../experiments/evidence-trials.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
 
@@ -31,7 +32,10 @@ test.each([
     'parentCversion, zxid, timeMs: audience.isAnswered ? timeMs : 0n }',
   ],
 ])('tree-agreement finds a replica with another %s', (member, find, replacement) => {
-  const { checks } = simulatorWith([{ file, find, replacement }])(plan, true).result;
+  const { checks } = simulatorWith([{ file, find, replacement }, IGNORES_DIGESTS])(
+    plan,
+    true,
+  ).result;
   const { anomalies = [] } = checks.find(({ checker }) => checker === 'tree-agreement') ?? {};
   expect(anomalies.map(({ message }) => message).join()).toContain(`): ${member} `);
 });

@@ -54,8 +54,8 @@ test.each([
   ],
   [
     { system: 'set', workMs: 400, ...QUIET, members: { final: [] } },
-    'violation',
-    /^Acknowledged write lost: .* No final read ran/,
+    'unknown',
+    /may only be late\. No final read ran/,
   ],
   [
     { system: 'register', hangingOpens: 1000, ...QUIET },
@@ -63,9 +63,9 @@ test.each([
     /node 2 never answered a call.*NotConnected \(`open` had not ended\)/,
   ],
   [
-    { system: 'set', workMs: 4000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
+    { system: 'set', workMs: 8000, ...QUIET, timeLimitMs: 6000, isWriteOnly: true },
     'unknown',
-    /still made progress 3\d\d s after .*: \d+ late writes had arrived \(0\.2\d a second\), and \d+ had not/,
+    /still made progress 6\d\d s after .*: \d+ late writes had arrived \(0\.1\d a second\), and \d+ had not/,
   ],
   [
     { system: 'set', serviceStartMs: 400_000, ...restart('db-kill'), members: { pauseMs: 1000 } },
@@ -90,7 +90,7 @@ test('a pass names the writes, nodes and faults of which it says nothing', async
   const row = { system: 'lock', sabotage, concurrency: 2, timeLimitMs: 3000 };
   const { verdict, reasons } = await simulateRow(row);
   expect(verdict).toBe('pass');
-  expect(reasons.join('\n')).toMatch(/^never tried: a wrong clock \(add `clock`\)/m);
+  expect(reasons.join('\n')).toMatch(/^never tried: .* \(add `callLimitMs`\)/m);
   expect(reasons.join('\n')).toMatch(/^node 2 never served acquire \(\d+ × acquire: sabotage/m);
   expect(reasons).toContain('no client called node 3: raise --concurrency');
 });

@@ -49,7 +49,8 @@ test.each([
     /^Assertion broken: always\("the list is short"\) is false on node 1 at .* \(counter.ts:20\) · {"count":5}/,
   ],
   ['negative', /^Assertion broken: unreachable\("a negative value"\) is reached on node 1/],
-  ['lag', /^Acknowledged write lost/],
+  ['lag', /^\d checks, 0 violations/],
+  ['impatient', /^Acknowledged write lost/],
   ['settles', /^\d checks, 0 violations/],
   ['loses', /^Acknowledged write lost: 1 of /],
 ])('the workload %s ends as it should', async (name, sentence) => {

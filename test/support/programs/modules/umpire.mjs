@@ -36,6 +36,7 @@ export const workloads = [
   adding('nan', '', { draw: () => ({ f: 'nan' }) }),
   adding('hangs', '', { draw: (_, id) => ({ f: 'hang', value: id }) }),
   adding('lag', 'lag', queue),
+  adding('impatient', 'lag', { ...queue, catchUpMs: 10_000 }),
   adding('settles', 'lag', { ...queue, settleMs: 60_000 }),
   adding('loses', 'lose', { ...queue, settleMs: 10_000 }),
 ];
