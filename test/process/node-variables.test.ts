@@ -46,3 +46,19 @@ test("Maelstrom's nodes get only the harmless and the named variables", async ()
   await runUmpire(folder, line.split(' '), SHELL);
   expect(readFileSync(join(folder, 'node'), 'utf8')).toBe(',C,named,\n');
 });
+
+test("Maelstrom's simulated nodes get the same variables", async () => {
+  const folder = scratchFolder();
+  writeFileSync(
+    join(folder, 'node.mjs'),
+    `import { defineNode } from 'umpire/node';
+    export const node = defineNode((self) => {
+      self.on('echo', () => ({ echo: [process.env.TOKEN, process.env.NAMED].join() }));
+    });`,
+  );
+  const line = 'maelstrom test -w echo --bin ./node.mjs --world simulation --time-limit 1';
+  await runUmpire(folder, line.split(' '), SHELL);
+  const history = readFileSync(join(folder, 'store/latest/history.ndjson'), 'utf8');
+  expect(history).toContain(',named');
+  expect(history).not.toContain('secret');
+});

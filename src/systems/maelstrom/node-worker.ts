@@ -3,13 +3,22 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { Session } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
+import { inheritedVariables } from '../../harness/doors/running.ts';
 import { versionsOf } from '../../harness/doors/store.ts';
 import { type SimulationRun, type SimulationTask, serveCalls } from '../../jobs/doors/runs.ts';
 import { isOwnModule } from '../../jobs/doors/tasks.ts';
 import { nodeTestbed, type Say, type SimulatedNode } from './node-testbed.ts';
 
 export async function serve(source: SimulatedNode): Promise<void> {
+  dropShellVariables();
   serveCalls(await nodeEngine(source));
+}
+
+/** A worker has its own copy of the variables. The node keeps those of a real node, and the harness keeps its own. */
+function dropShellVariables(): void {
+  const inherited = inheritedVariables();
+  for (const name of Object.keys(process.env))
+    if (!(name in inherited) && !name.startsWith('UMPIRE_')) delete process.env[name];
 }
 
 /** The functions of a worker. Results name the files that the node has loaded, so that a replay notices a change of them. */
