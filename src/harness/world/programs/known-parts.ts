@@ -40,7 +40,7 @@ export const PASSED_EXPORTS: Readonly<Record<string, RegExp>> = {
     ((de|in)flate(Raw)?|gzip|gunzip|unzip|(brotli|zstd)(Compress|Decompress))(Sync)?`),
 };
 
-/** The globals that are passed or replaced. */
+/** The globals that are passed or replaced. The breakpoints of `--break-at` use the last one. */
 export const KNOWN_GLOBALS = names(`
   Object Function Array Number Boolean String Symbol BigInt Date Temporal Promise RegExp JSON Math Intl Proxy Reflect Iterator \\w*Error
   (Big)?(Int|Uint|Float)\\d+(Clamped)?Array (Shared)?ArrayBuffer DataView Atomics WebAssembly (Weak)?(Map|Set) WeakRef FinalizationRegistry
@@ -50,7 +50,7 @@ export const KNOWN_GLOBALS = names(`
   (Readable|Writable|Transform|Compression|Decompression)(Byte)?Stream(Default|BYOB)?(Controller|Reader|Writer|Request)?
   (ByteLength|Count)QueuingStrategy (Broadcast|Message)Channel MessagePort fetch FormData Headers Request Response WebSocket
   performance Performance(Entry|Mark|Measure|Observer|ObserverEntryList|ResourceTiming)? crypto Crypto CryptoKey SubtleCrypto
-  navigator Navigator localStorage Storage`);
+  navigator Navigator localStorage Storage [$][$]umpireBreak`);
 
 /** The methods of a native socket that are replaced, or that do nothing before it has a socket of the system. */
 export const KNOWN_SOCKET_METHODS =
