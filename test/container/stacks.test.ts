@@ -1,10 +1,12 @@
 /** Services from an image that is made of this host's programs. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 import { packHostBase } from '../../src/harness/world/container/image-base.ts';
 import { engineMissing, openSandbox, type Sandbox } from '../support/container/sandbox.ts';
-import { LISTS, runStack } from '../support/stacks/run.ts';
+import { runRow } from '../support/controls/run.ts';
+import { lockRows } from '../support/controls/verdict-rows.ts';
+import { LISTS, newFolder, runStack } from '../support/stacks/run.ts';
 
 const docker = (...args: string[]) => execFileSync('docker', args, { encoding: 'utf8' });
 let sandbox: Sandbox;
@@ -14,8 +16,11 @@ beforeEach(async ({ skip }) => {
   sandbox ??= await openSandbox();
 });
 
-test('PostgreSQL and Redis run from an image, and come back after their faults', async () => {
-  const image = await packHostBase(sandbox.engine.docker, {
+let image: string | undefined;
+afterAll(() => void (image && docker('rmi', image)));
+
+async function databaseImage(): Promise<string> {
+  image ??= await packHostBase(sandbox.engine.docker, {
     name: `test-${randomUUID()}`,
     needed: ['sh', 'rm', 'locale', 'redis-server', 'redis-check-aof'],
     wanted: [],
@@ -26,10 +31,19 @@ test('PostgreSQL and Redis run from an image, and come back after their faults',
       ...['/usr/share/postgresql', '/usr/share/zoneinfo/Etc', '/etc/passwd'],
     ],
   });
-  onTestFinished(() => void docker('rmi', image));
+  return image;
+}
+
+test('PostgreSQL and Redis run from an image, and come back after their faults', async () => {
   const { output, verified } = await runStack(LISTS, '--workload images --nodes 1', {
-    IMAGE: image,
+    IMAGE: await databaseImage(),
   });
   expect(output).toContain('✓ PASS');
   expect(verified().map(({ kind }) => kind)).toEqual(['db-power-loss', 'queue-kill']);
+});
+
+test.for(lockRows.slice(0, 2))('with an image, $title', async (row) => {
+  const real = { ...row, world: 'process', image: await databaseImage() };
+  const { verdict, sentence, reasons } = await runRow(real, newFolder());
+  expect([`${verdict}: ${sentence}`, ...reasons].join('\n')).toMatch(row.expected);
 });

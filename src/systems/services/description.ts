@@ -44,6 +44,8 @@ export interface ServiceDescription
   readonly refusals?: Refusals;
   /** Makes the password of a real run. */
   makePassword?(): string | undefined;
+  /** How long a connection is idle before the server sends a keep-alive probe. */
+  keepAliveMs?(at: Login): Promise<number | undefined>;
   /** The note of a run at whose end these sessions are in the way of others. */
   orphanNote?(orphans: readonly Orphan[]): string | undefined;
   /** The note of a run that has killed the server, if Umpire has made it more durable than it is by default. */

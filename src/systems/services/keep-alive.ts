@@ -6,16 +6,22 @@ import type { Socket } from 'node:net';
 const SETTLE_MS = 500;
 const TICK_MS = 10;
 
-/** Reads the timer from the kernel, so it does not matter where the user has set it. 0 if it is hidden, as that of a container is. */
-function nextProbeMs({ localPort = 0, remotePort = 0 }: Socket): number {
+/** Reads the timer from the kernel, so it does not matter where the user has set it. That of a container is hidden. */
+function nextProbeMs({ localPort = 0, remotePort = 0 }: Socket): number | undefined {
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const row = new RegExp(`:${hex(remotePort)} \\w+:${hex(localPort)} 01 \\S+ 02:(\\w+)`);
-  const ticks = row.exec(readFileSync('/proc/net/tcp', 'latin1'))?.[1] ?? '0';
-  return Number.parseInt(ticks, 16) * TICK_MS;
+  const ticks = row.exec(readFileSync('/proc/net/tcp', 'latin1'))?.[1];
+  return ticks === undefined ? undefined : Number.parseInt(ticks, 16) * TICK_MS;
 }
 
-/** `socket` leads to the server. Only Linux has power losses, so /proc exists. */
-export function endAtNextProbe(socket: Socket): void {
-  const wait = (): void => void setTimeout(() => socket.destroy(), nextProbeMs(socket)).unref();
+/**
+ * `socket` leads to the server. `idleMs` is the server's setting, which applies if the kernel shows no timer. A server with neither
+ * sends no probe. Only Linux has power losses, so /proc exists.
+ */
+export function endAtNextProbe(socket: Socket, idleMs: number | undefined): void {
+  const wait = (): void => {
+    const waitMs = nextProbeMs(socket) ?? idleMs;
+    if (waitMs !== undefined) setTimeout(() => socket.destroy(), waitMs).unref();
+  };
   setTimeout(wait, SETTLE_MS).unref();
 }

@@ -6,6 +6,8 @@ import { errorField, OWN_NAME, readBody } from './postgres-protocol.ts';
 
 const ANSWER_MS = 60_000;
 const ASKS_PASSWORD = 3;
+/** A row begins with the number of its columns and the size of the first. */
+const VALUE_OFFSET = 6;
 
 export const textOf = (error: Buffer): string =>
   `ERROR ${errorField(error, 'C')}: ${errorField(error, 'M')}`;
@@ -25,6 +27,8 @@ export class Session {
   isInTransaction = false;
   /** Of the last statement. */
   rowCount = 0;
+  /** Of the last row, if it had one column. */
+  value = '';
 
   constructor({ host, port, password = '' }: Login) {
     const parser = new StreamParser(this.#replies(password));
@@ -45,6 +49,7 @@ export class Session {
       if (type === 'R' && body.readInt32BE() === ASKS_PASSWORD)
         this.#socket.write(framed('p', `${password}\0`));
       if (type === 'E') this.#error ??= body;
+      if (type === 'D') this.value = body.toString('utf8', VALUE_OFFSET);
       if (type === 'C') this.rowCount = Number(/\d*(?=\0)/.exec(body.toString())?.[0]);
       if (type !== 'Z') continue;
       this.#socket.setTimeout(0);

@@ -8,6 +8,7 @@ import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
 import { postgresRefusals } from './postgres-refusals.ts';
 import { runScript } from './postgres-script.ts';
+import { Session } from './postgres-session.ts';
 import {
   type CommonServiceOptions,
   DATABASE_RULES,
@@ -50,6 +51,17 @@ const sharePassword = (password: string): string => `DO $$ DECLARE name name; BE
     EXECUTE format('ALTER ROLE %I PASSWORD %L', name, '${password}');
   END LOOP;
 END $$`;
+
+async function askKeepAliveMs(at: Login, database: string): Promise<number> {
+  const session = new Session(at);
+  try {
+    await session.open(database);
+    await session.query('SHOW tcp_keepalives_idle');
+    return 1000 * Number(session.value);
+  } finally {
+    session.close();
+  }
+}
 
 const REMEDY =
   'By default PostgreSQL notices a dead client only after two hours. Set tcp_keepalives_idle: 10 in `settings` of postgres(), and in production';
@@ -106,6 +118,7 @@ export function postgres(
     port: 5432,
     protocol: postgresProtocol,
     makePassword: randomPassword,
+    keepAliveMs: (at) => askKeepAliveMs(at, database),
     orphanNote: (orphans) => orphanNoteOf(orphans, Number(settings.max_connections ?? 100)),
     refusals: postgresRefusals(() => database),
     stepped: {

@@ -111,6 +111,7 @@ export async function startService(
     );
     const server = placeOf(world.addresses()[0] as NodeAddress, password);
     await description.prepare?.(server);
+    const idleMs = await description.keepAliveMs?.(server);
     world.disks.beginWorkload();
     for (let node = 1; node <= run.cluster.nodes; node++) {
       const follow = (): Follower => {
@@ -160,7 +161,7 @@ export async function startService(
         ),
       abandon(node): void {
         const left = proxies[node - 1]?.abandon() ?? [];
-        for (const { target } of left) endAtNextProbe(target);
+        for (const { target } of left) endAtNextProbe(target, idleMs);
         orphans.push(...left);
       },
       orphans: () =>

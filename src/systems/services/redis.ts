@@ -81,6 +81,7 @@ export function redis(options: RedisOptions = {}): UsedService<ServiceAccess, Si
     protocol: redisProtocol,
     refusals: redisRefusals(settings.requirepass),
     makePassword: () => (own === undefined && !hasOwnUsers ? randomPassword() : own || undefined),
+    keepAliveMs: async () => 1000 * Number(settings['tcp-keepalive'] ?? 300) || undefined,
     durabilityNote: durabilityNoteOf(settings),
     stepped: { versionScript: `${FIND}\n$name-server --version`, stopSignal: 'SIGTERM' },
     program({ host, port, password: requirepass = '' }: Login) {

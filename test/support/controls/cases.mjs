@@ -61,11 +61,11 @@ const cases = {
   leases: locking('holdInTurn'),
 };
 
-export function control({ test, module = 'app.mjs', app = {}, settings, script, members }) {
+export function control({ test, module = 'app.mjs', app = {}, settings, image, script, members }) {
   const system = defineSystem({
     module: `${import.meta.dirname}/${module}`,
     environment: { CONTROL: JSON.stringify(app) },
-    ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings }) } }),
+    ...(settings && { uses: { db: postgres({ schema: 'CREATE TABLE ids AS SELECT 0 AS n', settings, ...(image && { image }) }) } }),
   });
   return defineWorkload(system, { name: 'case', pauseMs: 100, ...cases[test], ...(script && { script }), ...members });
 }

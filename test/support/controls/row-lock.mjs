@@ -1,4 +1,5 @@
 // A module that counts under a row lock, and waits inside of its transaction.
+import { appendFileSync } from 'node:fs';
 import pg from 'pg';
 
 let pool;
@@ -7,6 +8,8 @@ export function start({ db }) {
 }
 
 export async function generate() {
+  // On real nodes, a scripted power loss counts only if the node has written a file.
+  appendFileSync('data/calls', '.');
   const client = await pool.connect();
   try {
     await client.query('BEGIN');

@@ -177,3 +177,5 @@ export const commandRows = [
   ...row,
   argv: ['--nodes', '1', ...(row.argv ?? [])],
 }));
+
+export const lockRows = commandRows.filter(({ module }) => module === 'row-lock.mjs');
