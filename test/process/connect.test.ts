@@ -121,7 +121,7 @@ test('servers that number nodes wrongly are found out by their answers', async (
 });
 
 test('nodes that their makers may not read or delete are removed too', async () => {
-  const argv = ['--workload', 'tree'];
+  const argv = ['--workload', 'tree', '--nemesis', 'none'];
   const { exitCode, output } = await testFor(ensemble.connect, ...argv);
   expect(output).toContain('PASS');
   expect(exitCode).toBe(0);

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runDecided, runUmpire } from '../support/cli/command-line.ts';
+import { runUmpire } from '../support/cli/command-line.ts';
 import { newFolder } from '../support/stacks/run.ts';
 
 const HEAD = `import { always, sometimes } from 'umpire/assert';
@@ -13,11 +13,11 @@ const make = (name, members, ofSystem) => defineWorkload(defineSystem({ module: 
 `;
 const SHORT = '--seed 1 --concurrency 1 --nemesis none --time-limit 1s';
 
-function run(text: string, { app = '', world = 'process', nodes = 1, start = runUmpire } = {}) {
+function run(text: string, { app = '', world = 'process', nodes = 1 } = {}) {
   const folder = newFolder();
   writeFileSync(join(folder, 'umpire.mjs'), HEAD + text);
   writeFileSync(join(folder, 'app.mjs'), `export const ping = () => 1;\n${app}`);
-  return start(folder, [
+  return runUmpire(folder, [
     'test',
     'umpire.mjs',
     '--world',
@@ -37,22 +37,27 @@ test.each([
   ],
   [`${ONE} export default [make('b')];`, 'the workload b in `default`'],
   [`${ONE} export const options = () => ({ nodes: 5 });`, 'are not an object'],
+  [`${ONE} export const option = { nodes: 5 };`, 'exports `option`, which the run would ignore'],
+  [`${ONE} export const runs = 3;`, 'exports `runs`, which the run would ignore'],
+  [
+    `${ONE} export const unlisted = defineFault({ name: 'y', start() {}, verify: () => true });`,
+    'Add the fault to `faults` of the system',
+  ],
+  ["export const workload = make('a', { catchUpMs: 9 });", 'has no effect without `final`'],
   [`${ONE} always(false, 'it loads');`, 'always("it loads") is false (umpire.mjs:6)'],
 ])('%s is refused', async (text, sentence) => {
   expect(await run(text)).toEqual({ exitCode: 64, output: expect.stringContaining(sentence) });
 });
 
-test('a workload may be exported twice, stray options, faults and waits get a warning, and a simulated check reaches its goal', async () => {
+test('a workload may be exported twice, and a simulated check reaches its goal', async () => {
   const { exitCode, output } = await run(
-    `export const [listed, unlisted] = ['x', 'y'].map((name) => defineFault({ name, start() {}, verify: () => true }));
-    export const workload = make('a', { check: () => sometimes(true, 'seen'), mustReach: ['seen'], catchUpMs: 9 }, { faults: [listed] });
+    `export const listed = defineFault({ name: 'x', start() {}, verify: () => true });
+    export const workload = make('a', { check: () => sometimes(true, 'seen'), mustReach: ['seen'] }, { faults: [listed] });
     export const workloads = [{ ...workload, name: 'b' }];
-    export const option = { nodes: 5 }, runs = 3, helper = { nodes: 5, port: 1 };`,
+    export const helper = { nodes: 5, port: 1 };`,
     { world: 'simulation' },
   );
-  expect(output.match(/(?<=exports `)\w+/g)).toEqual(['option', 'runs', 'unlisted']);
-  expect(output).toContain('`catchUpMs` of the workload a is ignored');
-  expect(exitCode).toBe(0);
+  expect(exitCode, output).toBe(0);
 });
 
 test('a warning during a simulated run does not change its trace', async () => {
@@ -105,13 +110,13 @@ test('a line that is still in the buffer of stdio keeps the run from passing', a
   expect(exitCode).toBe(2);
 });
 
-test('a pass says that a file was overwritten', async () => {
+test('a file that was overwritten keeps the run from passing', async () => {
   const app = `import { writeFileSync } from 'node:fs';
     let count = 0;
     const write = () => writeFileSync(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT,
       '{"antithesis_sdk":{"language":{"name":"Go"},"life":' + count++ + '}}\\n');
     export const start = () => void (write(), setInterval(write, 50));`;
-  const { exitCode, output } = await run(ONE, { app, start: runDecided });
-  expect(output).toContain('on node 1 was emptied or overwritten during the run');
-  expect(exitCode).toBe(0);
+  const { exitCode, output } = await run(ONE, { app });
+  expect(output).toContain('on node 1 was emptied or overwritten, so a broken one may be lost');
+  expect(exitCode).toBe(2);
 });

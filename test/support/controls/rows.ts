@@ -121,7 +121,12 @@ export const faultRows = WORLDS.flatMap((world) =>
       LENGTHS_MS.map((forMs) => ({
         title: `${system}: ${name} for ${forMs} ms in the world ${world}`,
         traits: [name, `${system} ${forMs}`],
-        ...(name.endsWith('blackhole') && { callLimitMs: 1000, members: { callLimitMs: 1000 } }),
+        ...(name.endsWith('blackhole') && { callLimitMs: 1000 }),
+        members: {
+          ...(name.endsWith('blackhole') && { callLimitMs: 1000 }),
+          // With short pauses, a short fault always overlaps an operation.
+          ...(world === 'simulation' && forMs === LENGTHS_MS[0] && { pauseMs: 20 }),
+        },
         mayMiss: forMs === LENGTHS_MS[0],
         ...{ system, world, script: [{ fault: name, forMs }], timeLimitMs: 2000 },
       })),
