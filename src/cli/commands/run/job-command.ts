@@ -65,7 +65,8 @@ export async function runAndPrintJob(
     isWhole && (world ?? 'process') === 'process'
       ? await testJob(
           join(projectRoot, TEST_FILE),
-          { seed, world: 'process', timeLimit: '10s' },
+          // These processes connect to each other directly. The other runs of the job have the partitions.
+          { seed, world: 'process', timeLimit: '10s', without: 'partition' },
           shell,
         )
       : undefined;
