@@ -55,6 +55,13 @@ export class FailedStarts {
     return this.waiting.has(node) || this.#exitOf(node) !== undefined;
   }
 
+  /** The same, but also true if it has been started again since. */
+  hasEndedSince(place: object, timeNs: number): boolean {
+    const node = Reflect.get(place, 'node') as number;
+    const exits = [...this.excuses.keys()];
+    return this.hasEnded(place) || exits.some((exit) => exit.node === node && exit.time >= timeNs);
+  }
+
   /** Call it before a fault chooses its victims, because a node may have exited since the last look. */
   noticeExits(): void {
     for (const node of [...this.#starts.keys()]) this.#notice(node);

@@ -595,9 +595,12 @@ export class Nemesis {
     );
     const hasNoTarget = expectations.length === 0 && effect.expectations.length > 0;
     const verified = (failures: readonly string[]): void => {
-      const ended = effect.injections.filter((one) => this.failedStarts?.hasEnded(one) === true);
-      const isInVain = failures.length > 0 || ended.length === effect.injections.length;
-      if (isApplied && ended.length > 0 && isInVain) {
+      const { injections } = effect;
+      const isInVain =
+        failures.length > 0
+          ? injections.some((one) => this.failedStarts?.hasEndedSince(one, record.requested))
+          : injections.length > 0 && injections.every((one) => this.failedStarts?.hasEnded(one));
+      if (isApplied && isInVain) {
         record.isMissed = true;
         record.evidence = `its ${this.#word} had already exited during its start`;
         this.#note(active, 'missed', { evidence: record.evidence });
