@@ -90,11 +90,12 @@ test('a node that cannot start without its service is started again, but no long
   expect((await resultOf('starts-once', 1)).sentence).toMatch(/^Crash: .*it starts only once/);
 });
 
-test.each(['kill', 'pause'])(
-  'a %s of a node that has just failed to start is no error',
-  async (fault) => {
-    const { verdict, sentence, faults } = await resultOf(`${fault}-after-exit`, 1);
-    expect(verdict, sentence).toBe('pass');
-    expect(faults[2]).toMatchObject({ kind: fault, isMissed: true });
-  },
-);
+test.each([
+  ['kill', 'after-exit'],
+  ['pause', 'after-exit'],
+  ['pause', 'before-restart'],
+])('a %s of a node that has just failed to start is no error: %s', async (fault, when) => {
+  const { verdict, sentence, faults } = await resultOf(`${fault}-${when}`, 1);
+  expect(verdict, sentence).toBe('pass');
+  expect(faults[2]).toMatchObject({ kind: fault, isMissed: true });
+});

@@ -80,6 +80,20 @@ export const workloads = [
       // The second fault of node 1 comes just after its failed start.
       script: [{ fault: 'db-kill', afterMs: 500, forMs: 3000, during: [{ fault: 'kill', target: 1, forMs: 300 }, { fault, target: 1, afterMs: 60, forMs: 20 }] }, { fault, target: 1 }],
     })),
+  workload('pause-before-restart', {
+    ...onService({ FIXED: '1' }),
+    program: ({ host, ports }, _, { db }) => list(host, ports.http, db.url, { NEEDS_UPSTREAM: '1' }),
+    role: (node) => fetch(`http://${node.dial.http}/`).then(() => 'leader'),
+  }, {
+    // The pause waits for a node that serves. Node 1 exits meanwhile, and is started again while the pause is being verified.
+    script: [
+      { fault: 'db-pause', atMs: 500, forMs: 700 },
+      { fault: 'kill', target: 1, atMs: 700, forMs: 300 },
+      { fault: 'pause', target: 'leader', atMs: 1100, forMs: 20 },
+      { fault: 'db-kill', atMs: 1150, forMs: 4000 },
+      { fault: 'pause', target: 1, atMs: 9000 },
+    ],
+  }),
   workload('wrong-schema', { uses: { db: postgres({ schema: 'CREATE TABEL' }) } }),
   workload('images', {
     uses: { db: postgres({ image: IMAGE }), queue: redis({ image: IMAGE }) },
