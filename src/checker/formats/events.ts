@@ -166,7 +166,7 @@ function mayAnswer(asked: unknown, answer: unknown): boolean {
   return asked.length === answer.length && asked.every((item, at) => mayAnswer(item, answer[at]));
 }
 
-/** No verdict needs a time. So it may be rounded, and one that cannot be read is left out. */
+/** Times only confirm the order of the lines. So a time may be rounded, and one that cannot be read is left out. */
 function timeOf(time: unknown): number | undefined {
   if (typeof time === 'number') return time;
   if (time === '' || (typeof time !== 'bigint' && typeof time !== 'string')) return undefined;

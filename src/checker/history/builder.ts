@@ -2,7 +2,9 @@
  * Builds a history from events, one at a time. A verdict on an inconsistent history would be worthless. So
  * the first inconsistency is an error that names the line, the field and the reason.
  */
+
 import type { OperationType } from '../history.ts';
+import { checkOptions } from '../options.ts';
 import {
   type Dictionaries,
   History,
@@ -335,6 +337,7 @@ function show(value: unknown): string {
 
 /** Builds a history from all of its events. */
 export function historyOf(events: Iterable<HistoryEvent>, options: BuilderOptions = {}): History {
+  checkOptions('historyOf', options, { lostCalls: ['error', 'crash'], orderBy: ['lines', 'time'] });
   const builder = new HistoryBuilder(options);
   for (const event of events) builder.push(event);
   return builder.build();

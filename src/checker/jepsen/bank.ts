@@ -3,10 +3,10 @@
  * the existing accounts, and show no negative balance. Jepsen: tests/bank.
  */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import { decimalSum, type Exact, isNumber, plainNumber } from '../history/numbers.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
+import { checkOptions, FLAG } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import { factsOf, isOk, operationText } from './elements.ts';
@@ -19,11 +19,7 @@ export interface BankOptions {
 
 /** Checks that every read of all accounts shows the same total, the right accounts and no negative balance. */
 export function checkBank(operations: readonly Operation[], options: BankOptions): CheckResult {
-  refuseUnknown('The argument of checkBank', Object.keys(options), [
-    'accounts',
-    'total',
-    'mayBeNegative',
-  ]);
+  checkOptions('checkBank', options, { accounts: 'any', total: 'any', mayBeNegative: FLAG });
   return admit('bank', operations, (own) => judgeBank(own, options));
 }
 

@@ -3,9 +3,9 @@
  * of the adds without an answer. Earlier reads may return anything. Maelstrom: workloads g-counter and pn-counter.
  */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
+import { checkOptions } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import { factsOf, isOk, isRefused, nameOf, operationText } from './elements.ts';
@@ -48,7 +48,7 @@ function checkFinalCounter(
   operations: readonly Operation[],
   options: FinalCounterOptions,
 ): CheckResult {
-  refuseUnknown('The argument of a counter checker', Object.keys(options), ['isFinal']);
+  checkOptions('a counter checker', options, { isFinal: 'any' });
   const { isFinal } = options;
   const findings = new Findings();
   const adds = operations.filter((operation) => operation.f === 'add' && !isRefused(operation));

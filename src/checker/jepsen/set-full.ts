@@ -10,9 +10,9 @@
  */
 
 import { formatCount } from '../../base/counted.ts';
-import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
+import { checkOptions, FLAG } from '../options.ts';
 import { produced } from '../produced.ts';
 import { Findings, formatTime } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
@@ -61,11 +61,7 @@ export function checkSetFull(
   operations: readonly Operation[],
   options: SetFullOptions = {},
 ): CheckResult {
-  refuseUnknown('The argument of checkSetFull', Object.keys(options), [
-    'add',
-    'read',
-    'isLinearizable',
-  ]);
+  checkOptions('checkSetFull', options, { add: 'any', read: 'any', isLinearizable: FLAG });
   return produced(() => {
     const unread: Element[] = [];
     const result = admit('set-full', operations, (own) => judgeSetFull(own, options, unread), {

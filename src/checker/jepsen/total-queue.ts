@@ -10,9 +10,9 @@
  */
 
 import { formatCount } from '../../base/counted.ts';
-import { refuseUnknown } from '../../base/nearest.ts';
 import type { Operation } from '../history.ts';
 import { admit } from '../input/admit.ts';
+import { checkOptions, FLAG } from '../options.ts';
 import { Findings } from '../report.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
@@ -51,10 +51,7 @@ export function checkTotalQueue(
   operations: readonly Operation[],
   options: TotalQueueOptions = {},
 ): CheckResult {
-  refuseUnknown('The argument of checkTotalQueue', Object.keys(options), [
-    'isOnce',
-    'isRedelivered',
-  ]);
+  checkOptions('checkTotalQueue', options, { isOnce: FLAG, isRedelivered: FLAG });
   return admit('total-queue', operations, (own) => judgeTotalQueue(own, options));
 }
 

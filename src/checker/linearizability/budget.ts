@@ -5,6 +5,8 @@
  * as `unknown`.
  */
 
+import { checkOptions } from '../options.ts';
+
 export interface Budget {
   /** Steps of all searches together. */
   readonly maxSteps: number;
@@ -20,6 +22,15 @@ export const DEFAULT_BUDGET: Budget = {
   maxSteps: 50_000_000,
   maxBytes: 512 * 1024 * 1024,
 };
+
+export function checkBudget(budget: Partial<Budget> = {}): void {
+  checkOptions('a budget', budget, {
+    maxSteps: 'any',
+    maxBytes: 'any',
+    isPastDeadline: 'any',
+    signal: 'any',
+  });
+}
 
 export type UnknownCause = 'steps' | 'bytes' | 'deadline' | 'aborted' | 'model-error';
 

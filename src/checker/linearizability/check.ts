@@ -89,17 +89,17 @@ export interface LinearizabilityResult {
 export function checkLinearizable<State>(
   operations: readonly Operation[],
   model: Model<State>,
-  options: LinearizabilityOptions = {},
+  { callOf: ownCallOf, partition, ...options }: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   return produced(() => {
-    const toCall = options.callOf ?? callOf;
-    const keyOf = options.partition ?? ((operation: Operation) => operation.key ?? '');
+    const toCall = ownCallOf ?? callOf;
+    const keyOf = partition ?? ((operation: Operation) => operation.key ?? '');
     const calls = fromInitialState(declaredNameOf(model as Model), operations, model)
       .map(toCall)
       .sort((a, b) => a.start - b.start);
     const keys = calls.map(({ operation }) => keyOf(operation));
     const history = columnsOf(calls, keys);
-    const judge = options.callOf === undefined ? check : decide;
+    const judge = ownCallOf === undefined ? check : decide;
     const { parts, model: _, ...verdict } = judge(history, model, options);
     const partitions = parts.map((part) => withCalls(part, calls));
     return { ...verdict, partitions };

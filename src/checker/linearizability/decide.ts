@@ -12,7 +12,8 @@ import type { FastResult, Witness } from '../fast/fast-path.ts';
 import { type History, NEVER } from '../history/columns.ts';
 import { type Part, partition } from '../history/partition.ts';
 import { type Model, reasonFor } from '../models/model.ts';
-import { type Budget, DEFAULT_BUDGET, type UnknownCause } from './budget.ts';
+import { checkOptions, FLAG } from '../options.ts';
+import { type Budget, checkBudget, DEFAULT_BUDGET, type UnknownCause } from './budget.ts';
 import { Engines, type ExactEngine } from './engines.ts';
 import { type CoreExplanation, explain } from './explain.ts';
 import type { Reductions } from './jit.ts';
@@ -91,6 +92,14 @@ export function check<State>(
   model: Model<State>,
   options: CheckOptions = {},
 ): HistoryVerdict {
+  checkOptions('check', options, {
+    budget: 'any',
+    engine: ['auto', 'fast', 'jit', 'wgl', 'plain'],
+    reductions: 'any',
+    effort: ['first', 'fair', 'all'],
+    isExplained: FLAG,
+  });
+  checkBudget(options.budget);
   const erased = model as Model;
   const budget = { ...DEFAULT_BUDGET, ...options.budget };
   const parts = partition(history, erased.partition?.bind(erased));

@@ -1,9 +1,9 @@
 /** Objects to which values are appended. */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import { appends } from '../fast/appends.ts';
 import type { Op } from '../history/columns.ts';
 import { isSameValue, shownValue as show } from '../history/values.ts';
+import { checkOptions } from '../options.ts';
 import type { Model } from './model.ts';
 import { builtIn } from './vocabulary.ts';
 
@@ -16,7 +16,7 @@ const describe = (op: Op): string => {
 
 /** A key's text: `put` value, `append` value, `get` → the text. */
 export function kvModel(options: { readonly init?: string } = {}): Model<string> {
-  refuseUnknown('The argument of kvModel', Object.keys(options), ['init']);
+  checkOptions('kvModel', options, { init: 'any' });
   const { init = '' } = options;
   return builtIn({
     name: 'kv',

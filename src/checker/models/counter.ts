@@ -1,10 +1,10 @@
 /** Counters: `add` amount, `increment` → the new value, `read` → the value. */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import { unitCounter } from '../fast/unit-counter.ts';
 import type { Op } from '../history/columns.ts';
 import { addNumbers, type Exact, plainNumber } from '../history/numbers.ts';
 import { shownValue as show } from '../history/values.ts';
+import { checkOptions } from '../options.ts';
 import type { Model } from './model.ts';
 import { builtIn } from './vocabulary.ts';
 
@@ -14,7 +14,7 @@ export interface CounterOptions {
 
 /** A counter with `add`, `increment` and `read`. */
 export function counterModel(options: CounterOptions = {}): Model<Exact> {
-  refuseUnknown('The argument of counterModel', Object.keys(options), ['init']);
+  checkOptions('counterModel', options, { init: 'any' });
   const { init = 0 } = options;
   const after = (state: Exact, op: Op): Exact => {
     if (op.f === 'read') return state;
@@ -44,7 +44,7 @@ export function counterModel(options: CounterOptions = {}): Model<Exact> {
 
 /** `generate` → 1, 2, 3 …: fetch-and-increment. */
 export function sequenceModel(options: CounterOptions = {}): Model<Exact> {
-  refuseUnknown('The argument of sequenceModel', Object.keys(options), ['init']);
+  checkOptions('sequenceModel', options, { init: 'any' });
   const { init = 0 } = options;
   const { step, fastPaths: _, ...counter } = counterModel({ init });
   const asIncrement = (op: Op): Op => (op.f === 'generate' ? { ...op, f: 'increment' } : op);

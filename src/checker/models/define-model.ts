@@ -1,4 +1,5 @@
 /** Makes a model from a user's definition. */
+import { editDistance } from '../../base/nearest.ts';
 import type { Op } from '../history/columns.ts';
 import { parseJson } from '../history/json.ts';
 import { canonicalText } from '../history/values.ts';
@@ -49,11 +50,31 @@ export function defineModel(model: Partial<Model & NondeterministicModel<unknown
     throw new TypeError(
       `the model ${model.name} needs the function step, or steps for several next states`,
     );
+  refuseMisspelt(model);
   if (model.describe === undefined) Reflect.set(model, 'describe', describePlainly);
   const isNondeterministic = model.step === undefined && model.steps !== undefined;
   return isNondeterministic
     ? powerSet(model as Model & NondeterministicModel<unknown>)
     : (model as Model);
+}
+
+const OPTIONAL = [
+  'overwrites',
+  'partition',
+  'observesFailure',
+  'impossible',
+  'identify',
+  'simplify',
+  'describe',
+];
+
+/** A model may have helpers of its own, so only a name that is nearly that of an optional function is refused. */
+function refuseMisspelt(model: Partial<Model>): void {
+  for (const name of Object.keys(model)) {
+    const meant = OPTIONAL.find((one) => !(one in model) && editDistance(name, one) === 1);
+    if (meant !== undefined)
+      throw new TypeError(`the model ${model.name} has \`${name}\`. Did you mean \`${meant}\`?`);
+  }
 }
 
 /** A read narrows the set, so `pure` and the other claims about single states do not carry over. */

@@ -2,11 +2,11 @@
  * Locks and semaphores. These models do not check who holds them: that is the task of the workload's checks.
  */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import { holds } from '../fast/holds.ts';
 import { tokens } from '../fast/tokens.ts';
 import type { Op } from '../history/columns.ts';
 import { type Exact, isNumber } from '../history/numbers.ts';
+import { checkOptions } from '../options.ts';
 import type { Model } from './model.ts';
 import { builtIn } from './vocabulary.ts';
 
@@ -16,7 +16,7 @@ const describe = (op: Op): string => (op.outcome === 'ok' ? op.f : `${op.f} (${o
 export function mutexModel(
   options: { readonly init?: 'free' | 'held' } = {},
 ): Model<'free' | 'held'> {
-  refuseUnknown('The argument of mutexModel', Object.keys(options), ['init']);
+  checkOptions('mutexModel', options, { init: ['free', 'held'] });
   const { init = 'free' } = options;
   return builtIn({
     name: 'mutex',
@@ -33,7 +33,7 @@ export function mutexModel(
 
 /** `acquire` and `release` of one of several permits; `try-acquire` → whether it got one. */
 export function semaphoreModel(options: { readonly permits: number }): Model<number> {
-  refuseUnknown('The argument of semaphoreModel', Object.keys(options), ['permits']);
+  checkOptions('semaphoreModel', options, { permits: 'any' });
   const { permits } = options;
   return builtIn({
     name: 'semaphore',

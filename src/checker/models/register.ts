@@ -1,10 +1,10 @@
 /** Registers: `write` value, `read`, and `cas` [from, to]. */
 
-import { refuseUnknown } from '../../base/nearest.ts';
 import { ownMember } from '../../base/own-member.ts';
 import { zones } from '../fast/zones.ts';
 import { type History, type Op, Outcome } from '../history/columns.ts';
 import { ABSENT, canonicalText, isSameValue, NULL, shownValue as show } from '../history/values.ts';
+import { checkOptions } from '../options.ts';
 import type { Model, Primitive } from './model.ts';
 import { builtIn } from './vocabulary.ts';
 
@@ -28,22 +28,24 @@ export interface CasRegisterOptions extends RegisterOptions {
   readonly failedCas?: 'observed' | 'no-effect';
 }
 
+const NIL_READS = ['any', 'value'];
+
 const pair = (op: Op): readonly [Primitive, Primitive] =>
   op.input as readonly [Primitive, Primitive];
 
 /** `write` value, `read`. */
 export function registerModel(options: RegisterOptions = {}): Model<Primitive> {
-  refuseUnknown('The argument of registerModel', Object.keys(options), ['init', 'nilReads']);
+  checkOptions('registerModel', options, { init: 'any', nilReads: NIL_READS });
   return { ...casRegisterModel({ ...options, failedCas: 'no-effect' }), name: 'register' };
 }
 
 /** `write` value, `read`, `cas` [from, to]. */
 export function casRegisterModel(options: CasRegisterOptions = {}): Model<Primitive> {
-  refuseUnknown('The argument of casRegisterModel', Object.keys(options), [
-    'init',
-    'nilReads',
-    'failedCas',
-  ]);
+  checkOptions('casRegisterModel', options, {
+    init: 'any',
+    nilReads: NIL_READS,
+    failedCas: ['observed', 'no-effect'],
+  });
   const { init = null, nilReads = 'value', failedCas = 'no-effect' } = options;
   const readsAnything = (op: Op): boolean =>
     op.outcome === 'info' || (nilReads === 'any' && (op.output ?? null) === null);
@@ -148,7 +150,7 @@ const casPair = (history: History, index: number): readonly unknown[] =>
 export function multiRegisterModel(
   options: MultiRegisterOptions = {},
 ): Model<Readonly<Record<string, Primitive>>> {
-  refuseUnknown('The argument of multiRegisterModel', Object.keys(options), ['init', 'nilReads']);
+  checkOptions('multiRegisterModel', options, { init: 'any', nilReads: NIL_READS });
   const { init = {}, nilReads = 'value' } = options;
   type Micro = readonly [f: string, name: string, value: Primitive];
   /** The answers of reads are in the completion; the requests are in the invocation. */

@@ -6,9 +6,15 @@
 
 import { assert } from '../../base/assert.ts';
 import { formatCount } from '../../base/counted.ts';
-import { refuseUnknown } from '../../base/nearest.ts';
 import type { History } from '../history/columns.ts';
-import { type Budget, DEFAULT_BUDGET, Meter, SearchStopped } from '../linearizability/budget.ts';
+import {
+  type Budget,
+  checkBudget,
+  DEFAULT_BUDGET,
+  Meter,
+  SearchStopped,
+} from '../linearizability/budget.ts';
+import { checkOptions, FLAG } from '../options.ts';
 import { coreOf, hasOrder } from './core.ts';
 import { decide } from './decide.ts';
 import { explain } from './explain.ts';
@@ -20,6 +26,7 @@ import {
   isolationLevels,
   meaningOf,
   type TransactionOrder,
+  transactionOrders,
   weakestAgainst,
 } from './levels.ts';
 import { recoverLists } from './lists.ts';
@@ -90,17 +97,22 @@ export function checkListAppend(
   return judge(history, recoverLists(history, { isDirty }), options);
 }
 
+export function checkTransactionOptions(options: TransactionOptions): void {
+  checkOptions('a transaction checker', options, {
+    level: isolationLevels,
+    order: transactionOrders,
+    budget: 'any',
+    isExplained: FLAG,
+  });
+  checkBudget(options.budget);
+}
+
 function judge(
   history: History,
   recovered: Recovered,
   options: TransactionOptions,
 ): TransactionVerdict {
-  refuseUnknown('The argument of a transaction checker', Object.keys(options), [
-    'level',
-    'order',
-    'budget',
-    'isExplained',
-  ]);
+  checkTransactionOptions(options);
   const { level = 'strict-serializable' } = options;
   const order = level === 'strict-serializable' ? 'real-time' : (options.order ?? 'any');
   const rules = { level, order };

@@ -3,10 +3,15 @@
 import { shortened } from '../../base/plain-text.ts';
 import { historyOf } from '../history/builder.ts';
 import type { HistoryEntry, Operation } from '../history.ts';
+import { checkOptions } from '../options.ts';
 import { produced } from '../produced.ts';
 import { clientOf, whenAndWhere } from '../report.ts';
 import type { Anomaly, CheckResult } from '../verdict.ts';
-import type { TransactionAnomaly, TransactionOptions } from './check.ts';
+import {
+  checkTransactionOptions,
+  type TransactionAnomaly,
+  type TransactionOptions,
+} from './check.ts';
 import { checkListAppend, checkRwRegister } from './check-transactions.ts';
 import { showMicro } from './input.ts';
 import { lostAppends, microsOf } from './lost-appends.ts';
@@ -26,6 +31,8 @@ export function transactionCheck({
   kind,
   ...options
 }: TransactionCheckOptions): (operations: readonly Operation[]) => CheckResult {
+  checkOptions('transactionCheck', { kind: kind ?? '' }, { kind: Object.keys(checks) });
+  checkTransactionOptions(options);
   const judge = (operations: readonly Operation[]): CheckResult => {
     const entries = operations
       .flatMap(({ invoke, completion }) =>

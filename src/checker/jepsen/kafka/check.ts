@@ -8,9 +8,9 @@
  */
 
 import { counted, formatCount } from '../../../base/counted.ts';
-import { refuseUnknown } from '../../../base/nearest.ts';
 import type { Operation } from '../../history.ts';
 import { admit } from '../../input/admit.ts';
+import { checkOptions, FLAG } from '../../options.ts';
 import { Findings } from '../../report.ts';
 import type { Anomaly, CheckResult } from '../../verdict.ts';
 import { endOf, isOk, isRefused } from '../elements.ts';
@@ -35,7 +35,7 @@ export function checkKafka(
   operations: readonly Operation[],
   options: KafkaOptions = {},
 ): CheckResult {
-  refuseUnknown('The argument of checkKafka', Object.keys(options), ['isReadToEnd']);
+  checkOptions('checkKafka', options, { isReadToEnd: FLAG });
   return admit('kafka', operations, (own) => judgeKafka(own, options));
 }
 
