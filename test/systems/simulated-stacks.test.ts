@@ -186,3 +186,25 @@ test('an ordinary user gets a private cache, and kill -9 leaves no process and n
     cache,
   ]);
 });
+
+test('in CI the log of PostgreSQL has no rows, and the run is the same', async () => {
+  const file = join(newFolder(), 'umpire.mjs');
+  const module = join(import.meta.dirname, '../support/controls/row-lock.mjs');
+  writeFileSync(
+    file,
+    `import { defineSystem, defineWorkload } from 'umpire/harness';
+    import { postgres } from 'umpire/services';
+    const db = postgres({ schema: "CREATE TABLE ids (n INT CHECK (n < 3), name TEXT); INSERT INTO ids VALUES (0, 'private')" });
+    const system = defineSystem({ module: ${JSON.stringify(module)}, uses: { db } });
+    export const workload = defineWorkload(system, { name: 'ids', draw: () => ({ f: 'generate' }), check() {} });`,
+  );
+  const stored = async (CI) => {
+    const options = `${SIMULATED} --concurrency 1 --nemesis none --time-limit 3s`;
+    const { run } = await runStack(file, options, { CI });
+    const hasRow = readFileSync(run.file('recording.json'), 'utf8').includes('private');
+    return { hasRow, traceHash: run.readResult().traceHash };
+  };
+  const { hasRow, traceHash } = await stored('');
+  expect(hasRow).toBe(true);
+  expect(await stored('true')).toEqual({ hasRow: false, traceHash });
+});

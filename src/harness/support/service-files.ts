@@ -29,7 +29,7 @@ const RUNS_MAX = 16;
 
 const isAskedFor = (): boolean => process.env.UMPIRE_STORE_DATA === '1';
 
-/** Whether the message trace may show the rows and values that a service has sent. */
+/** Whether the message trace and the logs may show the rows and values that a service has sent. */
 export const mayStoreData = (): boolean => isAskedFor() || !process.env.CI;
 
 /** `run` is the directory of a stored run. */

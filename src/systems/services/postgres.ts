@@ -2,7 +2,7 @@
 import { type Orphan, PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
 import { checkOptionsBy } from '../../harness/doors/programs.ts';
 import { MOUNT } from '../../harness/doors/running.ts';
-import { shellWord } from '../../harness/doors/store.ts';
+import { mayStoreData, shellWord } from '../../harness/doors/store.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';
@@ -63,6 +63,9 @@ async function askKeepAliveMs(at: Login, database: string): Promise<number> {
   }
 }
 
+/** The details of an error have rows, and so does a failed statement of a dump. */
+const LOG_WITHOUT_ROWS = { log_error_verbosity: 'terse', log_min_error_statement: 'panic' };
+
 const REMEDY =
   'By default PostgreSQL notices a dead client only after two hours. Set tcp_keepalives_idle: 10 in `settings` of postgres(), and in production';
 
@@ -112,7 +115,8 @@ export function postgres(
 ): UsedService<ServiceAccess, SimulatedServer> {
   checkOptionsBy('postgres', options, { ...DATABASE_RULES, schema: TEXT, settings: SETTINGS });
   const { image, schema = '', settings = {} } = options;
-  const flags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  const all = { ...(mayStoreData() ? {} : LOG_WITHOUT_ROWS), ...settings };
+  const flags = Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   let database = 'postgres';
   return describedService(options, {
     port: 5432,
