@@ -122,6 +122,8 @@ function seen(result: ProbeResult): string {
     case 'disk':
       return `a delay of ${result.delayMs} ms`;
     case 'clock':
+      if (Number.isNaN(result.wallOffsetMs))
+        return 'no clock, as with a node that is paused or down';
       return `wall clock off by ${result.wallOffsetMs} ms, monotonic by ${result.monotonicDriftMs} ms`;
     case 'mode':
       return result.mode;

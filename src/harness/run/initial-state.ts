@@ -9,8 +9,12 @@ import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
 import { readEverywhere, TRIAL_CLIENT_ID } from './trial-reads.ts';
 
-/** A plan may have thousands of new keys. So the reads end after this many in a row have found nothing. */
 const BATCH = 32;
+/** A plan with more keys makes a new key for many operations. Its reads end after a batch that has found nothing. */
+const KEYS_MAX = 256;
+/** A node may throw errors while it warms up, but so may a read of a key that was never written. */
+const WARM_UP_MS = 5000;
+const RETRY_MS = 250;
 
 export function readInitialState(
   run: RunContext,
@@ -18,8 +22,14 @@ export function readInitialState(
   done: () => void,
 ): void {
   const reads = run.workload.system.library === undefined ? [] : distinctReads(run);
-  // A read may fail before the first write, and it must not trigger a fault that waits for it.
-  const quiet: RunContext = { ...run, begins: () => {}, problem: () => {} };
+  // A read may fail before the first write, also by an assertion. It must not trigger a fault that waits for it.
+  const quiet: RunContext = {
+    ...run,
+    begins: () => {},
+    problem: () => {},
+    assertionFailed: undefined,
+  };
+  const warmNs = run.world.nowNs() + WARM_UP_MS * 1e6;
   const readFrom = (start: number): void => {
     const batch = reads.slice(start, start + BATCH);
     if (batch.length === 0) {
@@ -27,9 +37,14 @@ export function readInitialState(
       return;
     }
     readEverywhere(quiet, nodes, batch, ({ endings }) => {
+      const isUnanswered = endings.some((own) => own.every(({ type }) => type !== 'ok'));
+      if (isUnanswered && run.world.nowNs() < warmNs) {
+        run.world.schedule(RETRY_MS, () => readFrom(start));
+        return;
+      }
       const found = batch.map((read, index) => record(run, read, endings[index] ?? []));
       // Many systems answer 0 for a key that they do not have.
-      if (found.some(Boolean)) readFrom(start + BATCH);
+      if (reads.length <= KEYS_MAX || found.some(Boolean)) readFrom(start + BATCH);
       else done();
     });
   };

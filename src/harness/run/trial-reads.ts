@@ -12,7 +12,7 @@ import {
 } from '../../checker/doors/results.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
-import type { PlanOperation } from '../plan/plan.ts';
+import type { Plan, PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 
 const CLOSE_TIMEOUT_MS = 3000;
@@ -50,6 +50,9 @@ export function patienceMsOf(withinMs: number, violations: readonly CheckResult[
   return isCertain ? Math.min(withinMs, CERTAIN_MS) : withinMs;
 }
 
+const isDrawn = ({ clients }: Plan, f: string | undefined): boolean =>
+  clients.some(({ ops }) => ops.some((op) => op.f === f));
+
 export function readEverywhere(
   run: RunContext,
   nodes: readonly number[],
@@ -62,7 +65,10 @@ export function readEverywhere(
   const unrecorded: RunContext = {
     ...run,
     progress: undefined,
-    assertionFailed: undefined,
+    // An assertion in a read that only runs at the end may be about data that is still on its way.
+    assertionFailed: (node, { entry = -1, ...assertion }) => {
+      if (isDrawn(run.plan, recorder.entries[entry]?.f)) run.assertionFailed?.(node, assertion);
+    },
     recorder,
   };
   const endings = reads.map(() => new Map<number, Ending>());
@@ -81,7 +87,9 @@ export function readEverywhere(
       runner.runOne(read, (ending) => {
         endings[index]?.set(node, ending);
         // A silent node would take a timeout for each further read.
-        next(ending.type === 'ok' || isRefusal(ending) ? index + 1 : reads.length);
+        next(
+          ending.error === 'timeout' || ending.error === 'NotConnected' ? reads.length : index + 1,
+        );
       });
     };
     next(0);

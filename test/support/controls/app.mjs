@@ -5,11 +5,12 @@ import { appendFileSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Refused } from 'umpire/harness';
 
-const { seeded = [], lateMs = 0, isLossy, hasPhantom, losesSeeded, skipsFsync } = JSON.parse(process.env.CONTROL);
+const { seeded = [], lateMs = 0, warmUpMs = 0, isLossy, hasPhantom, losesSeeded, skipsFsync } = JSON.parse(process.env.CONTROL);
 const file = openSync('data/rows', 'a');
 fsyncSync(openSync('data', 'r'));
 const stored = [...readFileSync('data/rows', 'utf8').matchAll(/<(\d+)>/g)].map(([, row]) => Number(row));
 const rows = [...seeded, ...stored];
+const loadedMs = Date.now();
 let [calls, drained, value] = [0, 0, seeded[0] ?? null];
 
 /** The tenth call is late or wrong. */
@@ -26,7 +27,10 @@ export function add(row) {
 export const enqueue = (value) => add(value);
 export const read = () => rows;
 export const drain = () => rows.slice(drained, (drained = rows.length));
-export const get = () => value;
+export function get(_, key = 'last') {
+  if (Date.now() < loadedMs + warmUpMs) throw new Error('it is warming up');
+  return key === 'last' ? value : null;
+}
 export const write = (next) => void (value = isLossy ? value : next);
 
 export const generate = () => randomUUID();

@@ -14,6 +14,20 @@ const asserting = (f) =>
     return await node.invoke({ f: 'generate' });
   });
 
+let ownReads = 0;
+const assertingReads = (holds) => ({
+  ...set,
+  draw: (_, id) => (id % 10 === 9 ? { f: 'read' } : { f: 'add', value: id }),
+  operations: {
+    add: (node, op) => Object.assign(node, { hasAdded: true }).invoke(op),
+    async read(node, op) {
+      const rows = await node.invoke(op);
+      assert(holds(node, rows), 'the balance is negative');
+      return rows;
+    },
+  },
+});
+
 const action = actionsOn();
 const nodes = { n: [1, 2, 3] };
 const lock = model({
@@ -45,6 +59,14 @@ const cases = {
     operations: { read: (node) => node.invoke({ f: 'get' }), write: (node, op) => node.invoke(op) },
     check: registerModel(),
   },
+  'many registers': {
+    draw: (_, id) => ({ f: 'read', key: id % 60 === 59 ? 'last' : `${id % 60}` }),
+    operations: { read: (node, { key }) => node.invoke({ f: 'get', key }) },
+    check: registerModel(),
+  },
+  // Only clients that Umpire adds for its own reads have not added anything. The second of those reads is the first after the run.
+  'assertion in a trial read': assertingReads((node) => node.hasAdded || ++ownReads !== 2),
+  'assertion on an empty system': assertingReads((_, rows) => rows.length > 0),
   'assertion in an operation': asserting('balance'),
   'assertion after the timeout': asserting('slowBalance'),
   'assertion in the module': ids((node) => node.invoke({ f: 'checked' }).then(() => node.invoke({ f: 'generate' }))),

@@ -27,12 +27,17 @@ const stops = (fault) =>
 const killsAll = [{ fault: 'kill-all', forMs: 100 }];
 
 const rows = [
-  ...['in an operation', 'in the module', 'after the timeout'].map((where) => ({
+  ...['in an operation', 'in the module', 'after the timeout', 'in a trial read'].map((where) => ({
     title: `a failed assertion ${where}`,
     test: `assertion ${where}`,
     timeLimitMs: 10_000,
     expected: ASSERTION,
   })),
+  {
+    title: 'an assertion fails before the first write',
+    test: 'assertion on an empty system',
+    expected: PASS,
+  },
   { title: 'no lock', test: 'no lock', nodes: 3, expected: /^violation: Differs from the model/ },
   ...['pause', 'kill'].map((fault) => ({
     title: `a lease whose holder gets a ${fault}`,
@@ -75,6 +80,20 @@ const rows = [
       expected: /^violation/,
     },
   ]),
+  {
+    title: 'data from before the run, on a node that warms up',
+    test: 'many registers',
+    app: { seeded, warmUpMs: 300 },
+    timeLimitMs: 5000,
+    expected: PASS,
+  },
+  {
+    title: 'data from before the run, in the last of many keys',
+    test: 'many registers',
+    app: { seeded },
+    timeLimitMs: 5000,
+    expected: PASS,
+  },
   {
     title: 'data from before the run, and a row from nowhere',
     test: 'set',

@@ -93,7 +93,8 @@ export function changeable(place: Place): Place {
 
 export function placeOf(path: Path, follows = false): Place {
   const real = hostPath(path, follows);
-  if (real !== undefined) refuse(`a write to ${real}, outside of its working directory`);
+  if (real !== undefined)
+    refuse(`a write to ${real}, a real file outside of ${HOME} and os.tmpdir()`);
   if (path.length === 0) throw new FileSystemError('ENOENT');
   const name = absolute(path);
   // A path may begin among the real directories.
