@@ -13,6 +13,7 @@ import { findCampaign, readRuns } from '../../../../src/jobs/campaign/files.ts';
 import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
 import { createServer } from '../../../../src/server/index.ts';
+import { runUmpire } from '../../../support/cli/command-line.ts';
 import {
   filesIn,
   scratchFolder,
@@ -30,7 +31,9 @@ async function check(run: string): Promise<RunResult> {
 const checkersWith = (verdict: string, { checks }: RunResult): string[] =>
   checks.filter((one) => one.verdict === verdict).map(({ checker }) => checker);
 
-describe.each(['5786800', 'ca8249e8', '1fb9cdb3'])('release %s', (release) => {
+const WITH_TEST_FILES = ['d06119f5', '40c53982', '9bb913e7'];
+
+describe.each(['5786800', 'ca8249e8', '1fb9cdb3', ...WITH_TEST_FILES])('release %s', (release) => {
   test.each([
     ['lock', 'pass'],
     ['process', 'pass'],
@@ -84,6 +87,32 @@ describe.each(['5786800', 'ca8249e8', '1fb9cdb3'])('release %s', (release) => {
     writeEvidence(folder, newer);
     expect(readEvidence(folder)).toContainEqual(newer);
     expect(Object.values(filesIn(join(folder, 'earlier')))).toEqual([text]);
+  });
+});
+
+describe.each(WITH_TEST_FILES)('a test file of release %s', (release) => {
+  test.each([
+    ['random', 0],
+    ['counted', 1],
+    ['process', 1],
+  ])('its run %s is checked again with exit code %i, and its files stay', async (name, code) => {
+    const project = unpack(release, 'project');
+    const run = join('runs', name);
+    const before = filesIn(join(project, run));
+    const checked = await runUmpire(project, ['check', run, '--trust']);
+    expect(checked.exitCode, checked.output).toBe(code);
+    expect((await umpire('report', join(project, run))).exitCode).toBe(0);
+    expect(filesIn(join(project, run))).toMatchObject(before);
+  });
+
+  test('its simulated violation is found again by a replay', async () => {
+    const { exitCode, output } = await runUmpire(unpack(release, 'project'), [
+      'replay',
+      'runs/counted',
+      '--trust',
+    ]);
+    expect(output).toContain('Duplicate');
+    expect(exitCode).toBe(1);
   });
 });
 
