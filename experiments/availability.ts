@@ -2,7 +2,7 @@
  * Experiments on which clients are served: with one leader, isolated leaders, and elections (claims Q5, Q6,
  * Z12).
  */
-import { zk } from '../src/client/index.ts';
+import { zk } from '../src/client/core/zk.ts';
 import {
   type Actor,
   type Ensemble,

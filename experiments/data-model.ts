@@ -1,19 +1,12 @@
 /** Experiments on znodes: the tree, versions, limits, and permissions (claims D1, D2, D3, D5, D7–D9). */
 
 import { prngStream } from '../src/base/prng.ts';
-import { part } from '../src/client/core/zk.ts';
-import {
-  type Acl,
-  OPEN_ACL,
-  Permission,
-  type Program,
-  type Stat,
-  toText,
-  ZkError,
-  ZooKeeper,
-  zk,
-} from '../src/client/index.ts';
-import type { Host } from '../src/program/program.ts';
+import { ZooKeeper } from '../src/client/client.ts';
+import { ZkError } from '../src/client/core/program.ts';
+import { part, toText, zk } from '../src/client/core/zk.ts';
+import type { Host, Program } from '../src/program/program.ts';
+import { type Acl, OPEN_ACL, Permission } from '../src/wire/client/acl.ts';
+import type { Stat } from '../src/wire/client/stat.ts';
 import { type Actor, awaited, type Ensemble, type Script } from './ensemble.ts';
 import { type Experiment, real, simulated } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -6,8 +6,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { SourcePatch } from '../src/build/bundle.ts';
-import { zk } from '../src/client/index.ts';
-import { bundleOnce } from '../src/harness/doors/store.ts';
+import { zk } from '../src/client/core/zk.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
 import type { Host } from '../src/program/program.ts';
 import { awaited, type Ensemble, type Script } from './ensemble.ts';
 import { type Experiment, real } from './experiment.ts';

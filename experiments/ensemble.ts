@@ -12,10 +12,11 @@
 
 import type { ProtocolEvent } from '../src/base/protocol-event.ts';
 import { messageOf } from '../src/base/thrown.ts';
+import { ZkError } from '../src/client/core/program.ts';
 import type { SessionObservation } from '../src/client/core/session-observation.ts';
-import { type Program, ZkError } from '../src/client/index.ts';
-import type { Injection, ProbeResult, World, WorldClient } from '../src/harness/doors/basics.ts';
-import type { SessionView } from '../src/program/program.ts';
+import type { Injection, ProbeResult } from '../src/harness/interfaces/primitives.ts';
+import type { World, WorldClient } from '../src/harness/interfaces/world.ts';
+import type { Program, SessionView } from '../src/program/program.ts';
 
 type Resume = (value: unknown) => void;
 /** Starts something and calls back once. */

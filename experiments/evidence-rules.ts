@@ -6,7 +6,7 @@
  */
 
 import type { RecordedVerdict } from '../spec/claims/index.ts';
-import type { RunResult } from '../src/harness/doors/basics.ts';
+import type { RunResult } from '../src/harness/interfaces/result.ts';
 
 /** The end of the name under which an outcome counts the violations that a checker has found. */
 export const VIOLATIONS = ': violations';

@@ -7,10 +7,11 @@
 import { pathToFileURL } from 'node:url';
 import type { EvidenceWorld, RecordedVerdict } from '../spec/claims/index.ts';
 import type { SourcePatch } from '../src/build/bundle.ts';
-import { planHash } from '../src/harness/doors/basics.ts';
-import { ProcessWorld } from '../src/harness/doors/running.ts';
-import { bundleOnce } from '../src/harness/doors/store.ts';
-import type { RealWorldName, RunContext } from '../src/jobs/doors/runs.ts';
+import { planHash } from '../src/harness/plan/plan-hash.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
+import { ProcessWorld } from '../src/harness/world/process/process-world.ts';
+import type { RunContext } from '../src/jobs/engine/run-context.ts';
+import type { RealWorldName } from '../src/jobs/engine/testbed.ts';
 import { patchesOf, zooEntries } from '../src/systems/zookeeper/zoo.ts';
 import type { RuleOutcome } from './evidence-rules.ts';
 import {

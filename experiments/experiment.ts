@@ -5,8 +5,11 @@
  */
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
-import type { MakeServer, Plan, World } from '../src/harness/doors/basics.ts';
-import { generatePlan, SimulationWorld } from '../src/harness/doors/simulation.ts';
+import { generatePlan } from '../src/harness/generate/generator.ts';
+import type { MakeServer } from '../src/harness/interfaces/system-capabilities.ts';
+import type { World } from '../src/harness/interfaces/world.ts';
+import type { Plan } from '../src/harness/plan/plan.ts';
+import { SimulationWorld } from '../src/harness/world/simulation/simulation-world.ts';
 import { registry } from '../src/systems/registry/system.ts';
 import { shortTicks } from '../src/systems/zookeeper/scenarios/tolerance.ts';
 import { zookeeper } from '../src/systems/zookeeper/system.ts';

@@ -4,8 +4,13 @@
  */
 
 import type { EvidenceWorld } from '../spec/claims/index.ts';
-import { faultKinds, type RunResult, toJson, type WorldName } from '../src/harness/doors/basics.ts';
-import { catchBug, type RunContext, runMany } from '../src/jobs/doors/runs.ts';
+import type { RunResult } from '../src/harness/interfaces/result.ts';
+import type { WorldName } from '../src/harness/interfaces/world.ts';
+import { faultKinds } from '../src/harness/nemesis/faults.ts';
+import { toJson } from '../src/harness/plan/plan-hash.ts';
+import type { RunContext } from '../src/jobs/engine/run-context.ts';
+import { catchBug } from '../src/jobs/runs/known-bug.ts';
+import { runMany } from '../src/jobs/runs/run-series.ts';
 import { observeTolerance } from '../src/main-job/tolerance/ensembles.ts';
 import type { ZooKeeperEngine } from '../src/systems/zookeeper/engine.ts';
 import { aimedEntries } from '../src/systems/zookeeper/zoo.ts';
@@ -116,7 +121,6 @@ async function runsOf(
 ): Promise<readonly RunResult[]> {
   const request = {
     workloads: [workload],
-    isNemesisOwed: false,
     seed,
     budgetMs,
     timeLimitMs,

@@ -1,7 +1,7 @@
 /** Runs a measurement: its script on an ensemble of each size, then an evaluation of all readings. */
 
-import type { MakeServer } from '../src/harness/doors/basics.ts';
-import { SimulationWorld } from '../src/harness/doors/simulation.ts';
+import type { MakeServer } from '../src/harness/interfaces/system-capabilities.ts';
+import { SimulationWorld } from '../src/harness/world/simulation/simulation-world.ts';
 import { zookeeper } from '../src/systems/zookeeper/system.ts';
 import { type ExperimentEnding, experimentPlan, runExperiment } from './experiment.ts';
 import type { Measurement, Readings } from './measurements.ts';

@@ -3,8 +3,10 @@
  * simulated networks and disks, where nothing else takes the processor (claims Q7, Z10, Z11, G5, R2).
  */
 
+import type { HeldLock } from '../src/client/core/recipes/lock.ts';
 import { acquireLock, releaseLock } from '../src/client/core/recipes/lock.ts';
-import { type HeldLock, type Program, zk } from '../src/client/index.ts';
+import { zk } from '../src/client/core/zk.ts';
+import type { Program } from '../src/program/program.ts';
 import type { TapRecording } from '../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import type { Observations } from './observations.ts';

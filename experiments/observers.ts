@@ -1,5 +1,5 @@
 /** What servers without a vote decide, and what they cost. */
-import { zk } from '../src/client/index.ts';
+import { zk } from '../src/client/core/zk.ts';
 import type { Ensemble, Script } from './ensemble.ts';
 import { type Experiment, simulated } from './experiment.ts';
 import { costOf, type Measurement, type Readings } from './measurements.ts';

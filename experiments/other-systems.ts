@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { EvidenceWorld, RecordedVerdict } from '../spec/claims/index.ts';
 import { projectRoot } from '../src/build/installation.ts';
-import type { RunContext } from '../src/jobs/doors/runs.ts';
+import type { RunContext } from '../src/jobs/engine/run-context.ts';
 import type { TrialOutcome } from './evidence-trials.ts';
 
 interface OtherSystem {

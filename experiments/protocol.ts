@@ -2,7 +2,7 @@
 
 import type { ProtocolAct, ProtocolEvent } from '../src/base/protocol-event.ts';
 import { formatHex } from '../src/base/zxid.ts';
-import { zk } from '../src/client/index.ts';
+import { zk } from '../src/client/core/zk.ts';
 import type { TapEvent, TapRecording } from '../src/systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { type Actor, type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import { type Experiment, everywhere, simulated } from './experiment.ts';

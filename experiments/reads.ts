@@ -3,7 +3,9 @@
  * runs of workloads check whether histories under all faults obey the contract. These experiments cause a
  * stale read on purpose.
  */
-import { type Program, zk } from '../src/client/index.ts';
+
+import { zk } from '../src/client/core/zk.ts';
+import type { Program } from '../src/program/program.ts';
 import { type Actor, type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import { type Experiment, everywhere } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,9 +1,11 @@
 /** Experiments on recipes that are built on znodes (claims R1, R4, R10, R12). */
 
+import type { HeldLock } from '../src/client/core/recipes/lock.ts';
 import { acquireLock, releaseLock } from '../src/client/core/recipes/lock.ts';
 import { put, take } from '../src/client/core/recipes/queue.ts';
 import { register } from '../src/client/core/recipes/registration.ts';
-import { type HeldLock, type Program, toText, zk } from '../src/client/index.ts';
+import { toText, zk } from '../src/client/core/zk.ts';
+import type { Program } from '../src/program/program.ts';
 import { type Ensemble, type Script, ScriptError } from './ensemble.ts';
 import { type Experiment, everywhere, real } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,13 +1,10 @@
 /** A cluster of two systems: a ZooKeeper ensemble, and servers of the registry that keep persistent instances in it. */
 
-import type {
-  AnsweringSystem,
-  MakeServer,
-  NodeAddress,
-  NodeProgram,
-  System,
-} from '../src/harness/doors/basics.ts';
-import { bundleOnce } from '../src/harness/doors/store.ts';
+import type { NodeAddress } from '../src/harness/interfaces/node-address.ts';
+import type { NodeProgram } from '../src/harness/interfaces/node-program.ts';
+import type { AnsweringSystem, System } from '../src/harness/interfaces/system.ts';
+import type { MakeServer } from '../src/harness/interfaces/system-capabilities.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
 import { RegistryServer } from '../src/registry/core/server.ts';
 import { registry, registryProcesses } from '../src/systems/registry/system.ts';
 import { drawEnsemble } from '../src/systems/zookeeper/nodes/cluster.ts';

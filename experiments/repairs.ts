@@ -2,7 +2,7 @@
  * Experiments on the three ways in which the copies of a registry become equal again (claims B4, B5, B6). Each server has
  * only the repair that its claim is about.
  */
-import type { Program } from '../src/client/index.ts';
+import type { Program } from '../src/program/program.ts';
 import { type Repair, repairNames, timingsAt } from '../src/registry/core/config.ts';
 import { leave, lookUp, register, request } from '../src/systems/registry/system.ts';
 import type { Actor, Ensemble, Script } from './ensemble.ts';

@@ -2,8 +2,9 @@
  * Experiments on what replicas have in common: atomic updates, and temporary differences (claims G2, B2, B3).
  */
 
-import { part } from '../src/client/core/zk.ts';
-import { type Program, toText, ZkError, zk } from '../src/client/index.ts';
+import { ZkError } from '../src/client/core/program.ts';
+import { part, toText, zk } from '../src/client/core/zk.ts';
+import type { Program } from '../src/program/program.ts';
 import { type Ensemble, linksBetween, type Script, ScriptError } from './ensemble.ts';
 import { type Experiment, everywhere, real } from './experiment.ts';
 import type { Observations } from './observations.ts';

@@ -1,8 +1,8 @@
 /** Experiments on sessions and their ephemeral nodes, watches and locks (claims D4, D12, D13). */
 
 import { formatHex } from '../src/base/zxid.ts';
-import { zk } from '../src/client/index.ts';
-import { gapOf } from '../src/harness/doors/simulation.ts';
+import { zk } from '../src/client/core/zk.ts';
+import { gapIn } from '../src/harness/interfaces/primitives.ts';
 import type { Actor, Ensemble, Script } from './ensemble.ts';
 import { type Experiment, everywhere } from './experiment.ts';
 import type { Observations } from './observations.ts';
@@ -109,7 +109,7 @@ const WRITES = 30;
 /** Session ids of every server, over several restarts that all begin at the same time by the server's clock. */
 function* sessionIds(ensemble: Ensemble, see: Observations): Script<void> {
   const known = new Set<string>();
-  const canSetClocks = gapOf(ensemble.world, 'set-clock') === undefined;
+  const canSetClocks = gapIn(ensemble.world.primitives, 'set-clock') === undefined;
   const momentMs = ensemble.nowMs();
   yield* ensemble.client().ask(zk.create('/d'));
   for (let life = 0; life < LIVES; life++) {

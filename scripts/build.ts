@@ -137,8 +137,6 @@ async function buildPrograms(): Promise<void> {
       patches.push({ source, built: { file, ...patchBetween(text, await bundle(source)) } });
     }
   }
-  // Scripts that were written for a release may start the registry by this path.
-  write('dist/systems/registry/main.js', "#!/usr/bin/env node\nimport '../../registry/main.js';\n");
   write(BUILT_PATCHES, JSON.stringify(patches));
 }
 

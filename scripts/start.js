@@ -11,6 +11,9 @@ const crashed = () => {
   process.exitCode = 5;
 };
 process.on('exit', crashed);
+// `umpire` alone prints its help, but `npm run jepsen` alone is the main job.
+if (process.argv.length === 2 && process.env.npm_lifecycle_event === 'jepsen')
+  process.argv.push('run');
 const folder = await require('../src/build/modules.ts', import.meta.url).keptModules();
 process.off('exit', crashed);
 if (folder === undefined) {

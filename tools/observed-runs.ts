@@ -1,8 +1,12 @@
 /** Simulates plans in workers that load the engine themselves, and so can add to each run what they have observed. */
 
-import type { Plan, RunResult } from '../src/harness/doors/basics.ts';
-import { bundleOnce } from '../src/harness/doors/store.ts';
-import { cores, type Engine, type RunContext, runAll, WorkerPool } from '../src/jobs/doors/runs.ts';
+import type { RunResult } from '../src/harness/interfaces/result.ts';
+import type { Plan } from '../src/harness/plan/plan.ts';
+import { bundleOnce } from '../src/harness/support/bundles.ts';
+import type { Engine } from '../src/jobs/engine/engine.ts';
+import { cores, type RunContext } from '../src/jobs/engine/run-context.ts';
+import { WorkerPool } from '../src/jobs/engine/worker-pool.ts';
+import { runAll } from '../src/jobs/runs/run-all.ts';
 
 export interface Observer {
   readonly name: string;

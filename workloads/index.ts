@@ -1,5 +1,5 @@
 /** The workloads by name. */
-import type { Workload } from '../src/harness/doors/basics.ts';
+import type { Workload } from '../src/harness/interfaces/workload.ts';
 import { configuration } from './configuration/workload.ts';
 import { coordination } from './coordination/workload.ts';
 import { counter } from './counter/workload.ts';
@@ -15,26 +15,6 @@ import { registration } from './registration/workload.ts';
 import { snowflake } from './snowflake/workload.ts';
 import { tree } from './tree/workload.ts';
 import { uniqueIds } from './unique-ids/workload.ts';
-
-// The programs of a workload may make ZooKeeper's calls, which this module adds to their type.
-export type {} from '../src/client/core/program.ts';
-export { discoveryOn, type ServiceRegistry } from './discovery/workload.ts';
-export {
-  configuration,
-  coordination,
-  counter,
-  discovery,
-  election,
-  hotStandby,
-  lock,
-  queue,
-  readWriteLock,
-  register,
-  registration,
-  snowflake,
-  tree,
-  uniqueIds,
-};
 
 /** The workloads of ZooKeeper by name. */
 export const workloads: ReadonlyMap<string, Workload> = new Map(

@@ -9,7 +9,7 @@ import {
   type Model,
   modelByName,
   readHistory,
-} from '../../src/checker/index.ts';
+} from '../../src/api/checker.ts';
 import { cpuMs } from './measure.ts';
 
 export interface Entry {

@@ -1,6 +1,5 @@
 /** For each family of checkers: a correct system that answers one operation after another, and its checker. */
-import type { Prng } from '../../src/base/prng.ts';
-import { checkCurrentLists } from '../../src/checker/discovery/check.ts';
+
 import {
   type CheckResult,
   check,
@@ -18,7 +17,9 @@ import {
   modelByName,
   type Operation,
   operationsIn,
-} from '../../src/checker/index.ts';
+} from '../../src/api/checker.ts';
+import type { Prng } from '../../src/base/prng.ts';
+import { checkCurrentLists } from '../../src/checker/discovery/check.ts';
 
 export type Call = readonly [f: string, value: unknown, answer: unknown, key?: string];
 

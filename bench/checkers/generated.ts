@@ -1,5 +1,5 @@
 /** Generated histories, each to be decided within ten seconds of processor time or left open with a reason. */
-import type { HistoryVerdict } from '../../src/checker/index.ts';
+import type { HistoryVerdict } from '../../src/api/checker.ts';
 import { causeOf, checkWithin, engineOf, entriesOf, load } from './data.ts';
 import { cpuMs, type Goal, quantile } from './measure.ts';
 

@@ -1,7 +1,7 @@
 /** One history of a million operations, in a process of its own, so that time and memory are its own. */
 
+import { type CheckResult, check, type History, modelByName } from '../../src/api/checker.ts';
 import { prngStream } from '../../src/base/prng.ts';
-import { type CheckResult, check, type History, modelByName } from '../../src/checker/index.ts';
 import { judgeZooKeeper } from '../../src/systems/zookeeper/contract/contract.ts';
 import { SessionCollector } from '../../src/systems/zookeeper/contract/journal/sessions.ts';
 import { modelRecords } from '../../test/support/contract/model-ensemble.ts';

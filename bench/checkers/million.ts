@@ -1,6 +1,7 @@
 /** A million operations of ten clients, pushed event by event, as a recorder would. */
+
+import { type History, HistoryBuilder } from '../../src/api/checker.ts';
 import { prngStream } from '../../src/base/prng.ts';
-import { type History, HistoryBuilder } from '../../src/checker/index.ts';
 import { scaled } from '../scale.ts';
 
 export const OPERATIONS = scaled(1_000_000);

@@ -6,7 +6,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
-import { check } from '../../src/checker/index.ts';
+import { check } from '../../src/api/checker.ts';
 import { checkWithin, engineOf, entriesOf, type Loaded, load } from './data.ts';
 import { cpuMs, type Goal, leastCpuMs, quantile } from './measure.ts';
 

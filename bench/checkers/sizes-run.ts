@@ -1,6 +1,6 @@
 /** Reads and judges one file, in a process of its own, so that time and memory are its own. */
 import { createReadStream } from 'node:fs';
-import { historyReader } from '../../src/checker/index.ts';
+import { historyReader } from '../../src/api/checker.ts';
 import { type Family, families } from './families.ts';
 import { cpuMs } from './measure.ts';
 

@@ -1,5 +1,5 @@
 /** Transactions in a process of its own: what it takes to read a history, and to judge it. */
-import { checkRwRegister, readHistory } from '../../src/checker/index.ts';
+import { checkRwRegister, readHistory } from '../../src/api/checker.ts';
 import { cpuMs } from './measure.ts';
 import { hiddenAnomalies, snapshotHistory } from './transactions.ts';
 

@@ -3,7 +3,8 @@
  * Exit 1 where the median of the starts is above two seconds. Needs a host on which `umpire doctor` finds namespaces.
  */
 import { loadavg } from 'node:os';
-import { enterNamespaces, NamespaceWorld } from '../../src/harness/index.ts';
+import { enterNamespaces } from '../../src/harness/world/namespace/enter.ts';
+import { NamespaceWorld } from '../../src/harness/world/namespace/namespace-world.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { isFullScale, scaled } from '../scale.ts';
 

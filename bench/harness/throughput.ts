@@ -6,15 +6,14 @@
 
 import { loadavg } from 'node:os';
 import { Redis } from 'ioredis';
-import { registerModel } from '../../src/checker/index.ts';
-import {
-  defineSystem,
-  defineWorkload,
-  generatePlan,
-  ProcessWorld,
-} from '../../src/harness/index.ts';
+import { registerModel } from '../../src/api/checker.ts';
+import { defineSystem } from '../../src/harness/define/define-system.ts';
+import { defineWorkload } from '../../src/harness/define/define-workload.ts';
+import { systemIn, workloadIn } from '../../src/harness/define/opaque.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Recording } from '../../src/harness/recording/recording.ts';
 import { interpret } from '../../src/harness/run/interpreter.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { isFullScale, scaled } from '../scale.ts';
 
 const GOAL = 0.5;
@@ -32,7 +31,7 @@ let plainRate = 0;
 /** Where the server of the current round listens. */
 let address: { readonly host: string; readonly port: number } | undefined;
 
-const system = defineSystem({
+const defined = defineSystem({
   name: 'redis',
   ports: { redis: 6379 },
   program: ({ host, ports }) => ({
@@ -45,7 +44,7 @@ const system = defineSystem({
   close: (client) => client.disconnect(),
 });
 
-const workload = defineWorkload(system, {
+const reading = defineWorkload(defined, {
   name: 'reads',
   draw: () => ({ f: 'read', key: 'x' }),
   pauseMs: 0,
@@ -56,6 +55,9 @@ const workload = defineWorkload(system, {
   operations: { read: (client, { key }) => client.get(key) },
   check: registerModel(),
 });
+
+const system = systemIn(defined);
+const workload = workloadIn(reading);
 
 /** Reads per second of clients that do nothing else. */
 async function measureLoop(): Promise<number> {

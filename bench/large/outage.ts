@@ -2,7 +2,7 @@
  * Kills the leader and writes until a write succeeds. Runs in a thread of its own, because the thread of the sessions is busy then.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { ZkError, ZooKeeper } from '../../src/client/index.ts';
+import { ZkError, ZooKeeper } from '../../src/api/client.ts';
 
 export interface OutageTask {
   readonly hosts: readonly string[];

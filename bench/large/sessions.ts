@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { ZkError, ZooKeeper } from '../../src/client/index.ts';
+import { ZkError, ZooKeeper } from '../../src/api/client.ts';
 import { bundleOnce } from '../../src/harness/support/bundles.ts';
 import type { OutageTask } from './outage.ts';
 import { Ensemble, type Kind } from './servers.ts';

@@ -41,7 +41,7 @@ function cpuSecondsOf(work: () => unknown): number {
 const [warmUp = 0, counted = 0] = process.argv.slice(2).map(Number);
 const plans = plansOf(
   {
-    ...{ seed: '5eed', nodes: SERVERS, concurrency: CLIENTS, isNemesisOwed: false },
+    ...{ seed: '5eed', nodes: SERVERS, concurrency: CLIENTS },
     workloads: [...workloads.keys()],
     nemesis: possibleFaults(usualFaults, SERVERS),
   },

@@ -1,6 +1,6 @@
 // A script of faults: etcd is upgraded one server after the other. NEW_ETCD is the absolute path of the next version.
 import { execFileSync } from 'node:child_process';
-import { defineFault, defineSystem, type Node, type Workload } from 'umpire/harness';
+import { defineFault, defineSystem, type Node } from 'umpire/harness';
 import { call, etcd, registers } from './etcd.ts';
 
 const versionOf = (program: string): string | undefined =>
@@ -30,15 +30,12 @@ const system = defineSystem<Node<'client'>, 'client' | 'peer'>({
   open: (server) => server,
 });
 
-export const workload: Workload = {
-  ...registers('register', system),
-  script: [
-    { fault: 'upgrade', target: 1 },
-    // Old and new servers have to elect a leader together.
-    { fault: 'kill', target: 'leader', forMs: 3000 },
-    { fault: 'upgrade', target: 2 },
-    { fault: 'upgrade', target: 3 },
-  ],
-};
+export const workload = registers('register', system, [
+  { fault: 'upgrade', target: 1 },
+  // Old and new servers have to elect a leader together.
+  { fault: 'kill', target: 'leader', forMs: 3000 },
+  { fault: 'upgrade', target: 2 },
+  { fault: 'upgrade', target: 3 },
+]);
 
 export const options = { concurrency: 9 };

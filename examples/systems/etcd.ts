@@ -6,6 +6,7 @@ import {
   defineWorkload,
   type Node,
   type Role,
+  type ScriptStep,
 } from 'umpire/harness';
 
 type Server = Node<'client'>;
@@ -64,9 +65,10 @@ initial-cluster: ${all.map((each) => `n${each.id}=http://${each.host}:${each.por
 };
 
 /** For etcd and everything that speaks its protocol. */
-export const registers = (name: string, system: DefinedSystem<Server>) =>
+export const registers = (name: string, system: DefinedSystem<Server>, script?: ScriptStep[]) =>
   defineWorkload(system, {
     name,
+    ...(script && { script }),
     draw: (random, id, { client }) => {
       const key = random.pick(['u', 'v', 'w', 'x', 'y', 'z']);
       // Clients that only read still see a server when all its writers hang.

@@ -1,7 +1,7 @@
-/** The reference of the API by TypeDoc: one page for each entry point, without deprecated names. */
+/** The reference of the API by TypeDoc: one page for each entry point. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   Application,
   Converter,
@@ -13,7 +13,6 @@ import {
 import { load, type PluginOptions } from 'typedoc-plugin-markdown';
 import settings from '../../tsconfig.json' with { type: 'json' };
 import { entryPoints } from '../entry-points.ts';
-import { exportsOf } from './exports.ts';
 import { code, page, table } from './markdown.ts';
 
 const options: TypeDocOptions & PluginOptions = {
@@ -47,35 +46,16 @@ const options: TypeDocOptions & PluginOptions = {
 
 const entries = entryPoints.filter(({ entry }) => entry !== 'umpire');
 
-const coreOf = (file: string): string => file.replace(/\.ts$/, '.core.ts');
-
-/** Beside each entry point the program has a file, in memory only, that exports its documented names. */
-function programOfCores(files: readonly string[], root: string): ts.Program {
+function programOf(files: readonly string[], root: string): ts.Program {
   const compilerOptions = {
     ...ts.convertCompilerOptionsFromJson(settings.compilerOptions, root).options,
     // Otherwise the order of a union's members depends on the order of the files.
     stableTypeOrdering: true,
   };
-  const host = ts.createCompilerHost(compilerOptions);
-  const whole = ts.createProgram(files, compilerOptions, host);
-  const cores = new Map(
-    files.map((file) => {
-      const names = exportsOf(whole, file)
-        .filter((one) => !one.isDeprecated)
-        .map(({ name }) => name);
-      return [coreOf(file), `export { ${names.join()} } from './${basename(file)}';`];
-    }),
-  );
-  host.getSourceFile = (file, version) => {
-    const text = cores.get(resolve(file));
-    return text === undefined
-      ? whole.getSourceFile(file)
-      : ts.createSourceFile(file, text, version);
-  };
-  return ts.createProgram([...cores.keys()], compilerOptions, host);
+  return ts.createProgram(files, compilerOptions);
 }
 
-/** Removes deprecated members, and what cannot be imported. It must run before TypeDoc forms its groups. */
+/** Removes what cannot be imported. It must run before TypeDoc forms its groups. */
 function prune(project: ProjectReflection, program: ts.Program): void {
   const checker = program.getTypeChecker();
   for (const { entry, file } of entries) {
@@ -96,14 +76,11 @@ function prune(project: ProjectReflection, program: ts.Program): void {
       }
     }
   }
-  for (const member of Object.values(project.reflections)) {
-    if (member.comment?.getTag('@deprecated')) project.removeReflection(member);
-  }
 }
 
 /** The pages by their paths below the folder of references. */
 export async function apiPages(root: string): Promise<[string, string][]> {
-  const program = programOfCores(
+  const program = programOf(
     entries.map(({ file }) => file),
     root,
   );
@@ -113,7 +90,7 @@ export async function apiPages(root: string): Promise<[string, string][]> {
     entries.map(({ entry, file }) => ({
       displayName: basename(entry),
       program,
-      sourceFile: program.getSourceFile(coreOf(file)) as ts.SourceFile,
+      sourceFile: program.getSourceFile(file) as ts.SourceFile,
     })),
   );
   for (const member of Object.values(project.reflections)) {
@@ -133,7 +110,7 @@ export async function apiPages(root: string): Promise<[string, string][]> {
     await app.outputs.writeOutput({ name: 'markdown', path: folder }, project);
     if (app.logger.hasErrors()) throw new Error('TypeDoc failed; its messages are above');
     const index = page('API', [
-      '`umpire` exports the names of `umpire/client` and `umpire/server`. Exports that these pages leave out keep working, but are deprecated.',
+      '`umpire` exports the names of `umpire/client` and `umpire/server`.',
       table(
         ['entry point', 'names'],
         (project.children ?? []).map(({ name, children = [] }) => [

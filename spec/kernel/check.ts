@@ -48,7 +48,16 @@ export interface CheckOptions {
   readonly maxStates?: number;
 }
 
-/** Does one run. Sizes that it does not name have the model's defaults. */
+/**
+ * Checks one run of a model.
+ *
+ * @example
+ * ```ts
+ * import { check, models } from 'umpire/spec';
+ * const paxos = models.get('paxos');
+ * if (paxos !== undefined) console.log(check(paxos).verdict);
+ * ```
+ */
 export function check<Scope, S extends object>(
   model: Model<Scope, S>,
   run: Run<Scope> = {},

@@ -2,8 +2,9 @@
 
 import { plainLines } from '../base/plain-text.ts';
 import { exitWith } from '../build/early-exit.ts';
-import { ExitCode, HarnessError } from '../harness/doors/basics.ts';
-import { CommandError, describeError, EnvironmentError } from '../jobs/doors/summary.ts';
+import { ExitCode } from '../harness/interfaces/result.ts';
+import { HarnessError } from '../harness/support/harness-error.ts';
+import { CommandError, describeError, EnvironmentError } from '../jobs/summary/errors.ts';
 import { runProgram } from './program.ts';
 import { loadTerminalLibraries } from './shared/output/terminal-libraries.ts';
 
@@ -21,8 +22,7 @@ if (process.stdout.isTTY || process.stderr.isTTY) await loadTerminalLibraries();
 let exitCode: number;
 try {
   const argv = process.argv.slice(2);
-  const wantsHelp = argv.length === 0 && (await import('./bare-call.ts')).isTypedAtTerminal();
-  exitCode = await runProgram(wantsHelp ? ['--help'] : argv);
+  exitCode = await runProgram(argv.length === 0 ? ['--help'] : argv);
 } catch (thrown) {
   const known = commandErrorOf(thrown);
   exitCode = known?.exitCode ?? ExitCode['harness-error'];

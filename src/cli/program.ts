@@ -3,8 +3,8 @@ import { Command, CommanderError } from 'commander';
 import { nearest } from '../base/nearest.ts';
 import { messageOf } from '../base/thrown.ts';
 import { commandLine, helpLine, readVersion } from '../build/installation.ts';
-import { ExitCode } from '../harness/doors/basics.ts';
-import { UsageError } from '../jobs/doors/summary.ts';
+import { ExitCode } from '../harness/interfaces/result.ts';
+import { UsageError } from '../jobs/summary/errors.ts';
 import { declareCampaign } from './commands/campaign/declare.ts';
 import { declareCheck } from './commands/check/declare.ts';
 import { declareClaims } from './commands/claims/declare.ts';
@@ -82,7 +82,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   // Commander answers `help COMMAND` without entering that command.
   if (argv.slice(0, 2).includes('help')) await loadAllOptions(program);
   try {
-    await program.parseAsync(withZooRun(argv), { from: 'user' });
+    await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     // Commander throws for help and version too. These are not errors.
@@ -96,15 +96,6 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
     throw usageErrorOf(error, program, argv);
   }
   return exitCode;
-}
-
-/** `zoo` with an option that only `zoo run` has means `zoo run`. This form is deprecated. */
-function withZooRun(argv: readonly string[]): readonly string[] {
-  const [command, ...rest] = argv;
-  const isBare =
-    command === 'zoo' && !['run', 'matrix', 'mutants', 'shrink', 'help'].includes(rest[0] ?? '');
-  const hasOption = rest.some((word) => /^--(world|times)(=|$)/.test(word));
-  return isBare && hasOption ? ['zoo', 'run', ...rest] : argv;
 }
 
 async function withShell(

@@ -1,6 +1,6 @@
 /** `zkCli.sh` of the image: `umpire client` with the arguments of Apache's script. */
 
-import { CommandError, describeError, UsageError } from '../jobs/doors/summary.ts';
+import { CommandError, describeError, UsageError } from '../jobs/summary/errors.ts';
 import { defaultConfig } from '../server/core/context/config.ts';
 import { type ClientOptions, clientCommand } from './commands/client/client-command.ts';
 import { DEFAULT_ADDRESS } from './shared/defaults.ts';

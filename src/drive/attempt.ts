@@ -1,6 +1,7 @@
 /** Carries out one behaviour on a new instance of the system, simulated or real. */
 import { messageOf } from '../base/thrown.ts';
-import { type Audit, type Simulation, tryScript } from '../harness/doors/programs.ts';
+import type { Audit } from '../harness/world/programs/audit.ts';
+import { type Simulation, tryScript } from '../harness/world/programs/simulate.ts';
 import { differences, plainData } from './plain-data.ts';
 import type { Behaviour, DriveError, Driver, RealRun } from './types.ts';
 

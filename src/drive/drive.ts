@@ -1,14 +1,14 @@
 /** Model-based testing: a user's model drives the user's system step for step. */
 import type { AnyActions, Model } from '../../spec/kernel/model.ts';
 import { isRecord } from '../../spec/kernel/value.ts';
+import { Audit } from '../harness/world/programs/audit.ts';
 import {
-  Audit,
   checkOptionsBy,
   RULES,
   type Rule,
-  type Simulation,
   whole,
-} from '../harness/doors/programs.ts';
+} from '../harness/world/programs/script-arguments.ts';
+import type { Simulation } from '../harness/world/programs/simulate.ts';
 import { Attempt, type Failure, type Setup } from './attempt.ts';
 import { Coverage } from './coverage.ts';
 import { errorOf } from './failure.ts';

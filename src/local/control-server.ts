@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { messageOf } from '../base/thrown.ts';
-import { EnvironmentError } from '../jobs/doors/summary.ts';
+import { EnvironmentError } from '../jobs/summary/errors.ts';
 import { whyFromWebPage } from '../server/runtime/net/web-pages.ts';
 import type { EmbeddedEnsemble } from '../server/tools/embedded-ensemble.ts';
 import type { Link, LostReply } from '../server/tools/link.ts';

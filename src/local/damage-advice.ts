@@ -1,6 +1,6 @@
 /** Decides whether damaged members can heal, and says what to do if they cannot. */
 import { commandLine } from '../build/installation.ts';
-import { shellWord } from '../harness/doors/store.ts';
+import { shellWord } from '../harness/support/shell-word.ts';
 import type { ServerConfig } from '../server/core/context/config.ts';
 import { QuorumVerifier } from '../server/core/quorum/quorum-verifier.ts';
 

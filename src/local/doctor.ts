@@ -10,17 +10,16 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
 import { isNodeRecent, NODE_NEEDED } from '../build/node-version.ts';
-import { gapIn } from '../harness/doors/basics.ts';
-import { type DockerHost, findEngine, openDockerHost } from '../harness/doors/containers.ts';
-import { whyNoStepper } from '../harness/doors/programs.ts';
-import {
-  faketimeLibrary,
-  namespaceLinks,
-  whyNoFuse,
-  whyNoNamespaces,
-  whyNoTool,
-} from '../harness/doors/running.ts';
-import { whyNotOnPlatform } from '../harness/doors/simulation.ts';
+import { gapIn } from '../harness/interfaces/primitives.ts';
+import { findEngine } from '../harness/world/container/docker.ts';
+import type { DockerHost } from '../harness/world/container/docker-host.ts';
+import { openDockerHost } from '../harness/world/container/open-engine.ts';
+import { whyNoFuse } from '../harness/world/fuse/mount.ts';
+import { whyNoNamespaces } from '../harness/world/namespace/enter.ts';
+import { namespaceLinks, whyNoTool } from '../harness/world/namespace/link-tools.ts';
+import { faketimeLibrary } from '../harness/world/real/clock-fault.ts';
+import { whyNotOnPlatform } from '../harness/world/shared/platform.ts';
+import { whyNoStepper } from '../harness/world/stepped/stepper.ts';
 
 export interface Finding {
   readonly name: string;

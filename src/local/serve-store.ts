@@ -14,10 +14,11 @@ import {
 } from 'node:http';
 import { extname, join, resolve, sep } from 'node:path';
 import { messageOf } from '../base/thrown.ts';
-import { HarnessError } from '../harness/doors/basics.ts';
-import { followLatest, RunDirectory } from '../harness/doors/store.ts';
-import { readMetadata } from '../jobs/doors/stored.ts';
-import { EnvironmentError } from '../jobs/doors/summary.ts';
+import { followLatest } from '../harness/store/latest-run.ts';
+import { RunDirectory } from '../harness/store/store.ts';
+import { HarnessError } from '../harness/support/harness-error.ts';
+import { readMetadata } from '../jobs/stored/stored-run.ts';
+import { EnvironmentError } from '../jobs/summary/errors.ts';
 import { html } from '../report/html.ts';
 import {
   type ComparedRun,

@@ -5,20 +5,24 @@ import type { DiscoveryWorkload } from '../../workloads/discovery/workload.ts';
 import { counted } from '../base/counted.ts';
 import { commandLine } from '../build/installation.ts';
 import { umpireVersion } from '../build/umpire-version.ts';
-import { mergeVerdicts } from '../checker/doors/results.ts';
-import {
-  ExitCode,
-  type Plan,
-  RESULT_VERSION,
-  toJson,
-  type WorldName,
-} from '../harness/doors/basics.ts';
-import { enterWorld } from '../harness/doors/running.ts';
-import { createRunDirectory, RunDirectory, shellWord } from '../harness/doors/store.ts';
-import { carryOut, injectableFaults, inOrder, type RunContext } from '../jobs/doors/runs.ts';
-import { countsOf, pathsOf, saveFinished, writeStoredReports } from '../jobs/doors/stored.ts';
-import { describeEnvironment, exitCodeOf, type Summary } from '../jobs/doors/summary.ts';
-import type { JobContext } from '../jobs/doors/tasks.ts';
+import { mergeVerdicts } from '../checker/verdict.ts';
+import { ExitCode, RESULT_VERSION } from '../harness/interfaces/result.ts';
+import type { WorldName } from '../harness/interfaces/world.ts';
+import type { Plan } from '../harness/plan/plan.ts';
+import { toJson } from '../harness/plan/plan-hash.ts';
+import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
+import { shellWord } from '../harness/support/shell-word.ts';
+import { enterWorld } from '../harness/world/namespace/enter.ts';
+import { inOrder } from '../jobs/engine/in-order.ts';
+import type { RunContext } from '../jobs/engine/run-context.ts';
+import { injectableFaults } from '../jobs/plans/plan-run.ts';
+import { carryOut } from '../jobs/runs/carry-out.ts';
+import { countsOf, pathsOf, saveFinished } from '../jobs/stored/save-run.ts';
+import { writeStoredReports } from '../jobs/stored/stored-reports.ts';
+import { exitCodeOf } from '../jobs/summary/exit-code.ts';
+import { describeEnvironment } from '../jobs/summary/host.ts';
+import type { Summary } from '../jobs/summary/summary.ts';
+import type { JobContext } from '../jobs/tasks/job-context.ts';
 import type { ComparedSystem } from '../report/comparison/index.ts';
 
 export interface Contestant {

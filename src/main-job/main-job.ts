@@ -1,8 +1,9 @@
 /** The main job as a job: its own list of runs, stored with the observed patterns. */
 
-import { summarizeMany } from '../jobs/doors/stored.ts';
-import type { Summary } from '../jobs/doors/summary.ts';
-import { type Job, type JobContext, type JobWork, runJob } from '../jobs/doors/tasks.ts';
+import { summarizeMany } from '../jobs/stored/save-many.ts';
+import type { Summary } from '../jobs/summary/summary.ts';
+import { type Job, type JobWork, runJob } from '../jobs/tasks/job.ts';
+import type { JobContext } from '../jobs/tasks/job-context.ts';
 import type { ZooKeeperEngine } from '../systems/zookeeper/engine.ts';
 import type { JobRequest } from '../systems/zookeeper/scenarios/job-scenario.ts';
 import { JOB_FOLDER } from './job-seed.ts';

@@ -3,8 +3,12 @@
  * the judge names the calls that contradict each other. Where clients share a lock, it looks at the store instead, which
  * must not take a write of an earlier holder after one of a later holder.
  */
-import { checkLinearizable, Monitor, registerModel } from '../checker/doors/checks.ts';
-import { type HistoryEntry, type Operation, pairOperations } from '../checker/doors/results.ts';
+
+import type { HistoryEntry, Operation } from '../checker/history.ts';
+import { checkLinearizable } from '../checker/linearizability/check.ts';
+import { Monitor } from '../checker/linearizability/monitor.ts';
+import { registerModel } from '../checker/models/register.ts';
+import { pairOperations } from '../checker/pairing.ts';
 import type { StoreWrite } from './shared-lock.ts';
 
 export interface Ruling {

@@ -15,17 +15,14 @@ import { firstIndex } from '../base/search.ts';
 import type { TracedEvent } from '../base/server-core.ts';
 import { type Program, ZkError } from '../client/core/program.ts';
 import { toText, zk } from '../client/core/zk.ts';
-import {
-  type Ending,
-  type Endpoint,
-  HistoryRecorder,
-  MessageRecorder,
-  type OperationResult,
-  type Plan,
-  type PlanOperation,
-  type WorldClient,
-} from '../harness/doors/basics.ts';
-import { ClientRunner, type RunContext, SimulationWorld } from '../harness/doors/simulation.ts';
+import { HistoryRecorder } from '../harness/history/history.ts';
+import type { Ending } from '../harness/history/outcome.ts';
+import type { OperationResult } from '../harness/interfaces/workload.ts';
+import type { WorldClient } from '../harness/interfaces/world.ts';
+import { type Endpoint, MessageRecorder } from '../harness/messages/message-trace.ts';
+import type { Plan, PlanOperation } from '../harness/plan/plan.ts';
+import { ClientRunner, type RunContext } from '../harness/run/client-runner.ts';
+import { SimulationWorld } from '../harness/world/simulation/simulation-world.ts';
 import { QuorumVerifier } from '../server/core/quorum/quorum-verifier.ts';
 import { zookeeperNodes } from '../systems/zookeeper/nodes/nodes.ts';
 import { type Act, type Deed, type MatchOptions, REGISTER } from './acts.ts';

@@ -1,5 +1,5 @@
 /** Finds the value that a request writes to the register. The servers' events name only its session and its number. */
-import type { WireEvent } from '../harness/doors/basics.ts';
+import type { WireEvent } from '../harness/messages/wire-tap/wire-tap.ts';
 import type { TapEvent } from '../systems/zookeeper/nodes/wire-tap/tap-event.ts';
 import { REGISTER } from './acts.ts';
 

@@ -1,6 +1,8 @@
 /** The roles over time of nodes that report no protocol events. The harness has asked them throughout the run. */
-import type { RoleSeen } from '../harness/doors/basics.ts';
-import { effectOf, factsOf } from '../harness/doors/judging.ts';
+
+import { factsOf } from '../harness/facts/facts.ts';
+import { effectOf } from '../harness/facts/faults.ts';
+import type { RoleSeen } from '../harness/recording/recording.ts';
 import type { ReportInput } from './input.ts';
 import type { ServerRole, ServerSpan } from './payload.ts';
 

@@ -2,10 +2,15 @@
 
 import { nodeWordOf } from '../base/node-word.ts';
 import { printable } from '../base/plain-text.ts';
-import { type HistoryEntry, propertyOfCheck } from '../checker/doors/results.ts';
-import type { FaultRecord, MessageTrace, RunResult } from '../harness/doors/basics.ts';
-import { exampleOf } from '../harness/doors/basics.ts';
-import { beginningOf, isAnswered, needOf, operationText } from '../harness/doors/judging.ts';
+import type { HistoryEntry } from '../checker/history.ts';
+import { propertyOfCheck } from '../checker/properties.ts';
+import { isAnswered } from '../harness/facts/answered.ts';
+import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
+import { beginningOf } from '../harness/judge/met-faults.ts';
+import { operationText } from '../harness/judge/scene.ts';
+import { exampleOf } from '../harness/messages/mentions.ts';
+import type { MessageTrace } from '../harness/messages/message-trace.ts';
+import { needOf } from '../harness/shrink/likelihood.ts';
 import { askedRoles } from './asked-roles.ts';
 import { cutOf, failureOf } from './failure.ts';
 import type { ReportInput } from './input.ts';

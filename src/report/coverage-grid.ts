@@ -1,7 +1,8 @@
 /** A grid of workloads and families of faults for each world. It fits the screen of a phone. */
 import { counted, formatCount } from '../base/counted.ts';
-import { familyOf, type RunResult } from '../harness/doors/basics.ts';
-import { type Coverage, coverageOf } from '../harness/doors/judging.ts';
+import type { RunResult } from '../harness/interfaces/result.ts';
+import { type Coverage, coverageOf } from '../harness/judge/coverage.ts';
+import { familyOf } from '../harness/nemesis/faults.ts';
 import { type Html, html } from './html.ts';
 import type { PortfolioRow } from './input.ts';
 

@@ -1,6 +1,7 @@
 /** The parts of a report that lead from a finding to the program: its source lines, and the command for a debugger. */
 import { printable } from '../base/plain-text.ts';
-import { isTimed, type RunResult } from '../harness/doors/basics.ts';
+import type { RunResult } from '../harness/interfaces/result.ts';
+import { isTimed } from '../harness/plan/plan.ts';
 import { failureOf } from './failure.ts';
 import { type Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';

@@ -1,20 +1,14 @@
 /** The violation that the headline of a run names: when it showed, the faults that met it, and sentences about it. */
 
-import {
-  type Anomaly,
-  type CheckResult,
-  sentenceCase,
-  violationsIn,
-} from '../checker/doors/results.ts';
-import { faultKinds } from '../harness/doors/basics.ts';
-import {
-  circumstancesOf,
-  describeLikelihood,
-  factsOf,
-  type Scene,
-  sceneOf,
-  tell,
-} from '../harness/doors/judging.ts';
+import { violationsIn } from '../checker/findings.ts';
+import { sentenceCase } from '../checker/report.ts';
+import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import { factsOf } from '../harness/facts/facts.ts';
+import { tell } from '../harness/judge/headline.ts';
+import { type Scene, sceneOf } from '../harness/judge/scene.ts';
+import { circumstancesOf } from '../harness/judge/violation-text.ts';
+import { faultKinds } from '../harness/nemesis/faults.ts';
+import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadCut } from './payload.ts';
 import { anomalyTimes } from './times.ts';

@@ -1,5 +1,5 @@
 /** Numbers as people read them; the same on every host. */
-import { finalNodeOf } from '../checker/doors/results.ts';
+import { finalNodeOf } from '../checker/report.ts';
 
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000;

@@ -1,16 +1,13 @@
 /** The input of a report. All of it is data from a run directory. */
 
-import type { HistoryEntry } from '../checker/doors/results.ts';
-import type {
-  Claim,
-  Goal,
-  Plan,
-  Recording,
-  RunResult,
-  TimedEvent,
-  Verdict,
-} from '../harness/doors/basics.ts';
-import type { FailureGroup, JobDetails, ToleranceJudgement } from '../harness/doors/judging.ts';
+import type { HistoryEntry } from '../checker/history.ts';
+import type { TimedEvent } from '../harness/interfaces/evidence.ts';
+import type { Claim, Goal, RunResult, Verdict } from '../harness/interfaces/result.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
+import type { JobDetails } from '../harness/judge/job-result.ts';
+import type { Plan } from '../harness/plan/plan.ts';
+import type { Recording } from '../harness/recording/recording.ts';
+import type { ToleranceJudgement } from '../harness/tolerance/judge-tolerance.ts';
 
 export type { TimedEvent };
 

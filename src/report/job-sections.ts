@@ -1,9 +1,9 @@
 /** The parts of a report that show the claims, the tolerance and the models of a job. */
 
 import { counted } from '../base/counted.ts';
-import { sentenceCase } from '../checker/doors/results.ts';
-import type { Claim } from '../harness/doors/basics.ts';
-import type { JobDetails, ModelRun } from '../harness/doors/judging.ts';
+import { sentenceCase } from '../checker/report.ts';
+import type { Claim } from '../harness/interfaces/result.ts';
+import type { JobDetails, ModelRun } from '../harness/judge/job-result.ts';
 import { formatDuration } from './format.ts';
 import { type Html, html } from './html.ts';
 import { stepTable } from './step-table.ts';

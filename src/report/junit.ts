@@ -9,8 +9,8 @@ import junitReportBuilder, {
 } from 'junit-report-builder';
 import { counted } from '../base/counted.ts';
 import { plainLines } from '../base/plain-text.ts';
-import type { CheckResult } from '../checker/doors/results.ts';
-import type { FaultRecord, RunResult, Verdict } from '../harness/doors/basics.ts';
+import type { CheckResult } from '../checker/verdict.ts';
+import type { FaultRecord, RunResult, Verdict } from '../harness/interfaces/result.ts';
 import type { PortfolioReportInput, ToleranceReportInput } from './input.ts';
 import { type PropertyVerdict, propertyVerdicts } from './property-verdicts.ts';
 

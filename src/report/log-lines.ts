@@ -1,13 +1,8 @@
 /** The logs of all nodes as one list. A JSON line is divided into its level, its message and its other fields. */
 import { printable } from '../base/plain-text.ts';
-import {
-  fieldsOfLine,
-  fieldText,
-  type LogFields,
-  type OutputLine,
-  TimedOutput,
-  toJson,
-} from '../harness/doors/basics.ts';
+import { fieldsOfLine, fieldText, type LogFields } from '../harness/output/json-line.ts';
+import { type OutputLine, TimedOutput } from '../harness/output/timed-output.ts';
+import { toJson } from '../harness/plan/plan-hash.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadLine } from './payload.ts';
 

@@ -1,7 +1,8 @@
 /** What the page says and shows of lost writes. */
 
-import { violationsIn } from '../checker/doors/results.ts';
-import { amountOfLoss, timesOfLoss } from '../harness/doors/judging.ts';
+import { violationsIn } from '../checker/findings.ts';
+import { amountOfLoss } from '../harness/judge/headline.ts';
+import { timesOfLoss } from '../harness/judge/losses.ts';
 import type { ReportInput } from './input.ts';
 import type { PayloadLoss } from './payload.ts';
 

@@ -3,14 +3,11 @@
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
-import { verdicts } from '../checker/doors/results.ts';
-import type { RunResult, Verdict } from '../harness/doors/basics.ts';
-import {
-  describeLikelihood,
-  type FailureGroup,
-  faultsOfGroup,
-  searchNameOf,
-} from '../harness/doors/judging.ts';
+import { verdicts } from '../checker/verdict.ts';
+import type { RunResult, Verdict } from '../harness/interfaces/result.ts';
+import { type FailureGroup, faultsOfGroup } from '../harness/judge/failure-groups.ts';
+import { searchNameOf } from '../harness/judge/search.ts';
+import { describeLikelihood } from '../harness/shrink/likelihood.ts';
 import type { PortfolioReportInput } from './input.ts';
 import { missingStep } from './junit.ts';
 import { verdictTitle, verdictWord } from './verdict-badge.ts';

@@ -1,9 +1,12 @@
 /** The operations of a run and their values, as a report shows them. */
 
-export { valueWords } from '../harness/doors/judging.ts';
+export { valueWords } from '../harness/judge/value-words.ts';
 
-import { jsonText, type Operation } from '../checker/doors/results.ts';
-import { type FactSource, factsOf, TEXT_LENGTH_MAX } from '../harness/doors/judging.ts';
+import { jsonText } from '../checker/history/values.ts';
+import type { Operation } from '../checker/history.ts';
+import { factsOf } from '../harness/facts/facts.ts';
+import type { FactSource } from '../harness/facts/faults.ts';
+import { TEXT_LENGTH_MAX } from '../harness/judge/value-words.ts';
 
 import type { OperationOutcome } from './payload.ts';
 

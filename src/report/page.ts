@@ -2,7 +2,7 @@
  * The frame that all pages share: head, style and masthead. A Content-Security-Policy without any source
  * makes sure that a page loads nothing from a network.
  */
-import type { Verdict } from '../harness/doors/basics.ts';
+import type { Verdict } from '../harness/interfaces/result.ts';
 import { Html, html } from './html.ts';
 import { pageAssets } from './page-assets.ts';
 import { plantedMeaning, verdictIcon, verdictMeaning, verdictTitle } from './verdict-badge.ts';

@@ -5,7 +5,9 @@
  */
 
 import type { NodeWord } from '../base/node-word.ts';
-import type { Certainty, Example, MessageTrace } from '../harness/doors/basics.ts';
+import type { Certainty } from '../harness/interfaces/result.ts';
+import type { Example } from '../harness/messages/mentions.ts';
+import type { MessageTrace } from '../harness/messages/message-trace.ts';
 
 /** See `OperationColumns.answered`. */
 export const IDLE = 2;

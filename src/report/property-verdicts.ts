@@ -1,7 +1,9 @@
 /** Gives each property one verdict from all runs of a job. */
-import { type CheckResult, isWorse, propertyOfCheck } from '../checker/doors/results.ts';
-import type { RunResult } from '../harness/doors/basics.ts';
-import type { FailureGroup } from '../harness/doors/judging.ts';
+
+import { propertyOfCheck } from '../checker/properties.ts';
+import { type CheckResult, isWorse } from '../checker/verdict.ts';
+import type { RunResult } from '../harness/interfaces/result.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
 
 /** `count` is the number of runs with this verdict. The sentence and the command are those of the first. */
 export type PropertyVerdict = Pick<FailureGroup, 'property' | 'verdict' | 'count' | 'sentence'> & {

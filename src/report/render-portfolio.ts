@@ -2,9 +2,12 @@
 
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
-import { verdicts } from '../checker/doors/results.ts';
-import { hasCounted, printedSeed } from '../harness/doors/basics.ts';
-import { type FailureGroup, type JobDetails, searchNameOf } from '../harness/doors/judging.ts';
+import { verdicts } from '../checker/verdict.ts';
+import { hasCounted } from '../harness/interfaces/result.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
+import type { JobDetails } from '../harness/judge/job-result.ts';
+import { searchNameOf } from '../harness/judge/search.ts';
+import { printedSeed } from '../harness/plan/printed-seed.ts';
 import { coverageSection, coverageStyle } from './coverage-grid.ts';
 import { failureOf } from './failure.ts';
 import { formatDuration } from './format.ts';

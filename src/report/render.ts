@@ -6,9 +6,12 @@
 import { gzipSync } from 'node:zlib';
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
-import { sentenceCase } from '../checker/doors/results.ts';
-import { hasCounted, isTimed, type RunResult } from '../harness/doors/basics.ts';
-import { factsOf, propertyOf, searchNameOf } from '../harness/doors/judging.ts';
+import { sentenceCase } from '../checker/report.ts';
+import { factsOf } from '../harness/facts/facts.ts';
+import { hasCounted, type RunResult } from '../harness/interfaces/result.ts';
+import { propertyOf } from '../harness/judge/failure-groups.ts';
+import { searchNameOf } from '../harness/judge/search.ts';
+import { isTimed } from '../harness/plan/plan.ts';
 import { buildPayload } from './build-payload.ts';
 import { debugCommandOf, sourceLines } from './debugging.ts';
 import { type Failure, failureOf, reasonsOf } from './failure.ts';

@@ -2,14 +2,14 @@
 
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
-import {
-  type Anomaly,
-  type CheckResult,
-  type HistoryEntry,
-  violationsIn,
-} from '../checker/doors/results.ts';
-import type { FaultRecord, RunResult } from '../harness/doors/basics.ts';
-import { availability, circumstancesOf, explanationOf, factsOf } from '../harness/doors/judging.ts';
+import { violationsIn } from '../checker/findings.ts';
+import type { HistoryEntry } from '../checker/history.ts';
+import type { Anomaly, CheckResult } from '../checker/verdict.ts';
+import { availability } from '../harness/facts/answered.ts';
+import { factsOf } from '../harness/facts/facts.ts';
+import type { FaultRecord, RunResult } from '../harness/interfaces/result.ts';
+import { explanationOf } from '../harness/judge/failure-groups.ts';
+import { circumstancesOf } from '../harness/judge/violation-text.ts';
 import { clientLabel, formatDuration, formatShare, formatTime } from './format.ts';
 import { escapeText, Html, html } from './html.ts';
 import type { ReportInput } from './input.ts';

@@ -1,6 +1,6 @@
 /** The steps of a model beside what the servers did. For a run in lockstep, the rows also form a sequence diagram. */
 import { counted } from '../base/counted.ts';
-import type { ComparedStep } from '../harness/doors/basics.ts';
+import type { ComparedStep } from '../harness/plan/behaviour.ts';
 import { type Html, html } from './html.ts';
 
 /** So many steps before a difference are in sight. */

@@ -1,5 +1,5 @@
 /** The first window of a failure's timeline: its example, and the faults that met it. */
-import { neededFaults } from '../harness/doors/judging.ts';
+import { neededFaults } from '../harness/shrink/likelihood.ts';
 import type { Failure } from './failure.ts';
 import type { ReportInput } from './input.ts';
 import type { Payload } from './payload.ts';

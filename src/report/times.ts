@@ -1,5 +1,7 @@
 /** Positions on a report's time axis, in nanoseconds since the run began. */
-import { type Anomaly, textField } from '../checker/doors/results.ts';
+
+import { textField } from '../checker/report.ts';
+import type { Anomaly } from '../checker/verdict.ts';
 import type { ReportInput } from './input.ts';
 import { timeReader } from './server-spans.ts';
 

@@ -1,7 +1,8 @@
 /** The failures of many runs, with one entry for each broken property. */
 
 import { counted } from '../base/counted.ts';
-import { type FailureGroup, withoutPlantedBugs } from '../harness/doors/judging.ts';
+import type { FailureGroup } from '../harness/judge/failure-groups.ts';
+import { withoutPlantedBugs } from '../harness/judge/planted-bugs.ts';
 import { type Html, html } from './html.ts';
 import { commandBox } from './page.ts';
 

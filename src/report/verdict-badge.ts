@@ -1,6 +1,6 @@
 /** One word, one shape and one colour per verdict; the colour is never alone. */
-import type { CheckVerdict } from '../checker/doors/results.ts';
-import type { Verdict } from '../harness/doors/basics.ts';
+import type { CheckVerdict } from '../checker/verdict.ts';
+import type { Verdict } from '../harness/interfaces/result.ts';
 import { Html, html } from './html.ts';
 
 export type AnyVerdict = Verdict | CheckVerdict;

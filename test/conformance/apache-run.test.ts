@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { RunResult } from '../../src/harness/index.ts';
+import type { RunResult } from '../../src/api/harness.ts';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
 import { runDecided } from '../support/cli/command-line.ts';
 import { apacheMissing } from '../support/real-servers/apache.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { Permission, toText, type ZkError, ZooKeeper } from '../../src/client/index.ts';
+import { Permission, toText, type ZkError, ZooKeeper } from '../../src/api/client.ts';
 import { apacheMissing, freePorts, startApache } from '../support/real-servers/apache.ts';
 import { startUmpire, untilMode } from '../support/real-servers/umpire.ts';
 

@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { toText, type WatchFired, ZkError, ZooKeeper, zk } from '../../src/api/client.ts';
 import { increment } from '../../src/client/core/recipes/counter.ts';
 import { acquireLock, releaseLock } from '../../src/client/core/recipes/lock.ts';
-import { toText, type WatchFired, ZkError, ZooKeeper, zk } from '../../src/client/index.ts';
 import { bringTo } from '../../src/harness/world/real/process-state.ts';
 import {
   type ApacheServer,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { toText, ZooKeeper } from '../../src/client/index.ts';
+import { toText, ZooKeeper } from '../../src/api/client.ts';
 import {
   type ApacheServer,
   apacheMissing,

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { createServer } from '../../src/server/index.ts';
+import { createServer } from '../../src/api/server.ts';
 import { canRunCurator, curatorArguments } from '../support/foreign-clients/curator.ts';
 
 const program = fileURLToPath(

@@ -12,8 +12,8 @@ import {
   Semaphore,
   toText,
   ZooKeeper,
-} from '../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../src/server/index.ts';
+} from '../../src/api/client.ts';
+import { createServer, type EmbeddedServer } from '../../src/api/server.ts';
 import { canRunCurator, curatorArguments } from '../support/foreign-clients/curator.ts';
 
 const program = fileURLToPath(

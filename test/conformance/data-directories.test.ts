@@ -7,8 +7,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { OPEN_ACL, toText, ZooKeeper } from '../../src/api/client.ts';
 import { type Prng, prngStream } from '../../src/base/prng.ts';
-import { OPEN_ACL, toText, ZooKeeper } from '../../src/client/index.ts';
 import type { Stat } from '../../src/wire/client.ts';
 import {
   type Acknowledged,

@@ -6,14 +6,9 @@ import { type AddressInfo, createServer as createSocketServer, type Socket } fro
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import {
-  curatorLayout,
-  Directory,
-  dubboLayout,
-  provide,
-} from '../../src/client/discovery/index.ts';
-import { ZooKeeper } from '../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../src/server/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
+import { curatorLayout, Directory, dubboLayout, provide } from '../../src/api/discovery.ts';
+import { createServer, type EmbeddedServer } from '../../src/api/server.ts';
 import { canRunCurator, curatorArguments } from '../support/foreign-clients/curator.ts';
 
 const require = createRequire(import.meta.url);

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type HeldLock, Lock, ZooKeeper } from '../../src/client/index.ts';
+import { type HeldLock, Lock, ZooKeeper } from '../../src/api/client.ts';
 import { freePorts } from '../support/real-servers/apache.ts';
 import { startUmpire, type UmpireServer, untilMode } from '../support/real-servers/umpire.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Permission, ZkError, ZooKeeper } from '../../src/client/index.ts';
+import { Permission, ZkError, ZooKeeper } from '../../src/api/client.ts';
 import { apacheMissing, freePorts, startApache } from '../support/real-servers/apache.ts';
 import { startUmpire, untilMode } from '../support/real-servers/umpire.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ZooKeeper } from '../../src/client/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import {
   type ApacheServer,
   apacheMissing,

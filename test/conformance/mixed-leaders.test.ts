@@ -12,8 +12,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ZkError, ZooKeeper } from '../../src/api/client.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import { ZkError, ZooKeeper } from '../../src/client/index.ts';
 import { missingFrom, treeOf, writeUntil } from '../support/real-servers/acknowledged.ts';
 import {
   type ApacheServer,

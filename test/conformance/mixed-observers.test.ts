@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ZooKeeper } from '../../src/client/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import { treeOf } from '../support/real-servers/acknowledged.ts';
 import {
   type ApacheServer,

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ZooKeeper } from '../../src/client/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import {
   AuthPacket,
   ConnectRequest,

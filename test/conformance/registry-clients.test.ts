@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { Eureka } from 'eureka-js-client';
 import { type Instance, NacosNamingClient } from 'nacos-naming';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ZooKeeper } from '../../src/api/client.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
-import { ZooKeeper } from '../../src/client/index.ts';
 import { freePorts } from '../support/real-servers/apache.ts';
 import { startUmpire, type UmpireServer, untilMode } from '../support/real-servers/umpire.ts';
 

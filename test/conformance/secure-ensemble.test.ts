@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ZooKeeper } from '../../src/client/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import {
   type ApacheServer,
   apacheMissing,

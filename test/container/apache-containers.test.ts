@@ -1,6 +1,7 @@
 /** Apache's servers in containers, alone and beside ours. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type Plan, runSimulated } from '../../src/harness/index.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { ContainerWorld } from '../../src/harness/world/container/container-world.ts';
 import { DockerHost } from '../../src/harness/world/container/docker-host.ts';
 import { umpireServer } from '../../src/systems/zookeeper/hosts/image.ts';

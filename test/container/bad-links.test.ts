@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../src/harness/index.ts';
+import type { RunResult } from '../../src/api/harness.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { scratchFolder } from '../support/cli/releases.ts';
 import { decidedResult } from '../support/harness/decided.ts';

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { generatePlan, runSimulated } from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import {
   type ContainerHost,
   ContainerWorld,

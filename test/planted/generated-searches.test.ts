@@ -2,10 +2,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { createServer } from '../../src/api/server.ts';
 import { projectRoot } from '../../src/build/installation.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { generatedSlice } from '../../src/main-job/list/searched.ts';
-import { createServer } from '../../src/server/index.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
 import { outsidePromises } from '../support/setup/outside-promises.ts';
@@ -202,7 +202,7 @@ test('a failing program is shrunk to a few calls, which Node.js can run', async 
   const code = story
     .join('\n')
     .replaceAll(/connect\('[a-z,]+/g, `connect('${server.connectString}`)
-    .replace('umpire/client', `${projectRoot}/src/client/index.ts`);
+    .replace('umpire/client', `${projectRoot}/src/api/client.ts`);
   const args = ['--import', 'tsx', '--input-type=module', '--eval', code];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: projectRoot });
   expect(stdout).toContain('nodeChildrenChanged');

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeMutation } from '../../src/build/mutation.ts';
-import { generatePlan } from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { temporaryFolder } from '../../src/harness/support/bundles.ts';
 import { contextFor } from '../../src/jobs/engine/run-context.ts';
 import { ENGINE, testbed } from '../../src/main-job/testbeds/built-in.ts';

@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { ZooKeeper } from '../../src/api/client.ts';
 import type { ConfigChange } from '../../src/client/core/program.ts';
 import { toText, zk } from '../../src/client/core/zk.ts';
-import { ZooKeeper } from '../../src/client/index.ts';
 import {
   apacheMissing,
   fourLetterWord,

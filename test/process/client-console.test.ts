@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createServer, type EmbeddedServer } from '../../src/server/index.ts';
+import { createServer, type EmbeddedServer } from '../../src/api/server.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 
 let server: EmbeddedServer;

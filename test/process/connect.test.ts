@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Permission, ZooKeeper } from '../../src/client/index.ts';
+import { Permission, ZooKeeper } from '../../src/api/client.ts';
 import { programFile } from '../../src/systems/zookeeper/hosts/real-worlds.ts';
 import { claim } from '../../src/systems/zookeeper/hosts/running.ts';
 import { KEEPER_ENTRY } from '../../src/systems/zookeeper/nodes/test-keeper.ts';

@@ -10,22 +10,22 @@ import {
   mutexModel,
   registerModel,
   transactionCheck,
-} from '../../src/checker/index.ts';
+} from '../../src/api/checker.ts';
+import type { Prng } from '../../src/base/prng.ts';
 import {
   defineSystem,
-  defineWorkload,
-  generatePlan,
   type Node,
-  type Plan,
-  type Prng,
-  ProcessWorld,
   Refused,
-  type RunResult,
-  runPlan,
   type SystemDefinition,
-  type Workload,
-} from '../../src/harness/index.ts';
+} from '../../src/harness/define/define-system.ts';
+import { defineWorkload } from '../../src/harness/define/define-workload.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { runPlan } from '../../src/harness/run/one-run.ts';
 import { HarnessError } from '../../src/harness/support/harness-error.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { decidedResult } from '../support/harness/decided.ts';
 
 const server = join(import.meta.dirname, '../../examples/key-value-store/kv-server.mjs');

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ZooKeeper } from '../../src/client/index.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import { findFreePorts } from '../../src/server/runtime/net/free-ports.ts';
 import { openServerBundle, type ServerBundle } from '../support/process/server-bundle.ts';
 import { untilMode } from '../support/real-servers/umpire.ts';

@@ -5,9 +5,10 @@
 
 import { expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
-import { generatePlan, type Plan, runPlan } from '../../src/harness/index.ts';
-import type { PlanFault } from '../../src/harness/plan/plan.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Plan, PlanFault } from '../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../src/harness/run/one-run.ts';
+import { runPlan } from '../../src/harness/run/one-run.ts';
 import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';

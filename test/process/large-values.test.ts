@@ -2,9 +2,9 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { Ensemble } from '../../bench/large/servers.ts';
+import { ZooKeeper } from '../../src/api/client.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import { ZooKeeper } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { toText, ZooKeeper } from '../../src/api/client.ts';
 import { serverCheckCommand } from '../../src/cli/commands/server/data-command.ts';
 import { serverSalvageCommand } from '../../src/cli/commands/server/salvage-command.ts';
 import {
@@ -9,7 +10,6 @@ import {
   serverStopCommand,
 } from '../../src/cli/commands/server/server-command.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
-import { toText, ZooKeeper } from '../../src/client/index.ts';
 import { processState } from '../../src/harness/world/real/process-state.ts';
 import {
   createServers,

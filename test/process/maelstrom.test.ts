@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import type { RunResult } from '../../src/api/harness.ts';
 import { namedNodes } from '../../src/cli/shared/jobs/maelstrom-nodes.ts';
-import type { RunResult } from '../../src/harness/index.ts';
 import { contextFor } from '../../src/jobs/engine/run-context.ts';
 import { planRun } from '../../src/jobs/plans/plan-run.ts';
 import { carryOut } from '../../src/jobs/runs/carry-out.ts';
@@ -48,7 +48,7 @@ async function testOf(bin: string, asked: Asked = {}): Promise<RunResult> {
   const context = contextFor(maelstromTestbed({ workload, params }));
   const request = {
     ...{ seed: '5eed', nodes: 2, concurrency: 2, timeLimitMs, nemesis },
-    ...{ workloads: [workload], isNemesisOwed: true },
+    ...{ workloads: [workload], namedFaults: nemesis },
   };
   const plan = await planRun(request, workload, 'process', context);
   return await decidedResult(async () => (await carryOut(plan, 'process', context)).result);

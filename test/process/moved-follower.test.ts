@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { toText, ZooKeeper, zk } from '../../src/client/index.ts';
-import { createEnsemble } from '../../src/server/index.ts';
+import { toText, ZooKeeper, zk } from '../../src/api/client.ts';
+import { createEnsemble } from '../../src/api/server.ts';
 import { findFreePorts, portProblem } from '../../src/server/runtime/net/free-ports.ts';
 
 test('a follower that gets another host takes observers there', async () => {

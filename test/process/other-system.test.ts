@@ -7,8 +7,8 @@ import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
-import { ProcessWorld, runSimulated } from '../../src/harness/index.ts';
-import { traceHashOf } from '../../src/harness/run/one-run.ts';
+import { runSimulated, traceHashOf } from '../../src/harness/run/one-run.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { describeRegister, planFor, runForReal, settings } from '../support/register/suite.ts';
 import { registerWorkload } from '../support/register/system.ts';
 

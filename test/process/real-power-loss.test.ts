@@ -2,14 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import type { SourcePatch } from '../../src/build/bundle.ts';
-import {
-  generatePlan,
-  ProcessWorld,
-  type RunResult,
-  runPlan,
-  type Workload,
-} from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runPlan } from '../../src/harness/run/one-run.ts';
 import { bundleOnce } from '../../src/harness/support/bundles.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { workloads } from '../../workloads/index.ts';
 import { cannotMount } from '../support/disk/disks.ts';

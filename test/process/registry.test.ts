@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
-import { ProcessWorld } from '../../src/harness/index.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { findFreePorts } from '../../src/server/runtime/net/free-ports.ts';
 import {
   lookUp,

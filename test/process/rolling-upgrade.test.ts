@@ -5,15 +5,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { projectRoot } from '../../src/build/installation.ts';
-import {
-  defineFault,
-  generatePlan,
-  ProcessWorld,
-  type RunResult,
-  runPlan,
-  type System,
-} from '../../src/harness/index.ts';
+import { defineFault } from '../../src/harness/define/define-fault.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { System } from '../../src/harness/interfaces/system.ts';
 import type { MakeNodeProgram } from '../../src/harness/interfaces/system-capabilities.ts';
+import { runPlan } from '../../src/harness/run/one-run.ts';
+import { ProcessWorld } from '../../src/harness/world/process/process-world.ts';
 import { askText } from '../../src/harness/world/real/probes.ts';
 import { umpireProcesses } from '../../src/systems/zookeeper/system.ts';
 import { mixed } from '../../workloads/mixed/workload.ts';

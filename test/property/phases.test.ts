@@ -1,11 +1,11 @@
 /** What every default plan has, whatever its seed. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { defineSystem, defineWorkload } from '../../src/api/harness.ts';
+import { postgres, redis, zookeeper } from '../../src/api/services.ts';
 import { parseRunOptions } from '../../src/cli/shared/run-options.ts';
-import { postgres, redis, zookeeper } from '../../src/entry/services.ts';
 import { withComposeFaults } from '../../src/harness/define/compose-faults.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { defineSystem, defineWorkload } from '../../src/harness/index.ts';
 import { faultKindsOf } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import * as checker from '../../src/entry/checker.ts';
-import * as harness from '../../src/entry/harness.ts';
-import * as services from '../../src/entry/services.ts';
+import * as checker from '../../src/api/checker.ts';
+import * as harness from '../../src/api/harness.ts';
+import * as services from '../../src/api/services.ts';
 import { inNewTurn } from '../../src/harness/world/programs/simulate.ts';
 import type { SimulationRun } from '../../src/jobs/engine/engine.ts';
 import { programEngine } from '../../src/jobs/engine/program-engine.ts';
@@ -92,10 +92,6 @@ test('the naive election has two leaders, and its messages show why', async () =
   expect((cuts[0]?.toUs as number) / 1e6).toBeCloseTo(
     (result.faults[1]?.healed as number) / 1e9,
     0,
-  );
-  expect(recording?.programFilm?.programs).toEqual(['test', 'n1', 'n2', 'n3']);
-  expect(recording?.programFilm?.messages).toContainEqual(
-    expect.objectContaining({ from: 'test', to: 'n1', text: 'GET /role' }),
   );
 });
 

@@ -1,6 +1,6 @@
 /** Both sides of CAP under one cut: the same operations and faults, and what each registry made of them. */
 import { describe, expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { comparisonPlan, numbersOf } from '../../workloads/discovery/comparison.ts';
 import { registryDiscovery } from '../../workloads/discovery/registry-workload.ts';
 import { type DiscoveryWorkload, discovery } from '../../workloads/discovery/workload.ts';

@@ -116,7 +116,6 @@ describe('right servers are explained by their messages alone', () => {
       nemesis: usualFaults.filter((name) => name !== 'none'),
       concurrency: 4,
       timeLimitMs: 3000,
-      isNemesisOwed: false,
     };
     const faults = new Set();
     for (let index = 0; index < sized(10, 400); index++) {

@@ -3,8 +3,8 @@
  * seeds, so a new one needs no line here. The small size takes the rare settings, which a job would meet last.
  */
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { swarmPlan } from '../../src/jobs/plans/portfolio.ts';
 import { jobEnsembles, lockstepRuns } from '../../src/main-job/list/job-list.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';

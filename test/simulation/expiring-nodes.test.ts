@@ -1,9 +1,9 @@
 /** Simulated ensembles delete containers and nodes with a TTL when they are due, and never earlier. */
 import { expect, test } from 'vitest';
+import { zk } from '../../src/api/client.ts';
 import { formatHex } from '../../src/base/zxid.ts';
 import type { Checker } from '../../src/checker/checker.ts';
 import { Findings } from '../../src/checker/report.ts';
-import { zk } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';

@@ -1,10 +1,11 @@
 /** The features of the default plans: they take turns, reach their goals, and are judged by the quorums in force. */
 import { expect, test } from 'vitest';
-import { generatePlan, runSimulated } from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
 import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
-import { portfolioPlans, swarmPlan } from '../../src/jobs/plans/portfolio.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
+import { portfolioPlans } from '../../src/jobs/plans/portfolio.ts';
 import { features } from '../../src/systems/zookeeper/scenarios/features.ts';
 import { workloads } from '../../workloads/index.ts';
 
@@ -114,30 +115,6 @@ test("the script of a user's workload strikes the node that takes a protocol ste
     [{ during: [{ fault: 'pause' }] }, 'has both `during` and `when`'],
   ])
     expect(() => planWith({ ...step, ...wrong })).toThrow(text);
-});
-
-test('a system with the released form of a feature gets its settings, its disks and its faults', () => {
-  const fault = {
-    id: 'own',
-    at: 7,
-    kind: 'pause',
-    target: { pick: 'any' },
-    params: {},
-    heal: 'final',
-  };
-  const feature = {
-    ...{ name: 'old', nodes: [5], hasNoObservers: true, hasFastDisks: true },
-    settings: (_, nodes) => ({ snapCount: nodes }),
-    script: { timeLimitMs: 1234, faults: () => [fault] },
-  };
-  const old = { ...workload, system: { ...workload.system, features: [feature] } };
-  const plan = swarmPlan({ seed: '1', nemesis: usualFaults, concurrency: 1 }, [old], 1);
-  expect(plan).toMatchObject({
-    cluster: { nodes: 5, snapCount: 5 },
-    knobs: { timeLimitMs: 1234, simulation: { diskLatencyMs: [0.5, 4] } },
-    faults: [fault],
-  });
-  expect(plan.cluster.observers).toBeUndefined();
 });
 
 test('dense faults come several times a second, and long ones outlast the bound of progress', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { parsePlan } from '../../src/harness/store/plan-file.ts';
 import { workloads } from '../../workloads/index.ts';
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { defaultRequest } from '../../src/cli/shared/stored/kill-matrix.ts';
-import { runSimulated } from '../../src/harness/index.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { SimulatedList } from '../../src/main-job/list/default-plans.ts';
 import { aimedRuns } from '../../src/main-job/list/job-list.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';

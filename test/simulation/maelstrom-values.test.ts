@@ -1,11 +1,11 @@
 /** The values of nodes are exact on every path, and no reply is dropped. */
 
 import { expect, test } from 'vitest';
+import { RpcError } from '../../src/api/node.ts';
+import { simulateNode } from '../../src/api/systems.ts';
 import { exactText } from '../../src/base/exact-text.ts';
 import { RunDirectory } from '../../src/harness/store/store.ts';
 import { evidenceOf, loadRun, saveRun } from '../../src/jobs/stored/stored-run.ts';
-import { simulateNode } from '../../src/systems/index.ts';
-import { RpcError } from '../../src/systems/maelstrom/node/index.ts';
 import { parseMessage } from '../../src/systems/maelstrom/protocol/parse-message.ts';
 import { scratchFolder, umpire } from '../support/cli/releases.ts';
 import { pairs } from '../support/maelstrom/nodes.ts';

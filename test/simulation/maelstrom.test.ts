@@ -1,6 +1,6 @@
 /** Every workload of Maelstrom passes a right node and finds what is wrong with another one, in simulation. */
 import { describe, expect, test } from 'vitest';
-import { simulateNode } from '../../src/systems/index.ts';
+import { simulateNode } from '../../src/api/systems.ts';
 import { pairs } from '../support/maelstrom/nodes.ts';
 
 const common = { nodes: 3, concurrency: 6, rate: 50, timeLimitMs: 10_000, seed: '5eed' };

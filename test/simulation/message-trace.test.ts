@@ -3,8 +3,9 @@
 import { expect, test } from 'vitest';
 import type { Checker } from '../../src/checker/checker.ts';
 import type { CheckVerdict } from '../../src/checker/verdict.ts';
-import { generatePlan, type Workload } from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { type MessageTrace, messagesUnderWay } from '../../src/harness/messages/message-trace.ts';
 import { makeEngine } from '../../src/jobs/engine/engine.ts';
 import { defineNode } from '../../src/systems/maelstrom/node/node.ts';
@@ -61,15 +62,12 @@ function traceOfPartition(workload: Workload) {
   return { recording, trace, texts: new Set(arrived.map(({ text }) => text)) };
 }
 
-test("ZooKeeper's messages have their names and fields, and the deprecated film has them too", () => {
-  const { recording, trace, texts } = traceOfPartition(register);
+test("ZooKeeper's messages have their names and fields", () => {
+  const { trace, texts } = traceOfPartition(register);
   for (const name of ['request', 'reply', 'PROPOSAL', 'ACK']) expect(texts).toContain(name);
   expect(texts).not.toContain('');
   expect(trace.messages.find(({ text }) => text === 'COMMIT')?.detail).toMatch(/^zxid=0x/);
   expect(trace.nodeNames).toEqual(['server 1', 'server 2', 'server 3']);
-  expect(recording?.film?.flights).toContainEqual(
-    expect.objectContaining({ from: -1, message: 'request' }),
-  );
 });
 
 test('the messages of cores without a decoder have their sizes', () => {

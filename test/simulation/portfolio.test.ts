@@ -14,7 +14,6 @@ test('the unpatched server passes random plans, with one trace for each seed', a
     seed: '1a57',
     workloads: [...workloads.keys()],
     nemesis: usualFaults,
-    isNemesisOwed: false,
     concurrency: 4,
     timeLimitMs: 8000,
     budgetMs: Number.POSITIVE_INFINITY,

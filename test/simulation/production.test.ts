@@ -1,7 +1,6 @@
 /** The main job's plans for servers that are set up as in production. The job itself runs them on real servers. */
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
-import { runPlan } from '../../src/harness/run/one-run.ts';
+import { runPlan, runSimulated } from '../../src/harness/run/one-run.ts';
 import { SimulationWorld } from '../../src/harness/world/simulation/simulation-world.ts';
 import { judgeMany } from '../../src/jobs/runs/many-runs.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';

@@ -1,6 +1,9 @@
 /** The workload `protocol` notices servers that ignore a setting or a timeout. */
 import { expect, test } from 'vitest';
-import { generatePlan, type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { ServerConfig } from '../../src/server/core/context/config.ts';
 import { forRunningCluster } from '../../src/systems/zookeeper/hosts/running.ts';
 import { aimedScenarios } from '../../src/systems/zookeeper/scenarios/aimed.ts';

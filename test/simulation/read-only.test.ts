@@ -1,7 +1,7 @@
 /** Servers without a leader serve reads: old data, but only what was committed, and never a write. */
 import { expect, test } from 'vitest';
+import { zk } from '../../src/api/client.ts';
 import { formatHex } from '../../src/base/zxid.ts';
-import { zk } from '../../src/client/index.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { PlanFault } from '../../src/harness/plan/plan.ts';

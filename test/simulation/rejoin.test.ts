@@ -1,6 +1,6 @@
 /** The main job's plans in which several learners need a snapshot at once. */
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { aimedRuns } from '../../src/main-job/list/job-list.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
 

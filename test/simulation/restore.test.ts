@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import type { CommandAnswer } from '../../src/base/server-core.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/index.ts';
 import type { Drill } from '../../src/harness/interfaces/system-capabilities.ts';
 import type { Injection, World } from '../../src/harness/interfaces/world.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Program } from '../../src/program/program.ts';
 import {
   inSession,

@@ -2,17 +2,17 @@
 
 import { beforeAll, describe, expect, test } from 'vitest';
 import { bundleServer } from '../../src/build/bundle.ts';
-import { runPortfolio } from '../../src/deprecated/harness/portfolio.ts';
 import type { Engine } from '../../src/jobs/engine/engine.ts';
 import { contextFor, openPool } from '../../src/jobs/engine/run-context.ts';
 import { simulationTestbed, type Testbed } from '../../src/jobs/engine/testbed.ts';
 import { WorkerPool } from '../../src/jobs/engine/worker-pool.ts';
 import { planRun } from '../../src/jobs/plans/plan-run.ts';
-import { seriesOf } from '../../src/jobs/plans/series.ts';
+import { plansOf } from '../../src/jobs/plans/portfolio.ts';
+import { portfolioSeries, seriesOf, workloadsOf } from '../../src/jobs/plans/series.ts';
 import { carryOut } from '../../src/jobs/runs/carry-out.ts';
 import { judgeMany, type ManyRuns } from '../../src/jobs/runs/many-runs.ts';
 import { runAll } from '../../src/jobs/runs/run-all.ts';
-import { judgePortfolio, runMany } from '../../src/jobs/runs/run-series.ts';
+import { judgePortfolio, runMany, runSeries } from '../../src/jobs/runs/run-series.ts';
 import type { KeptRun } from '../../src/jobs/runs/tally.ts';
 import type { OwnFunctions } from '../support/harness/own-engine.ts';
 import { timeless } from '../support/harness/timeless.ts';
@@ -21,7 +21,7 @@ const request = {
   seed: '5eed',
   workloads: ['own-counter'],
   nemesis: ['kill', 'partition-one'],
-  isNemesisOwed: true,
+  namedFaults: ['kill', 'partition-one'],
   concurrency: 3,
   timeLimitMs: 2_000,
 };
@@ -38,7 +38,9 @@ describe('many runs', () => {
     const context = contextFor(testbed, { commit: 'abc' });
     const pool = await openPool(context, [], 2);
     const budget = { budgetMs: Number.POSITIVE_INFINITY, maxRuns: 5, twicePerMille: 1000 };
-    const tally = await runPortfolio({ ...request, ...budget }, pool, context);
+    const asked = { ...request, ...budget };
+    const series = portfolioSeries(plansOf(asked, await workloadsOf(asked, context)));
+    const tally = await runSeries(series, asked, { world: 'simulation', pool }, context);
     await pool.close();
     expect(tally).toMatchObject({ runs: 5, ranTwice: 5, missingRuns: 0 });
     expect(tally.nondeterministic).toEqual([]);

@@ -1,9 +1,9 @@
 /** Simulated servers with the setup that default plans draw: a purge, clean stops, and disks that fail or are damaged. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
-import { runSimulated } from '../../src/harness/index.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { ClusterSpec, Plan, PlanFault, SimulationKnobs } from '../../src/harness/plan/plan.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
 import { readServerDisk } from '../../src/systems/zookeeper/facts/disk-evidence.ts';
 import { tunedConfig } from '../../src/systems/zookeeper/nodes/cluster.ts';

@@ -1,6 +1,8 @@
 /** The main job's plans in which clients meet a server whose data is no longer valid. */
 import { expect, test } from 'vitest';
-import { type Plan, runSimulated, type Workload } from '../../src/harness/index.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { aimedRuns } from '../../src/main-job/list/job-list.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { perform } from '../../src/systems/zookeeper/nodes/operator/administration.ts';

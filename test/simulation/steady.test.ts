@@ -1,6 +1,6 @@
 /** The verdicts of the steady run. Faults of the simulation stand in for a host that stalls, and for a bug. */
 import { expect, test } from 'vitest';
-import { runSimulated } from '../../src/harness/index.ts';
+import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { engine } from '../../src/main-job/testbeds/engine.ts';
 import { planOf } from '../../src/systems/zookeeper/scenarios/job-scenario.ts';
 import { steadyScenario } from '../../src/systems/zookeeper/scenarios/production.ts';

@@ -1,7 +1,7 @@
 /** A script of `simulate` controls the ZooKeeper of a program that uses node-zookeeper-client. */
 import { expect, test } from 'vitest';
-import { zookeeper } from '../../src/entry/services.ts';
-import { simulate } from '../../src/harness/index.ts';
+import { simulate } from '../../src/api/harness.ts';
+import { zookeeper } from '../../src/api/services.ts';
 
 const program = new URL('../../examples/zookeeper-applications/jobs/naive.mjs', import.meta.url);
 

@@ -1,8 +1,8 @@
 /** The faults of a used ZooKeeper, through the nemesis, against one client on a simulated network. */
 import { expect, test } from 'vitest';
+import { zookeeper } from '../../src/api/services.ts';
 import { RandomStreams } from '../../src/base/prng.ts';
 import { zk } from '../../src/client/core/zk.ts';
-import { zookeeper } from '../../src/entry/services.ts';
 import { HistoryRecorder } from '../../src/harness/history/history.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import type { World } from '../../src/harness/interfaces/world.ts';

@@ -4,9 +4,9 @@
  */
 
 import { beforeAll, describe, expect, test } from 'vitest';
+import { lock, register } from '../../src/api/workloads.ts';
 import { prngStream } from '../../src/base/prng.ts';
 import { checkZooKeeper, contractChecks } from '../../src/systems/zookeeper/contract/contract.ts';
-import { lock, register } from '../../workloads/index.ts';
 import { treeWorkload } from '../../workloads/tree/workload.ts';
 import {
   complaints,

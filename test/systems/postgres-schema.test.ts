@@ -2,7 +2,7 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgres } from '../../src/entry/services.ts';
+import { postgres } from '../../src/api/services.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { runScript } from '../../src/systems/services/postgres-script.ts';
 

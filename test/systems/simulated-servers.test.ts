@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { simulate } from '../../src/entry/harness.ts';
-import { postgres, redis } from '../../src/entry/services.ts';
+import { simulate } from '../../src/api/harness.ts';
+import { postgres, redis } from '../../src/api/services.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import { sized } from '../support/setup/size.ts';
 

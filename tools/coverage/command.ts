@@ -11,9 +11,9 @@ import {
 } from '../../src/cli/shared/run-options.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
 import { withOwnServers } from '../../src/cli/shared/systems.ts';
-import { ExitCode } from '../../src/harness/doors/basics.ts';
-import { createRunDirectory } from '../../src/harness/doors/store.ts';
-import { shownPath } from '../../src/jobs/doors/summary.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
+import { createRunDirectory } from '../../src/harness/store/store.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
 import { defaultPlans } from '../../src/main-job/list/default-plans.ts';
 import { CORES } from '../../src/systems/zookeeper/source-folders.ts';
 import {

@@ -1,9 +1,11 @@
 /** Simulates plans on all cores, and finds the source lines that each of them executes. */
 import { setEnvironmentData } from 'node:worker_threads';
 import { projectRoot } from '../../src/build/installation.ts';
-import type { Plan } from '../../src/harness/doors/basics.ts';
-import { bundleOnce } from '../../src/harness/doors/store.ts';
-import type { Engine, RunContext, Testbed } from '../../src/jobs/doors/runs.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
+import type { Engine } from '../../src/jobs/engine/engine.ts';
+import type { RunContext } from '../../src/jobs/engine/run-context.ts';
+import type { Testbed } from '../../src/jobs/engine/testbed.ts';
 import { type ObservedRun, observeRuns } from '../observed-runs.ts';
 import { linesOf, type SourceLine } from './lines.ts';
 import type { CoverageData, Covered } from './worker.ts';

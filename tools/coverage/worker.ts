@@ -4,12 +4,8 @@ import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { getEnvironmentData } from 'node:worker_threads';
 import { assert } from '../../src/base/assert.ts';
-import {
-  type Engine,
-  type SimulationRun,
-  type SimulationTask,
-  serveCalls,
-} from '../../src/jobs/doors/runs.ts';
+import type { Engine, SimulationRun, SimulationTask } from '../../src/jobs/engine/engine.ts';
+import { serveCalls } from '../../src/jobs/engine/worker-pool.ts';
 import { executedAt } from './lines.ts';
 
 export interface Covered {

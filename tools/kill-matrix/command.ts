@@ -27,19 +27,17 @@ import {
   type Stored,
 } from '../../src/cli/shared/stored/kill-matrix.ts';
 import { withOwnServers } from '../../src/cli/shared/systems.ts';
-import { ExitCode, type Plan, type RunResult } from '../../src/harness/doors/basics.ts';
-import { requireWorld } from '../../src/harness/doors/simulation.ts';
-import { createRunDirectory, keepEarlier, RunDirectory } from '../../src/harness/doors/store.ts';
-import {
-  carryOut,
-  cores,
-  type FoundBug,
-  inOrder,
-  Meter,
-  searchBug,
-} from '../../src/jobs/doors/runs.ts';
-import { saveFinished } from '../../src/jobs/doors/stored.ts';
-import { shownPath } from '../../src/jobs/doors/summary.ts';
+import { ExitCode, type RunResult } from '../../src/harness/interfaces/result.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { createRunDirectory, keepEarlier, RunDirectory } from '../../src/harness/store/store.ts';
+import { requireWorld } from '../../src/harness/world/shared/platform.ts';
+import { inOrder } from '../../src/jobs/engine/in-order.ts';
+import { Meter } from '../../src/jobs/engine/meter.ts';
+import { cores } from '../../src/jobs/engine/run-context.ts';
+import { type FoundBug, searchBug } from '../../src/jobs/runs/bug-search.ts';
+import { carryOut } from '../../src/jobs/runs/carry-out.ts';
+import { saveFinished } from '../../src/jobs/stored/save-run.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/main-job/list/default-plans.ts';
 import { realPlans, runtimePlans, searchForReal } from '../../src/main-job/list/real-search.ts';
 import { isInRuntime, patchesOf, readZoo, zooEntries } from '../../src/systems/zookeeper/zoo.ts';

@@ -1,6 +1,8 @@
 /** A bug that no checker reports still fails the main job if it leaves a goal unreached. */
-import type { RunResult } from '../../src/harness/doors/basics.ts';
-import { type BugSearch, goalsReached, judgeMany } from '../../src/jobs/doors/runs.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { BugSearch } from '../../src/jobs/runs/bug-search.ts';
+import { judgeMany } from '../../src/jobs/runs/many-runs.ts';
+import { goalsReached } from '../../src/jobs/runs/tally.ts';
 
 export const isNoticed = (search: BugSearch | undefined): boolean =>
   search?.outcome === 'violation' || search?.outcome === 'not-exercised';

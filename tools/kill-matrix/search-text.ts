@@ -3,7 +3,7 @@
 import { counted } from '../../src/base/counted.ts';
 import { FOUND, MISSED } from '../../src/cli/shared/output/summary-text.ts';
 import { CONTROL } from '../../src/cli/shared/stored/kill-matrix.ts';
-import type { BugSearch } from '../../src/jobs/doors/runs.ts';
+import type { BugSearch } from '../../src/jobs/runs/bug-search.ts';
 
 /** `jobRuns`: the number of the job's plans, if the search took those. */
 export function describeSearch(id: string, search: BugSearch, jobRuns?: number): string {

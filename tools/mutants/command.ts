@@ -9,9 +9,10 @@ import {
 } from '../../src/cli/shared/run-options.ts';
 import type { Shell } from '../../src/cli/shared/shell.ts';
 import { withOwnServers } from '../../src/cli/shared/systems.ts';
-import { ExitCode } from '../../src/harness/doors/basics.ts';
-import { createRunDirectory } from '../../src/harness/doors/store.ts';
-import { shownPath, UsageError } from '../../src/jobs/doors/summary.ts';
+import { ExitCode } from '../../src/harness/interfaces/result.ts';
+import { createRunDirectory } from '../../src/harness/store/store.ts';
+import { UsageError } from '../../src/jobs/summary/errors.ts';
+import { shownPath } from '../../src/jobs/summary/host.ts';
 import { ENGINE } from '../../src/main-job/testbeds/built-in.ts';
 import { CORES, RUNTIME } from '../../src/systems/zookeeper/source-folders.ts';
 import type { Fate, MutantRow } from './hunt.ts';

@@ -3,13 +3,10 @@
  * process of its own can count both, and threads of one process cannot.
  */
 
-import {
-  contextFor,
-  findingOf,
-  type RunTask,
-  runAll,
-  simulationTestbed,
-} from '../../src/jobs/doors/runs.ts';
+import { contextFor } from '../../src/jobs/engine/run-context.ts';
+import { simulationTestbed } from '../../src/jobs/engine/testbed.ts';
+import { findingOf } from '../../src/jobs/runs/bug-search.ts';
+import { type RunTask, runAll } from '../../src/jobs/runs/run-all.ts';
 import type { Hunted, HuntTask } from './hunt.ts';
 
 /** A run counts as endless if it takes this much more processor time than without the mutant. */

@@ -1,9 +1,12 @@
 /** Plants one mutant, and runs those plans of the main job that reach its site. */
 import { fork } from 'node:child_process';
 import { describeMutation, type MutationText, mutantId } from '../../src/build/mutation.ts';
-import { HarnessError, type Plan, type RunResult } from '../../src/harness/doors/basics.ts';
-import { bundleOnce } from '../../src/harness/doors/store.ts';
-import type { BugSearch, RunContext } from '../../src/jobs/doors/runs.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
+import type { RunContext } from '../../src/jobs/engine/run-context.ts';
+import type { BugSearch } from '../../src/jobs/runs/bug-search.ts';
 import { searchForReal } from '../../src/main-job/list/real-search.ts';
 import type { ProbedRun } from './reach.ts';
 import type { Site } from './sites.ts';

@@ -1,7 +1,10 @@
 /** Draws mutants of the server and the client by seed, and measures which of them the main job's plans find. */
 import { prngStream } from '../../src/base/prng.ts';
-import { HarnessError, type Plan } from '../../src/harness/doors/basics.ts';
-import { cores, findingOf, inOrder, type RunContext } from '../../src/jobs/doors/runs.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
+import { inOrder } from '../../src/jobs/engine/in-order.ts';
+import { cores, type RunContext } from '../../src/jobs/engine/run-context.ts';
+import { findingOf } from '../../src/jobs/runs/bug-search.ts';
 import { defaultPlans } from '../../src/main-job/list/default-plans.ts';
 import { realPlans, runtimePlans, searchForReal } from '../../src/main-job/list/real-search.ts';
 import { mixedScenario } from '../../src/systems/zookeeper/scenarios/aimed.ts';

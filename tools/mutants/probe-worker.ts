@@ -1,12 +1,8 @@
 /** A worker that simulates plans on an engine with probes. It loads the engine itself, because the probes must exist first. */
 import { createRequire } from 'node:module';
 import { workerData } from 'node:worker_threads';
-import {
-  type Engine,
-  type SimulationRun,
-  type SimulationTask,
-  serveCalls,
-} from '../../src/jobs/doors/runs.ts';
+import type { Engine, SimulationRun, SimulationTask } from '../../src/jobs/engine/engine.ts';
+import { serveCalls } from '../../src/jobs/engine/worker-pool.ts';
 import { PROBES, Probes } from './probes.ts';
 
 export interface Probed {

@@ -1,8 +1,8 @@
 /** Simulates plans on the unchanged code, and finds the sites that each of them reaches. */
 import { randomUUID } from 'node:crypto';
-import type { Plan } from '../../src/harness/doors/basics.ts';
-import { bundleOnce } from '../../src/harness/doors/store.ts';
-import type { RunContext } from '../../src/jobs/doors/runs.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
+import { bundleOnce } from '../../src/harness/support/bundles.ts';
+import type { RunContext } from '../../src/jobs/engine/run-context.ts';
 import { type ObservedRun, observeRuns } from '../observed-runs.ts';
 import type { Probed } from './probe-worker.ts';
 import { probePatches } from './probes.ts';

@@ -8,8 +8,11 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { type Program, ZkError, zk } from '../../src/client/index.ts';
-import type { OperationResult, PlanOperation, Workload } from '../../src/harness/doors/basics.ts';
+import { ZkError } from '../../src/client/core/program.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, keyOf, numberParam, operationsOf, planClients } from '../shared/operations.ts';
 

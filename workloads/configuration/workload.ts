@@ -12,13 +12,14 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { type Program, zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

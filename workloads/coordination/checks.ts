@@ -3,16 +3,10 @@
  * that no clock is compared.
  */
 import { parseHex } from '../../src/base/zxid.ts';
-import {
-  type CheckResult,
-  checkersOf,
-  clientOf,
-  Findings,
-  field,
-  type HistoryEntry,
-  type Operation,
-  whenAndWhere,
-} from '../../src/checker/doors/results.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';

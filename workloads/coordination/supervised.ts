@@ -4,7 +4,7 @@
  * by then, the recipe will never notice it.
  */
 import { CancelledError, type ClientCall, type Program } from '../../src/client/core/program.ts';
-import { zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
 
 const LOOK_EVERY_MS = 100;
 

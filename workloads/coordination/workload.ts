@@ -30,13 +30,14 @@ import { below } from '../../src/client/core/recipes/parents.ts';
 import { register, withdrawOwn } from '../../src/client/core/recipes/registration.ts';
 import { hasCode, retried, toTheEnd } from '../../src/client/core/recipes/retry.ts';
 import { acquireLease } from '../../src/client/core/recipes/semaphore.ts';
-import { type Program, toText, zk } from '../../src/client/index.ts';
+import { toText, zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureSyncNodes,

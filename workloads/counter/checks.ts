@@ -4,17 +4,12 @@
  * outcome are added to it.
  */
 
-import { callOf, counterModel, type Model } from '../../src/checker/doors/checks.ts';
-import {
-  type CheckResult,
-  checkersOf,
-  clientOf,
-  Findings,
-  field,
-  type HistoryEntry,
-  type Operation,
-  whenAndWhere,
-} from '../../src/checker/doors/results.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { counterModel } from '../../src/checker/models/counter.ts';
+import { callOf, type Model } from '../../src/checker/models/model.ts';
+import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';

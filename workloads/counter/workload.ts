@@ -11,9 +11,14 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { counterValue, increment } from '../../src/client/core/recipes/counter.ts';
-import { NotAttemptedError, type Program, zk } from '../../src/client/index.ts';
-import type { OperationResult, Workload } from '../../src/harness/doors/basics.ts';
+import {
+  counterValue,
+  increment,
+  NotAttemptedError,
+} from '../../src/client/core/recipes/counter.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   ensureNode,

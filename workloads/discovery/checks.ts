@@ -1,15 +1,16 @@
 /** The checkers for a service registry, by what it promises. */
 
+import type { Checker } from '../../src/checker/checker.ts';
 import {
   type AvailabilityLimits,
   checkAgreement,
   checkCurrentLists,
   checkNodesAnswer,
   type FaultSpan,
-} from '../../src/checker/doors/checks.ts';
-import type { Checker } from '../../src/checker/doors/results.ts';
-import type { ClusterSpec, Evidence } from '../../src/harness/doors/basics.ts';
-import { factsOf } from '../../src/harness/doors/judging.ts';
+} from '../../src/checker/discovery/check.ts';
+import { factsOf } from '../../src/harness/facts/facts.ts';
+import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
+import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
 import { withOperations } from '../shared/checks/with-operations.ts';
 
 /** `current`: it answers only with current lists, and may refuse. `available`: every living node answers. */

@@ -7,17 +7,15 @@
  */
 
 import { prngStream } from '../../src/base/prng.ts';
-import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/doors/checks.ts';
-import type { HistoryEntry } from '../../src/checker/doors/results.ts';
-import {
-  faultKinds,
-  type Plan,
-  type RunResult,
-  type ScriptStep,
-  type WorldName,
-} from '../../src/harness/doors/basics.ts';
-import { factsOf } from '../../src/harness/doors/judging.ts';
-import { generatePlan } from '../../src/harness/doors/simulation.ts';
+import { type DiscoveryNumbers, measureDiscovery } from '../../src/checker/discovery/measure.ts';
+import type { HistoryEntry } from '../../src/checker/history.ts';
+import { factsOf } from '../../src/harness/facts/facts.ts';
+import { generatePlan } from '../../src/harness/generate/generator.ts';
+import type { RunResult } from '../../src/harness/interfaces/result.ts';
+import type { ScriptStep } from '../../src/harness/interfaces/script-step.ts';
+import type { WorldName } from '../../src/harness/interfaces/world.ts';
+import { faultKinds } from '../../src/harness/nemesis/faults.ts';
+import type { Plan } from '../../src/harness/plan/plan.ts';
 import { type DiscoveryWorkload, discoveryClients, type Life, type Schedule } from './workload.ts';
 
 export interface ComparisonRequest {

@@ -1,4 +1,5 @@
 /** Service discovery over the registry with Eureka's rules: every living node answers, perhaps with an old list. */
+import type { System } from '../../src/harness/interfaces/system.ts';
 import { timingsAt } from '../../src/registry/core/config.ts';
 import { leave, lookUp, register, registry } from '../../src/systems/registry/system.ts';
 import { discoveryOn, type ServiceRegistry } from './workload.ts';
@@ -6,10 +7,12 @@ import { discoveryOn, type ServiceRegistry } from './workload.ts';
 /** For requests, on a busy host. */
 const SLACK_MS = 3000;
 
+/** Simulations are as short as those of other workloads, so that they need the short timings too. */
+const system: System = { ...registry, cluster: (nodes) => registry.cluster(nodes) };
+
 const eurekaRegistry: ServiceRegistry = {
   title: "Eureka's rules",
-  // Simulations are as short as those of other workloads, so that they need the short timings too.
-  system: { ...registry, cluster: (nodes) => registry.cluster(nodes) },
+  system,
   promises: {
     lists: 'available',
     limits({ speed = 1 }) {

@@ -4,19 +4,19 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { NOT_REGISTERED, REGISTERED } from '../../src/checker/doors/checks.ts';
+import { NOT_REGISTERED, REGISTERED } from '../../src/checker/discovery/read.ts';
+import { ZkError } from '../../src/client/core/program.ts';
 import { register, withdraw } from '../../src/client/core/recipes/registration.ts';
-import { type Program, ZkError, zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import { type OpaqueSystem, systemIn } from '../../src/harness/define/opaque.ts';
 import type {
   OperationContext,
   OperationResult,
-  Plan,
-  PlanClient,
-  PlanOperation,
-  System,
   Workload,
   WorkloadParams,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { Plan, PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { discoveryCheckers, type RegistryPromises } from './checks.ts';
@@ -25,7 +25,7 @@ import { discoveryCheckers, type RegistryPromises } from './checks.ts';
 export interface ServiceRegistry {
   /** For comparisons; default: the name of the system. */
   readonly title?: string;
-  readonly system: System;
+  readonly system: OpaqueSystem;
   readonly promises: RegistryPromises;
   /** Parameters of a cluster with the timings that it has in production, where the usual ones are shorter. */
   readonly timings?: Readonly<Record<string, number>>;
@@ -178,7 +178,7 @@ function* lookUp({ system, lookUp: ask }: ServiceRegistry): Program<OperationRes
     const list = yield* ask(SERVICE);
     return { type: 'ok', value: [...list].sort() };
   } catch (thrown) {
-    const known = system.errorOf(thrown);
+    const known = systemIn(system).errorOf(thrown);
     if (known === undefined) throw thrown;
     return { type: 'fail', error: known.code };
   }
@@ -193,7 +193,8 @@ export interface DiscoveryWorkload extends Workload {
 
 /** Makes the workload of service discovery for any service registry. */
 export function discoveryOn(registry: ServiceRegistry, name = 'discovery'): DiscoveryWorkload {
-  const { system, title = system.name, promises, timings = {} } = registry;
+  const system = systemIn(registry.system);
+  const { title = system.name, promises, timings = {} } = registry;
   return {
     name,
     registryTitle: title,

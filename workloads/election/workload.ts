@@ -19,20 +19,21 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
+import { ZkError } from '../../src/client/core/program.ts';
 import {
   asLeader,
   campaign,
   type Leadership,
   resign,
 } from '../../src/client/core/recipes/election.ts';
-import { part } from '../../src/client/core/zk.ts';
-import { type Program, ZkError, zk } from '../../src/client/index.ts';
+import { part, zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { beliefOf, type Holding, holdingOf, lastBeliefOf, tokenOf } from '../shared/holding.ts';
 import {

@@ -17,18 +17,12 @@
  *    documentation admits.
  */
 
-import {
-  type CheckResult,
-  checkersOf,
-  Findings,
-  field,
-  formatTime,
-  type HistoryEntry,
-  type Operation,
-  pairOperations,
-  textField,
-} from '../../src/checker/doors/results.ts';
-import { recoveryPhase } from '../../src/harness/doors/judging.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { pairOperations } from '../../src/checker/pairing.ts';
+import { Findings, field, formatTime, textField } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
+import { recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import type { ServerEvidence } from '../../src/systems/zookeeper/facts/server-evidence.ts';

@@ -3,8 +3,10 @@
  * and goes on with the answers of two. Before it may write, it takes a new epoch, which fences earlier writers, and
  * recovers the newest segment: all journals must agree on its end.
  */
-import { type Program, zk } from '../../src/client/index.ts';
-import type { Service } from '../../src/harness/doors/basics.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Service } from '../../src/harness/interfaces/world.ts';
+import type { Program } from '../../src/program/program.ts';
 import type { Draft } from '../shared/operations.ts';
 import {
   Journal,

@@ -29,6 +29,10 @@
 import { formatHex } from '../../src/base/zxid.ts';
 import type { ActiveNodeInfo } from '../../src/client/core/recipes/active-node-info.ts';
 import {
+  readActiveNodeInfo,
+  writeActiveNodeInfo,
+} from '../../src/client/core/recipes/active-node-info.ts';
+import {
   type ActiveLock,
   activeLockPath,
   leaveBreadcrumb,
@@ -38,19 +42,15 @@ import {
 } from '../../src/client/core/recipes/failover.ts';
 import { awaitChange } from '../../src/client/core/recipes/lock.ts';
 import { ensureNode } from '../../src/client/core/recipes/parents.ts';
-import {
-  type Program,
-  readActiveNodeInfo,
-  writeActiveNodeInfo,
-  zk,
-} from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
-  Service,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../src/harness/interfaces/world.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { type Draft, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { hotStandbyCheckers, hotStandbyGoals } from './checks.ts';

@@ -7,17 +7,11 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import {
-  type CheckResult,
-  checkersOf,
-  clientOf,
-  Findings,
-  field,
-  type HistoryEntry,
-  type Operation,
-  pairOperations,
-  whenAndWhere,
-} from '../../src/checker/doors/results.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { pairOperations } from '../../src/checker/pairing.ts';
+import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

@@ -1,6 +1,7 @@
 /** Locks, counters and registration on one ensemble, with registers, large values and pipelined requests beside them. */
-import type { Workload } from '../../src/harness/doors/basics.ts';
-import { combineWorkloads } from '../../src/harness/doors/judging.ts';
+
+import { combineWorkloads } from '../../src/harness/define/combine-workloads.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { bulk } from '../bulk/workload.ts';
 import { counter } from '../counter/workload.ts';
 import { lock } from '../lock/workload.ts';

@@ -2,7 +2,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { buffer } from 'node:stream/consumers';
-import type { RealHost } from '../../src/harness/doors/running.ts';
+import type { RealHost } from '../../src/harness/world/real/real-server.ts';
 import type { Credentials } from '../../src/systems/zookeeper/nodes/certificates.ts';
 import { SUPER_PASSWORD } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { COMMANDS } from '../../src/systems/zookeeper/nodes/production-setup.ts';

@@ -4,7 +4,8 @@
  */
 import { HIGH_WATER_BYTES } from '../../src/client/core/session-machine.ts';
 import { toBytes, zk } from '../../src/client/core/zk.ts';
-import type { Goal, Workload } from '../../src/harness/doors/basics.ts';
+import type { Goal } from '../../src/harness/interfaces/result.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { defaultConfig } from '../../src/server/core/context/config.ts';
 import { defaultThresholds } from '../../src/server/core/context/thresholds.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

@@ -12,16 +12,17 @@
 import type { Prng } from '../../src/base/prng.ts';
 import { messageOf } from '../../src/base/thrown.ts';
 import { formatHex } from '../../src/base/zxid.ts';
-import { type Program, ZkError, zk } from '../../src/client/index.ts';
+import { ZkError } from '../../src/client/core/program.ts';
+import { zk } from '../../src/client/core/zk.ts';
 import type {
-  ClusterSpec,
   OperationContext,
   OperationResult,
-  PlanOperation,
-  Service,
   Workload,
-} from '../../src/harness/doors/basics.ts';
-import type { RealHost } from '../../src/harness/doors/running.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../src/harness/interfaces/world.ts';
+import type { ClusterSpec, PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { RealHost } from '../../src/harness/world/real/real-server.ts';
+import type { Program } from '../../src/program/program.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import {

@@ -1,6 +1,7 @@
 /** Reports the wrong answers that visits got, and compares the audit log with what they did. */
-import { type Checker, Findings } from '../../src/checker/doors/results.ts';
-import type { Evidence } from '../../src/harness/doors/basics.ts';
+import type { Checker } from '../../src/checker/checker.ts';
+import { Findings } from '../../src/checker/report.ts';
+import type { Evidence } from '../../src/harness/interfaces/evidence.ts';
 import type { OwedAudit } from './reports.ts';
 import type { VisitValue } from './visits.ts';
 

@@ -1,5 +1,7 @@
 /** The nodes that the setup makes. Visits only read them, or send writes that must be refused. */
-import { Permission, type Program } from '../../src/client/index.ts';
+
+import type { Program } from '../../src/program/program.ts';
+import { Permission } from '../../src/wire/client/acl.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
 import { ensureNode } from '../shared/operations.ts';
 import { aclOf } from './requests.ts';

@@ -1,5 +1,5 @@
 /** Each scheme of authentication, with right and wrong passwords: an identity opens its own nodes and no others. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import { digestId } from '../../src/systems/zookeeper/contract/acl.ts';
 import {
   SASL_SUPER_USER,

@@ -1,5 +1,5 @@
 /** A tree that grows beyond two pages of the servers' table of nodes, shrinks until they give one back, and grows again. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import { GetChildrenResponse, GetDataResponse } from '../../src/wire/client.ts';
 import { RawSession } from './raw-session.ts';
 import { bytesOf, multi, type RawRequest, request } from './requests.ts';

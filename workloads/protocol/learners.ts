@@ -1,5 +1,7 @@
 /** Learners that fall silent or break the protocol. They visit a leader, and a follower that takes observers. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { encodeForwarded, PacketType, type SentPacket } from '../../src/wire/quorum.ts';
 import { ROOT } from './fixtures.ts';

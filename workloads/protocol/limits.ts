@@ -1,5 +1,7 @@
 /** A client goes beyond each limit of its server. The server must admit all up to the limit, and no more. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { CreateMode, StatResponse } from '../../src/wire/client.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
 import { APART, MISSING } from './fixtures.ts';

@@ -1,5 +1,5 @@
 /** Requests and handshakes that are not well-formed. They may cost their sender the connection, but never the session. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import { CreateMode, encodeFrame } from '../../src/wire/client.ts';
 import { encode, int, JUTE_MAX_BUFFER } from '../../src/wire/jute.ts';
 import { CHILD, MISSING } from './fixtures.ts';

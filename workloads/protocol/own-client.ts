@@ -1,5 +1,7 @@
 /** This project's client with a server that falls silent or sends nonsense, with a wrong password, and at its limits. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { SASL_USER } from '../../src/systems/zookeeper/nodes/client-rules.ts';
 import { encodeFrame, encodeReply, SaslToken, Xid } from '../../src/wire/client.ts';
 import { MISSING, ROOT } from './fixtures.ts';

@@ -1,5 +1,7 @@
 /** Two sessions, or several programs of one client, use the same nodes at the same time. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { PlainTree, type PlainWrite } from '../../src/systems/zookeeper/contract/plain-tree.ts';
 import { ROOT } from './fixtures.ts';
 import { Guest } from './guest.ts';

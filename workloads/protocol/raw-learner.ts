@@ -1,6 +1,7 @@
 /** A learner on a plain socket. It is not a member, and sends only what its visit asks for. */
 import { epochOf, zxidFrom, zxidOf } from '../../src/base/zxid.ts';
-import { type Program, zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { encode, int } from '../../src/wire/jute.ts';
 import {

@@ -1,6 +1,6 @@
 /** A session on a plain socket. It sends no pings and never reconnects. */
 import { formatHex } from '../../src/base/zxid.ts';
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import {
   ConnectRequest,
   ConnectResponse,

@@ -1,5 +1,5 @@
 /** Reads that this project's client never sends, and a client that reads its answers slowly. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import {
   CreateMode,
   GetChildrenResponse,

@@ -1,5 +1,5 @@
 /** Writes that a server must refuse. Each visit sends one for every reason, alone or inside a multi. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import { CreateMode, OpCode } from '../../src/wire/client.ts';
 import type { ErrorName } from '../../src/wire/error-code.ts';
 import { CHILD, FULL, MISSING, PARENT, ROOT, without } from './fixtures.ts';

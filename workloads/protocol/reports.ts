@@ -1,5 +1,5 @@
 /** What a server reports to its operator about a session: four-letter words and the audit log. */
-import type { Program } from '../../src/client/index.ts';
+import type { Program } from '../../src/program/program.ts';
 import { CreateMode, PathResponse } from '../../src/wire/client.ts';
 import { MISSING } from './fixtures.ts';
 import { addressOf } from './identities.ts';

@@ -1,5 +1,7 @@
 /** Sessions that only shake hands. A server must accept each until its timeout has passed, and refuse it soon afterwards. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { handshake, RawSession } from './raw-session.ts';
 import { TRAVEL_MS } from './silence.ts';
 import { Disturbed, type Visit, WrongAnswer } from './visit.ts';

@@ -1,5 +1,7 @@
 /** A partner of a server falls silent. The server must wait for its timeout, and not much longer. */
-import { type Program, zk } from '../../src/client/index.ts';
+
+import { zk } from '../../src/client/core/zk.ts';
+import type { Program } from '../../src/program/program.ts';
 import { ensembleOf } from '../../src/systems/zookeeper/nodes/cluster.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { handshake, RawSession } from './raw-session.ts';

@@ -3,9 +3,9 @@ import type { ConnectionEffect, ConnectionId } from '../../src/base/core.ts';
 import { textOfBytes } from '../../src/base/latin1.ts';
 import type { Prng } from '../../src/base/prng.ts';
 import { StacklessError } from '../../src/base/stackless-error.ts';
-import { type Program, zk } from '../../src/client/index.ts';
-import type { ClusterSpec } from '../../src/harness/doors/basics.ts';
-import type { Host } from '../../src/program/program.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { ClusterSpec } from '../../src/harness/plan/plan.ts';
+import type { Host, Program } from '../../src/program/program.ts';
 import { exchange, type Surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 
 /** No fault explains the answer. */

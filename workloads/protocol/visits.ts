@@ -1,6 +1,8 @@
 /** The kinds of visits, the clusters in which each can run, and the goals that prove that they ran. */
-import type { Program } from '../../src/client/index.ts';
-import type { ClusterSpec, Plan, SystemGoal } from '../../src/harness/doors/basics.ts';
+
+import type { SystemGoal } from '../../src/harness/interfaces/system.ts';
+import type { ClusterSpec, Plan } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { identities, wrongLogins } from './identities.ts';
 import { largeTree } from './large-tree.ts';
 import { silentLearners, wrongLearners } from './learners.ts';

@@ -4,13 +4,14 @@
  * of visit, and there each must reach its end.
  */
 import { formatHex } from '../../src/base/zxid.ts';
-import { type Program, zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeperWithRules } from '../../src/systems/zookeeper/nodes/client-rules.ts';
 import { surroundings } from '../../src/systems/zookeeper/nodes/raw-sockets.ts';
 import { MalformedError } from '../../src/wire/jute.ts';

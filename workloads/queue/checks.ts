@@ -9,19 +9,12 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { duplicate } from '../../src/checker/doors/checks.ts';
-import {
-  type CheckResult,
-  checkersOf,
-  clientOf,
-  Findings,
-  field,
-  type HistoryEntry,
-  type Operation,
-  textField,
-  whenAndWhere,
-} from '../../src/checker/doors/results.ts';
-import { type RecoveryPhase, recoveryPhase } from '../../src/harness/doors/judging.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { duplicate } from '../../src/checker/jepsen/elements.ts';
+import { clientOf, Findings, field, textField, whenAndWhere } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
+import { type RecoveryPhase, recoveryPhase } from '../../src/harness/judge/recovery-phase.ts';
 import { hexOf } from '../../src/systems/zookeeper/contract/hex.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

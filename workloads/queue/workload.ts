@@ -13,8 +13,10 @@
 
 import { formatHex } from '../../src/base/zxid.ts';
 import { put, type QueueItem, take } from '../../src/client/core/recipes/queue.ts';
-import { type Program, toText, zk } from '../../src/client/index.ts';
-import type { OperationResult, PlanOperation, Workload } from '../../src/harness/doors/basics.ts';
+import { toText, zk } from '../../src/client/core/zk.ts';
+import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, operationsOf, planClients } from '../shared/operations.ts';
 import { queueCheckers } from './checks.ts';

@@ -1,12 +1,11 @@
 /** Registers: linearizable over writes and quorum reads. ZooKeeper's contract covers the plain reads. */
 
-import { type Call, callOf, casRegisterModel } from '../../src/checker/doors/checks.ts';
-import {
-  type CheckResult,
-  checkersOf,
-  field,
-  type Operation,
-} from '../../src/checker/doors/results.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { Operation } from '../../src/checker/history.ts';
+import { type Call, callOf } from '../../src/checker/models/model.ts';
+import { casRegisterModel } from '../../src/checker/models/register.ts';
+import { field } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import { checkReturnedReads } from '../../src/systems/zookeeper/contract/rules/returned-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

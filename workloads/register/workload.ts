@@ -18,8 +18,10 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { type Program, toText, ZkError, zk } from '../../src/client/index.ts';
-import type { OperationResult, Workload } from '../../src/harness/doors/basics.ts';
+import { ZkError } from '../../src/client/core/program.ts';
+import { toText, zk } from '../../src/client/core/zk.ts';
+import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import {
   type Draft,

@@ -5,14 +5,10 @@
  *  - `provider-not-listed-again`: the client had a session, and no server listed it for the whole bound.
  *  - `provider-refused`: the client could not register, because the name was still held by its earlier session.
  */
-import {
-  type CheckResult,
-  clientOf,
-  Findings,
-  field,
-  type Operation,
-  whenAndWhere,
-} from '../../src/checker/doors/results.ts';
+
+import type { Operation } from '../../src/checker/history.ts';
+import { clientOf, Findings, field, whenAndWhere } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 
 export function checkKeptRegistration(operations: readonly Operation[]): CheckResult {
   const findings = new Findings();

@@ -4,10 +4,11 @@
  * client's earlier session and went with it.
  */
 
+import type { WatchFired } from '../../src/client/core/program.ts';
 import { keepRegistered } from '../../src/client/core/recipes/registration.ts';
-import { type Program, type WatchFired, zk } from '../../src/client/index.ts';
-import type { OperationResult } from '../../src/harness/doors/basics.ts';
-import type { ClientCall } from '../../src/program/program.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { ClientCall, Program } from '../../src/program/program.ts';
 
 const LOOK_EVERY_MS = 150;
 /** A client that is not listed, though servers answer it, must be listed again by then. */

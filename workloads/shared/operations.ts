@@ -17,11 +17,10 @@ import {
 } from '../../src/client/core/zk.ts';
 import type {
   OperationResult,
-  PlanClient,
-  PlanOperation,
   Workload,
   WorkloadParams,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
 
 export type Params = Readonly<Record<string, number | string>>;
 type Prng = ReturnType<WorkloadParams['prng']>;

@@ -3,15 +3,10 @@
  * overlap.
  */
 
-import {
-  type CheckResult,
-  checkersOf,
-  clientOf,
-  Findings,
-  formatTime,
-  type HistoryEntry,
-  type Operation,
-} from '../../src/checker/doors/results.ts';
+import { checkersOf } from '../../src/checker/checker.ts';
+import type { HistoryEntry, Operation } from '../../src/checker/history.ts';
+import { clientOf, Findings, formatTime } from '../../src/checker/report.ts';
+import type { CheckResult } from '../../src/checker/verdict.ts';
 import { snowflakeParts } from '../../src/client/core/recipes/snowflake.ts';
 import { checkFinalReads } from '../../src/systems/zookeeper/contract/rules/final-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';

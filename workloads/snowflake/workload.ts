@@ -13,15 +13,17 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
+import { ZkError } from '../../src/client/core/program.ts';
 import { takeSegment } from '../../src/client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../src/client/core/recipes/snowflake.ts';
-import { type Program, ZkError, zk } from '../../src/client/index.ts';
+import { zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanOperation,
   Workload,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
 import { snowflakeCheckers } from './checks.ts';

@@ -3,9 +3,9 @@
  * It writes a node of its own and reads it back. Other runs judge the servers, so this system has only the checker `paxos`.
  */
 
-import { toText, zk } from '../../src/client/index.ts';
-import type { Workload } from '../../src/harness/doors/basics.ts';
-import { observingChecker, patternFault } from '../../src/harness/doors/judging.ts';
+import { toText, zk } from '../../src/client/core/zk.ts';
+import type { Workload } from '../../src/harness/interfaces/workload.ts';
+import { observingChecker, patternFault } from '../../src/harness/tolerance/pattern-fault.ts';
 import { paxos } from '../../src/systems/zookeeper/checkers/paxos.ts';
 import { slowFlushesMs } from '../../src/systems/zookeeper/facts/server-reports.ts';
 import { zookeeperNodes } from '../../src/systems/zookeeper/nodes/nodes.ts';

@@ -6,20 +6,11 @@
 
 import { formatHex } from '../../src/base/zxid.ts';
 import type { ZkRequest } from '../../src/client/core/program.ts';
-import { part, toBytes } from '../../src/client/core/zk.ts';
-import {
-  type Acl,
-  OPEN_ACL,
-  Permission,
-  type Program,
-  ZkError,
-  zk,
-} from '../../src/client/index.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  PlanOperation,
-} from '../../src/harness/doors/basics.ts';
+import { ZkError } from '../../src/client/core/program.ts';
+import { part, toBytes, zk } from '../../src/client/core/zk.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { digestId } from '../../src/systems/zookeeper/contract/acl.ts';
 import {
   PlainTree,
@@ -29,6 +20,7 @@ import {
 import { refusalText } from '../../src/systems/zookeeper/contract/rules/returned-reads.ts';
 import { requestOf } from '../../src/systems/zookeeper/facts/session-journal.ts';
 import { KEEPER_ENTRY } from '../../src/systems/zookeeper/nodes/test-keeper.ts';
+import { type Acl, OPEN_ACL, Permission } from '../../src/wire/client/acl.ts';
 import { formatQuota, limitsPath, statsPath } from '../../src/wire/quota.ts';
 
 /** All clients have their parts below this node. */

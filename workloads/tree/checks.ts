@@ -1,5 +1,6 @@
 /** Checks of the tree workload that need its history. The contract judges all its requests and watches. */
-import { type Checker, clientOf, Findings, field } from '../../src/checker/doors/results.ts';
+import type { Checker } from '../../src/checker/checker.ts';
+import { clientOf, Findings, field } from '../../src/checker/report.ts';
 import { checkReturnedErrors } from '../../src/systems/zookeeper/contract/rules/returned-reads.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
 import { checkSessionExpiry } from '../shared/checks/session-expiry.ts';

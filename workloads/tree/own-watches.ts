@@ -4,13 +4,12 @@
  */
 
 import type { WatchHandle, WatchMode } from '../../src/client/core/program.ts';
+import { ZkError } from '../../src/client/core/program.ts';
 import { retried } from '../../src/client/core/recipes/retry.ts';
-import { type Program, toText, ZkError, zk } from '../../src/client/index.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  PlanOperation,
-} from '../../src/harness/doors/basics.ts';
+import { toText, zk } from '../../src/client/core/zk.ts';
+import type { OperationContext, OperationResult } from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { parentOf } from '../../src/systems/zookeeper/contract/plain-tree.ts';
 
 type Prng = OperationContext['prng'];

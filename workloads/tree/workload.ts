@@ -16,17 +16,18 @@
  */
 
 import { formatHex } from '../../src/base/zxid.ts';
-import { part } from '../../src/client/core/zk.ts';
-import { Permission, type Program, ZkError, zk } from '../../src/client/index.ts';
+import { ZkError } from '../../src/client/core/program.ts';
+import { part, zk } from '../../src/client/core/zk.ts';
 import type {
   OperationContext,
   OperationResult,
-  PlanClient,
-  PlanOperation,
   Workload,
   WorkloadParams,
-} from '../../src/harness/doors/basics.ts';
+} from '../../src/harness/interfaces/workload.ts';
+import type { PlanClient, PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
+import { Permission } from '../../src/wire/client/acl.ts';
 import { ensureNode, finalReads, operationsOf } from '../shared/operations.ts';
 import { APART, alone, aloneWithQuota, hasQuotas } from './alone.ts';
 import { treeCheckers } from './checks.ts';

@@ -11,8 +11,10 @@
 
 import { formatHex } from '../../src/base/zxid.ts';
 import { nextId } from '../../src/client/core/recipes/unique-id.ts';
-import { type Program, zk } from '../../src/client/index.ts';
-import type { OperationResult, PlanOperation, Workload } from '../../src/harness/doors/basics.ts';
+import { zk } from '../../src/client/core/zk.ts';
+import type { OperationResult, Workload } from '../../src/harness/interfaces/workload.ts';
+import type { PlanOperation } from '../../src/harness/plan/plan.ts';
+import type { Program } from '../../src/program/program.ts';
 import { zookeeper } from '../../src/systems/zookeeper/system.ts';
 import { ensureNode, finalReads, keyOf, operationsOf, planClients } from '../shared/operations.ts';
 import { uniqueIdsCheckers } from './checks.ts';

@@ -10,7 +10,19 @@ import { vocabularyOfModel } from '../models/vocabulary.ts';
 import { produced } from '../produced.ts';
 import { type CheckOptions, check as decide, type HistoryVerdict } from './decide.ts';
 
-/** Judges a history against a model. The verdict is `unknown` if an operation does not fit, or if none succeeded. */
+/**
+ * Decides whether a history is linearizable with respect to a model.
+ *
+ * @example
+ * ```ts
+ * import { check, historyOf, registerModel } from 'umpire/checker';
+ * const history = historyOf([
+ *   { process: 0, type: 'invoke', f: 'write', value: 1 },
+ *   { process: 0, type: 'ok', f: 'write', value: 1 },
+ * ]);
+ * console.log(check(history, registerModel()).verdict); // linearizable
+ * ```
+ */
 export function check<State>(
   history: History,
   model: Model<State>,

@@ -86,6 +86,7 @@ export interface LinearizabilityResult {
   readonly steps: number;
 }
 
+/** As `check`, for the paired operations of a run. */
 export function checkLinearizable<State>(
   operations: readonly Operation[],
   model: Model<State>,

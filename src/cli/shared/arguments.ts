@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { nearest } from '../../base/nearest.ts';
 import { commandLine } from '../../build/installation.ts';
-import { parsePrintedSeed } from '../../harness/doors/basics.ts';
-import type { Shard } from '../../jobs/doors/runs.ts';
-import { UsageError } from '../../jobs/doors/summary.ts';
+import { parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
+import type { Shard } from '../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 

@@ -1,7 +1,7 @@
 /** The options for the length and the spacing of faults. */
 
-import type { RunRequest } from '../../jobs/doors/runs.ts';
-import { UsageError } from '../../jobs/doors/summary.ts';
+import type { RunRequest } from '../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 import { parseDuration } from './arguments.ts';
 
 export const timingOptions = {

@@ -3,20 +3,20 @@
 import { resolve } from 'node:path';
 import { workloadNames } from '../../../workloads/names.ts';
 import { commandLine } from '../../build/installation.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
 import {
   type FaultKinds,
   faultFamilies,
   faultKinds,
   faultKindsNamed,
-  namedKinds,
-  titleOf,
   usualFaults,
-  type WorldName,
   whyNotWithNodes,
-} from '../../harness/doors/basics.ts';
-import { shellWord } from '../../harness/doors/store.ts';
-import { type RunRequest, worldNames } from '../../jobs/doors/runs.ts';
-import { UsageError } from '../../jobs/doors/summary.ts';
+} from '../../harness/nemesis/faults.ts';
+import { namedKinds, titleOf } from '../../harness/nemesis/named-faults.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { worldNames } from '../../jobs/engine/testbed.ts';
+import type { RunRequest } from '../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 import type { SystemName } from '../../systems/zookeeper/system.ts';
 import {
   isSeedGiven,

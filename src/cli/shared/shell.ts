@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { printable, withoutCommands } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot, readVersion } from '../../build/installation.ts';
-import { jsonText } from '../../checker/doors/results.ts';
-import { ExitCode } from '../../harness/doors/basics.ts';
-import type { JobHost, TriageOptions } from '../../jobs/doors/tasks.ts';
+import { jsonText } from '../../checker/history/values.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import type { JobHost, TriageOptions } from '../../jobs/tasks/job-context.ts';
 import { parseDuration } from './arguments.ts';
 import { ProgressDisplay } from './output/progress.ts';
 import { Screen } from './output/screen.ts';

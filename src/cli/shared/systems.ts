@@ -1,7 +1,8 @@
 /** Says where each built-in system is loaded from. None is loaded before a command needs it, because they are most of the package. */
-import type { Plan } from '../../harness/doors/basics.ts';
-import type { PlanSource } from '../../jobs/doors/runs.ts';
-import { fileSource, type JobContext, type JobHost, withTestbed } from '../../jobs/doors/tasks.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { PlanSource } from '../../jobs/engine/testbed.ts';
+import { type JobContext, type JobHost, withTestbed } from '../../jobs/tasks/job-context.ts';
+import { fileSource } from '../../jobs/test-file/system-file.ts';
 import type { CommandEngine } from '../../main-job/testbeds/engine.ts';
 
 export const systems = {

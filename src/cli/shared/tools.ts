@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandLine, isBuilt, projectRoot } from '../../build/installation.ts';
-import { ExitCode, HarnessError } from '../../harness/doors/basics.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 
 /** The options with which such a command is declared. */
 export const asTool = { hidden: !existsSync(join(projectRoot, 'tools')) };

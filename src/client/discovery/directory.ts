@@ -4,8 +4,8 @@
  */
 
 import { hostPort } from '../../base/host-port.ts';
-import { Service } from '../index.ts';
 import type { KeptRegistration, ProgramRunner } from '../recipes.ts';
+import { Service } from '../recipes.ts';
 import { type Balancer, weightedRandom } from './balance.ts';
 import {
   type Attempt,

@@ -7,7 +7,7 @@ import type { Program } from '../core/program.ts';
 import { observe } from '../core/recipes/observe.ts';
 import { below } from '../core/recipes/parents.ts';
 import { hasCode, retried } from '../core/recipes/retry.ts';
-import { toText, zk } from '../index.ts';
+import { toText, zk } from '../core/zk.ts';
 import type { ProgramRunner } from '../recipes.ts';
 
 /** Names with their data. `isComplete` is false while the data of a new node is not known; it is left out then. */

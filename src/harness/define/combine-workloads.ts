@@ -2,7 +2,8 @@
  * Runs several workloads on one cluster at the same time. Each has its own clients, and its checkers see only its own
  * operations. The ids of operations, the parameters and the names of checkers begin with the name of their workload.
  */
-import type { Checker, HistoryEntry } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';

@@ -3,7 +3,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { ASSERTION_FILE } from '../../assertions/sink.ts';
 import { shortened } from '../../base/plain-text.ts';
-import { jsonText } from '../../checker/doors/results.ts';
+import { jsonText } from '../../checker/history/values.ts';
 import { NETWORK_ERRORS } from '../history/outcome.ts';
 import type { ClientSite } from '../interfaces/system-capabilities.ts';
 import { fieldsOfLine, fieldText, type LogFields } from '../output/json-line.ts';

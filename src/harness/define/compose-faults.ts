@@ -1,5 +1,6 @@
 /** The faults of a Compose file's services that are no nodes. They are those of `uses`, under the keys of the file. */
 import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { gapIn } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { SERVICE_FAULTS, type ServiceFault, serviceFault } from '../nemesis/service-faults.ts';
@@ -10,7 +11,6 @@ import {
   replicasOf,
 } from '../world/container/compose/compose-file.ts';
 import { mountOf } from '../world/container/compose/host-paths.ts';
-import { gapOf } from '../world/shared/released-world.ts';
 
 /** The volumes are on no disk of the harness, so there is no power loss. */
 const FAULTS = SERVICE_FAULTS.filter((fault) => fault !== 'power-loss');
@@ -29,7 +29,8 @@ function kindOf(key: string, service: ComposeService, fault: ServiceFault): Faul
     // The filter of a node carries out one fault at a time, and also shows whether the node uses the service.
     uses: 'addresses',
     whyNot: (world) =>
-      gapOf(world, 'break') ?? (fault === 'pause' ? gapOf(world, 'pause') : undefined),
+      gapIn(world.primitives, 'break') ??
+      (fault === 'pause' ? gapIn(world.primitives, 'pause') : undefined),
   };
 }
 

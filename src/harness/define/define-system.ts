@@ -11,12 +11,7 @@ import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
 import type { GroupModes } from '../interfaces/primitives.ts';
 import type { KnownError, System } from '../interfaces/system.ts';
-import type {
-  ClientLibrary,
-  ClientSite,
-  NodeKind,
-  NodeStart,
-} from '../interfaces/system-capabilities.ts';
+import type { ClientSite, NodeKind, NodeStart } from '../interfaces/system-capabilities.ts';
 import type { UsedService } from '../interfaces/used-service.ts';
 import { singleLeader } from '../judge/single-leader.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -35,6 +30,7 @@ import {
   kindsOf,
   withoutModule,
 } from './node-members.ts';
+import type { DefinedSystem } from './opaque.ts';
 import { PartlyDoneError } from './partly-done.ts';
 import { ProgramClient } from './program-client.ts';
 import { Refused } from './refused.ts';
@@ -137,12 +133,6 @@ export interface SystemDefinition<Client, Port extends string = string, Uses = o
    * port. Nodes must dial each other by `dial`, then.
    */
   readonly linkProbe?: { readonly port: Port; readonly text: string };
-}
-
-/** A system whose clients are known by their type. `Fault` has the names of its own faults and of those of its services. */
-export interface DefinedSystem<Client, Fault extends string = string> extends System {
-  readonly library: ClientLibrary<Client>;
-  readonly faults?: readonly (FaultKind & { readonly name: Fault })[];
 }
 
 /** `compose` and `nodes` take the place of `program`. */
@@ -289,9 +279,13 @@ export function defineSystem<
 export function defineSystem<Client, const Port extends string, Uses = object>(
   given: object,
 ): DefinedSystem<Client> {
+  return systemOf<Client, Port, Uses>(given);
+}
+
+function systemOf<Client, Port extends string, Uses>(given: object): System {
   if (Reflect.get(given, 'module') !== undefined) {
     const { module, definition: plain } = withoutModule(given);
-    return { ...defineSystem(plain as SystemDefinition<Client>), module };
+    return { ...systemOf(plain), module };
   }
   const definition = given as AnyDefinition<Client, Port, Uses>;
   const { role, isReady, bootstrap, clock, linkProbe, failoverMs, compose, client } = definition;
@@ -408,7 +402,7 @@ export function defineSystem<Client, const Port extends string, Uses = object>(
         : {
             open: async (address, all) =>
               await definition.open(nodeOf(address), nodesOf(all), { ...address.uses } as Uses),
-            close: (opened) => definition.close?.(opened),
+            close: (opened) => definition.close?.(opened as Client),
             isNeverClosed: definition.close === undefined,
           },
     client: (options) => new ProgramClient(options),

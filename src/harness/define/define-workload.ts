@@ -5,15 +5,14 @@
 
 import type { Prng } from '../../base/prng.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { checkModel, type Model } from '../../checker/doors/checks.ts';
-import {
-  type Checker,
-  type CheckResult,
-  type Composed,
-  field,
-  type Operation,
-  plainValue,
-} from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Composed } from '../../checker/compose.ts';
+import { plainValue } from '../../checker/history/plain-value.ts';
+import type { Operation } from '../../checker/history.ts';
+import { checkModel } from '../../checker/linearizability/check-model.ts';
+import type { Model } from '../../checker/models/model.ts';
+import { field } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { ClientCall, Program } from '../../program/program.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
@@ -33,10 +32,10 @@ import { checkArgument, type Rule, whole } from '../world/programs/script-argume
 import type { CheckedScript } from './checked-names.ts';
 import type { CommandClient } from './command-client.ts';
 import type { OutputCheck } from './conforms-to.ts';
-import type { DefinedSystem } from './define-system.ts';
 import { withPlace } from './failing-prefix.ts';
 import { isFailedAssertion, runCheck } from './function-check.ts';
 import { judgeWithGarbled } from './garbled-answers.ts';
+import { type DefinedSystem, type OpaqueWorkload, systemIn } from './opaque.ts';
 import { forbidBroken, thrownAssertion, withAssertions } from './own-assertions.ts';
 import { watchCalls } from './partly-done.ts';
 import {
@@ -220,7 +219,7 @@ export function defineWorkload<
 >(
   system: DefinedSystem<Client, Fault>,
   definition: WorkloadDefinition<Client, Drawn, Final, Named> & CheckedScript<Named, Fault>,
-): Workload;
+): OpaqueWorkload;
 /** In a system with `client` or `module`, `operations` can be left out. The program then gets each operation as it is drawn. */
 export function defineWorkload<
   Client extends CommandClient,
@@ -231,11 +230,12 @@ export function defineWorkload<
   system: DefinedSystem<Client, Fault>,
   definition: Omit<WorkloadDefinition<Client, Drawn, CallOf<Client>, Named>, 'operations'> &
     CheckedScript<Named, Fault>,
-): Workload;
+): OpaqueWorkload;
 export function defineWorkload<Client, Drawn extends Draft, Final extends Draft>(
-  system: DefinedSystem<Client>,
+  defined: DefinedSystem<Client>,
   given: object,
 ): Workload {
+  const system = systemIn(defined);
   const definition = given as WorkloadDefinition<Client, Drawn, Final>;
   const forwards = system.library?.isCommand === true || system.module !== undefined;
   const { name, setup, check, final = [], pauseMs = DEFAULT_PAUSE_MS } = definition;
@@ -551,8 +551,7 @@ function drawnTwice(name: string, draw: () => readonly PlanClient[]): readonly P
   return first;
 }
 
-/** `at`, `after` and `limitMs` are not documented, but the plan has always taken them. */
-const DRAFT_MEMBERS = ['f', 'key', 'value', 'at', 'after', 'limitMs'];
+const DRAFT_MEMBERS = ['f', 'key', 'value'];
 
 function checkedDraft(subject: string, draft: Draft): Draft {
   checkArgument(subject, draft, [

@@ -1,5 +1,7 @@
 /** A function of `check` that asserts names no operation. The shortest beginning of the history that fails alike ends with one. */
-import type { CheckResult, Operation } from '../../checker/doors/results.ts';
+
+import type { Operation } from '../../checker/history.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 
 type Judge = (operations: readonly Operation[]) => readonly CheckResult[];
 

@@ -2,13 +2,10 @@
 import { promiseHooks } from 'node:v8';
 import { AssertionError } from '../../base/assert.ts';
 import { withoutColours } from '../../base/plain-text.ts';
-import {
-  type CheckResult,
-  type Composed,
-  type Operation,
-  type Produced,
-  within,
-} from '../../checker/doors/results.ts';
+import type { Composed } from '../../checker/compose.ts';
+import type { Operation } from '../../checker/history.ts';
+import { type Produced, within } from '../../checker/produced.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { anomalyOf } from '../judge/assertions.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import { forbidBroken, withAssertions } from './own-assertions.ts';

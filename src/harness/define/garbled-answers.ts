@@ -1,12 +1,10 @@
 /** Answers such as `NaN` go to the checkers. A checker that expects a number cannot read them, and that must not hide them. */
-import {
-  type CheckResult,
-  checkSafely,
-  Findings,
-  type HistoryEntry,
-  jsonText,
-  type Operation,
-} from '../../checker/doors/results.ts';
+
+import { checkSafely } from '../../checker/compose.ts';
+import { jsonText } from '../../checker/history/values.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { Findings } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { garbledAnswers } from '../judge/workload-mistakes.ts';
 
 type Judge = (operations: readonly Operation[]) => readonly CheckResult[];

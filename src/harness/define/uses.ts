@@ -11,7 +11,7 @@ import { HarnessError } from '../support/harness-error.ts';
 export function faultsOfUsed(
   system: string,
   uses: Readonly<Record<string, UsedService>>,
-  own: readonly FaultKind[],
+  _own: readonly FaultKind[],
 ): readonly FaultKind[] {
   const invalid = (what: string, next: string): HarnessError =>
     new HarnessError('definition-invalid', `\`uses\` of the system ${system} ${what}`, next);
@@ -29,11 +29,7 @@ export function faultsOfUsed(
         'Choose one word that is not count, variant or the name of a fault.',
       );
     }
-    // Test files of earlier releases may have faults of their own with the names of newer ones.
-    return service
-      .faults(name)
-      .filter((kind) => kind.needsPhase !== true || own.every((one) => one.name !== kind.name))
-      .map((kind) => ({ ...kind, service: name }));
+    return service.faults(name).map((kind) => ({ ...kind, service: name }));
   });
 }
 

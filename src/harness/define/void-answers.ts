@@ -2,12 +2,11 @@
  * Decides what it means that an operation returned nothing. The answer of a write is then its drawn value. A read has found
  * nothing, and the drawn value would make that look like a success.
  */
-import {
-  type CheckResult,
-  checkSafely,
-  field,
-  type Operation,
-} from '../../checker/doors/results.ts';
+
+import { checkSafely } from '../../checker/compose.ts';
+import type { Operation } from '../../checker/history.ts';
+import { field } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { READING } from '../judge/workload-mistakes.ts';
 
 /** The updates of the built-in checkers, and other usual names. */

@@ -1,5 +1,5 @@
 /** Whether a server answered an operation, and how available the system was. */
-import type { HistoryEntry, Operation } from '../../checker/doors/results.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
 import { NO_ANSWER_ERRORS } from '../history/outcome.ts';
 
 /** Histories of earlier releases lack the mark `isAnswered`. In those, these errors mean that no server answered. */

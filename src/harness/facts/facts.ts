@@ -1,12 +1,7 @@
 /** The facts of a run: what every checker and the report derive from its evidence. Each is derived once, on first use. */
 
-import {
-  type HistoryEntry,
-  type HistoryError,
-  type Operation,
-  type Pairing,
-  pairLeniently,
-} from '../../checker/doors/results.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { type HistoryError, type Pairing, pairLeniently } from '../../checker/pairing.ts';
 import type { Searched } from '../interfaces/search.ts';
 import type { DiskEvent } from '../interfaces/world-capabilities.ts';
 import type { Assertion } from '../output/assertion-line.ts';

@@ -1,6 +1,7 @@
 /** The faults of a run, each with its effects and with the times in which it had them. */
 
-import { field, type HistoryEntry, textField } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { field, textField } from '../../checker/report.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import { type Effect, type HeldInjection, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';

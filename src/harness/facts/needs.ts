@@ -1,5 +1,5 @@
 /** Kinds of evidence that only some runs have. A system may define more. */
-import type { Need } from '../../checker/doors/results.ts';
+import type { Need } from '../../checker/checker.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 
 /** In a simulation every delay has a cause in the plan, and disks can be read at any moment. */

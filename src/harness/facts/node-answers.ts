@@ -1,6 +1,6 @@
 /** When each node last answered, as a whole and for each kind of operation. A run and its judge both feed it the history. */
 
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import { NO_ANSWER_ERRORS } from '../history/outcome.ts';
 import { isReading, type Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -1,5 +1,5 @@
 /** Spans of time in a run. */
-import type { Operation } from '../../checker/doors/results.ts';
+import type { Operation } from '../../checker/history.ts';
 
 /** Nanoseconds. `until` is Infinity if the span never ended. */
 export interface Span {

@@ -242,8 +242,7 @@ function scriptOf(
   scenario: Scenario | undefined,
   draw: ScenarioDraw,
 ): PlannedScript | undefined {
-  const { script, plannedFaults } = scenario ?? {};
-  if (plannedFaults !== undefined) return { faults: plannedFaults(draw.prng), lengthMs: 0 };
+  const script = scenario?.script;
   const own = typeof script === 'function' ? script(draw) : script;
   if (own?.length === 0) return { faults: [], lengthMs: 0 };
   const steps = own ?? (isNemesisChosen === true ? undefined : workload.script);

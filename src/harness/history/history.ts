@@ -1,5 +1,5 @@
 /** Records a history in the order in which the harness saw it. */
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { World } from '../interfaces/world.ts';
 
 export class HistoryRecorder {

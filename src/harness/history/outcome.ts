@@ -2,7 +2,9 @@
  * Classifies the end of an operation. An error is a `fail` only if the system calls it definite; any other is
  * `info`. A refusal that the workload recognises itself is a result, not an error.
  */
-import { field, type HistoryEntry, textField } from '../../checker/doors/results.ts';
+
+import type { HistoryEntry } from '../../checker/history.ts';
+import { field, textField } from '../../checker/report.ts';
 import type { ProgramOutcome } from '../../program/program.ts';
 import type { System } from '../interfaces/system.ts';
 import type { OperationResult, Workload } from '../interfaces/workload.ts';

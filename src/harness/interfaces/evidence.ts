@@ -1,6 +1,6 @@
 /** The evidence that the checkers of a run may use, for every system. A system may add fields to it. */
 import type { TracedEvent } from '../../base/server-core.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
 import type { LogRecord } from '../output/log-record.ts';
 import type { WholeOutput } from '../output/timed-output.ts';
@@ -43,16 +43,5 @@ export interface Evidence {
   readonly logRecords?: readonly LogRecord[] | undefined;
   /** All that the nodes printed, if the workload reads it. */
   readonly wholeOutput?: WholeOutput | undefined;
-  /** @deprecated It is never set. */
-  readonly crashPoints?: readonly CrashPoint[] | undefined;
   readonly faults?: readonly FaultRecord[];
-}
-
-interface CrashPoint {
-  readonly node: number;
-  readonly time: number;
-  readonly change: string;
-  readonly exit?: string;
-  readonly warnings: readonly string[];
-  readonly state?: TracedEvent['post'];
 }

@@ -1,9 +1,9 @@
 /** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
 import type { Prng } from '../../base/prng.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
 import type { Expectation, HeldInjection } from './primitives.ts';
-import type { Injection, World } from './world.ts';
+import type { Abilities, Injection, World } from './world.ts';
 
 export type { Expectation, HeldInjection };
 
@@ -47,7 +47,7 @@ export interface FaultNeeds {
   /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
   readonly uses?: 'addresses' | 'operator';
   /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
-  whyNot?(world: Pick<World, 'name' | 'missing' | 'addresses' | 'links'>): string | undefined;
+  whyNot?(world: Abilities): string | undefined;
   /** Calls back with a reason if its links have carried nothing so far. A plan with phases then leaves it out. */
   whyNoTraffic?(world: World, done: (why: string | undefined) => void): void;
   /** The parameters that the cluster needs for it. */
@@ -56,8 +56,6 @@ export interface FaultNeeds {
   readonly needsOddNodes?: true;
   /** Its author has aimed it at a leader or a follower. */
   readonly needsRoles?: true;
-  /** @deprecated Use `uses`. */
-  readonly isRealOnly?: true;
 }
 
 /** How the fault is drawn into plans. */

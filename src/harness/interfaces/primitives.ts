@@ -422,6 +422,9 @@ type Listed<Steps> = string | ({ readonly gap?: string | undefined } & Steps);
 /** The primitives of a world. One that is absent is not supported. */
 export type Support = { readonly [Name in Primitive]?: Listed<object> };
 
+/** For a run without a world, so that its result lists no fault as missing. */
+export const NO_GAPS: Support = Object.fromEntries(Object.keys(primitives).map((one) => [one, {}]));
+
 /** Returns why the primitive cannot be injected, or undefined if it can. */
 export function gapIn(support: Support, name: Primitive): string | undefined {
   const listed = support[name] ?? 'this world does not support it';

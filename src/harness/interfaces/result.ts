@@ -1,6 +1,6 @@
 /** `result.json`: the result of a run, versioned. */
 
-import type { CheckResult, Verdict } from '../../checker/doors/results.ts';
+import type { CheckResult, Verdict } from '../../checker/verdict.ts';
 import type { Driven } from '../plan/behaviour.ts';
 import type { StoredFormat } from '../support/stored-format.ts';
 

@@ -1,6 +1,6 @@
 /** A scenario says what is special about a plan. `generatePlan` draws everything else from the seed. */
 import type { Prng } from '../../base/prng.ts';
-import type { ClusterSpec, Plan, PlanFault, PlanKnobs, SimulationKnobs } from '../plan/plan.ts';
+import type { ClusterSpec, Plan, PlanKnobs, SimulationKnobs } from '../plan/plan.ts';
 import type { FaultKind } from './fault-kind.ts';
 import type { ScriptStep } from './script-step.ts';
 
@@ -55,8 +55,6 @@ export interface Scenario {
   admits?(kind: FaultKind): boolean;
   /** These faults replace all drawn ones. */
   readonly script?: readonly ScriptStep[] | ((draw: ScenarioDraw) => readonly ScriptStep[]);
-  /** @deprecated Only `scenarioOf` sets it, for the script of a `Feature`. */
-  readonly plannedFaults?: (prng: Prng) => readonly PlanFault[];
 
   /** Adapts the operations that the workload has drawn. */
   operations?(drawn: Operations, draw: ScenarioDraw): Partial<Operations>;

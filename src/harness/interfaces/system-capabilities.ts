@@ -4,14 +4,13 @@ import type { Core } from '../../base/core.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Property } from '../../base/properties.ts';
 import type { ServerEffect, ServerEvent, TracedEvent } from '../../base/server-core.ts';
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { Program } from '../../program/program.ts';
 import type { MessageRecorder } from '../messages/message-trace.ts';
 import type { DecodeWire } from '../messages/wire-tap/wire-tap.ts';
 import type { ClusterSpec, Plan } from '../plan/plan.ts';
 import type { Evidence, SessionRecord } from './evidence.ts';
 import type { FaultKind } from './fault-kind.ts';
-import type { Feature } from './feature.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { NodeProgram } from './node-program.ts';
 import type { Scenario } from './scenario.ts';
@@ -123,7 +122,7 @@ export interface PlanVariety {
   /** Changes a finished plan, for settings that must fit its faults and its timing. The result may depend only on the plan. */
   readonly tune?: (plan: Plan) => Plan;
   /** Scenarios that take turns in a batch of random plans. */
-  readonly features?: readonly (Scenario | Feature)[];
+  readonly features?: readonly Scenario[];
   /** Returns the operator's procedure that ends a simulated plan, if it has one. */
   drill?(plan: Plan): Drill | undefined;
 }

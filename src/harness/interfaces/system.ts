@@ -2,7 +2,7 @@
 
 import type { Core } from '../../base/core.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { Checker } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
 import type {
   ClientEffect,
   ClientEvent,

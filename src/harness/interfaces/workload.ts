@@ -1,7 +1,7 @@
 /** A workload: the operations of clients, and the checkers that judge them. */
 
 import type { Prng } from '../../base/prng.ts';
-import type { Checker } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
 import type { Program } from '../../program/program.ts';
 import type { Assertion } from '../output/assertion-line.ts';
 import type { Behaviour, ComparedStep } from '../plan/behaviour.ts';

@@ -12,8 +12,8 @@ import type { UsedServices } from './used-services.ts';
 
 /** What the nemesis can do here. */
 export interface WorldFaults {
-  /** The primitives that it supports. Absent only in a world that was written against a release. */
-  readonly primitives?: Support;
+  /** The primitives that it supports. */
+  readonly primitives: Support;
   /** Called before `start` with the primitives that the run will inject. Some need preparation, such as a disk. */
   expect?(actions: readonly Injection['action'][]): void;
   /** Present if the nodes write to disks of the harness. */
@@ -24,12 +24,6 @@ export interface WorldFaults {
   usedLinks?(done: (links: readonly (readonly [number, number])[] | undefined) => void): void;
   /** Has an entry for each connection whose last packets got no answer, with the number of its retransmissions so far. */
   retransmissions?(done: (counts: ReadonlyMap<unknown, number>) => void): void;
-  /** @deprecated Use `primitives`. */
-  readonly missing: ReadonlyMap<Injection['action'], string>;
-  /** @deprecated Use `primitives`. */
-  readonly hasClientFaults?: boolean;
-  /** @deprecated Use `inject` and `probe`. */
-  readonly links?: RealLinks;
 }
 
 /** What only worlds with real nodes or async clients have. */
@@ -92,19 +86,6 @@ export interface DurableFile {
 
 /** By path below the data directory. */
 export type DurableFiles = ReadonlyMap<string, DurableFile>;
-
-/** Releases had these faults of a real network outside of `Injection`: see released-world.ts. */
-export interface RealLinks {
-  /** Undefined if this host can inject it. */
-  whyNot(fault: 'delay' | 'loss' | 'clients'): string | undefined;
-  /** The directed peer link loses this share of its packets. 0 ends it. */
-  setLoss(from: number, to: number, percent: number, done: (error?: string) => void): void;
-  measureLoss(from: number, to: number, done: (percent: number) => void): void;
-  /** Bytes between the node and all clients stall, and connections stay open. */
-  setClientsCut(node: number, isCut: boolean, done: (error?: string) => void): void;
-  /** A text says why it is unknown. */
-  areClientsCut(node: number, done: (answer: boolean | string) => void): void;
-}
 
 /** The value of a history entry `disk`: a consequence of a disk fault that is no violation. */
 export interface DiskEvent {

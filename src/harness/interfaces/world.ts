@@ -117,3 +117,6 @@ export type ClientObserver = (observation: unknown) => void;
  * worlds of real servers it may be an async function, such as one that uses a client library.
  */
 export type Service = (value: unknown, client: number, servers: readonly Host[]) => unknown;
+
+/** The properties of a world that say which faults it can inject. */
+export type Abilities = Pick<World, 'name' | 'primitives' | 'addresses' | 'operator'>;

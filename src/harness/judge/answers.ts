@@ -1,13 +1,9 @@
 /** Checks that the system answered operations. A healed ensemble with all its servers must answer. */
 
 import { nodeWord } from '../../base/node-word.ts';
-import {
-  type CheckResult,
-  Findings,
-  field,
-  formatTime,
-  type Operation,
-} from '../../checker/doors/results.ts';
+import type { Operation } from '../../checker/history.ts';
+import { Findings, field, formatTime } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import { contains } from '../facts/spans.ts';

@@ -1,6 +1,8 @@
 /** Judges the assertions of the tested programs. A broken one is a violation, and a `sometimes` or a `reachable` is a goal. */
 import { counted } from '../../base/counted.ts';
-import { type Anomaly, type Checker, formatTime } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { formatTime } from '../../checker/report.ts';
+import type { Anomaly } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Goal } from '../interfaces/result.ts';

@@ -4,7 +4,7 @@
  */
 
 import { nodeWord } from '../../base/node-word.ts';
-import type { Anomaly, CheckResult } from '../../checker/doors/results.ts';
+import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { CLIENTS } from '../interfaces/world.ts';

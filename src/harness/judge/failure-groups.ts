@@ -1,6 +1,7 @@
 /** Groups the failed runs of a job by the property that they broke. One bug mostly breaks few properties, in many runs. */
 import type { Property } from '../../base/properties.ts';
-import { type Verdict, verdicts, violationsIn } from '../../checker/doors/results.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import { type Verdict, verdicts } from '../../checker/verdict.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import { tell } from './headline.ts';
 

@@ -1,5 +1,5 @@
 /** The notes of a pass on its faults: which ones met traffic, which met nothing, and for which there was no time. */
-import { formatTime } from '../../checker/doors/results.ts';
+import { formatTime } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Primitive } from '../interfaces/primitives.ts';

@@ -2,7 +2,9 @@
 
 import { formatCount } from '../../base/counted.ts';
 import { property } from '../../base/properties.ts';
-import { type Finding, formatTime, type Loss, serversOf } from '../../checker/doors/results.ts';
+import type { Finding } from '../../checker/findings.ts';
+import { formatTime, serversOf } from '../../checker/report.ts';
+import type { Loss } from '../../checker/verdict.ts';
 
 const WORDS_MAX = 25;
 /** A shorter beginning of a message is only a label. */

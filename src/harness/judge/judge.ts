@@ -3,17 +3,14 @@
 import { counted, formatCount } from '../../base/counted.ts';
 import { inWordsOf } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
-import {
-  type Checker,
-  type CheckResult,
-  checkSafely,
-  type HistoryEntry,
-  promiseOfCheck,
-  sentenceCase,
-  verdicts,
-  violationsIn,
-  withProperties,
-} from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { checkSafely } from '../../checker/compose.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { promiseOfCheck } from '../../checker/promises.ts';
+import { withProperties } from '../../checker/properties.ts';
+import { sentenceCase } from '../../checker/report.ts';
+import { type CheckResult, verdicts } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import { OWN_CLUSTER } from '../facts/needs.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';

@@ -1,6 +1,7 @@
 /** Judges how far the nodes followed the behaviour of a plan. */
 import { counted } from '../../base/counted.ts';
-import type { Checker, CheckResult } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { Behaviour, Driven } from '../plan/behaviour.ts';

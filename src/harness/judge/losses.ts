@@ -5,12 +5,9 @@
 
 import { counted, formatCount } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
-import {
-  formatTime,
-  type HistoryEntry,
-  type Loss,
-  type Operation,
-} from '../../checker/doors/results.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { formatTime } from '../../checker/report.ts';
+import type { Loss } from '../../checker/verdict.ts';
 import type { Fault } from '../facts/faults.ts';
 import { spanOf } from '../facts/spans.ts';
 import { faultList, faultsThatMet, lastToEnd, placeOf } from './met-faults.ts';

@@ -1,12 +1,8 @@
 /** Finds the faults that met a call or its node. Only these may be named for a violation: nearness in time is no evidence. */
 
 import { counted } from '../../base/counted.ts';
-import {
-  formatTime,
-  type HistoryEntry,
-  type Operation,
-  serversOf,
-} from '../../checker/doors/results.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { formatTime, serversOf } from '../../checker/report.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';
 import type { FaultRecord } from '../interfaces/result.ts';

@@ -7,7 +7,7 @@ import type { Refusal, SeenStep } from '../../../spec/kernel/seen-step.ts';
 import { counted, formatCount } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { Goal } from '../interfaces/result.ts';
 
 /** Its `time` is in nanoseconds on the harness's clock. */

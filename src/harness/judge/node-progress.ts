@@ -4,13 +4,10 @@
  */
 
 import { counted } from '../../base/counted.ts';
-import {
-  type Checker,
-  type CheckResult,
-  Findings,
-  formatTime,
-  type HistoryEntry,
-} from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { Findings, formatTime } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf, type Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';

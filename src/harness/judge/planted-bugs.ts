@@ -1,5 +1,5 @@
 /** Marks the results of runs with planted bugs, because their findings do not concern the real servers. */
-import type { Verdict } from '../../checker/doors/results.ts';
+import type { Verdict } from '../../checker/verdict.ts';
 
 /** `ids`: entries of the zoo. A pass means that the planted bugs were not found. */
 export function namingPlantedBugs(

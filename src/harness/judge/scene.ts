@@ -3,15 +3,9 @@
 import { counted } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
 import { shortened } from '../../base/plain-text.ts';
-import {
-  clientOf,
-  type Finding,
-  formatTime,
-  type HistoryEntry,
-  isAboutWrite,
-  type Operation,
-  serversOf,
-} from '../../checker/doors/results.ts';
+import { type Finding, isAboutWrite } from '../../checker/findings.ts';
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import { clientOf, formatTime, serversOf } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, spanOf } from '../facts/spans.ts';

@@ -1,6 +1,6 @@
 /** Reports the outcome of a plan's search. */
 import { counted } from '../../base/counted.ts';
-import type { Checker } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { RunResult } from '../interfaces/result.ts';

@@ -1,5 +1,6 @@
 /** Judges the leaders that a run has recorded. */
-import { type Checker, Findings, formatTime } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { Findings, formatTime } from '../../checker/report.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Fault } from '../facts/faults.ts';
 import { overlaps, type Span } from '../facts/spans.ts';

@@ -1,5 +1,7 @@
 /** A stall of the harness takes away only the verdicts that depend on time. */
-import type { CheckResult, HistoryEntry, Operation } from '../../checker/doors/results.ts';
+
+import type { HistoryEntry, Operation } from '../../checker/history.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Recording } from '../recording/recording.ts';

@@ -1,7 +1,7 @@
 /** If a system still made progress when the wait for it ended, its missing writes may only be late. */
 
 import { counted, formatCount } from '../../base/counted.ts';
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { factsOf, type Unsettled } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 

@@ -5,7 +5,7 @@
 
 import { counted, formatCount } from '../../base/counted.ts';
 import { properties } from '../../base/properties.ts';
-import { type Finding, relationOf } from '../../checker/doors/results.ts';
+import { type Finding, relationOf } from '../../checker/findings.ts';
 import { isAnswered } from '../facts/answered.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Case } from '../interfaces/search.ts';

@@ -4,8 +4,11 @@
  */
 
 import { formatCount } from '../../base/counted.ts';
-import { isReadStep, type Model, misfitOf } from '../../checker/doors/checks.ts';
-import { field, type HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import type { Model } from '../../checker/models/model.ts';
+import { isReadStep } from '../../checker/models/transaction-forms.ts';
+import { misfitOf } from '../../checker/models/vocabulary.ts';
+import { field } from '../../checker/report.ts';
 import { PROGRAM_FAILED, unknownOutcomeOf } from '../history/outcome.ts';
 import type { System } from '../interfaces/system.ts';
 import type { Plan } from '../plan/plan.ts';

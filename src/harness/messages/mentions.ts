@@ -1,5 +1,5 @@
 /** Finds the messages and lines that carry the value of an example. It also runs in a browser. */
-import type { Operation } from '../../checker/doors/results.ts';
+import type { Operation } from '../../checker/history.ts';
 import type { TracedMessage } from './message-trace.ts';
 
 /** An operation as the message trace and the logs know it. Times are nanoseconds. */

@@ -12,11 +12,10 @@ import {
   type FaultKind,
   MIN_DELAY_MS,
 } from '../interfaces/fault-kind.ts';
-import { type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
+import { gapIn, type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
-import type { World } from '../interfaces/world.ts';
+import type { Abilities } from '../interfaces/world.ts';
 import type { FaultTarget, Plan } from '../plan/plan.ts';
-import { type Abilities, gapOf } from '../world/shared/released-world.ts';
 import { connectionFaults } from './connection-faults.ts';
 import { diskFaults } from './disk-faults.ts';
 import { whyNodesAreSilent } from './traffic.ts';
@@ -678,9 +677,8 @@ export function faultKindsNamed(
 ): readonly FaultKind[] | undefined {
   const all = [...kinds.values()];
   const exact = kinds.get(name);
-  // Test files of earlier releases could use the names of newer faults for families of their own.
+  if (exact !== undefined) return [exact];
   const own = all.filter((kind) => kind.family === 'own' && belongsTo(kind, name));
-  if (exact !== undefined && (exact.isOfTestFiles !== true || own.length === 0)) return [exact];
   if (own.length > 0 && !isBuiltInName(name)) return own;
   // A system's own faults may have the name of a subfamily, or begin with it. They come first.
   return [
@@ -751,10 +749,10 @@ export function whyNotInjectable(
   return (
     whyNotWithNodes(kind, nodes) ??
     primitivesOf(kind)
-      .map((name) => gapOf(world, name))
+      .map((name) => gapIn(world.primitives, name))
       .find((gap) => gap !== undefined) ??
     whyNoSteps(kind, world) ??
-    kind.whyNot?.(world as World)
+    kind.whyNot?.(world)
   );
 }
 
@@ -768,10 +766,7 @@ export function whyNotWithNodes(
 }
 
 /** Returns why the world cannot run the functions of a kind, or undefined if it can. */
-export function whyNoSteps(
-  { isRealOnly, uses = isRealOnly && 'addresses' }: FaultKind,
-  world: Abilities,
-): string | undefined {
+export function whyNoSteps({ uses }: FaultKind, world: Abilities): string | undefined {
   if (uses === undefined || world[uses] !== undefined) return undefined;
   return uses === 'operator' ? 'it exists only in simulation' : 'it needs real servers';
 }

@@ -5,7 +5,6 @@ import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultSite, HeldInjection } from '../interfaces/fault-kind.ts';
 import type { Injection, World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
-import { injectInto } from '../world/shared/released-world.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { FailedStarts } from './failed-starts.ts';
 import { type Ledger, slotOf } from './ledger.ts';
@@ -66,7 +65,7 @@ export class Injector {
     }
     for (const injection of wanted) {
       if (injection.action === 'start') this.#site.failedStarts?.watch(injection.node);
-      injectInto(this.#site.world, injection, (error) => {
+      this.#site.world.inject(injection, (error) => {
         // A node that has exited cannot take a signal. The nemesis then counts the fault as missed.
         const isExplained =
           injection.action !== 'start' && this.#site.failedStarts?.hasEnded(injection) === true;

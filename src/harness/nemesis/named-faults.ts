@@ -13,13 +13,11 @@ export interface FaultRequest {
   readonly namedFaults?: readonly string[] | undefined;
   /** Each workload needs at least one fault that counts, because the user has not asked for a run without faults. */
   readonly isFaultRequired?: boolean;
-  /** @deprecated Use `namedFaults`. True means that the user has named each kind of `nemesis`. */
-  readonly isNemesisOwed?: boolean;
 }
 
 /** The kinds that each name of the user stands for. Names that only other systems have are left out. */
 export function namedKinds(
-  { nemesis, isNemesisOwed, namedFaults = isNemesisOwed ? nemesis : [] }: FaultRequest,
+  { nemesis, namedFaults = [] }: FaultRequest,
   kinds: FaultKinds,
 ): ReadonlyMap<string, readonly FaultKind[]> {
   const isAsked = ({ name, family }: FaultKind): boolean =>

@@ -9,7 +9,7 @@
 
 import { type NodeWord, nodeWordOf } from '../../base/node-word.ts';
 import { RandomStreams } from '../../base/prng.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultEffect, FaultKind, FaultSteps } from '../interfaces/fault-kind.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';

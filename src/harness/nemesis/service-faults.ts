@@ -9,6 +9,7 @@ import {
   type FaultSteps,
   MIN_DELAY_MS,
 } from '../interfaces/fault-kind.ts';
+import { gapIn } from '../interfaces/primitives.ts';
 import type {
   Refusal,
   Refusals,
@@ -18,7 +19,6 @@ import type {
 } from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
 import type { FaultTarget } from '../plan/plan.ts';
-import { gapOf } from '../world/shared/released-world.ts';
 import { disturbances, disturbing, orderOf } from './connection-faults.ts';
 import { GRACE_MS, SIGTERM_GRACE_MS } from './faults.ts';
 import { SERVICE_START_MS } from './own-steps.ts';
@@ -207,7 +207,7 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
     maxHoldMs: 6000,
     ...(fault === 'power-loss' && {
       settings: { [diskSetting(name)]: 1 },
-      whyNot: (world) => gapOf(world, 'power-loss'),
+      whyNot: (world) => gapIn(world.primitives, 'power-loss'),
     }),
     effect: (context) => ({
       nodes: isOfServer ? [] : context.victims,

@@ -4,7 +4,6 @@ import type { NodeWord } from '../../base/node-word.ts';
 import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
 import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
 import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
-import { probeIn } from '../world/shared/released-world.ts';
 
 /** Tolerance for wall clocks, because a reading takes time to arrive. */
 const CLOCK_TOLERANCE_MS = 250;
@@ -164,7 +163,7 @@ export function verify(
     const failures = new Map<Expectation, string>();
     let answered = 0;
     for (const expectation of open) {
-      probeIn(world, questionOf(expectation), (result) => {
+      world.probe(questionOf(expectation), (result) => {
         const atMs = world.nowNs() / 1e6;
         const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
         const first = readings.get(expectation) ?? { atMs, offsetMs };

@@ -1,7 +1,7 @@
 /** Turns the target of a fault into nodes or clients, at the moment at which it strikes. */
 import type { RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { field } from '../../checker/doors/results.ts';
+import { field } from '../../checker/report.ts';
 import { primitives } from '../interfaces/primitives.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -1,6 +1,6 @@
 /** Reads the lines that `umpire/assert` or one of Antithesis' SDKs has written. */
 import { shortened } from '../../base/plain-text.ts';
-import { field, textField } from '../../checker/doors/results.ts';
+import { field, textField } from '../../checker/report.ts';
 import { fieldsOfLine, fieldText } from './json-line.ts';
 
 export interface Assertion {

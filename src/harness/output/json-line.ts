@@ -1,6 +1,7 @@
 /** Lines of logs that are JSON objects. */
 import { shortened } from '../../base/plain-text.ts';
-import { jsonText, parseJson } from '../../checker/doors/results.ts';
+import { parseJson } from '../../checker/history/json.ts';
+import { jsonText } from '../../checker/history/values.ts';
 
 const FIELD_LENGTH = 300;
 const LINE_LENGTH = 2000;

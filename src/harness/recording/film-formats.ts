@@ -1,15 +1,9 @@
-/**
- * The two formats in which releases up to d06119f5 kept messages. Their stored runs are converted to a message trace, and
- * a message trace is converted back for programs that read the deprecated members of a recording.
- */
+/** The two formats in which releases up to d06119f5 kept messages. Their stored runs are converted to a message trace. */
 
 import type { FaultRecord } from '../interfaces/result.ts';
 import {
   clientEndpoint,
-  clientNumber,
-  type Endpoint,
   type MessageTrace,
-  TEST_ENDPOINT,
   type TracedCut,
   type TracedMessage,
 } from '../messages/message-trace.ts';
@@ -68,25 +62,4 @@ export function fromProgramFilm({ programs, messages, cuts, ...rest }: ProgramFi
     messages: messages.map((one) => convert({ ...one, dueUs: one.arrivedUs ?? one.sentUs })),
     cuts: cuts.map(convert),
   };
-}
-
-export function asFilm({ fromUs, toUs, messages }: MessageTrace): Film {
-  const flights = messages
-    .map(
-      mapEnds((end: Endpoint) => (typeof end === 'number' ? end : -1 - Number(clientNumber(end)))),
-    )
-    .map(({ text, ...rest }) => ({ ...rest, message: text }));
-  return { fromUs, toUs, flights };
-}
-
-export function asProgramFilm({
-  toUs,
-  nodeNames,
-  messages,
-  cuts,
-  omitted,
-}: MessageTrace): ProgramFilm {
-  const programs = [TEST_ENDPOINT, ...nodeNames.map((_, index) => `n${index + 1}`)];
-  const convert = mapEnds((end: Endpoint) => (typeof end === 'number' ? `n${end}` : end));
-  return { toUs, programs, messages: messages.map(convert), cuts: cuts.map(convert), omitted };
 }

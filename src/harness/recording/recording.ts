@@ -8,7 +8,6 @@ import type { MessageTrace } from '../messages/message-trace.ts';
 import type { WireRecording } from '../messages/wire-tap/wire-tap.ts';
 import type { LogRecord } from '../output/log-record.ts';
 import type { OutputLine, WholeOutput } from '../output/timed-output.ts';
-import type { Film, ProgramFilm } from './film-formats.ts';
 
 /** A required reaction of the ensemble that did not come. */
 export interface Unavailability {
@@ -30,10 +29,6 @@ export interface Recording {
   readonly wires?: WireRecording;
   /** The messages up to a violation, if the run was simulated or had real services. */
   readonly messageTrace?: MessageTrace | undefined;
-  /** @deprecated Use `messageTrace`. */
-  readonly film?: Film;
-  /** @deprecated Use `messageTrace`. */
-  readonly programFilm?: ProgramFilm | undefined;
   readonly faults: readonly FaultRecord[];
   readonly unavailable: readonly Unavailability[];
   readonly exits: readonly ServerExit[];

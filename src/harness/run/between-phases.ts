@@ -1,12 +1,9 @@
 /**
  * Looks between two phases for a violation that no later operation can undo. No fault is open then, and the clients go on working.
  */
-import {
-  type CheckResult,
-  type Finding,
-  isAboutWrite,
-  violationsIn,
-} from '../../checker/doors/results.ts';
+
+import { type Finding, isAboutWrite, violationsIn } from '../../checker/findings.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { RunContext } from './client-runner.ts';
 import {
   areAnswers,

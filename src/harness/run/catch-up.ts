@@ -3,7 +3,7 @@
  * not blamed for a loss. The wait goes on while the system makes progress.
  */
 
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { Unsettled } from '../facts/facts.ts';
 import type { Ending } from '../history/outcome.ts';
 import { mayBeLag } from '../judge/unsettled.ts';

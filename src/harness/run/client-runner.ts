@@ -6,7 +6,7 @@
 
 import { forAll } from '../../base/for-all.ts';
 import { prngStream } from '../../base/prng.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Program } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';

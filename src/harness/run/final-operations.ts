@@ -1,6 +1,6 @@
 /** Runs the final operations of a workload on each node in turn, after the last heal. */
 import { nodeWordOf } from '../../base/node-word.ts';
-import { FINAL_CLIENT_ID } from '../../checker/doors/results.ts';
+import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';

@@ -2,7 +2,7 @@
  * Reads the data that a system has before the first operation, as from a dump or a copied folder. Each read that finds something
  * becomes an operation of the history, from which the checkers take their initial state.
  */
-import { INITIAL_ID } from '../../checker/doors/results.ts';
+import { INITIAL_ID } from '../../checker/input/initial-state.ts';
 import type { Ending } from '../history/outcome.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { PlanOperation } from '../plan/plan.ts';

@@ -9,7 +9,7 @@
 
 import { nodeWordOf } from '../../base/node-word.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
-import { isAboutWrite } from '../../checker/doors/results.ts';
+import { isAboutWrite } from '../../checker/findings.ts';
 import type { Program } from '../../program/program.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import type { TimedEvent } from '../interfaces/evidence.ts';

@@ -5,8 +5,9 @@
 
 import { nodeWordOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
-import type { CheckResult } from '../../checker/doors/results.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
+import { NO_GAPS } from '../interfaces/primitives.ts';
 import { RESULT_VERSION, type RunResult, type Verdict } from '../interfaces/result.ts';
 import type { MakeServer } from '../interfaces/system-capabilities.ts';
 import type { Workload } from '../interfaces/workload.ts';
@@ -181,7 +182,7 @@ function emptyRecording(world: RunFacts): Recording {
 /** The facts about the world in a result. */
 export type RunFacts = Pick<
   World,
-  'name' | 'missing' | 'exits' | 'nowNs' | 'traceHash' | 'environment'
+  'name' | 'primitives' | 'exits' | 'nowNs' | 'traceHash' | 'environment'
 >;
 
 /** The result of a run that did not reach its end: it proves nothing, but gives the reason. */
@@ -221,7 +222,7 @@ export function lostRun(
 ): RunOutcome {
   const world = {
     name,
-    missing: new Map(),
+    primitives: NO_GAPS,
     exits: () => [],
     nowNs: () => 0,
     traceHash: () => null,

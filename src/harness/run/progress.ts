@@ -6,7 +6,7 @@
  * that is paused or cut off, once it has a successor.
  */
 
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
 import type { HistoryRecorder } from '../history/history.ts';

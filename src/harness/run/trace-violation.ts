@@ -2,7 +2,7 @@
  * Records the messages of a simulated violation. The plan runs a second time, so that runs without a violation cost nothing.
  * The trace hash shows that it was the same run.
  */
-import { violationsIn } from '../../checker/doors/results.ts';
+import { violationsIn } from '../../checker/findings.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { sceneOf } from '../judge/scene.ts';
@@ -12,7 +12,6 @@ import {
   type MessageTrace,
   type TracedMessage,
 } from '../messages/message-trace.ts';
-import { asFilm, asProgramFilm } from '../recording/film-formats.ts';
 import type { Recording } from '../recording/recording.ts';
 import { type RunOutcome, type SimulatedSettings, traceHashOf } from './one-run.ts';
 
@@ -36,10 +35,7 @@ export function withMessageTrace(
   const recorder = new MessageRecorder();
   const isSameRun = traceHashOf(plan, workload, { ...settings, recorder }) === result.traceHash;
   if (!isSameRun || recorder.messages.length === 0) return recording;
-  const messageTrace = selectMessages(recorder, result, recording);
-  return workload.system.simulation === undefined
-    ? { ...recording, messageTrace, film: asFilm(messageTrace) }
-    : { ...recording, messageTrace, programFilm: asProgramFilm(messageTrace) };
+  return { ...recording, messageTrace: selectMessages(recorder, result, recording) };
 }
 
 /** Of too many messages it keeps those nearest to the violation, to the way of its example, and to the faults. */

@@ -1,15 +1,11 @@
 /** Tries the final reads of a workload, and judges their answers. These reads are not part of the history. */
 import { forAll } from '../../base/for-all.ts';
 import { inWordsOf } from '../../base/node-word.ts';
-import {
-  type CheckResult,
-  checkSafely,
-  FINAL_CLIENT_ID,
-  type Finding,
-  type HistoryEntry,
-  isDuplicate,
-  violationsIn,
-} from '../../checker/doors/results.ts';
+import { checkSafely } from '../../checker/compose.ts';
+import { type Finding, isDuplicate, violationsIn } from '../../checker/findings.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { FINAL_CLIENT_ID } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';

@@ -1,5 +1,6 @@
 /** Runs the cases of a plan's search. The run is then stored, replayed, shrunk and reported like any other. */
 
+import { NO_GAPS, type Support } from '../interfaces/primitives.ts';
 import {
   type Case,
   ChoiceError,
@@ -27,7 +28,7 @@ function* casesOf(
 export class SearchRun {
   readonly name = 'simulation';
   readonly isResumable?: true;
-  readonly missing = new Map<never, string>();
+  readonly primitives: Support = NO_GAPS;
   isDone = false;
   searched: Searched;
   readonly #cases: Generator<Case>;

@@ -2,7 +2,9 @@
  * Finds when a violation became certain, by bisecting the time of a fork. A fork begins no new fault, because a shrunk plan with
  * all its faults often fails from the start.
  */
-import { formatTime, violationsIn } from '../../checker/doors/results.ts';
+
+import { violationsIn } from '../../checker/findings.ts';
+import { formatTime } from '../../checker/report.ts';
 import type { Certainty, RunResult, Share } from '../interfaces/result.ts';
 import { beginningOf } from '../judge/met-faults.ts';
 import type { Fork } from '../plan/fork.ts';

@@ -1,5 +1,7 @@
 /** How likely a plan fails, and how likely without each of its faults. This shows which faults a violation needs. */
-import { formatTime, violationsIn } from '../../checker/doors/results.ts';
+
+import { violationsIn } from '../../checker/findings.ts';
+import { formatTime } from '../../checker/report.ts';
 import type { FaultRecord, Likelihood, RunResult, Share } from '../interfaces/result.ts';
 import { beginningOf, faultName } from '../judge/met-faults.ts';
 import type { Plan } from '../plan/plan.ts';

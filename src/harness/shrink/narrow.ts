@@ -3,7 +3,8 @@
  * ones. The clients keep their whole load and the faults keep their waits, so a result may fail again on real nodes too.
  */
 
-import { type HistoryEntry, violationsIn } from '../../checker/doors/results.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import { sceneOf } from '../judge/scene.ts';
 import type { Plan, PlanFault, PlanPhase } from '../plan/plan.ts';

@@ -5,7 +5,7 @@
 
 import { deltaDebug } from '../../base/delta-debug.ts';
 import { property } from '../../base/properties.ts';
-import { violationsIn } from '../../checker/doors/results.ts';
+import { violationsIn } from '../../checker/findings.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { FaultRecord, RunResult } from '../interfaces/result.ts';
 import type { Lockstep } from '../interfaces/workload.ts';

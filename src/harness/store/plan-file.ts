@@ -4,13 +4,9 @@ import * as z from 'zod';
 import { decodeText, EncodingError } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { isThisVersion } from '../../build/umpire-version.ts';
-import {
-  hasRoundedInteger,
-  isTooDeep,
-  parseExactJson,
-  parseNumber,
-  TOO_DEEP,
-} from '../../checker/doors/results.ts';
+import { hasRoundedInteger, parseExactJson } from '../../checker/history/json.ts';
+import { isTooDeep, TOO_DEEP } from '../../checker/history/limits.ts';
+import { parseNumber } from '../../checker/history/numbers.ts';
 import { checkPlan, PLAN_VERSION, type Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
 import { HarnessError } from '../support/harness-error.ts';

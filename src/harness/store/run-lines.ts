@@ -1,6 +1,6 @@
 /** The format of `runs.ndjson`, in which shards and campaigns store one run in each line. */
 import * as z from 'zod';
-import { verdicts } from '../../checker/doors/results.ts';
+import { verdicts } from '../../checker/verdict.ts';
 import type { StoredFormat } from '../support/stored-format.ts';
 
 const count = z.int().nonnegative();

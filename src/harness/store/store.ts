@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import { basename, dirname, join, resolve } from 'node:path';
 import { exactText } from '../../base/exact-text.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Evidence, TimedEvent } from '../interfaces/evidence.ts';
 import { RESULT_FORMAT, type RunResult } from '../interfaces/result.ts';
 import type { WireEvent } from '../messages/wire-tap/wire-tap.ts';

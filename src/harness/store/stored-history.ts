@@ -1,11 +1,9 @@
 /** The lines of `history.ndjson`. A value keeps all its digits, so that a stored run is judged as the run was. */
-import {
-  canonicalText,
-  field,
-  type HistoryEntry,
-  hasRoundedInteger,
-  parseExactJson,
-} from '../../checker/doors/results.ts';
+
+import { hasRoundedInteger, parseExactJson } from '../../checker/history/json.ts';
+import { canonicalText } from '../../checker/history/values.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { field } from '../../checker/report.ts';
 import { toJson } from '../plan/plan-hash.ts';
 import { parseStored } from '../support/stored-format.ts';
 

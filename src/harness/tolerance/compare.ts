@@ -2,7 +2,9 @@
  * Summarizes observations in a table, and compares the table with the expected outcomes. The caller passes
  * these (from the model), because they cannot be computed here.
  */
-import { type CheckResult, Findings } from '../../checker/doors/results.ts';
+
+import { Findings } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import type { GroupObservation, Observation, Outcome } from './observation.ts';
 import { describePattern, type Pattern } from './pattern.ts';

@@ -2,7 +2,7 @@
  * Judges the observations of all worlds. Returns one verdict, and the tables that terminal and report show
  * side by side.
  */
-import { type CheckResult, type Verdict, verdicts } from '../../checker/doors/results.ts';
+import { type CheckResult, type Verdict, verdicts } from '../../checker/verdict.ts';
 import type { WorldName } from '../interfaces/world.ts';
 import {
   compareWithWord,

@@ -8,7 +8,7 @@
  *
  * Missing answers never count as a refusal. This file does not know which group may serve.
  */
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/spans.ts';
 import type { Pattern } from './pattern.ts';

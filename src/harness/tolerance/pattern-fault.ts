@@ -1,7 +1,10 @@
 /** A pattern of failures as a fault of a plan, and the checker that observes the servers under it. */
 
 import { type Prng, prngStream } from '../../base/prng.ts';
-import { type Checker, Findings, type Verdict, violationsIn } from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import { Findings } from '../../checker/report.ts';
+import type { Verdict } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 import type { FaultKind, FaultParams } from '../interfaces/fault-kind.ts';

@@ -3,12 +3,9 @@
  * show which groups served; the servers' own answers show which ones refused. The result is compared with a
  * given prediction.
  */
-import {
-  type Checker,
-  type CheckResult,
-  Findings,
-  formatTime,
-} from '../../checker/doors/results.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { Findings, formatTime } from '../../checker/report.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
 import type { Span } from '../facts/spans.ts';
 import type { Evidence } from '../interfaces/evidence.ts';

@@ -3,7 +3,8 @@
 import type { Job, Queue } from 'bullmq';
 import { formatCount } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError, toJson } from '../../harness/doors/basics.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import {
   type Batch,
   CAMPAIGNS,

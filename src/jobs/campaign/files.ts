@@ -1,20 +1,16 @@
 /** What a coordinator has saved of its campaign. It goes on from these files, and needs nothing from Redis. */
 import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { JOB_SHAPE, RUN_LINE } from '../../harness/store/run-lines.ts';
+import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import {
   checkVersion,
-  HarnessError,
   parseStored,
   type StoredFormat,
-  toJson,
-} from '../../harness/doors/basics.ts';
-import {
-  createRunDirectory,
-  isDiskFull,
-  JOB_SHAPE,
-  RUN_LINE,
-  RunDirectory,
-} from '../../harness/doors/store.ts';
+} from '../../harness/support/stored-format.ts';
+import { isDiskFull } from '../../harness/support/temporary-folder.ts';
 import type { Campaign, Numbered } from './campaign.ts';
 
 /** Version 2 may name a user's system. */

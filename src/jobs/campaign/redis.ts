@@ -3,7 +3,7 @@ import type * as BullMq from 'bullmq';
 import type { Redis } from 'ioredis';
 import { messageOf } from '../../base/thrown.ts';
 import { whyNotUsable } from '../../build/optional-packages.ts';
-import { HarnessError } from '../../harness/doors/basics.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { refusalOf } from './refusal.ts';
 
 export interface CampaignRedis {

@@ -1,5 +1,5 @@
 /** Explains the error replies of Redis. */
-import { HarnessError } from '../../harness/doors/basics.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 
 const remedies: readonly (readonly [RegExp, string])[] = [
   [/\bOOM\b/, 'Raise maxmemory of Redis, or free some of its memory.'],

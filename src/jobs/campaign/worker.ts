@@ -2,7 +2,7 @@
 
 import type { Job, Worker } from 'bullmq';
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError } from '../../harness/doors/basics.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { PROGRAM_GONE } from '../engine/worker-pool.ts';
 import {
   type Batch,

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
-import { TransactionError } from '../../checker/doors/checks.ts';
+import { TransactionError } from '../../checker/transactions/input.ts';
 import { checkPageInput } from '../../report/check/from-verdict.ts';
 import type { CheckPageInput } from '../../report/check/input.ts';
 import { renderCheckPage } from '../../report/check/page.ts';

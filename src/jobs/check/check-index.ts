@@ -2,14 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { decodeText } from '../../base/decode-text.ts';
-import {
-  decide,
-  type HistoryVerdict,
-  type Model,
-  modelOptionNames,
-} from '../../checker/doors/checks.ts';
-import { field, type History, parseJson, textField } from '../../checker/doors/results.ts';
-import { ExitCode } from '../../harness/doors/basics.ts';
+import type { History } from '../../checker/history/columns.ts';
+import { parseJson } from '../../checker/history/json.ts';
+import { check as decide, type HistoryVerdict } from '../../checker/linearizability/decide.ts';
+import type { Model } from '../../checker/models/model.ts';
+import { modelOptionNames } from '../../checker/models/registry.ts';
+import { field, textField } from '../../checker/report.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
 import { UsageError } from '../summary/errors.ts';
 import type { CheckOutput } from './check-history.ts';
 import { type Engine, modelOf, type Options } from './checkers.ts';

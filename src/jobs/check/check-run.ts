@@ -2,9 +2,10 @@
 
 import { realpathSync } from 'node:fs';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import type { RunResult, Workload } from '../../harness/doors/basics.ts';
-import { namingPlantedBugs } from '../../harness/doors/judging.ts';
-import { createDatedDirectory } from '../../harness/doors/store.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
+import { createDatedDirectory } from '../../harness/store/store.ts';
 import { writeRunReports } from '../../report/index.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { countsOf, replayCommands } from '../stored/save-run.ts';

@@ -1,44 +1,36 @@
 /** The table of all checkers that can judge the file of a history. */
 import { ownMember } from '../../base/own-member.ts';
 import { commandLine } from '../../build/installation.ts';
+import type { History } from '../../checker/history/columns.ts';
+import { isNumber } from '../../checker/history/numbers.ts';
+import { jsonText } from '../../checker/history/values.ts';
+import type { Operation } from '../../checker/history.ts';
+import { unseenUpdates } from '../../checker/input/unseen-updates.ts';
+import { checkBankByFirstRead } from '../../checker/jepsen/bank.ts';
+import { checkCausalReverse } from '../../checker/jepsen/causal.ts';
+import { checkCounterAdds } from '../../checker/jepsen/counter.ts';
+import { checkGCounter, checkPnCounter } from '../../checker/jepsen/final-counter.ts';
+import { checkKafka } from '../../checker/jepsen/kafka/check.ts';
+import { checkLongFork } from '../../checker/jepsen/long-fork.ts';
+import { checkSetFull } from '../../checker/jepsen/set-full.ts';
+import { checkTotalQueue } from '../../checker/jepsen/total-queue.ts';
+import { checkUniqueIds } from '../../checker/jepsen/unique-ids.ts';
+import { check, undecided } from '../../checker/linearizability/check-history.ts';
+import type { CheckOptions } from '../../checker/linearizability/decide.ts';
+import { describeVerdict, verdictJson } from '../../checker/linearizability/describe-verdict.ts';
+import type { Model } from '../../checker/models/model.ts';
 import {
-  type CheckOptions,
-  check,
-  checkBankByFirstRead,
-  checkCausalReverse,
-  checkCounterAdds,
-  checkGCounter,
-  checkKafka,
-  checkListAppend,
-  checkLongFork,
-  checkPnCounter,
-  checkRwRegister,
-  checkSetFull,
-  checkTotalQueue,
-  checkUniqueIds,
-  describeTransactions,
-  describeVerdict,
   isModelName,
-  isolationLevels,
-  type Model,
   ModelOptionError,
   modelByName,
   modelNames,
-  transactionOrders,
-  undecided,
-  unseenUpdates,
-  verdictJson,
-} from '../../checker/doors/checks.ts';
-import {
-  type CheckResult,
-  type CheckVerdict,
-  describeResult,
-  type History,
-  isNumber,
-  jsonText,
-  type Operation,
-  operationsIn,
-} from '../../checker/doors/results.ts';
+} from '../../checker/models/registry.ts';
+import { operationsIn } from '../../checker/pairing.ts';
+import { describeResult } from '../../checker/report.ts';
+import { checkListAppend, checkRwRegister } from '../../checker/transactions/check-transactions.ts';
+import { describeTransactions } from '../../checker/transactions/describe-verdict.ts';
+import { isolationLevels, transactionOrders } from '../../checker/transactions/levels.ts';
+import type { CheckResult, CheckVerdict } from '../../checker/verdict.ts';
 import type { CheckPageParts } from '../../report/check/from-verdict.ts';
 import { UsageError } from '../summary/errors.ts';
 import type { TimeBudget } from './time-budget.ts';

@@ -4,23 +4,18 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { decodeChunks } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
+import { Events, isKeyedCas, type ReadOptions } from '../../checker/formats/events.ts';
 import {
-  confirms,
-  type DeclaredName,
   detectFormat,
-  Events,
-  fitHistory,
-  formOf,
   type HistoryReader,
-  isKeyedCas,
-  isPair,
-  missingKey,
-  type ReadOptions,
   readerInto,
-  type Vocabulary,
-  vocabularyOf,
-} from '../../checker/doors/checks.ts';
-import { type History, HistoryFormatError, type Op } from '../../checker/doors/results.ts';
+} from '../../checker/formats/read-history.ts';
+import { HistoryFormatError } from '../../checker/history/builder.ts';
+import type { History, Op } from '../../checker/history/columns.ts';
+import { fitHistory } from '../../checker/input/fit.ts';
+import { missingKey } from '../../checker/input/missing-key.ts';
+import { confirms, formOf, isPair, type Vocabulary } from '../../checker/models/forms.ts';
+import { type DeclaredName, vocabularyOf } from '../../checker/models/vocabulary.ts';
 import { UsageError } from '../summary/errors.ts';
 import { familyOf } from './checkers.ts';
 

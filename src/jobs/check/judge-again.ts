@@ -1,9 +1,13 @@
 /** Judges a stored run with today's checkers, which may ask for operations that its version did not have. */
 
 import { isThisVersion } from '../../build/umpire-version.ts';
-import { type Checker, type CheckResult, checkSafely } from '../../checker/doors/results.ts';
-import type { Evidence, Workload } from '../../harness/doors/basics.ts';
-import { type Judgement, judge, operationGoal } from '../../harness/doors/judging.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { checkSafely } from '../../checker/compose.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+import type { Evidence } from '../../harness/interfaces/evidence.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { operationGoal } from '../../harness/judge/goals.ts';
+import { type Judgement, judge } from '../../harness/judge/judge.ts';
 import type { StoredRun } from '../stored/stored-run.ts';
 import { unjudgedFinding } from '../summary/unjudged.ts';
 import { TimeBudget } from './time-budget.ts';

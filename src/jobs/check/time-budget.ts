@@ -1,7 +1,7 @@
 /** The time that `check` may spend on one history or run. */
-import type { Budget } from '../../checker/doors/checks.ts';
-import type { CheckResult } from '../../checker/doors/results.ts';
-import { endsWithin } from '../../harness/doors/running.ts';
+import type { Budget } from '../../checker/linearizability/budget.ts';
+import type { CheckResult } from '../../checker/verdict.ts';
+import { endsWithin } from '../../harness/world/shared/watchdog.ts';
 
 /** The longest timeout that Node.js accepts. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;

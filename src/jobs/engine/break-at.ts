@@ -5,8 +5,9 @@
 import type { Debugger, Session } from 'node:inspector';
 import { isOwnFile } from '../../build/installation.ts';
 import { originalOf, pathOf } from '../../build/source-maps.ts';
-import { CLIENTS, type SourceLines } from '../../harness/doors/basics.ts';
-import { inspector } from '../../harness/doors/running.ts';
+import type { SourceLines } from '../../harness/interfaces/result.ts';
+import { CLIENTS } from '../../harness/interfaces/world.ts';
+import { inspector } from '../../harness/support/inspector.ts';
 
 export interface Moment {
   /** Nanoseconds on the world's clock. */

@@ -1,8 +1,9 @@
 /** Runs one simulation under a debugger, or with its logs on the terminal. Neither changes the trace. */
 import { format } from 'node:util';
-import { formatTime } from '../../checker/doors/results.ts';
-import { CLIENTS, toJson, type World } from '../../harness/doors/basics.ts';
-import { inspector } from '../../harness/doors/running.ts';
+import { formatTime } from '../../checker/report.ts';
+import { CLIENTS, type World } from '../../harness/interfaces/world.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { inspector } from '../../harness/support/inspector.ts';
 import { BreakAt, type Moment } from './break-at.ts';
 
 /** A line that a node has printed. `time` is in nanoseconds on the world's clock. */

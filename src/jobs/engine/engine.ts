@@ -3,21 +3,25 @@
  * imported from a bundle, so that one run uses one copy of every class.
  */
 
-import type { Plan, Recording, RunResult, Workload, World } from '../../harness/doors/basics.ts';
-import {
-  type ShrinkProgress,
-  type ShrinkTask,
-  type ShrunkPlan,
-  shrinkAndExplain,
-} from '../../harness/doors/judging.ts';
+import { generatePlan } from '../../harness/generate/generator.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 import {
   runPlan,
   runSimulated,
   type SimulatedSettings,
   traceHashOf,
-  withMessageTrace,
-} from '../../harness/doors/running.ts';
-import { generatePlan } from '../../harness/doors/simulation.ts';
+} from '../../harness/run/one-run.ts';
+import { withMessageTrace } from '../../harness/run/trace-violation.ts';
+import {
+  type ShrinkProgress,
+  type ShrinkTask,
+  type ShrunkPlan,
+  shrinkAndExplain,
+} from '../../harness/shrink/explain.ts';
 import { type Debugging, debugged, type Say } from './debugging.ts';
 import { type SerializedRecording, serializeRecording } from './lazy-recording.ts';
 

@@ -3,7 +3,7 @@
  * real servers undecided. So it is read only when it is used.
  */
 import { deserialize, serialize } from 'node:v8';
-import type { Recording } from '../../harness/doors/basics.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 
 export interface SerializedRecording {
   readonly bytes: Uint8Array;

@@ -1,16 +1,18 @@
 /** The engine that simulates the workloads of a test file. The first plan of each workload runs twice, under an audit. */
 
 import { dirname, join } from 'node:path';
-import type { MessageRecorder, Plan, System, Workload } from '../../harness/doors/basics.ts';
-import {
-  type Aliases,
-  Audit,
-  importModule,
-  ProgramWorld,
-  replacements,
-} from '../../harness/doors/programs.ts';
-import { traceHashOf } from '../../harness/doors/running.ts';
-import { makeTemporaryFolder, SERVICES } from '../../harness/doors/store.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { MessageRecorder } from '../../harness/messages/message-trace.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { traceHashOf } from '../../harness/run/one-run.ts';
+import { SERVICES } from '../../harness/support/service-files.ts';
+import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
+import { Audit } from '../../harness/world/programs/audit.ts';
+import type { Aliases } from '../../harness/world/programs/guest.ts';
+import { importModule } from '../../harness/world/programs/loader.ts';
+import { ProgramWorld } from '../../harness/world/programs/program-world.ts';
+import { replacements } from '../../harness/world/programs/resolve.ts';
 import type { Say } from './debugging.ts';
 import { type Engine, makeEngine, type SimulationRun, type SimulationTask } from './engine.ts';
 

@@ -3,7 +3,9 @@
 import { availableParallelism } from 'node:os';
 import { counted } from '../../base/counted.ts';
 import { nodeWordOf } from '../../base/node-word.ts';
-import type { Plan, Recording, RunResult } from '../../harness/doors/basics.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 import type { Debugging, PrintedLine } from './debugging.ts';
 import type { Engine } from './engine.ts';
 import type { RealWorldName, Testbed } from './testbed.ts';

@@ -1,15 +1,12 @@
 /** A system as a job sees it. Jobs import no system, so the caller passes its engine and its worlds. */
 
 import { pathToFileURL } from 'node:url';
-import {
-  HarnessError,
-  type Plan,
-  type Recording,
-  type RunResult,
-  type SystemTraits,
-  type World,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { SystemTraits } from '../../harness/interfaces/traits.ts';
+import type { World, WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import type { Engine } from './engine.ts';
 
 export type RealWorldName = Exclude<WorldName, 'simulation'>;

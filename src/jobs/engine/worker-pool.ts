@@ -5,8 +5,8 @@
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { HarnessError } from '../../harness/doors/basics.ts';
-import { passOnInspection } from '../../harness/doors/running.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { passOnInspection } from '../../harness/support/inspector.ts';
 
 /** Functions of one argument by name; the second argument reports progress. Other members are ignored. */
 type Functions = object;

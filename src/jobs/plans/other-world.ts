@@ -1,26 +1,22 @@
 /** Finds out what the worlds of this host can inject, without starting a node. Errors and hints advise a world by that. */
 
+import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Abilities, World, WorldName } from '../../harness/interfaces/world.ts';
 import {
-  controlsDisks,
-  type FaultKind,
   faultKindsOf,
-  type Plan,
   primitivesOf,
-  type System,
-  type World,
-  type WorldName,
   whyNotInjectable,
   whyNotWithModule,
-} from '../../harness/doors/basics.ts';
-import {
-  diskSupport,
-  isInNamespaces,
-  namespaceLinks,
-  processSupport,
-  whyNoFuse,
-  whyNoNamespaces,
-} from '../../harness/doors/running.ts';
-import { type Abilities, SimulationWorld } from '../../harness/doors/simulation.ts';
+} from '../../harness/nemesis/faults.ts';
+import { controlsDisks } from '../../harness/plan/behaviour.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { whyNoFuse } from '../../harness/world/fuse/mount.ts';
+import { isInNamespaces, whyNoNamespaces } from '../../harness/world/namespace/enter.ts';
+import { namespaceLinks } from '../../harness/world/namespace/link-tools.ts';
+import { processSupport } from '../../harness/world/process/process-world.ts';
+import { diskSupport } from '../../harness/world/real/real-disks.ts';
+import { SimulationWorld } from '../../harness/world/simulation/simulation-world.ts';
 import type { RunContext } from '../engine/run-context.ts';
 
 /** The best world of this host for nodes that run as processes. */

@@ -1,28 +1,31 @@
 /** Turns a request into a plan that this host can carry out. */
 
 import { commandLine } from '../../build/installation.ts';
+import type { PlanOptions } from '../../harness/generate/generator.ts';
+import { PHASES_MS } from '../../harness/generate/phases.ts';
+import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
+import { sparedNodes } from '../../harness/interfaces/node-kinds.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
 import {
-  controlsDisks,
-  describeGaps,
-  type FaultKind,
   type FaultKinds,
-  type FaultRequest,
   faultKinds,
   faultKindsOf,
-  HarnessError,
   isUsualOnlyInSimulation,
-  namedKinds,
-  type Plan,
-  type System,
-  sparedNodes,
-  titleOf,
-  type Workload,
-  type WorldName,
   whyNotInjectable,
   whyNotWithModule,
   whyNotWithNodes,
-} from '../../harness/doors/basics.ts';
-import { PHASES_MS, type PlanOptions } from '../../harness/doors/simulation.ts';
+} from '../../harness/nemesis/faults.ts';
+import {
+  describeGaps,
+  type FaultRequest,
+  namedKinds,
+  titleOf,
+} from '../../harness/nemesis/named-faults.ts';
+import { controlsDisks } from '../../harness/plan/behaviour.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { describeWorld, type RunContext } from '../engine/run-context.ts';
 import { abilitiesOf, worldWithFaults } from './other-world.ts';
 

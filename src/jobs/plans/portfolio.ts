@@ -1,16 +1,11 @@
 /** The plans of many simulated runs: first every fault alone under a few workloads, then swarms of faults. */
 
 import { type Prng, prngStream } from '../../base/prng.ts';
-import {
-  type FaultKinds,
-  faultKindsOf,
-  laneOf,
-  lanes,
-  type Plan,
-  plainScenario,
-  type Workload,
-} from '../../harness/doors/basics.ts';
-import { generatePlan, type PlanOptions } from '../../harness/doors/simulation.ts';
+import { generatePlan, type PlanOptions } from '../../harness/generate/generator.ts';
+import { plainScenario } from '../../harness/interfaces/scenario.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { type FaultKinds, faultKindsOf, laneOf, lanes } from '../../harness/nemesis/faults.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
 import { possibleFaults, type RunRequest } from './plan-run.ts';
 import { admittedFaults, scenarioAt, scenariosOf } from './scenario-turns.ts';
 

@@ -1,14 +1,8 @@
 /** Chooses the scenarios of a system for a batch of random plans. They take turns, so that every seed tests each of them. */
 import { prngStream } from '../../base/prng.ts';
-import {
-  faultKindsOf,
-  laneOf,
-  plainScenario,
-  type Scenario,
-  type System,
-  scenarioOf,
-  usualFaults,
-} from '../../harness/doors/basics.ts';
+import { plainScenario, type Scenario } from '../../harness/interfaces/scenario.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import { faultKindsOf, laneOf, usualFaults } from '../../harness/nemesis/faults.ts';
 import type { RunRequest } from './plan-run.ts';
 
 /** A request that chooses its faults or its observers gets no scenarios. One that chooses a size or a time gets those that fit. */
@@ -18,7 +12,6 @@ export function scenariosOf(request: RunRequest, { features = [] }: System): rea
   const isTimed =
     (request.timeLimitMs ?? request.faultLengthMs ?? request.nemesisIntervalMs) !== undefined;
   return features
-    .map(scenarioOf)
     .filter((scenario) => nodes === undefined || scenario.nodes.includes(nodes))
     .filter(({ timeLimitMs }) => !isTimed || timeLimitMs === undefined);
 }

@@ -1,11 +1,9 @@
 /** The numbered plans of a request. The request and the number decide a plan, so any machine can run any part of a series. */
 import { counted } from '../../base/counted.ts';
-import {
-  HarnessError,
-  type Plan,
-  type Workload,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import type { RunContext } from '../engine/run-context.ts';
 import { planRun, possibleFaults, type RunRequest } from './plan-run.ts';
 import { isRunTwice, type PortfolioPlans, plansOf, planWithId } from './portfolio.ts';

@@ -2,9 +2,10 @@
  * Looks for a known bug with the plans of the default job, as if it were unknown. What this finds, and how fast, is
  * the power of the harness. `catchBug` uses runs that were chosen for the bug instead.
  */
-import { violationsIn } from '../../checker/doors/results.ts';
-import type { Plan, RunResult } from '../../harness/doors/basics.ts';
-import { STEP_LIMIT_MS } from '../../harness/doors/running.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { STEP_LIMIT_MS } from '../../harness/world/shared/watchdog.ts';
 import { openPool, type RunContext } from '../engine/run-context.ts';
 import type { RunRequest } from '../plans/plan-run.ts';
 import { portfolioPlans } from '../plans/portfolio.ts';

@@ -1,8 +1,9 @@
 /** Runs a single plan. It always has a result, also after an interrupt. */
 
-import type { Plan, WorldName } from '../../harness/doors/basics.ts';
-import { INTERRUPTED } from '../../harness/doors/judging.ts';
-import { lostRun } from '../../harness/doors/running.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { INTERRUPTED } from '../../harness/judge/judge.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { lostRun } from '../../harness/run/one-run.ts';
 import type { Engine } from '../engine/engine.ts';
 import { describeNodes, type FinishedRun, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';

@@ -1,7 +1,8 @@
 /** Names the code that simulates. Two machines with the same name get the same result from the same plan. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { planHash, usualFaults } from '../../harness/doors/basics.ts';
+import { usualFaults } from '../../harness/nemesis/faults.ts';
+import { planHash } from '../../harness/plan/plan-hash.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { RunContext } from '../engine/run-context.ts';
 import { plansOf } from '../plans/portfolio.ts';
@@ -29,7 +30,7 @@ function planNames({ workloads }: Engine): readonly string[] {
   const ofSystem = [first, ...others.filter(({ system }) => system === first.system)];
   const request = {
     ...{ seed: '5eed', workloads: ofSystem.map(({ name }) => name), nemesis: usualFaults },
-    ...{ isNemesisOwed: false, concurrency: 5 },
+    ...{ concurrency: 5 },
   };
   const { coverage, planAt } = plansOf(request, ofSystem);
   return [`${coverage}`, ...Array.from({ length: PLANS }, (_, index) => planHash(planAt(index)))];

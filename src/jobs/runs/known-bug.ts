@@ -1,7 +1,8 @@
 /** Known bugs of the system under test: a harness that does not find them proves nothing. */
-import { propertyOfCheck } from '../../checker/doors/results.ts';
-import type { Plan, WorldName } from '../../harness/doors/basics.ts';
-import { parsePlan } from '../../harness/doors/store.ts';
+import { propertyOfCheck } from '../../checker/properties.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { parsePlan } from '../../harness/store/plan-file.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import { planRun } from '../plans/plan-run.ts';
 import { runAll } from './run-all.ts';
@@ -53,12 +54,15 @@ export async function catchBug(
 ): Promise<Catch> {
   const { id, expected, run } = bug;
   const { processNemesis = run.nemesis, processTimeLimitMs = run.timeLimitMs } = run;
+  const isSimulated = world === 'simulation';
+  const nemesis = isSimulated ? run.nemesis : processNemesis;
   const request = {
     ...run,
     workloads: [run.workload],
-    isNemesisOwed: true,
+    nemesis,
+    namedFaults: nemesis,
+    timeLimitMs: isSimulated ? run.timeLimitMs : processTimeLimitMs,
     zoo: [id],
-    ...(world === 'simulation' ? {} : { nemesis: processNemesis, timeLimitMs: processTimeLimitMs }),
   };
   async function* tasks(): AsyncGenerator<{ plan: Plan; turn: number; isLazy: true }> {
     for (let turn = 0; turn < tries; turn++) {

@@ -1,22 +1,14 @@
 /** Combines the results of many runs into one verdict. */
 
 import { counted } from '../../base/counted.ts';
-import { mergeVerdicts } from '../../checker/doors/results.ts';
-import {
-  type Claim,
-  type Goal,
-  printedSeed,
-  type RunResult,
-  type Verdict,
-} from '../../harness/doors/basics.ts';
-import {
-  BOUND_FAULTS_GOAL,
-  FAULT_GOAL,
-  isFailure,
-  type JobDetails,
-  metTraffic,
-  unreachedAssertions,
-} from '../../harness/doors/judging.ts';
+import { mergeVerdicts } from '../../checker/verdict.ts';
+import type { Claim, Goal, RunResult, Verdict } from '../../harness/interfaces/result.ts';
+import { unreachedAssertions } from '../../harness/judge/assertions.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import { metTraffic } from '../../harness/judge/fault-notes.ts';
+import { BOUND_FAULTS_GOAL, FAULT_GOAL } from '../../harness/judge/goals.ts';
+import type { JobDetails } from '../../harness/judge/job-result.ts';
+import { printedSeed } from '../../harness/plan/printed-seed.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { CheckedItem } from './self-check.ts';
 import type { PortfolioRun } from './tally.ts';

@@ -1,16 +1,12 @@
 /** Does runs by their numbers, one at a time. Workers of a campaign use this, and so does its coordinator for its report. */
-import type { RunResult } from '../../harness/doors/basics.ts';
 import type { Engine } from '../engine/engine.ts';
-import { type FinishedRun, openPool, type RunContext } from '../engine/run-context.ts';
+import { openPool, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';
 import type { Series } from '../plans/series.ts';
 import { type EndedRun, type RunTask, runAll } from './run-all.ts';
 import { type KeptRun, type PortfolioRun, portfolioRun, worthKeeping } from './tally.ts';
 
-export interface NumberedPlans extends Pick<Series, 'total' | 'planAt' | 'isTwice' | 'isShown'> {
-  /** @deprecated A replay does not call it. Give the workload a checker instead. */
-  readonly judge?: (run: FinishedRun) => RunResult;
-}
+export type NumberedPlans = Pick<Series, 'total' | 'planAt' | 'isTwice' | 'isShown'>;
 
 export class NumberedRunner {
   readonly #plans: NumberedPlans;
@@ -32,8 +28,7 @@ export class NumberedRunner {
   }
 
   async run(index: number): Promise<PortfolioRun> {
-    const keep = this.#plans.judge === undefined ? 'never' : 'always';
-    return portfolioRun(index, await this.#simulate(index, keep));
+    return portfolioRun(index, await this.#simulate(index, 'never'));
   }
 
   /** With its recording. */
@@ -47,13 +42,10 @@ export class NumberedRunner {
   }
 
   async #simulate(index: number, keep: 'never' | 'always'): Promise<EndedRun> {
-    const { planAt, isTwice, judge } = this.#plans;
+    const { planAt, isTwice } = this.#plans;
     const task: RunTask = { plan: await planAt(index), keep, isTwice: isTwice(index) };
     const options = { world: 'simulation', pool: this.#pool } as const;
-    for await (const run of runAll([task], options, this.#context)) {
-      const { recording } = run;
-      return judge && recording ? { ...run, result: judge({ ...run, recording }) } : run;
-    }
+    for await (const run of runAll([task], options, this.#context)) return run;
     throw new Error('the workers were stopped');
   }
 }

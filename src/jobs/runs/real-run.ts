@@ -2,10 +2,11 @@
 
 import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
-import type { Plan, Workload } from '../../harness/doors/basics.ts';
-import { selectMessages } from '../../harness/doors/running.ts';
-import type { RunStatus } from '../../harness/doors/simulation.ts';
-import { discardNodeFiles, holdNodeFiles } from '../../harness/doors/store.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { RunStatus } from '../../harness/run/interpreter.ts';
+import { selectMessages } from '../../harness/run/trace-violation.ts';
+import { discardNodeFiles, holdNodeFiles } from '../../harness/store/node-files.ts';
 import {
   describeNodes,
   describeWorld,

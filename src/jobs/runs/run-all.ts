@@ -2,9 +2,12 @@
 
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError, type Plan, type WorldName } from '../../harness/doors/basics.ts';
-import { isInspected, lostRun } from '../../harness/doors/running.ts';
-import { holdNodeFiles } from '../../harness/doors/store.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { lostRun } from '../../harness/run/one-run.ts';
+import { holdNodeFiles } from '../../harness/store/node-files.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { isInspected } from '../../harness/support/inspector.ts';
 import type { Say } from '../engine/debugging.ts';
 import {
   type Engine,

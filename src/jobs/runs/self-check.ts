@@ -3,7 +3,8 @@
  * end as harness-error, and one seed must give one trace.
  */
 
-import type { Plan, RunResult } from '../../harness/doors/basics.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
 import type { Engine } from '../engine/engine.ts';
 import { inOrder } from '../engine/in-order.ts';
 import { cores, type FinishedRun, type RunContext } from '../engine/run-context.ts';
@@ -72,7 +73,7 @@ function checkPlan(
     seed: '5eed',
     workloads: [workload],
     nemesis,
-    isNemesisOwed: true,
+    namedFaults: nemesis,
     nodes,
     concurrency: 4,
     timeLimitMs: 4_000,

@@ -1,8 +1,8 @@
 /** Runs plans on real nodes, several at once, and says which of them fail as an earlier run did. */
 
-import type { Plan } from '../../harness/doors/basics.ts';
-import { signatureOf } from '../../harness/doors/judging.ts';
-import { discardNodeFiles } from '../../harness/doors/store.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { discardNodeFiles } from '../../harness/store/node-files.ts';
 import { cores, type FinishedRun, type RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import { runAll } from './run-all.ts';

@@ -3,8 +3,9 @@
  * the same runs give the same tally.
  */
 
-import type { Goal, RunResult, Verdict } from '../../harness/doors/basics.ts';
-import { groupByProperty, isAssertionGoal, isFailure } from '../../harness/doors/judging.ts';
+import type { Goal, RunResult, Verdict } from '../../harness/interfaces/result.ts';
+import { isAssertionGoal } from '../../harness/judge/assertions.ts';
+import { groupByProperty, isFailure } from '../../harness/judge/failure-groups.ts';
 import type { SimulationRun } from '../engine/engine.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 

@@ -2,15 +2,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { messageOf } from '../../base/thrown.ts';
-import {
-  damaged,
-  parseStored,
-  RESULT_FORMAT,
-  type RunResult,
-  type StoredFormat,
-  toJson,
-} from '../../harness/doors/basics.ts';
-import { RUN_RESULT, type RunDirectory } from '../../harness/doors/store.ts';
+import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { RUN_RESULT } from '../../harness/store/run-lines.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import { damaged, parseStored, type StoredFormat } from '../../harness/support/stored-format.ts';
 
 export const ROWS_FILE = 'rows.ndjson.gz';
 const ROW: StoredFormat = { ...RESULT_FORMAT, shape: RUN_RESULT };

@@ -2,9 +2,10 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ArgumentsFor } from '../../harness/doors/basics.ts';
-import { isFailure } from '../../harness/doors/judging.ts';
-import { bytesOf, packed, RunDirectory, type RunFiles } from '../../harness/doors/store.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { bytesOf, packed, type RunFiles } from '../../harness/store/evidence-archive.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { saveFinished } from './save-run.ts';

@@ -1,14 +1,10 @@
 /** `summary.json`: many simulated runs in a few numbers, small enough to be kept beside the sources. */
 
 import { commandLine, readVersion } from '../../build/installation.ts';
-import {
-  type ArgumentsFor,
-  hasCounted,
-  RESULT_VERSION,
-  type RunResult,
-} from '../../harness/doors/basics.ts';
-import { isFailure } from '../../harness/doors/judging.ts';
-import type { RunDirectory } from '../../harness/doors/store.ts';
+import { hasCounted, RESULT_VERSION, type RunResult } from '../../harness/interfaces/result.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
 import type { ManyRuns } from '../runs/many-runs.ts';
 import type { Summary } from '../summary/summary.ts';
 import { countsOf } from './save-run.ts';

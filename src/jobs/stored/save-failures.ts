@@ -2,16 +2,18 @@
 
 import { inWordsOf } from '../../base/node-word.ts';
 import { commandLine } from '../../build/installation.ts';
-import { type ArgumentsFor, isTimed, type RunResult } from '../../harness/doors/basics.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import {
-  describeLikelihood,
   explanationOf,
   type FailureGroup,
   isFailure,
   propertyOf,
   type ShrunkFailure,
-} from '../../harness/doors/judging.ts';
-import type { RunDirectory } from '../../harness/doors/store.ts';
+} from '../../harness/judge/failure-groups.ts';
+import { isTimed } from '../../harness/plan/plan.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { Traits } from '../engine/testbed.ts';
 import type { ManyRuns } from '../runs/many-runs.ts';

@@ -3,14 +3,17 @@
 import { counted } from '../../base/counted.ts';
 import { commandLine } from '../../build/installation.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import { ExitCode, type Goal, RESULT_VERSION, type RunResult } from '../../harness/doors/basics.ts';
 import {
-  coverageOf,
-  namingPlantedBugs,
-  operationsText,
-  sumDriven,
-} from '../../harness/doors/judging.ts';
-import type { RunDirectory } from '../../harness/doors/store.ts';
+  ExitCode,
+  type Goal,
+  RESULT_VERSION,
+  type RunResult,
+} from '../../harness/interfaces/result.ts';
+import { coverageOf } from '../../harness/judge/coverage.ts';
+import { operationsText } from '../../harness/judge/judge.ts';
+import { sumDriven } from '../../harness/judge/lockstep.ts';
+import { namingPlantedBugs } from '../../harness/judge/planted-bugs.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
 import { judgeMany } from '../runs/many-runs.ts';
 import { exitCodeOf } from '../summary/exit-code.ts';
 import { describeEnvironment } from '../summary/host.ts';

@@ -5,26 +5,17 @@ import { join } from 'node:path';
 import { inWordsOf } from '../../base/node-word.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
-import {
-  type ArgumentsFor,
-  ExitCode,
-  HarnessError,
-  hasCounted,
-  type Plan,
-  parsePrintedSeed,
-  type RunResult,
-} from '../../harness/doors/basics.ts';
-import { describeLikelihood } from '../../harness/doors/judging.ts';
-import {
-  isDiskFull,
-  keptServices,
-  type RunDirectory,
-  type RunFiles,
-  SERVICES,
-  shellWord,
-  storeNodeFiles,
-  storeServiceData,
-} from '../../harness/doors/store.ts';
+import { ExitCode, hasCounted, type RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { type ArgumentsFor, parsePrintedSeed } from '../../harness/plan/printed-seed.ts';
+import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import type { RunFiles } from '../../harness/store/evidence-archive.ts';
+import { storeNodeFiles } from '../../harness/store/node-files.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { keptServices, SERVICES, storeServiceData } from '../../harness/support/service-files.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { isDiskFull } from '../../harness/support/temporary-folder.ts';
 import { debugCommandOf } from '../../report/index.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { Traits } from '../engine/testbed.ts';

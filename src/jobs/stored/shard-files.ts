@@ -3,21 +3,18 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { umpireVersion } from '../../build/umpire-version.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { outsideOf } from '../../harness/store/plan-origin.ts';
+import { JOB_SHAPE, RUN_LINE } from '../../harness/store/run-lines.ts';
+import type { RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import {
-  HarnessError,
-  type Plan,
   parseStored,
   parseStoredLines,
   type StoredFormat,
-  toJson,
-} from '../../harness/doors/basics.ts';
-import {
-  followLatest,
-  JOB_SHAPE,
-  outsideOf,
-  RUN_LINE,
-  type RunDirectory,
-} from '../../harness/doors/store.ts';
+} from '../../harness/support/stored-format.ts';
 import type { Traits } from '../engine/testbed.ts';
 import type { KeptRun, PortfolioRun } from '../runs/tally.ts';
 import { loadRun, withSessions } from './stored-run.ts';

@@ -1,8 +1,9 @@
 /** What the commands say about plans that were shrunk. */
 
 import { counted } from '../../base/counted.ts';
-import type { Plan, RunResult } from '../../harness/doors/basics.ts';
-import type { ShrinkResult } from '../../harness/doors/judging.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { ShrinkResult } from '../../harness/shrink/shrink.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import { UsageError } from '../summary/errors.ts';
 

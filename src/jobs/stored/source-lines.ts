@@ -2,9 +2,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { shortened } from '../../base/plain-text.ts';
-import { violationsIn } from '../../checker/doors/results.ts';
-import type { SourceLines } from '../../harness/doors/basics.ts';
-import { type Place, placesIn } from '../../harness/doors/store.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import type { SourceLines } from '../../harness/interfaces/result.ts';
+import { type Place, placesIn } from '../../harness/output/places.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import { shownPath } from '../summary/host.ts';
 

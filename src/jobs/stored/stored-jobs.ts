@@ -2,10 +2,12 @@
 import { existsSync } from 'node:fs';
 import * as z from 'zod';
 import { counted } from '../../base/counted.ts';
-import type { DiscoveryNumbers, Strip } from '../../checker/doors/checks.ts';
-import { verdicts } from '../../checker/doors/results.ts';
-import { checkVersion, RESULT_FORMAT, type RunResult } from '../../harness/doors/basics.ts';
-import { RunDirectory, readShownPlan } from '../../harness/doors/store.ts';
+import type { DiscoveryNumbers, Strip } from '../../checker/discovery/measure.ts';
+import { verdicts } from '../../checker/verdict.ts';
+import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
+import { readShownPlan } from '../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import { checkVersion } from '../../harness/support/stored-format.ts';
 import type { ComparedSystem, ComparisonInput } from '../../report/comparison/index.ts';
 import type { PortfolioReportInput, ToleranceReportInput } from '../../report/index.ts';
 import { ROWS_FILE, readRows } from './job-rows.ts';

@@ -3,9 +3,12 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
-import { type Verdict, withProperties } from '../../checker/doors/results.ts';
-import { HarnessError, type RunResult } from '../../harness/doors/basics.ts';
-import { followLatest, keepEarlier, RunDirectory } from '../../harness/doors/store.ts';
+import { withProperties } from '../../checker/properties.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import {
   REPORT_FILES,
   writeComparisonReports,

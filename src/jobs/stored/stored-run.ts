@@ -5,35 +5,35 @@ import { join } from 'node:path';
 import { formatCount } from '../../base/counted.ts';
 import { PROTOCOL_EVENT_VERSION } from '../../base/protocol-event.ts';
 import { commandLine } from '../../build/installation.ts';
-import {
-  damaged,
-  HarnessError,
-  type Plan,
-  parseStored,
-  parseStoredLines,
-  RESULT_FORMAT,
-  type Recording,
-  type RunResult,
-  type SessionFormat,
-  type StoredFormat,
-  type SystemTraits,
-  type TimedEvent,
-  toJson,
-  type WireRecording,
-} from '../../harness/doors/basics.ts';
+import type { TimedEvent } from '../../harness/interfaces/evidence.ts';
+import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
+import type { SessionFormat, SystemTraits } from '../../harness/interfaces/traits.ts';
+import type { WireRecording } from '../../harness/messages/wire-tap/wire-tap.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 import {
   ARCHIVE,
   archiveHash,
   checkArchive,
   filesBelow,
-  followLatest,
-  RunDirectory,
   type RunFiles,
+} from '../../harness/store/evidence-archive.ts';
+import { followLatest } from '../../harness/store/latest-run.ts';
+import {
   readMessageTrace,
-  readPlan,
-  readShownPlan,
   saveMessageTrace,
-} from '../../harness/doors/store.ts';
+  type WithFilms,
+} from '../../harness/store/message-trace-file.ts';
+import { readPlan, readShownPlan } from '../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import {
+  damaged,
+  parseStored,
+  parseStoredLines,
+  type StoredFormat,
+} from '../../harness/support/stored-format.ts';
 import { type ReportInput, writeRunReports } from '../../report/index.ts';
 
 /** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
@@ -246,8 +246,9 @@ function readShown(
       Number.parseInt(name, 10),
       parseStoredLines(new TextDecoder().decode(bytes), directory.file(`events/${name}`), format),
     ]);
+  const { film: _, programFilm: __, ...current } = metadata as typeof metadata & WithFilms;
   return {
-    ...metadata,
+    ...current,
     logs: new Map(metadata.logs),
     messageTrace: readMessageTrace(directory, metadata, nodes),
     history: directory.readHistory(),

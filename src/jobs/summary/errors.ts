@@ -2,7 +2,7 @@
  * Errors of the outside world, such as files and Docker. Each has a stable code, and is printed as what
  * happened, why, and what to do next. They are caught in one place, where the program begins.
  */
-import { ExitCode } from '../../harness/doors/basics.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
 
 export interface ErrorText {
   /** Stable, kebab-case: scripts may look for it. */

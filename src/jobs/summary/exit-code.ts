@@ -1,7 +1,7 @@
 /** The exit code of a verdict. */
 
-import type { Verdict } from '../../checker/doors/results.ts';
-import { ExitCode } from '../../harness/doors/basics.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
 
 /**
  * `isNondeterministic`: one seed gave two traces. Only a violation and a harness error are more important.

@@ -1,8 +1,8 @@
 /** The outcome of a command, as the terminal, `--json` and GitHub show it. */
 
-import type { Verdict } from '../../checker/doors/results.ts';
-import type { Claim } from '../../harness/doors/basics.ts';
-import type { FailureGroup } from '../../harness/doors/judging.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import type { Claim } from '../../harness/interfaces/result.ts';
+import type { FailureGroup } from '../../harness/judge/failure-groups.ts';
 
 export interface Summary {
   readonly verdict: Verdict;

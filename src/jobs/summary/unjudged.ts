@@ -1,7 +1,7 @@
 /** What the verdict of a run does not cover: the checkers that lacked their evidence, and the cases that they excused. */
-import { violationsIn } from '../../checker/doors/results.ts';
-import type { RunResult } from '../../harness/doors/basics.ts';
-import { SIMULATION } from '../../harness/doors/judging.ts';
+import { violationsIn } from '../../checker/findings.ts';
+import { SIMULATION } from '../../harness/facts/needs.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import type { Summary } from './summary.ts';
 
 type Checked = Pick<RunResult, 'checks' | 'notJudged'>;

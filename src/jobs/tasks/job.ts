@@ -3,16 +3,14 @@
 import { createHash } from 'node:crypto';
 import { inWordsOf } from '../../base/node-word.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import {
-  ExitCode,
-  faultKindsOf,
-  toJson,
-  type WorldName,
-  withNamedFaults,
-} from '../../harness/doors/basics.ts';
-import { describeLikelihood } from '../../harness/doors/judging.ts';
-import { enterWorld } from '../../harness/doors/running.ts';
-import { createRunDirectory, RunDirectory } from '../../harness/doors/store.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { faultKindsOf } from '../../harness/nemesis/faults.ts';
+import { withNamedFaults } from '../../harness/nemesis/named-faults.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { describeLikelihood } from '../../harness/shrink/likelihood.ts';
+import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
+import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import { Meter } from '../engine/meter.ts';
 import type { FinishedRun } from '../engine/run-context.ts';
 import type { Testbed } from '../engine/testbed.ts';

@@ -1,7 +1,7 @@
 /** Gives the shards of a job one verdict and one report, as if one process had run all of it. */
 
-import { HarnessError } from '../../harness/doors/basics.ts';
-import { createRunDirectory } from '../../harness/doors/store.ts';
+import { createRunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { seriesOf } from '../plans/series.ts';
 import { judgePortfolio } from '../runs/run-series.ts';
 import { type JobOptions, keptRunsOf, type StoredShard } from '../stored/shard-files.ts';

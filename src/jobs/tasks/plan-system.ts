@@ -1,12 +1,11 @@
 /** The one way from a stored plan to its system. */
-import {
-  HarnessError,
-  type Plan,
-  type Workload,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
-import { enterWorld } from '../../harness/doors/running.ts';
-import { checkRunnable } from '../../harness/doors/simulation.ts';
+
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { checkRunnable } from '../../harness/run/plan-mistakes.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { enterWorld } from '../../harness/world/namespace/enter.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { requireInjectable } from '../plans/plan-run.ts';
 import { type JobContext, type JobHost, withTestbed } from './job-context.ts';

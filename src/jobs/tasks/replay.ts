@@ -4,19 +4,15 @@
  */
 
 import { basename, resolve } from 'node:path';
-import { mergeVerdicts, withProperties } from '../../checker/doors/results.ts';
-import {
-  type ArgumentsFor,
-  ExitCode,
-  type RunResult,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
-import { isFailure, signatureOf } from '../../harness/doors/judging.ts';
-import {
-  changedVersions,
-  createRunDirectory,
-  type RunDirectory,
-} from '../../harness/doors/store.ts';
+import { withProperties } from '../../checker/properties.ts';
+import { mergeVerdicts } from '../../checker/verdict.ts';
+import { ExitCode, type RunResult } from '../../harness/interfaces/result.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
+import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
+import { changedVersions } from '../../harness/world/programs/versions.ts';
 import { Meter } from '../engine/meter.ts';
 import { type DebugRequest, describeWorld, type FinishedRun } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
@@ -128,7 +124,6 @@ async function replayInSimulation(
   const reason = isNondeterministic
     ? 'one plan gave two traces with the same sources'
     : `${changes.join(' and ')} changed`;
-  // Scripts look for the words of the releases, so both cases have them.
   const words = `${isNondeterministic ? '' : 'as expected, '}NOT the same trace`;
   progress.line(`${words}: ${earlier.traceHash} then, ${traceHash} now; ${reason}`);
   const exitCode = exitCodeOf(run.result.verdict, isNondeterministic);

@@ -1,6 +1,6 @@
 /** Shrinks a plan in simulation, and runs the result once more for its recording. */
-import type { Plan } from '../../harness/doors/basics.ts';
-import type { ShrinkProgress, ShrunkPlan } from '../../harness/doors/judging.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { ShrinkProgress, ShrunkPlan } from '../../harness/shrink/explain.ts';
 import type { Engine } from '../engine/engine.ts';
 import { openPool, type RunContext } from '../engine/run-context.ts';
 import type { WorkerPool } from '../engine/worker-pool.ts';

@@ -1,14 +1,10 @@
 /** Shrinks a failure of real nodes. There a plan fails only in some of its runs, so the result is repeated before it is handed over. */
 
 import { counted } from '../../base/counted.ts';
-import type { Likelihood, Plan, Share } from '../../harness/doors/basics.ts';
-import {
-  type FailedRun,
-  narrow,
-  type Smallest,
-  shrinkSlowly,
-  withThreeTries,
-} from '../../harness/doors/judging.ts';
+import type { Likelihood, Share } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { narrow, type Smallest, withThreeTries } from '../../harness/shrink/narrow.ts';
+import { type FailedRun, shrinkSlowly } from '../../harness/shrink/shrink.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { SideBySide } from '../runs/side-by-side.ts';
 import { type ShrunkRun, sizeOf } from '../stored/shrunk.ts';

@@ -3,9 +3,13 @@
 import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { isBuilt } from '../../build/installation.ts';
-import { ExitCode, isTimed, type Plan, type WorldName } from '../../harness/doors/basics.ts';
-import { narrow, signatureOf, withFaults } from '../../harness/doors/judging.ts';
-import { createRunDirectory, RunDirectory, shellWord } from '../../harness/doors/store.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { isTimed, type Plan } from '../../harness/plan/plan.ts';
+import { narrow, withFaults } from '../../harness/shrink/narrow.ts';
+import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
 import { requireInjectable } from '../plans/plan-run.ts';

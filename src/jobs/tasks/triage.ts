@@ -2,14 +2,11 @@
 
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
-import type { ArgumentsFor, RunResult } from '../../harness/doors/basics.ts';
-import {
-  factsOf,
-  groupByProperty,
-  INTERRUPTED,
-  isFailure,
-  propertyOf,
-} from '../../harness/doors/judging.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import { groupByProperty, isFailure, propertyOf } from '../../harness/judge/failure-groups.ts';
+import { INTERRUPTED } from '../../harness/judge/judge.ts';
+import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import { inOrder } from '../engine/in-order.ts';
 import { withUpdate } from '../engine/meter.ts';
 import { cores, type FinishedRun } from '../engine/run-context.ts';

@@ -4,18 +4,17 @@ import { resolve } from 'node:path';
 import { plainLines } from '../../base/plain-text.ts';
 import { commandLine } from '../../build/installation.ts';
 import { whyNotUsable } from '../../build/optional-packages.ts';
-import { HarnessError } from '../../harness/doors/basics.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { readComposeFile } from '../../harness/world/container/compose/compose-file.ts';
 import {
   type ComposeSystem,
   composeSystem,
-  type Engine,
-  findEngine,
-  type OpenEngine,
-  openEngine,
-  readComposeFile,
-  requireImage,
-} from '../../harness/doors/containers.ts';
-import { ContainerWorld, type RealWorldOptions } from '../../harness/doors/running.ts';
+} from '../../harness/world/container/compose/compose-system.ts';
+import { ContainerWorld } from '../../harness/world/container/container-world.ts';
+import { type Engine, findEngine } from '../../harness/world/container/docker.ts';
+import { type OpenEngine, openEngine } from '../../harness/world/container/open-engine.ts';
+import { requireImage } from '../../harness/world/container/user-image.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
 
 /** The engine and the possible faults are looked up once for the whole process. */

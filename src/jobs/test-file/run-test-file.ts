@@ -9,9 +9,9 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { plainLines } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
-import type { Verdict } from '../../checker/doors/results.ts';
-import type { RunResult } from '../../harness/doors/basics.ts';
-import { NAMED_VARIABLES } from '../../harness/doors/running.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import { NAMED_VARIABLES } from '../../harness/support/node-variables.ts';
 
 /** The options of `umpire test`, in camel case. Times have a unit, as in `'20s'`. They replace the file's own options. */
 export interface TestFileOptions {

@@ -5,16 +5,17 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { commandLine } from '../../build/installation.ts';
 import { translateAll } from '../../build/typescript-sources.ts';
-import {
-  faultKinds,
-  HarnessError,
-  type System,
-  type Workload,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
-import { ProgramWorld, replacements } from '../../harness/doors/programs.ts';
-import { NamespaceWorld, ProcessWorld, RunningWorld } from '../../harness/doors/running.ts';
-import { shellWord } from '../../harness/doors/store.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { faultKinds } from '../../harness/nemesis/faults.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts';
+import { ProcessWorld } from '../../harness/world/process/process-world.ts';
+import { ProgramWorld } from '../../harness/world/programs/program-world.ts';
+import { replacements } from '../../harness/world/programs/resolve.ts';
+import { RunningWorld } from '../../harness/world/running/running-world.ts';
 import { type Engine, makeEngine } from '../engine/engine.ts';
 import type { PlanSource, Testbed } from '../engine/testbed.ts';
 import { worldOfProcesses } from '../plans/other-world.ts';
@@ -146,9 +147,10 @@ async function withServiceFaults(
   const systems = new Map<System, System>();
   for (const { system } of workloads) {
     if (system.compose === undefined || systems.has(system)) continue;
-    const { readComposeFile, withComposeFaults } = await import(
-      '../../harness/doors/containers.ts'
+    const { readComposeFile } = await import(
+      '../../harness/world/container/compose/compose-file.ts'
     );
+    const { withComposeFaults } = await import('../../harness/define/compose-faults.ts');
     const { file, nodes } = system.compose;
     // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.
     const read = await readComposeFile(resolve(dirname(path), file), nodes).catch(() => undefined);

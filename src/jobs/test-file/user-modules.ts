@@ -7,8 +7,10 @@ import { bundleFolder, projectRoot } from '../../build/installation.ts';
 import { exportedModules } from '../../build/modules.ts';
 import { originalOf, pathOf } from '../../build/source-maps.ts';
 import { TRANSLATIONS } from '../../build/typescript-sources.ts';
-import { type Assertion, collectAssertions, forbidBroken } from '../../harness/doors/programs.ts';
-import { placesIn, temporaryFolder } from '../../harness/doors/store.ts';
+import { collectAssertions, forbidBroken } from '../../harness/define/own-assertions.ts';
+import type { Assertion } from '../../harness/output/assertion-line.ts';
+import { placesIn } from '../../harness/output/places.ts';
+import { temporaryFolder } from '../../harness/support/bundles.ts';
 import { UsageError } from '../summary/errors.ts';
 import { type HookData, install } from './typescript-hooks.ts';
 

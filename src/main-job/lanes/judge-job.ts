@@ -1,19 +1,14 @@
 /** Puts the parts of the main job together, and finds what the job owed and did not do. */
 
-import {
-  type Claim,
-  judgeNamedFaults,
-  type RunResult,
-  usualFaults,
-} from '../../harness/doors/basics.ts';
-import {
-  coverageOf,
-  type JobDetails,
-  judgeTolerance,
-  type PartTime,
-  type WorldObservations,
-} from '../../harness/doors/judging.ts';
-import type { FinishedRun, ManyRuns } from '../../jobs/doors/runs.ts';
+import type { Claim, RunResult } from '../../harness/interfaces/result.ts';
+import { coverageOf } from '../../harness/judge/coverage.ts';
+import type { JobDetails, PartTime } from '../../harness/judge/job-result.ts';
+import { usualFaults } from '../../harness/nemesis/faults.ts';
+import { judgeNamedFaults } from '../../harness/nemesis/named-faults.ts';
+import type { WorldObservations } from '../../harness/tolerance/compare.ts';
+import { judgeTolerance } from '../../harness/tolerance/judge-tolerance.ts';
+import type { FinishedRun } from '../../jobs/engine/run-context.ts';
+import type { ManyRuns } from '../../jobs/runs/many-runs.ts';
 import { judgeClaims, placeOf } from '../../systems/zookeeper/claims.ts';
 import {
   compareWithModel,

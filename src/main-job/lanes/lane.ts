@@ -1,7 +1,7 @@
 /** The simulation and the real servers are two lanes of the main job. A lane records its times, and what the budget left out. */
 
-import type { PartTime } from '../../harness/doors/judging.ts';
-import type { RunContext } from '../../jobs/doors/runs.ts';
+import type { PartTime } from '../../harness/judge/job-result.ts';
+import type { RunContext } from '../../jobs/engine/run-context.ts';
 import type { ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 
 export class Lane {

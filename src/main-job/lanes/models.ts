@@ -4,14 +4,12 @@ import { check, checkMutant } from '../../../spec/kernel/check.ts';
 import { surveyPolicies } from '../../../spec/models/cap-register.ts';
 import { paxos } from '../../../spec/models/paxos/paxos.ts';
 import { counted, formatCount } from '../../base/counted.ts';
-import { mergeVerdicts } from '../../checker/doors/results.ts';
-import type { Claim, Driven, RunResult } from '../../harness/doors/basics.ts';
-import {
-  type ModelContribution,
-  type ModelRun,
-  sumDriven,
-  type WorldObservations,
-} from '../../harness/doors/judging.ts';
+import { mergeVerdicts } from '../../checker/verdict.ts';
+import type { Claim, RunResult } from '../../harness/interfaces/result.ts';
+import type { ModelContribution, ModelRun } from '../../harness/judge/job-result.ts';
+import { sumDriven } from '../../harness/judge/lockstep.ts';
+import type { Driven } from '../../harness/plan/behaviour.ts';
+import type { WorldObservations } from '../../harness/tolerance/compare.ts';
 import { partlyFollowed } from '../../systems/zookeeper/checkers/modelled-events.ts';
 import { paxosCounts } from '../../systems/zookeeper/checkers/paxos.ts';
 import { placeOf } from '../../systems/zookeeper/claims.ts';

@@ -2,22 +2,17 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../base/thrown.ts';
-import { allEnded } from '../../harness/doors/basics.ts';
-import {
-  isFailure,
-  judgeTolerance,
-  type ModelRun,
-  type Observation,
-} from '../../harness/doors/judging.ts';
-import {
-  carryOut,
-  describeWorld,
-  type FinishedRun,
-  Meter,
-  planRun,
-  type RealWorldName,
-} from '../../jobs/doors/runs.ts';
-import type { Job } from '../../jobs/doors/tasks.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { ModelRun } from '../../harness/judge/job-result.ts';
+import { allEnded } from '../../harness/support/all-ended.ts';
+import { judgeTolerance } from '../../harness/tolerance/judge-tolerance.ts';
+import type { Observation } from '../../harness/tolerance/observation.ts';
+import { Meter } from '../../jobs/engine/meter.ts';
+import { describeWorld, type FinishedRun } from '../../jobs/engine/run-context.ts';
+import type { RealWorldName } from '../../jobs/engine/testbed.ts';
+import { planRun } from '../../jobs/plans/plan-run.ts';
+import { carryOut } from '../../jobs/runs/carry-out.ts';
+import type { Job } from '../../jobs/tasks/job.ts';
 import {
   compareWithModel,
   idOf,

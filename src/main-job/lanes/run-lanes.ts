@@ -1,14 +1,10 @@
 /** The runs of the main job. Real servers mostly wait, so the simulation runs beside them. */
 
 import { prngStream } from '../../base/prng.ts';
-import {
-  cores,
-  openPool,
-  type RunContext,
-  type SelfCheckRuns,
-  withUpdate,
-} from '../../jobs/doors/runs.ts';
-import type { Job } from '../../jobs/doors/tasks.ts';
+import { withUpdate } from '../../jobs/engine/meter.ts';
+import { cores, openPool, type RunContext } from '../../jobs/engine/run-context.ts';
+import type { SelfCheckRuns } from '../../jobs/runs/self-check.ts';
+import type { Job } from '../../jobs/tasks/job.ts';
 import type { ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import type { Draw, JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { SimulatedList } from '../list/default-plans.ts';

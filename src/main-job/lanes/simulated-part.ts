@@ -1,22 +1,17 @@
 /** The simulated part of the main job: its list of runs, and the self-check. */
 
 import { formatCount } from '../../base/counted.ts';
-import type { RunResult } from '../../harness/doors/basics.ts';
-import { isFailure, type Observation, observationsOf } from '../../harness/doors/judging.ts';
-import {
-  type CheckedItem,
-  type FinishedRun,
-  Meter,
-  type NumberedTask,
-  type PortfolioTally,
-  portfolioPlansOf,
-  portfolioRun,
-  runAll,
-  type SelfCheckRuns,
-  selfCheck,
-  Tally,
-  type WorkerPool,
-} from '../../jobs/doors/runs.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { Observation } from '../../harness/tolerance/observation.ts';
+import { observationsOf } from '../../harness/tolerance/pattern-fault.ts';
+import { Meter } from '../../jobs/engine/meter.ts';
+import type { FinishedRun } from '../../jobs/engine/run-context.ts';
+import type { WorkerPool } from '../../jobs/engine/worker-pool.ts';
+import { type NumberedTask, portfolioPlansOf } from '../../jobs/plans/series.ts';
+import { runAll } from '../../jobs/runs/run-all.ts';
+import { type CheckedItem, type SelfCheckRuns, selfCheck } from '../../jobs/runs/self-check.ts';
+import { type PortfolioTally, portfolioRun, Tally } from '../../jobs/runs/tally.ts';
 import type { ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import {
   isOfGroup,

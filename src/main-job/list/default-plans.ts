@@ -4,9 +4,12 @@
  */
 
 import { prngStream } from '../../base/prng.ts';
-import type { Plan, RunResult, Workload } from '../../harness/doors/basics.ts';
-import { coverageOf, type Pattern } from '../../harness/doors/judging.ts';
-import { portfolioPlans } from '../../jobs/doors/runs.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { coverageOf } from '../../harness/judge/coverage.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { Pattern } from '../../harness/tolerance/pattern.ts';
+import { portfolioPlans } from '../../jobs/plans/portfolio.ts';
 import { REAL_SIZES } from '../../systems/zookeeper/claims.ts';
 import { mixedScenario } from '../../systems/zookeeper/scenarios/aimed.ts';
 import type {

@@ -2,17 +2,13 @@
 
 import { faultPatternsWithLeader } from '../../../spec/models/quorum.ts';
 import { prngStream } from '../../base/prng.ts';
-import {
-  familyOf,
-  faultKinds,
-  laneOf,
-  type Plan,
-  type Workload,
-  type WorldName,
-} from '../../harness/doors/basics.ts';
-import { crashPatterns, type Pattern } from '../../harness/doors/judging.ts';
-import { generatePlan } from '../../harness/doors/simulation.ts';
-import { fitsPlan, scenarioAt, scenariosOf } from '../../jobs/doors/runs.ts';
+import { generatePlan } from '../../harness/generate/generator.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { familyOf, faultKinds, laneOf } from '../../harness/nemesis/faults.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { crashPatterns, type Pattern } from '../../harness/tolerance/pattern.ts';
+import { fitsPlan, scenarioAt, scenariosOf } from '../../jobs/plans/scenario-turns.ts';
 import { REAL_SIZES, SIMULATED_SIZES } from '../../systems/zookeeper/claims.ts';
 import { aimedScenarios, mixedScenario } from '../../systems/zookeeper/scenarios/aimed.ts';
 import {

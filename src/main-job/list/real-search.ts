@@ -1,7 +1,8 @@
 /** Looks for a bug of the runtime with the plans of the main job that execute it: some searches, and those for real servers. */
 
-import type { Plan } from '../../harness/doors/basics.ts';
-import { type BugSearch, type RunContext, searchPlans } from '../../jobs/doors/runs.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { RunContext } from '../../jobs/engine/run-context.ts';
+import { type BugSearch, searchPlans } from '../../jobs/runs/bug-search.ts';
 import type { Draw, JobRequest } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { aimedRuns } from './job-list.ts';
 import { generatedSlice } from './searched.ts';

@@ -4,19 +4,17 @@
  */
 
 import { pathToFileURL } from 'node:url';
-import { HarnessError, type World } from '../../harness/doors/basics.ts';
-import { diskProgram } from '../../harness/doors/running.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { diskProgram } from '../../harness/world/fuse/mounted-disk.ts';
+import type { PlanSource, RealWorldName, Testbed, WorldPlan } from '../../jobs/engine/testbed.ts';
 import {
   canBeSimulated,
   mayRunAsProcesses,
-  type PlanSource,
-  type RealWorldName,
-  type SelfCheckRuns,
-  type Testbed,
-  type WorldPlan,
   worldOfProcesses,
-} from '../../jobs/doors/runs.ts';
-import { UsageError } from '../../jobs/doors/summary.ts';
+} from '../../jobs/plans/other-world.ts';
+import type { SelfCheckRuns } from '../../jobs/runs/self-check.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 import { registry } from '../../systems/registry/system.ts';
 import {
   makeRealWorld,

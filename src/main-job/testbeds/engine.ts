@@ -11,14 +11,12 @@ import { steady } from '../../../workloads/production/steady.ts';
 import { production } from '../../../workloads/production/workload.ts';
 import { tolerance } from '../../../workloads/tolerance/workload.ts';
 import { withOriginalPlaces } from '../../build/source-maps.ts';
-import type { World } from '../../harness/doors/basics.ts';
-import { comparingChecker } from '../../harness/doors/judging.ts';
-import {
-  NamespaceWorld,
-  ProcessWorld,
-  type RealWorldOptions,
-} from '../../harness/doors/running.ts';
-import { serveCalls } from '../../jobs/doors/runs.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import { comparingChecker } from '../../harness/tolerance/pattern-fault.ts';
+import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts';
+import { ProcessWorld } from '../../harness/world/process/process-world.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import { serveCalls } from '../../jobs/engine/worker-pool.ts';
 import { registryProcesses } from '../../systems/registry/system.ts';
 import { makeZooKeeperEngine, type ZooKeeperEngine } from '../../systems/zookeeper/engine.ts';
 import { lockstep } from '../../systems/zookeeper/lockstep/workload.ts';

@@ -1,5 +1,8 @@
 /** Writes a shrunk plan as a regression test. */
-import { type Plan, type RunResult, toJson } from '../../harness/doors/basics.ts';
+
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
 import { zooEntries } from '../../systems/zookeeper/zoo.ts';
 
 /**

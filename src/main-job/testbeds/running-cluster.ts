@@ -1,8 +1,9 @@
 /** A ZooKeeper ensemble that runs already, as a testbed. */
 
 import { workloads } from '../../../workloads/index.ts';
-import { makeEngine, type PlanSource, type Testbed } from '../../jobs/doors/runs.ts';
-import { UsageError } from '../../jobs/doors/summary.ts';
+import { makeEngine } from '../../jobs/engine/engine.ts';
+import type { PlanSource, Testbed } from '../../jobs/engine/testbed.ts';
+import { UsageError } from '../../jobs/summary/errors.ts';
 import { forRunningCluster, makeRunningWorld } from '../../systems/zookeeper/hosts/running.ts';
 import { zookeeper } from '../../systems/zookeeper/system.ts';
 

@@ -1,25 +1,20 @@
 /** Runs the plans that observe which servers serve under patterns of failures, and compares them with the quorum model. */
 
-import type { Plan, WorldName } from '../../harness/doors/basics.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { isFailure } from '../../harness/judge/failure-groups.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { WorldObservations } from '../../harness/tolerance/compare.ts';
 import {
-  isFailure,
   judgeTolerance,
-  type Observation,
-  observationsOf,
-  type Pattern,
-  sidsOf,
   type ToleranceJudgement,
-  type WorldObservations,
-} from '../../harness/doors/judging.ts';
-import {
-  type FinishedRun,
-  Meter,
-  type RunAllOptions,
-  type RunContext,
-  runAll,
-  type SimulationRun,
-  weightIn,
-} from '../../jobs/doors/runs.ts';
+} from '../../harness/tolerance/judge-tolerance.ts';
+import type { Observation } from '../../harness/tolerance/observation.ts';
+import { type Pattern, sidsOf } from '../../harness/tolerance/pattern.ts';
+import { observationsOf } from '../../harness/tolerance/pattern-fault.ts';
+import type { SimulationRun } from '../../jobs/engine/engine.ts';
+import { Meter, weightIn } from '../../jobs/engine/meter.ts';
+import type { FinishedRun, RunContext } from '../../jobs/engine/run-context.ts';
+import { type RunAllOptions, runAll } from '../../jobs/runs/run-all.ts';
 import { type Draw, planOf } from '../../systems/zookeeper/scenarios/job-scenario.ts';
 import { tolerancePatterns, wordOf } from '../../systems/zookeeper/scenarios/quorum-patterns.ts';
 import { toleranceScenario } from '../../systems/zookeeper/scenarios/tolerance.ts';

@@ -7,18 +7,16 @@
 import { faultPatternsWithLeader } from '../../../spec/models/quorum.ts';
 import { counted } from '../../base/counted.ts';
 import { prngStream } from '../../base/prng.ts';
-import type { Plan, Workload, WorldName } from '../../harness/doors/basics.ts';
-import type { CampaignRuns } from '../../jobs/doors/campaign.ts';
-import {
-  type ManyRuns,
-  Meter,
-  portfolioRun,
-  type RunContext,
-  runAll,
-  Tally,
-  weightIn,
-  withoutResult,
-} from '../../jobs/doors/runs.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import type { CampaignRuns } from '../../jobs/campaign/simulate.ts';
+import { Meter, weightIn } from '../../jobs/engine/meter.ts';
+import type { RunContext } from '../../jobs/engine/run-context.ts';
+import type { ManyRuns } from '../../jobs/runs/many-runs.ts';
+import { runAll } from '../../jobs/runs/run-all.ts';
+import { withoutResult } from '../../jobs/runs/run-series.ts';
+import { portfolioRun, Tally } from '../../jobs/runs/tally.ts';
 import { patternPlan } from '../../systems/zookeeper/scenarios/tolerance.ts';
 
 export const NO_SELF_CHECK = { selfCheck: [], goals: [], nondeterministic: [] };

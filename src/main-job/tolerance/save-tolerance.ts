@@ -2,23 +2,23 @@
 
 import { register } from '../../../workloads/register/workload.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
-import { ExitCode, RESULT_VERSION, toJson } from '../../harness/doors/basics.ts';
-import {
-  type Outcome,
-  sidsOf,
-  type ToleranceTable,
-  type WorldObservations,
-} from '../../harness/doors/judging.ts';
-import { createRunDirectory, type RunDirectory } from '../../harness/doors/store.ts';
-import {
-  type JobCommands,
-  pathsOf,
-  saveFailures,
-  summarizeMany,
-  writeStoredReports,
-} from '../../jobs/doors/stored.ts';
-import { describeEnvironment, exitCodeOf, type Summary } from '../../jobs/doors/summary.ts';
-import { type JobContext, Triage } from '../../jobs/doors/tasks.ts';
+import { ExitCode, RESULT_VERSION } from '../../harness/interfaces/result.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
+import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
+import type { WorldObservations } from '../../harness/tolerance/compare.ts';
+import type { ToleranceTable } from '../../harness/tolerance/judge-tolerance.ts';
+import type { Outcome } from '../../harness/tolerance/observation.ts';
+import { sidsOf } from '../../harness/tolerance/pattern.ts';
+import type { JobCommands } from '../../jobs/stored/portfolio-summary.ts';
+import { saveFailures } from '../../jobs/stored/save-failures.ts';
+import { summarizeMany } from '../../jobs/stored/save-many.ts';
+import { pathsOf } from '../../jobs/stored/save-run.ts';
+import { writeStoredReports } from '../../jobs/stored/stored-reports.ts';
+import { exitCodeOf } from '../../jobs/summary/exit-code.ts';
+import { describeEnvironment } from '../../jobs/summary/host.ts';
+import type { Summary } from '../../jobs/summary/summary.ts';
+import type { JobContext } from '../../jobs/tasks/job-context.ts';
+import { Triage } from '../../jobs/tasks/triage.ts';
 import { LARGEST_SIZE, observeTolerance, type ToleranceRequest } from './ensembles.ts';
 import { NO_SELF_CHECK, type PatternPlansRequest, runPatternPlans } from './pattern-runs.ts';
 

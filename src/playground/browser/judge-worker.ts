@@ -1,5 +1,5 @@
 /** The umpire in a thread of its own: a hard history must not stop the picture. */
-import type { HistoryEntry } from '../../checker/doors/results.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
 import { Judge, type Ruling } from '../judge.ts';
 
 /** What happened in the match since the last message. Another number begins another match. */

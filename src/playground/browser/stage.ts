@@ -5,7 +5,7 @@ import {
   clientNumber,
   type Endpoint,
   type Link,
-} from '../../harness/doors/basics.ts';
+} from '../../harness/messages/message-trace.ts';
 import { emptyCanvas } from '../../report/browser/canvas.ts';
 import {
   drawTraffic,

@@ -2,7 +2,7 @@
  * Draws links, a partition and the messages that are under way, for the report and the playground. A message that a cut holds
  * up waits in front of the wall, or else in the middle of its link.
  */
-import { type Link, messagesUnderWay, type Traffic } from '../../harness/doors/basics.ts';
+import { type Link, messagesUnderWay, type Traffic } from '../../harness/messages/message-trace.ts';
 import type { Pen } from './canvas.ts';
 import type { Theme } from './theme.ts';
 

@@ -3,7 +3,7 @@
 import { counted } from '../../base/counted.ts';
 import { nodeWord } from '../../base/node-word.ts';
 import { firstIndex } from '../../base/search.ts';
-import { mentionsOf } from '../../harness/doors/basics.ts';
+import { mentionsOf } from '../../harness/messages/mentions.ts';
 import { formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { faultText } from './scene.ts';

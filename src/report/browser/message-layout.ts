@@ -8,7 +8,7 @@ import {
   type Link,
   TEST_ENDPOINT,
   type TracedMessage,
-} from '../../harness/doors/basics.ts';
+} from '../../harness/messages/message-trace.ts';
 import type { Payload } from '../payload.ts';
 import { type Place, type Route, routeBetween } from './draw-traffic.ts';
 

@@ -1,13 +1,12 @@
 /** Plays a message trace when its fold opens. The picture, the list of messages and the nodes' output follow one time. */
 import { firstIndex } from '../../base/search.ts';
+import { mentionsOf, wordsOfMessage } from '../../harness/messages/mentions.ts';
 import {
   type Endpoint,
   type MessageTrace,
-  mentionsOf,
   TEST_ENDPOINT,
   type TracedMessage,
-  wordsOfMessage,
-} from '../../harness/doors/basics.ts';
+} from '../../harness/messages/message-trace.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import type { Payload, PayloadLine } from '../payload.ts';
 import { lineElements, logBox, make, markedLines, scrollToMarks, violationRows } from './logs.ts';

@@ -9,7 +9,7 @@ import {
   linkKey,
   type MessageTrace,
   type TracedMessage,
-} from '../../harness/doors/basics.ts';
+} from '../../harness/messages/message-trace.ts';
 import { roleAt } from './boxes.ts';
 import { emptyStrip, type Pen } from './canvas.ts';
 import { operationText } from './columns.ts';

@@ -1,13 +1,10 @@
 /** Converts a verdict on a history into the data of its page. */
 
-import {
-  asWitnessed,
-  describeOp,
-  type HistoryVerdict,
-  type Model,
-  type PartVerdict,
-} from '../../checker/doors/checks.ts';
-import { type History, jsonText, NEVER } from '../../checker/doors/results.ts';
+import { type History, NEVER } from '../../checker/history/columns.ts';
+import { jsonText } from '../../checker/history/values.ts';
+import type { HistoryVerdict, PartVerdict } from '../../checker/linearizability/decide.ts';
+import { asWitnessed } from '../../checker/linearizability/describe-verdict.ts';
+import { describeOp, type Model } from '../../checker/models/model.ts';
 import type { CheckPageInput, PageOperation, PagePart, PageStep, PageWayOut } from './input.ts';
 
 /** Operations of a witness that are drawn at most. */

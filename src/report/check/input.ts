@@ -1,6 +1,6 @@
 /** The data of the page about one verdict. Every operation has its text. */
 
-import type { ProcessName } from '../../checker/doors/results.ts';
+import type { ProcessName } from '../../checker/history/processes.ts';
 
 export interface CheckPageInput {
   /** Name of the history's file. */

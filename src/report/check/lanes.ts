@@ -3,8 +3,9 @@
  * event has its column, and a column is as wide as its words. Points mark where an order puts operations. A
  * dashed bar has no end: no answer was seen, and the operation may take effect at any later time.
  */
-import { placeEvents } from '../../checker/doors/checks.ts';
-import { compareProcesses, type ProcessName } from '../../checker/doors/results.ts';
+
+import { compareProcesses, type ProcessName } from '../../checker/history/processes.ts';
+import { placeEvents } from '../../checker/linearizability/draw.ts';
 import { type Html, html } from '../html.ts';
 import type { PageOperation } from './input.ts';
 

@@ -1,6 +1,6 @@
 /** The page of a comparison: the same table as in the terminal, and all systems on one time axis. It needs no script. */
-import type { DeadProvider, DiscoveryNumbers, Strip } from '../../checker/doors/checks.ts';
-import type { Verdict } from '../../harness/doors/basics.ts';
+import type { DeadProvider, DiscoveryNumbers, Strip } from '../../checker/discovery/measure.ts';
+import type { Verdict } from '../../harness/interfaces/result.ts';
 import { formatDuration } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { headline, renderPage } from '../page.ts';

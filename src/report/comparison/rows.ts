@@ -1,9 +1,14 @@
 /** The table of a comparison: what each system did under the same fault. The terminal and the page show the same rows. */
 
 import { formatCount } from '../../base/counted.ts';
-import type { DeadProvider, DiscoveryNumbers, SideNumbers } from '../../checker/doors/checks.ts';
-import { serversOf } from '../../checker/doors/results.ts';
-import { injects, type RunResult } from '../../harness/doors/basics.ts';
+import type {
+  DeadProvider,
+  DiscoveryNumbers,
+  SideNumbers,
+} from '../../checker/discovery/measure.ts';
+import { serversOf } from '../../checker/report.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
+import { injects } from '../../harness/nemesis/faults.ts';
 import { formatDuration } from '../format.ts';
 
 export interface ComparedSystem {

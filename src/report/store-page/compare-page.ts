@@ -1,9 +1,10 @@
 /** Two runs side by side: what differs is marked. */
 
 import { formatCount } from '../../base/counted.ts';
-import type { HistoryEntry } from '../../checker/doors/results.ts';
-import type { FaultRecord, RunResult } from '../../harness/doors/basics.ts';
-import { availability, factsOf } from '../../harness/doors/judging.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { availability } from '../../harness/facts/answered.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
+import type { FaultRecord, RunResult } from '../../harness/interfaces/result.ts';
 import { formatDuration, formatShare, formatTime } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { missingStep } from '../junit.ts';

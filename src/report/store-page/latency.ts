@@ -1,7 +1,7 @@
 /** How long the operations of a run took, by kind, for two runs side by side. */
 
-import type { HistoryEntry } from '../../checker/doors/results.ts';
-import { factsOf } from '../../harness/doors/judging.ts';
+import type { HistoryEntry } from '../../checker/history.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
 
 export interface Latency {
   readonly f: string;

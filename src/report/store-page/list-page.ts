@@ -2,7 +2,7 @@
 
 import { counted, formatCount } from '../../base/counted.ts';
 import { commandLine } from '../../build/installation.ts';
-import { verdicts } from '../../checker/doors/results.ts';
+import { verdicts } from '../../checker/verdict.ts';
 import { formatDuration } from '../format.ts';
 import { type Html, html } from '../html.ts';
 import { plantedBadge, verdictBadge, verdictWord } from '../verdict-badge.ts';

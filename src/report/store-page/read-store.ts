@@ -5,8 +5,10 @@
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
-import { type Verdict, verdicts } from '../../checker/doors/results.ts';
-import { HarnessError, parseStored, RESULT_FORMAT } from '../../harness/doors/basics.ts';
+import { type Verdict, verdicts } from '../../checker/verdict.ts';
+import { RESULT_FORMAT } from '../../harness/interfaces/result.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { parseStored } from '../../harness/support/stored-format.ts';
 
 export interface StoreEntry {
   /** Below the store, with `/`. */

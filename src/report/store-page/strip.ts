@@ -1,6 +1,6 @@
 /** The results of a store over time: one column for each run, or for as many runs in a row as share a column. */
 import { formatCount } from '../../base/counted.ts';
-import { type Verdict, verdicts } from '../../checker/doors/results.ts';
+import { type Verdict, verdicts } from '../../checker/verdict.ts';
 import { type Html, html } from '../html.ts';
 import { verdictWord } from '../verdict-badge.ts';
 import { addressOf, kindOf, PLANTED, type StoreFilter } from './filter.ts';

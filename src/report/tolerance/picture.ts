@@ -3,7 +3,7 @@
  * sizes and numbers of crashed servers. Sizes 2n − 1 and 2n share a band, and the line behind which no group
  * serves. So the steps are two rows high where both sizes tolerate the same number of crashes.
  */
-import type { TableCell, ToleranceTable } from '../../harness/doors/judging.ts';
+import type { TableCell, ToleranceTable } from '../../harness/tolerance/judge-tolerance.ts';
 import { type Html, html } from '../html.ts';
 
 const CELL = 24;

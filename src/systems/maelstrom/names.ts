@@ -2,7 +2,7 @@
  * The harness and the checkers count nodes from 1 and clients from 0. In the texts of a result, nodes get the names that
  * they have in their messages. A client speaks to one node, whose name says more than the number of the client.
  */
-import type { RunResult } from '../../harness/doors/basics.ts';
+import type { RunResult } from '../../harness/interfaces/result.ts';
 import { nodeName, type TestParams } from './params.ts';
 
 /** The harness gives this number and that of the node to the client that reads a node at the end. */

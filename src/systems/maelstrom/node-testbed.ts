@@ -4,9 +4,14 @@ import { existsSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { exactText } from '../../base/exact-text.ts';
 import { messageOf } from '../../base/thrown.ts';
-import { HarnessError, type WorldName } from '../../harness/doors/basics.ts';
-import type { PlanSource, Testbed } from '../../jobs/doors/runs.ts';
-import { typeScriptLauncher, useTypeScript, workerModule } from '../../jobs/doors/tasks.ts';
+import type { WorldName } from '../../harness/interfaces/world.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import type { PlanSource, Testbed } from '../../jobs/engine/testbed.ts';
+import {
+  typeScriptLauncher,
+  useTypeScript,
+  workerModule,
+} from '../../jobs/test-file/user-modules.ts';
 import type { TestParams } from './params.ts';
 import type { MessageWatcher } from './protocol/router.ts';
 import { paramsIn } from './stored-params.ts';

@@ -3,10 +3,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { Session } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
-import { inheritedVariables } from '../../harness/doors/running.ts';
-import { versionsOf } from '../../harness/doors/store.ts';
-import { type SimulationRun, type SimulationTask, serveCalls } from '../../jobs/doors/runs.ts';
-import { isOwnModule } from '../../jobs/doors/tasks.ts';
+import { inheritedVariables } from '../../harness/support/node-variables.ts';
+import { versionsOf } from '../../harness/world/programs/versions.ts';
+import type { SimulationRun, SimulationTask } from '../../jobs/engine/engine.ts';
+import { serveCalls } from '../../jobs/engine/worker-pool.ts';
+import { isOwnModule } from '../../jobs/test-file/user-modules.ts';
 import { nodeTestbed, type Say, type SimulatedNode } from './node-testbed.ts';
 
 export async function serve(source: SimulatedNode): Promise<void> {

@@ -1,8 +1,9 @@
 /** Runs a node of `umpire/node` in simulation: the whole cluster, its network and its clients in one function call. */
 
-import { HarnessError, type Workload } from '../../harness/doors/basics.ts';
-import { type RunOutcome, runSimulated } from '../../harness/doors/running.ts';
-import { generatePlan } from '../../harness/doors/simulation.ts';
+import { generatePlan } from '../../harness/generate/generator.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import { type RunOutcome, runSimulated } from '../../harness/run/one-run.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { withNodeNames } from './names.ts';
 import type { NodeDefinition } from './node/node.ts';
 import { defaultParams, type TestParams } from './params.ts';

@@ -1,10 +1,11 @@
 /** What a run cost: messages for each operation, and how long a value took to every node. */
 
 import { formatCount } from '../../base/counted.ts';
-import { listOf } from '../../checker/doors/checks.ts';
-import { canonicalText, type Operation } from '../../checker/doors/results.ts';
-import type { Recording } from '../../harness/doors/basics.ts';
-import { factsOf } from '../../harness/doors/judging.ts';
+import { canonicalText } from '../../checker/history/values.ts';
+import type { Operation } from '../../checker/history.ts';
+import { listOf } from '../../checker/jepsen/elements.ts';
+import { factsOf } from '../../harness/facts/facts.ts';
+import type { Recording } from '../../harness/recording/recording.ts';
 
 /** One line each, for people. */
 export function statisticsOf(recording: Recording): readonly string[] {

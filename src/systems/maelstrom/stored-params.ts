@@ -1,7 +1,7 @@
 /** Checks the parameters in a stored plan, which may have been edited. */
 import * as z from 'zod';
-import type { Plan } from '../../harness/doors/basics.ts';
-import { planMistake } from '../../harness/doors/simulation.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { planMistake } from '../../harness/run/plan-mistakes.ts';
 import { namesProblem, type TestParams } from './params.ts';
 import { topologyNames } from './protocol/topology.ts';
 import { consistencyModels } from './workloads/transactions.ts';

@@ -1,8 +1,8 @@
 /** Nodes that speak Maelstrom's protocol, as a system under test. */
 
 import type { Program } from '../../client/core/program.ts';
-import type { System } from '../../harness/doors/basics.ts';
-import { ProgramClient } from '../../harness/doors/simulation.ts';
+import { ProgramClient } from '../../harness/define/program-client.ts';
+import type { System } from '../../harness/interfaces/system.ts';
 import { replies } from './checks/replies.ts';
 import { errorKinds, errorNameOf, RpcError } from './node/errors.ts';
 import type { Body } from './node/message.ts';

@@ -1,7 +1,8 @@
 /** A job's view of one test of Maelstrom: its workloads, and the worlds for its nodes. */
 
-import { HarnessError } from '../../harness/doors/basics.ts';
-import { type Engine, makeEngine, type Testbed } from '../../jobs/doors/runs.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
+import { type Engine, makeEngine } from '../../jobs/engine/engine.ts';
+import type { Testbed } from '../../jobs/engine/testbed.ts';
 import { withNodeNames } from './names.ts';
 import type { NodeDefinition } from './node/node.ts';
 import type { TestParams } from './params.ts';

@@ -12,7 +12,7 @@ import type {
   Program,
   SessionView,
 } from '../../client/core/program.ts';
-import { ProgramClient } from '../../harness/doors/simulation.ts';
+import { ProgramClient } from '../../harness/define/program-client.ts';
 import type { HttpResponse } from '../../registry/core/http.ts';
 import { HttpCalls } from '../../registry/core/http-calls.ts';
 import { parseJson } from '../../registry/core/instance.ts';

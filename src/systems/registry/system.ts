@@ -1,11 +1,8 @@
 /** The AP service registry as a system under test. */
 
-import type {
-  AnsweringSystem,
-  ClusterSpec,
-  NodeAddress,
-  System,
-} from '../../harness/doors/basics.ts';
+import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
+import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import {
   type RegistryConfig,
   type Repair,

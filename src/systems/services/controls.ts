@@ -1,10 +1,7 @@
 /** A simulated service as a script of `simulate` controls it. */
-import type {
-  Resume,
-  ServiceChange,
-  ServiceProgram,
-  ServiceSite,
-} from '../../harness/doors/basics.ts';
+
+import type { ServiceChange, ServiceProgram } from '../../harness/interfaces/service-program.ts';
+import type { Resume, ServiceSite } from '../../harness/interfaces/used-services.ts';
 
 /** The result of `sim.use(postgres())`, and the same for `redis` and `service`. */
 export interface SimulatedServer {

@@ -1,18 +1,16 @@
 /** What `service`, `postgres` and `redis` each say about their server. */
 
 import { randomBytes } from 'node:crypto';
-import {
-  describeMessage,
-  type HostAndPort,
-  type MessageText,
-  narrateAny,
-  type Orphan,
-  type Parser,
-  type ReadChunk,
-  type Refusals,
-  type SteppedProgram,
-  StreamParser,
-} from '../../harness/doors/basics.ts';
+import type {
+  HostAndPort,
+  Orphan,
+  ReadChunk,
+  Refusals,
+  SteppedProgram,
+} from '../../harness/interfaces/service-program.ts';
+import type { MessageText } from '../../harness/messages/message-trace.ts';
+import { describeMessage, narrateAny } from '../../harness/messages/narrator.ts';
+import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 
 /** A real database has a password. A simulated one needs none, because nothing outside the simulation can reach it. */
 export interface Login extends HostAndPort {

@@ -1,7 +1,7 @@
 /** As much of PostgreSQL's protocol (version 3) as is needed to name statements and rows, and to recognize a commit. */
 import { isUtf8 } from 'node:buffer';
-import { type Parser, viewOf, type Want } from '../../harness/doors/basics.ts';
-import { mayStoreData } from '../../harness/doors/store.ts';
+import { type Parser, viewOf, type Want } from '../../harness/messages/wire-tap/stream-parser.ts';
+import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer message is skipped. */

@@ -1,7 +1,11 @@
 /** The commands that make a living PostgreSQL server answer with errors. */
 import { counted } from '../../base/counted.ts';
 import { messageOf } from '../../base/thrown.ts';
-import type { HostAndPort, RefusalCommands, Refusals } from '../../harness/doors/basics.ts';
+import type {
+  HostAndPort,
+  RefusalCommands,
+  Refusals,
+} from '../../harness/interfaces/service-program.ts';
 import { errorField, OWN_NAME } from './postgres-protocol.ts';
 import { Session, textOf } from './postgres-session.ts';
 

@@ -1,6 +1,6 @@
 /** The harness's own connection to a PostgreSQL server. */
 import { connect, type Socket } from 'node:net';
-import { type Parser, StreamParser } from '../../harness/doors/basics.ts';
+import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 import type { Login } from './description.ts';
 import { errorField, OWN_NAME, readBody } from './postgres-protocol.ts';
 

@@ -1,8 +1,10 @@
 /** PostgreSQL as a service that an application under test uses. */
-import { type Orphan, PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
-import { checkOptionsBy } from '../../harness/doors/programs.ts';
-import { MOUNT } from '../../harness/doors/running.ts';
-import { mayStoreData, shellWord } from '../../harness/doors/store.ts';
+import { type Orphan, PRELOAD } from '../../harness/interfaces/service-program.ts';
+import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { mayStoreData } from '../../harness/support/service-files.ts';
+import { shellWord } from '../../harness/support/shell-word.ts';
+import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
+import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { postgresProtocol } from './postgres-protocol.ts';

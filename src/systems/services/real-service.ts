@@ -1,28 +1,27 @@
 /** Runs a service as a world with one node, so it is started, killed and cleaned up like any node. Each user gets a proxy. */
+
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
-import {
-  diskSetting,
-  type HostAndPort,
-  type NodeAddress,
-  type RunningService,
-  type ServiceLink,
-  type ServiceProgram,
-  type ServiceRun,
-} from '../../harness/doors/basics.ts';
-import {
-  defineSystem,
-  type Follower,
-  LinkProxy,
-  ProcessWorld,
-  type RealWorld,
-  roundTripMs,
-} from '../../harness/doors/running.ts';
-import { awaitServing } from '../../harness/doors/simulation.ts';
-import { keepServiceData, makeTemporaryFolder } from '../../harness/doors/store.ts';
-import { makeImageWorld } from '../../jobs/doors/tasks.ts';
+import { defineSystem } from '../../harness/define/define-system.ts';
+import { systemIn } from '../../harness/define/opaque.ts';
+import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import type {
+  HostAndPort,
+  ServiceLink,
+  ServiceProgram,
+} from '../../harness/interfaces/service-program.ts';
+import type { RunningService, ServiceRun } from '../../harness/interfaces/used-services.ts';
+import { diskSetting } from '../../harness/nemesis/service-faults.ts';
+import { keepServiceData } from '../../harness/support/service-files.ts';
+import { makeTemporaryFolder } from '../../harness/support/temporary-folder.ts';
+import { ProcessWorld } from '../../harness/world/process/process-world.ts';
+import { type Follower, LinkProxy } from '../../harness/world/real/link-proxy.ts';
+import { roundTripMs } from '../../harness/world/real/probes.ts';
+import type { RealWorld } from '../../harness/world/real/real-world.ts';
+import { awaitServing } from '../../harness/world/shared/ensemble.ts';
+import { makeImageWorld } from '../../jobs/test-file/image-world.ts';
 import { type Login, type Protocol, readerOf, type ServiceDescription } from './description.ts';
 import { endAtNextProbe } from './keep-alive.ts';
 
@@ -47,7 +46,7 @@ async function worldOf(
   run: ServiceRun,
   password: string | undefined,
 ): Promise<RealWorld> {
-  const system = defineSystem({
+  const defined = defineSystem({
     name: run.name,
     ports: { service: port },
     ...(image !== undefined && { image }),
@@ -55,6 +54,7 @@ async function worldOf(
     program: (self) => program(placeOf(self, password)),
     open(): void {},
   });
+  const system = systemIn(defined);
   const options = { system, cluster: system.cluster(1), seed: `${run.seed}-${run.name}` };
   if (image === undefined) return new ProcessWorld(options);
   return await makeImageWorld(options, run.print, true);

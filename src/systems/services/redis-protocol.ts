@@ -1,6 +1,6 @@
 /** As much of RESP 2 and 3 as is needed to name commands and to recognize the reply to a write. */
-import type { Parser, Want } from '../../harness/doors/basics.ts';
-import { mayStoreData } from '../../harness/doors/store.ts';
+import type { Parser, Want } from '../../harness/messages/wire-tap/stream-parser.ts';
+import { mayStoreData } from '../../harness/support/service-files.ts';
 import { MOST_REQUESTS, type Protocol } from './description.ts';
 
 /** The rest of a longer value is skipped. */

@@ -1,7 +1,7 @@
 /** The commands that make a living Redis server answer with errors. */
 import { counted } from '../../base/counted.ts';
-import type { HostAndPort, Refusals } from '../../harness/doors/basics.ts';
-import { askText } from '../../harness/doors/running.ts';
+import type { HostAndPort, Refusals } from '../../harness/interfaces/service-program.ts';
+import { askText } from '../../harness/world/real/probes.ts';
 import type { Login } from './description.ts';
 
 /** The step of the fault ends earlier, so a slow answer never counts as a refusal of the command. */

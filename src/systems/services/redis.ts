@@ -1,7 +1,9 @@
 /** Redis as a service that an application under test uses. */
-import { PRELOAD, type UsedService } from '../../harness/doors/basics.ts';
-import { checkOptionsBy } from '../../harness/doors/programs.ts';
-import { askText, MOUNT } from '../../harness/doors/running.ts';
+import { PRELOAD } from '../../harness/interfaces/service-program.ts';
+import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import { MOUNT } from '../../harness/world/container/agent-protocol.ts';
+import { checkOptionsBy } from '../../harness/world/programs/script-arguments.ts';
+import { askText } from '../../harness/world/real/probes.ts';
 import type { SimulatedServer } from './controls.ts';
 import { COPY_DATA, type Login, randomPassword } from './description.ts';
 import { redisProtocol } from './redis-protocol.ts';

@@ -1,27 +1,25 @@
 /** Any program as a service, and the part that `postgres` and `redis` share with it. */
 
 import { messageOf } from '../../base/thrown.ts';
+import type { NodeProgram } from '../../harness/interfaces/node-program.ts';
+import type { ServiceProgram, SteppedProgram } from '../../harness/interfaces/service-program.ts';
+import type { UsedService } from '../../harness/interfaces/used-service.ts';
+import type { Resume, ServiceEnd } from '../../harness/interfaces/used-services.ts';
 import {
-  type NodeProgram,
   REFUSALS,
-  type Resume,
   SERVICE_FAULTS,
-  type ServiceEnd,
   type ServiceFault,
-  type ServiceProgram,
-  type SteppedProgram,
   serviceFault,
-  type UsedService,
-} from '../../harness/doors/basics.ts';
+} from '../../harness/nemesis/service-faults.ts';
 import {
   checkArgument,
   checkOptionsBy,
-  installationOf,
   RULES,
   type Rule,
   whole,
-  whyNoStepper,
-} from '../../harness/doors/programs.ts';
+} from '../../harness/world/programs/script-arguments.ts';
+import { installationOf } from '../../harness/world/stepped/installation.ts';
+import { whyNoStepper } from '../../harness/world/stepped/stepper.ts';
 import { controlsOf, type SimulatedServer } from './controls.ts';
 import { type Login, readerOf, type ServiceDescription } from './description.ts';
 import { startService } from './real-service.ts';

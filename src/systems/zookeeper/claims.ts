@@ -5,18 +5,15 @@
 
 import { counted, formatCount } from '../../base/counted.ts';
 import type { Property } from '../../base/properties.ts';
-import {
-  type CheckResult,
-  propertyOfCheck,
-  sentenceCase,
-  type Verdict,
-} from '../../checker/doors/results.ts';
-import type { Claim, RunResult } from '../../harness/doors/basics.ts';
-import {
-  plainName,
-  type ToleranceJudgement,
-  type ToleranceTable,
-} from '../../harness/doors/judging.ts';
+import { propertyOfCheck } from '../../checker/properties.ts';
+import { sentenceCase } from '../../checker/report.ts';
+import type { CheckResult, Verdict } from '../../checker/verdict.ts';
+import { plainName } from '../../harness/define/combine-workloads.ts';
+import type { Claim, RunResult } from '../../harness/interfaces/result.ts';
+import type {
+  ToleranceJudgement,
+  ToleranceTable,
+} from '../../harness/tolerance/judge-tolerance.ts';
 import type { Measure } from './checkers/measures.ts';
 
 export const SIMULATED_SIZES = [3, 4, 5, 6] as const;

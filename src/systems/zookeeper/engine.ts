@@ -1,14 +1,17 @@
 /** The engine for our own server. It also makes the worlds of real servers. */
 
-import type { ClusterSpec, System, Workload, World } from '../../harness/doors/basics.ts';
+import type { System } from '../../harness/interfaces/system.ts';
+import type { Workload } from '../../harness/interfaces/workload.ts';
+import type { World } from '../../harness/interfaces/world.ts';
+import type { ClusterSpec } from '../../harness/plan/plan.ts';
 import {
   ContainerWorld,
   type ContainerWorldOptions,
-  NamespaceWorld,
-  ProcessWorld,
-  type RealWorldOptions,
-} from '../../harness/doors/running.ts';
-import { type Engine, makeEngine } from '../../jobs/doors/runs.ts';
+} from '../../harness/world/container/container-world.ts';
+import { NamespaceWorld } from '../../harness/world/namespace/namespace-world.ts';
+import { ProcessWorld } from '../../harness/world/process/process-world.ts';
+import type { RealWorldOptions } from '../../harness/world/real/real-world.ts';
+import { type Engine, makeEngine } from '../../jobs/engine/engine.ts';
 import { isProduction } from './nodes/cluster.ts';
 import { inProduction } from './nodes/production-setup.ts';
 import { apacheProcesses, type SystemName, umpireProcesses, zookeeper } from './system.ts';

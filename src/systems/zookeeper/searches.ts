@@ -1,13 +1,9 @@
 /** The workload of plans that search: generated programs, the runtime, elections, the storage or the client. */
 
 import type { Property } from '../../base/properties.ts';
-import {
-  type Search,
-  type Subject,
-  type Workload,
-  withoutClients,
-} from '../../harness/doors/basics.ts';
-import { searchChecker } from '../../harness/doors/judging.ts';
+import type { Search, Subject } from '../../harness/interfaces/search.ts';
+import { type Workload, withoutClients } from '../../harness/interfaces/workload.ts';
+import { searchChecker } from '../../harness/judge/search.ts';
 import { clientSearches } from './client-search/searches.ts';
 import { electionSearch } from './election-search/search.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';

@@ -1,16 +1,13 @@
 /** ZooKeeper as a system under test: an ensemble of this project's servers, of Apache's, or of both. */
 
-import type { Checker } from '../../checker/doors/results.ts';
-import {
-  type AnsweringSystem,
-  type Evidence as AnyEvidence,
-  HarnessError,
-  holdBack,
-  type MakeNodeProgram,
-  type NodeAddress,
-  type Plan,
-  type System,
-} from '../../harness/doors/basics.ts';
+import type { Checker } from '../../checker/checker.ts';
+import type { Evidence as AnyEvidence } from '../../harness/interfaces/evidence.ts';
+import type { NodeAddress } from '../../harness/interfaces/node-address.ts';
+import type { AnsweringSystem, System } from '../../harness/interfaces/system.ts';
+import type { MakeNodeProgram } from '../../harness/interfaces/system-capabilities.ts';
+import { holdBack } from '../../harness/nemesis/hold-back.ts';
+import type { Plan } from '../../harness/plan/plan.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { HEAP_FLAGS } from '../../server/runtime/heap-limits.ts';
 import { zookeeperCheckers } from './checkers/checkers.ts';
 import { exceptionsIn } from './checkers/exceptions.ts';

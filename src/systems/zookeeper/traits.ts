@@ -1,6 +1,6 @@
 /** What is special about storing and replaying ZooKeeper's runs. */
 
-import type { SystemTraits } from '../../harness/doors/basics.ts';
+import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import { judgeClaims } from './claims.ts';
 import type { JournalRecord } from './contract/journal/journal.ts';
 import { formatRecord, parseJournal } from './contract/journal/journal-format.ts';

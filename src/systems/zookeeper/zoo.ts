@@ -10,7 +10,7 @@ import * as z from 'zod';
 import type { SourcePatch } from '../../build/bundle.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import { describeMutation, MUTANT_PREFIX, mutationOf, patchOf } from '../../build/mutation.ts';
-import { HarnessError } from '../../harness/doors/basics.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { RUNTIME, readTestedSources } from './source-folders.ts';
 
 /** A long text is an array of lines. */

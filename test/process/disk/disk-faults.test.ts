@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defineSystem, ProcessWorld } from '../../../src/harness/index.ts';
+import { defineSystem } from '../../../src/harness/define/define-system.ts';
 import type { Injection } from '../../../src/harness/interfaces/world.ts';
+import { ProcessWorld } from '../../../src/harness/world/process/process-world.ts';
 import { bundledDisk, cannotMount, mountsBelow } from '../../support/disk/disks.ts';
 
 const patiently = { timeout: 60_000 };

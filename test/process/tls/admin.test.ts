@@ -3,7 +3,7 @@ import { get, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ZooKeeper } from '../../../src/client/index.ts';
+import { ZooKeeper } from '../../../src/api/client.ts';
 import { parseServerConfig } from '../../../src/server/runtime/config/zoo-cfg.ts';
 import { hasOpenssl, makeCertificate } from '../../support/real-servers/certificate.ts';
 import { runTestServer } from '../../support/real-servers/running-server.ts';

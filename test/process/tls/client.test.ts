@@ -2,8 +2,8 @@
 import { type AddressInfo, connect } from 'node:net';
 import { createServer as createTlsServer, type Server } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { toText, ZooKeeper } from '../../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../../src/server/index.ts';
+import { toText, ZooKeeper } from '../../../src/api/client.ts';
+import { createServer, type EmbeddedServer } from '../../../src/api/server.ts';
 import {
   type Certificate,
   hasOpenssl,

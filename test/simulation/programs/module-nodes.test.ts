@@ -90,7 +90,7 @@ test('goals that no run has reached are listed, and only mustReach requires them
 });
 
 test('a broken assertion fails a script of simulate', async () => {
-  const source = join(import.meta.dirname, '../../../src/assertions/index.ts');
+  const source = join(import.meta.dirname, '../../../src/assertions/assertions.ts');
   const file = written(
     `import { always } from '${source}';\nalways(false, 'it holds');`,
     'app.mjs',

@@ -1,7 +1,7 @@
 /** Groups with a leader each, the long partition, and progress after a failover. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { defineSystem, defineWorkload } from '../../../src/harness/index.ts';
+import { defineSystem, defineWorkload } from '../../../src/api/harness.ts';
 import { toldOf } from '../../support/harness/told.ts';
 import { simulatorOf } from '../../support/programs/test-files.ts';
 

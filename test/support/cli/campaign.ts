@@ -13,7 +13,7 @@ export const request: RunRequest = {
   seed: '5eed',
   workloads: ['own-counter'],
   nemesis: ['kill'],
-  isNemesisOwed: true,
+  namedFaults: ['kill'],
   concurrency: 3,
   timeLimitMs: 300,
   maxRuns: 4,

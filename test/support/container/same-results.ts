@@ -1,7 +1,10 @@
 /** A plan whose results are the same in every world, and their comparison. */
-import { generatePlan, type Plan, runPlan, type Workload } from '../../../src/harness/index.ts';
+import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { World } from '../../../src/harness/interfaces/world.ts';
+import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
+import { runPlan } from '../../../src/harness/run/one-run.ts';
 import { workloads } from '../../../workloads/index.ts';
 
 export const settings = { now: () => Date.now(), commit: null };

@@ -1,5 +1,5 @@
 /** Plans for tests of the main job's parts. */
-import { fastDisks } from '../../../src/harness/doors/basics.ts';
+import { fastDisks } from '../../../src/harness/interfaces/scenario.ts';
 import { brisk } from '../../../src/systems/zookeeper/scenarios/features.ts';
 
 export const plansIn = (slice) =>

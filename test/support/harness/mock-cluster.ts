@@ -1,15 +1,12 @@
 /** Three nodes in virtual time for a system of `defineSystem`, so that tests can wait for minutes at no cost. */
+
 import { setImmediate } from 'node:timers/promises';
-import {
-  type Plan,
-  type Role,
-  runPlan,
-  type System,
-  type Workload,
-} from '../../../src/harness/index.ts';
+import type { Role } from '../../../src/harness/define/define-system.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
-import type { AskMode } from '../../../src/harness/interfaces/system.ts';
+import { NO_GAPS } from '../../../src/harness/interfaces/primitives.ts';
+import type { AskMode, System } from '../../../src/harness/interfaces/system.ts';
 import type { ClientLibrary } from '../../../src/harness/interfaces/system-capabilities.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type {
   ClientSpec,
   Injection,
@@ -19,7 +16,9 @@ import type {
   World,
   WorldClient,
 } from '../../../src/harness/interfaces/world.ts';
+import type { Plan } from '../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
+import { runPlan } from '../../../src/harness/run/one-run.ts';
 import { LibraryClient } from '../../../src/harness/world/real/library-client.ts';
 
 const nodes: readonly NodeAddress[] = [1, 2, 3].map((node) => ({
@@ -40,7 +39,7 @@ export const mockSystem = {
 
 export class MockCluster implements World {
   readonly name = 'process';
-  readonly missing = new Map<never, string>();
+  readonly primitives = NO_GAPS;
   nowMs = 0;
   leader = 1;
   /** The next node takes over when the leader has been out of reach for so long. */

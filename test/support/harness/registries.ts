@@ -3,8 +3,8 @@
 import { Ensemble, play, type Script } from '../../../experiments/ensemble.ts';
 import { experimentPlan } from '../../../experiments/experiment.ts';
 import { prngStream } from '../../../src/base/prng.ts';
-import type { Plan } from '../../../src/harness/index.ts';
 import type { World } from '../../../src/harness/interfaces/world.ts';
+import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';
 import { registry } from '../../../src/systems/registry/system.ts';
 

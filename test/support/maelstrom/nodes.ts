@@ -1,9 +1,5 @@
 /** Small nodes for Maelstrom's workloads: a right one for each, and wrong ones. */
-import {
-  defineNode,
-  type NodeDefinition,
-  RpcError,
-} from '../../../src/systems/maelstrom/node/index.ts';
+import { defineNode, type NodeDefinition, RpcError } from '../../../src/api/node.ts';
 
 type Micro = readonly [f: string, key: number, value: unknown];
 

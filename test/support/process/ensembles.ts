@@ -4,7 +4,7 @@
  * itself: a timer or socket that is left would keep it alive.
  */
 import { existsSync, readdirSync } from 'node:fs';
-import { createEnsemble, ZooKeeper } from '../../../src/index.ts';
+import { createEnsemble, ZooKeeper } from '../../../src/api/index.ts';
 
 const openFiles: number[] = [];
 for (let round = 0; round < Number(process.argv[2]); round++) {

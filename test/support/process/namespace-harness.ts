@@ -2,7 +2,8 @@
  * A harness that is about to be killed: starts two nodes in namespaces, pauses one and prints a line. Its argument is a
  * text that is in the command line of each of its processes. An interrupt ends it with code 77.
  */
-import { enterNamespaces, NamespaceWorld } from '../../../src/harness/index.ts';
+import { enterNamespaces } from '../../../src/harness/world/namespace/enter.ts';
+import { NamespaceWorld } from '../../../src/harness/world/namespace/namespace-world.ts';
 import { zookeeper } from '../../../src/systems/zookeeper/system.ts';
 import { rigCluster } from '../harness/world-rig.ts';
 

@@ -1,6 +1,6 @@
 /** Runs a command in network namespaces of its own: `node --import tsx run-in-namespaces.ts COMMAND ARGUMENTS…` */
 import { spawnSync } from 'node:child_process';
-import { enterNamespaces } from '../../../src/harness/index.ts';
+import { enterNamespaces } from '../../../src/harness/world/namespace/enter.ts';
 
 await enterNamespaces();
 const [command = '', ...args] = process.argv.slice(2);

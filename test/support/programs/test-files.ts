@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import * as checker from '../../../src/entry/checker.ts';
-import * as harness from '../../../src/entry/harness.ts';
-import * as services from '../../../src/entry/services.ts';
+import * as checker from '../../../src/api/checker.ts';
+import * as harness from '../../../src/api/harness.ts';
+import * as services from '../../../src/api/services.ts';
 import type { PlanOptions } from '../../../src/harness/generate/generator.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
@@ -17,7 +17,7 @@ export type Simulator = (seed: string, options?: Partial<PlanOptions>) => Promis
 
 const examples = join(import.meta.dirname, '../../../examples');
 const aliases = new Map<string, string | object>([
-  ['umpire/assert', join(examples, '../src/assertions/index.ts')],
+  ['umpire/assert', join(examples, '../src/assertions/assertions.ts')],
   ['umpire/harness', harness],
   ['umpire/checker', checker],
   ['umpire/services', services],

@@ -1,6 +1,6 @@
 /** Writers that remember what servers have acknowledged, and compare it with what servers hold later. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OPEN_ACL, ZkError, ZooKeeper } from '../../../src/client/index.ts';
+import { OPEN_ACL, ZkError, ZooKeeper } from '../../../src/api/client.ts';
 import type { Acl, Stat } from '../../../src/wire/client.ts';
 
 /** The text of each node, or null if it must not exist. Nodes with an unknown outcome are missing. */

@@ -7,7 +7,7 @@ import {
   toText,
   type WatchFired,
   ZooKeeper,
-} from '../../../src/client/index.ts';
+} from '../../../src/api/client.ts';
 
 export interface TestedServer {
   readonly connectString: string;

@@ -1,10 +1,12 @@
 /** The register as it must behave in every world: it passes under faults, and its planted bug is found. */
 
 import { describe, expect, test } from 'vitest';
-import { generatePlan, type Plan, runPlan, type Workload } from '../../../src/harness/index.ts';
+import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
 import type { World, WorldName } from '../../../src/harness/interfaces/world.ts';
-import type { PlanFault } from '../../../src/harness/plan/plan.ts';
+import type { Plan, PlanFault } from '../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
+import { runPlan } from '../../../src/harness/run/one-run.ts';
 import type { RealWorldOptions } from '../../../src/harness/world/real/real-world.ts';
 import { decidedResult } from '../harness/decided.ts';
 

@@ -1,19 +1,21 @@
 /** The register as a system under test, with its workload. */
 
 import { connect } from 'node:net';
-import type { ConnectionId, Effects } from '../../../src/base/core.ts';
 import {
   type Checker,
   checkLinearizable,
   pairOperations,
   registerModel,
-} from '../../../src/checker/index.ts';
+} from '../../../src/api/checker.ts';
+import type { ConnectionId, Effects } from '../../../src/base/core.ts';
 import { Findings } from '../../../src/checker/report.ts';
 import type { ClientEffect, ClientEvent, Host } from '../../../src/client/core/program.ts';
 import { ProgramClient } from '../../../src/harness/define/program-client.ts';
-import type { Service, System, Workload } from '../../../src/harness/index.ts';
 import type { Evidence } from '../../../src/harness/interfaces/evidence.ts';
 import type { NodeAddress } from '../../../src/harness/interfaces/node-address.ts';
+import type { System } from '../../../src/harness/interfaces/system.ts';
+import type { Workload } from '../../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../../src/harness/interfaces/world.ts';
 import type { PlanClient } from '../../../src/harness/plan/plan.ts';
 import { type RegisterConfig, RegisterServer } from './core.ts';
 

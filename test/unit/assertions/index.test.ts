@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { always, unreachable } from '../../../src/assertions/index.ts';
+import { always, unreachable } from '../../../src/assertions/assertions.ts';
 import { SINK } from '../../../src/assertions/sink.ts';
 import { assertionOf } from '../../../src/harness/output/assertion-line.ts';
 

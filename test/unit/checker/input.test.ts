@@ -1,8 +1,6 @@
 /** Declared forms, keys and empty tests in the library's functions. */
 
 import { expect, test } from 'vitest';
-import type { HistoryEvent } from '../../../src/checker/history/builder.ts';
-import type { Op } from '../../../src/checker/history/columns.ts';
 import {
   casRegisterModel,
   check,
@@ -24,7 +22,9 @@ import {
   operationsIn,
   registerModel,
   transactionCheck,
-} from '../../../src/checker/index.ts';
+} from '../../../src/api/checker.ts';
+import type { HistoryEvent } from '../../../src/checker/history/builder.ts';
+import type { Op } from '../../../src/checker/history/columns.ts';
 
 const ok = (f: string, value: unknown, answer: unknown = value): HistoryEvent[] => [
   { process: 0, type: 'invoke', f, value },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import * as checker from '../../../src/checker/index.ts';
+import * as checker from '../../../src/api/checker.ts';
 
 const empty = checker.historyOf([]);
 const model = checker.registerModel();

@@ -8,7 +8,7 @@ import {
   Monitor,
   modelByName,
   readHistory,
-} from '../../../src/checker/index.ts';
+} from '../../../src/api/checker.ts';
 
 const eventsOf = (...calls) =>
   calls.flatMap(([f, value, answer = value]) => [

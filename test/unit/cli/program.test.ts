@@ -62,7 +62,7 @@ describe('command line', () => {
       );
       expect(await codeOf('--connect 127.0.0.1:1 --zoo half-is-enough')).toBe('options-apart');
     }
-    expect((await failure('test', 'mine.ts', '--job')).code).toBe('options-apart');
+    expect((await failure('run', 'mine.ts', '--job')).code).toBe('options-apart');
   });
 
   it.each([

@@ -31,7 +31,7 @@ test('the command line loads few modules before it knows the command', async () 
       },
     ],
   });
-  // A door leads to many files, but the bundle has only those that are used.
+  // An import may lead to many files, but the bundle has only those that are used.
   const [{ inputs }] = Object.values(metafile.outputs);
   const modules = Object.keys(inputs).filter((path) => !path.endsWith('/declare.ts'));
   expect(modules.length, modules.join('\n')).toBeLessThan(20);
@@ -52,10 +52,4 @@ test.each([
 test.each(['server', 'maelstrom'])('%s without a command lists its commands', async (group) => {
   const usage = expect.stringContaining(`Usage: umpire ${group} [options] [command]`);
   expect(await printed(group, process.stderr)).toEqual([64, usage]);
-});
-
-test('zoo with an option of zoo run means zoo run', async () => {
-  await expect(runProgram(['zoo', 'nothing', '--world', 'simulation'])).rejects.toThrow(
-    'zoo run "nothing" is not known',
-  );
 });

@@ -2,19 +2,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
-  leaveBreadcrumb,
-  removeBreadcrumb,
-  takeActiveLock,
-} from '../../../src/client/core/recipes/failover.ts';
-import { toBytes, toText, zk } from '../../../src/client/core/zk.ts';
-import {
   ActiveStandbyElector,
   type FailoverTarget,
   readActiveNodeInfo,
   writeActiveNodeInfo,
   ZooKeeper,
-} from '../../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../../src/server/index.ts';
+} from '../../../src/api/client.ts';
+import { createServer, type EmbeddedServer } from '../../../src/api/server.ts';
+import {
+  leaveBreadcrumb,
+  removeBreadcrumb,
+  takeActiveLock,
+} from '../../../src/client/core/recipes/failover.ts';
+import { toBytes, toText, zk } from '../../../src/client/core/zk.ts';
 import { FakeEnsemble } from './fake-ensemble.ts';
 
 describe('ActiveNodeInfo', () => {

@@ -1,4 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import {
+  Counter,
+  Election,
+  IdSource,
+  Lock,
+  Queue,
+  Service,
+  WatchedNode,
+} from '../../../src/api/client.ts';
 import { type Program, ZkError } from '../../../src/client/core/program.ts';
 import {
   asLeader,
@@ -17,15 +26,6 @@ import {
 } from '../../../src/client/core/recipes/registration.ts';
 import { nextId } from '../../../src/client/core/recipes/unique-id.ts';
 import { part, toText, zk } from '../../../src/client/core/zk.ts';
-import {
-  Counter,
-  Election,
-  IdSource,
-  Lock,
-  Queue,
-  Service,
-  WatchedNode,
-} from '../../../src/client/index.ts';
 import type { ProgramRunner } from '../../../src/client/recipes.ts';
 import { FakeEnsemble } from './fake-ensemble.ts';
 

@@ -1,7 +1,7 @@
 /** The client against a server of ours on real sockets, under load. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Lock, ZooKeeper } from '../../../src/client/index.ts';
-import { createServer } from '../../../src/server/index.ts';
+import { Lock, ZooKeeper } from '../../../src/api/client.ts';
+import { createServer } from '../../../src/api/server.ts';
 
 test('a client with a burst of 100,000 watches on one signal still releases its lock', async () => {
   const server = await createServer();

@@ -8,8 +8,8 @@ import {
   TooLargeError,
   type WatchFired,
   ZooKeeper,
-} from '../../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../../src/server/index.ts';
+} from '../../../src/api/client.ts';
+import { createServer, type EmbeddedServer } from '../../../src/api/server.ts';
 
 let server: EmbeddedServer;
 beforeAll(async () => {

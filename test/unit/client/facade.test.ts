@@ -2,7 +2,6 @@
 
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { put } from '../../../src/client/core/recipes/queue.ts';
 import {
   Election,
   Lock,
@@ -11,7 +10,8 @@ import {
   ZkError,
   ZooKeeper,
   zk,
-} from '../../../src/client/index.ts';
+} from '../../../src/api/client.ts';
+import { put } from '../../../src/client/core/recipes/queue.ts';
 import {
   ConnectRequest,
   ConnectResponse,

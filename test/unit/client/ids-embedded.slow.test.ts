@@ -6,8 +6,8 @@ import {
   Snowflake,
   snowflakeParts,
   ZooKeeper,
-} from '../../../src/client/index.ts';
-import { createServer } from '../../../src/server/index.ts';
+} from '../../../src/api/client.ts';
+import { createServer } from '../../../src/api/server.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { Segments } from '../../../src/api/client.ts';
 import { prngStream } from '../../../src/base/prng.ts';
 import type { Program } from '../../../src/client/core/program.ts';
 import { type Segment, takeSegment } from '../../../src/client/core/recipes/segment.ts';
 import { SnowflakeMaker, snowflakeParts } from '../../../src/client/core/recipes/snowflake.ts';
 import { NoWorkerNumberError } from '../../../src/client/core/recipes/worker-lease.ts';
 import { toText, zk } from '../../../src/client/core/zk.ts';
-import { Segments } from '../../../src/client/index.ts';
 import { FakeEnsemble, WALL_MS } from './fake-ensemble.ts';
 
 const DIR = '/ids';

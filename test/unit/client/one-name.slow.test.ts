@@ -3,8 +3,8 @@ import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer as listen } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ZooKeeper } from '../../../src/client/index.ts';
-import { createServer } from '../../../src/server/index.ts';
+import { ZooKeeper } from '../../../src/api/client.ts';
+import { createServer } from '../../../src/api/server.ts';
 
 const [BAD, GOOD] = [
   { address: '127.0.0.1', family: 4 },

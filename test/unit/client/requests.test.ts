@@ -1,4 +1,4 @@
-import { createServer } from '../../../src/server/index.ts';
+import { createServer } from '../../../src/api/server.ts';
 import { clientSuite } from '../../support/real-servers/client-suite.ts';
 
 clientSuite('requests to a server of ours', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { actionsOn, model, type Spec } from '../../../spec/index.ts';
-import { DriveError, type DriveOptions, drive } from '../../../src/entry/harness.ts';
+import { DriveError, type DriveOptions, drive } from '../../../src/api/harness.ts';
+import { actionsOn, model, type Spec } from '../../../src/api/spec.ts';
 
 interface State {
   readonly sum: number;

@@ -1,7 +1,8 @@
 /** The members of `defineWorkload`, and the start and the end of its runs. */
 import { describe, expect, test, vi } from 'vitest';
-import { checkSetFull, checkStats, compose, registerModel } from '../../../src/checker/index.ts';
-import { defineSystem, defineWorkload, generatePlan, Refused } from '../../../src/harness/index.ts';
+import { checkSetFull, checkStats, compose, registerModel } from '../../../src/api/checker.ts';
+import { defineSystem, defineWorkload, Refused } from '../../../src/api/harness.ts';
+import { generatePlan } from '../../../src/harness/generate/generator.ts';
 import type { RunOutcome } from '../../../src/harness/run/one-run.ts';
 import { MockCluster, mockSystem } from '../../support/harness/mock-cluster.ts';
 

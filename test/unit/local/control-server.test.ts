@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { createEnsemble } from '../../../src/api/server.ts';
 import { serveControl } from '../../../src/local/control-server.ts';
-import { createEnsemble } from '../../../src/server/index.ts';
 
 test('explains each request that it cannot carry out', async () => {
   await using ensemble = await createEnsemble({ servers: 1 });

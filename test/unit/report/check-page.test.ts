@@ -1,6 +1,5 @@
 /** The page about one history: what is drawn must be true. */
 import { describe, expect, test } from 'vitest';
-import { prngStream } from '../../../src/base/prng.ts';
 import {
   casRegisterModel,
   check,
@@ -8,7 +7,8 @@ import {
   historyOf,
   type Model,
   queueModel,
-} from '../../../src/checker/index.ts';
+} from '../../../src/api/checker.ts';
+import { prngStream } from '../../../src/base/prng.ts';
 import { checkPageInput } from '../../../src/report/check/from-verdict.ts';
 import type { PageOperation } from '../../../src/report/check/input.ts';
 import { drawLanes } from '../../../src/report/check/lanes.ts';

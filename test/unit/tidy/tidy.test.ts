@@ -36,7 +36,6 @@ const systems = [
   'src/systems/maelstrom/',
   'src/systems/registry/',
   'src/systems/services/',
-  'src/systems/',
 ] as const;
 
 /** Who may import whom, beside itself. The room of a file is the longest prefix in this table. */
@@ -73,13 +72,19 @@ const allowed = {
     'src/client/',
     'src/client/discovery/',
   ],
-  'src/systems/': [...systemParts, ...systems],
   'src/systems/maelstrom/node/': ['src/base/', 'src/checker/'],
   'src/client/discovery/': ['src/base/', 'src/wire/', 'src/client/core/', 'src/client/'],
   'src/playground/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/drive/': ['src/base/', 'src/checker/', 'src/harness/', 'spec/'],
   'src/report/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/'],
-  'src/jobs/': ['src/build/', 'src/base/', 'src/checker/', 'src/harness/', 'src/report/'],
+  'src/jobs/': [
+    'src/build/',
+    'src/base/',
+    'src/checker/',
+    'src/harness/',
+    'src/harness/world/simulation/',
+    'src/report/',
+  ],
   'src/main-job/': [...systemParts, ...systems, 'src/report/', 'workloads/', 'spec/'],
   'src/local/': [...systemParts, 'src/systems/zookeeper/', 'src/report/'],
   'tools/': [...systemParts, ...systems, 'src/main-job/', 'src/cli/', 'workloads/'],
@@ -170,24 +175,14 @@ function layerBreaches(files: readonly SourceFile[]): string[] {
   });
 }
 
-const withDoors = ['src/harness/', 'src/jobs/', 'src/checker/'];
-
-/** Imports from outside that do not go through a file of `doors`. Entry points and deprecated forms need no door. */
-function doorBreaches(files: readonly SourceFile[]): string[] {
-  return files.flatMap(({ path, imports }) => {
-    if (/^src\/(entry|deprecated)\//.test(path)) return [];
-    return imports
+/** The entry points are for users. A source imports the file that declares a name. */
+function importsOfEntryPoints(files: readonly SourceFile[]): string[] {
+  return files.flatMap(({ path, imports }) =>
+    imports
       .map((specifier) => resolveImport(path, specifier))
-      .filter((target) =>
-        withDoors.some(
-          (part) =>
-            target.startsWith(part) &&
-            !path.startsWith(part) &&
-            !target.startsWith(`${part}doors/`),
-        ),
-      )
-      .map((target) => `${path} → ${target}`);
-  });
+      .filter((target) => target.startsWith('src/api/') && !path.startsWith('src/api/'))
+      .map((target) => `${path} → ${target}`),
+  );
 }
 
 /** The members that an interface declares itself, and all with those that it inherits. */
@@ -278,16 +273,16 @@ describe('the house is tidy', () => {
     expect(problems).toEqual([]);
   });
 
-  test('other code enters the harness, the jobs and the checkers by their doors', () => {
-    expect(doorBreaches(sources)).toEqual([]);
+  test('no source imports an entry point', () => {
+    expect(importsOfEntryPoints(sources)).toEqual([]);
   });
 
   // A new member needs two users. It belongs to an optional capability, unless every system needs it.
   test.each([
     ['System', 10, 54],
-    ['World', 14, 39],
+    ['World', 14, 36],
     ['Workload', 9, 33],
-    ['FaultKind', 8, 33],
+    ['FaultKind', 8, 32],
   ])('%s keeps %i members of its own, and %i with the inherited ones', (name, core, total) => {
     const files = sources.filter(({ path }) => path.startsWith('src/harness/interfaces/'));
     const { own, all } = membersOf(files.map(({ code }) => code).join('\n'), name);
@@ -368,10 +363,10 @@ describe('the tidy test can fail', () => {
     expect(layerBreaches(files)).toHaveLength(2);
   });
 
-  test('on an import past the doors', () => {
+  test('on an import of an entry point', () => {
     const importing = (target: string) => [file('src/cli/x.ts', `await import('../${target}');\n`)];
-    expect(doorBreaches(importing('harness/plan/plan.ts'))).toHaveLength(1);
-    expect(doorBreaches(importing('harness/doors/basics.ts'))).toEqual([]);
+    expect(importsOfEntryPoints(importing('api/harness.ts'))).toHaveLength(1);
+    expect(importsOfEntryPoints(importing('harness/plan/plan.ts'))).toEqual([]);
   });
 
   test('on a breach of the table, impurity and a cycle', () => {

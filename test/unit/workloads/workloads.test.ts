@@ -1,13 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { prngStream } from '../../../src/base/prng.ts';
-import { toBytes, toText, zk } from '../../../src/client/core/zk.ts';
-import type {
-  OperationContext,
-  OperationResult,
-  WorkloadParams,
-} from '../../../src/harness/interfaces/workload.ts';
-import type { Service } from '../../../src/harness/interfaces/world.ts';
-import type { PlanOperation } from '../../../src/harness/plan/plan.ts';
 import {
   counter,
   discovery,
@@ -18,7 +9,16 @@ import {
   registration,
   tree,
   workloads,
-} from '../../../workloads/index.ts';
+} from '../../../src/api/workloads.ts';
+import { prngStream } from '../../../src/base/prng.ts';
+import { toBytes, toText, zk } from '../../../src/client/core/zk.ts';
+import type {
+  OperationContext,
+  OperationResult,
+  WorkloadParams,
+} from '../../../src/harness/interfaces/workload.ts';
+import type { Service } from '../../../src/harness/interfaces/world.ts';
+import type { PlanOperation } from '../../../src/harness/plan/plan.ts';
 import { FakeEnsemble } from '../client/fake-ensemble.ts';
 
 const params = (seed: string, timeLimitMs = 10_000): WorkloadParams => ({

@@ -1,5 +1,6 @@
 /** Compares the settings that a server shows, and its warnings at the start, with the `zoo.cfg` that it was given. */
-import { type Checker, Findings } from '../../../src/checker/doors/results.ts';
+import type { Checker } from '../../../src/checker/checker.ts';
+import { Findings } from '../../../src/checker/report.ts';
 import type { Evidence, ServerSetup } from '../../../src/systems/zookeeper/facts/evidence.ts';
 import { settingsIn } from '../../../src/systems/zookeeper/facts/given-configuration.ts';
 import { type Shown, shownIn } from './answers.ts';

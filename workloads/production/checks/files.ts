@@ -1,8 +1,10 @@
 /** Compares the logs and snapshots that a server has left with its settings for directories, compression and purging. */
 
 import { LogMessage } from '../../../src/base/log-message.ts';
-import { type Checker, Findings } from '../../../src/checker/doors/results.ts';
-import { type Goal, injects } from '../../../src/harness/doors/basics.ts';
+import type { Checker } from '../../../src/checker/checker.ts';
+import { Findings } from '../../../src/checker/report.ts';
+import type { Goal } from '../../../src/harness/interfaces/result.ts';
+import { injects } from '../../../src/harness/nemesis/faults.ts';
 import type {
   Evidence,
   ServerSetup,

@@ -3,8 +3,9 @@
  * end says what arrived there.
  */
 import { LogMessage } from '../../../src/base/log-message.ts';
-import { type Checker, Findings } from '../../../src/checker/doors/results.ts';
-import type { Goal } from '../../../src/harness/doors/basics.ts';
+import type { Checker } from '../../../src/checker/checker.ts';
+import { Findings } from '../../../src/checker/report.ts';
+import type { Goal } from '../../../src/harness/interfaces/result.ts';
 import type {
   Evidence,
   ServerReport,

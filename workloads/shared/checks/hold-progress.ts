@@ -11,15 +11,11 @@
  */
 
 import { formatHex } from '../../../src/base/zxid.ts';
-import {
-  type CheckResult,
-  checkSafely,
-  clientOf,
-  Findings,
-  formatTime,
-  type Operation,
-} from '../../../src/checker/doors/results.ts';
-import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/doors/judging.ts';
+import { checkSafely } from '../../../src/checker/compose.ts';
+import type { Operation } from '../../../src/checker/history.ts';
+import { clientOf, Findings, formatTime } from '../../../src/checker/report.ts';
+import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Session } from '../../../src/systems/zookeeper/contract/journal/call.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import { isEpochUsedUp } from '../../../src/systems/zookeeper/facts/causes.ts';

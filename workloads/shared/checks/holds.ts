@@ -13,16 +13,12 @@
  */
 
 import { formatHex } from '../../../src/base/zxid.ts';
-import {
-  type CheckResult,
-  clientOf,
-  Findings,
-  field,
-  formatTime,
-  type HistoryEntry,
-  type Operation,
-} from '../../../src/checker/doors/results.ts';
-import { type FactSource, factsOf, type Timeline } from '../../../src/harness/doors/judging.ts';
+import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
+import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
+import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { factsOf } from '../../../src/harness/facts/facts.ts';
+import type { FactSource } from '../../../src/harness/facts/faults.ts';
+import type { Timeline } from '../../../src/harness/facts/timeline.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 
 /** Names of the workload's operations. */

@@ -1,11 +1,10 @@
 /** The linearizability of a workload's operations as one check of its run. */
-import {
-  type Call,
-  checkModel,
-  type LinearizabilityBudget,
-  type Model,
-} from '../../../src/checker/doors/checks.ts';
-import type { CheckResult, Operation } from '../../../src/checker/doors/results.ts';
+
+import type { Operation } from '../../../src/checker/history.ts';
+import type { LinearizabilityBudget } from '../../../src/checker/linearizability/check.ts';
+import { checkModel } from '../../../src/checker/linearizability/check-model.ts';
+import type { Call, Model } from '../../../src/checker/models/model.ts';
+import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 
 export interface WorkloadCheckOptions {

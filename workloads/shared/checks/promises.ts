@@ -1,5 +1,5 @@
 /** The promises and the layers that the checks of several workloads share. */
-import type { Layer } from '../../../src/checker/doors/results.ts';
+import type { Layer } from '../../../src/checker/verdict.ts';
 
 export const promises = {
   linearizability: 'writes, compare-and-set and quorum reads of each key have one order',

@@ -5,8 +5,8 @@
  */
 
 import { formatHex } from '../../../src/base/zxid.ts';
-import type { Operation } from '../../../src/checker/doors/results.ts';
-import type { RecoveryPhase } from '../../../src/harness/doors/judging.ts';
+import type { Operation } from '../../../src/checker/history.ts';
+import type { RecoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
 import type { PlainWrite } from '../../../src/systems/zookeeper/contract/plain-tree.ts';
 import { storedTxns } from '../../../src/systems/zookeeper/facts/commits.ts';

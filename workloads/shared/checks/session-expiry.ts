@@ -10,15 +10,10 @@
  */
 
 import type { ProtocolEvent } from '../../../src/base/protocol-event.ts';
-import {
-  type CheckResult,
-  clientOf,
-  Findings,
-  field,
-  formatTime,
-  type HistoryEntry,
-} from '../../../src/checker/doors/results.ts';
-import { CRASHED } from '../../../src/harness/doors/simulation.ts';
+import type { HistoryEntry } from '../../../src/checker/history.ts';
+import { clientOf, Findings, field, formatTime } from '../../../src/checker/report.ts';
+import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { CRASHED } from '../../../src/harness/run/client-runner.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 import { quietTerms } from '../../../src/systems/zookeeper/facts/quiet-terms.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';

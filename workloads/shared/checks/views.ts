@@ -1,5 +1,7 @@
 /** The states that watchers held. Each was read at one zxid and perhaps confirmed at a later one. */
-import { field, type HistoryEntry, type Operation } from '../../../src/checker/doors/results.ts';
+
+import type { HistoryEntry, Operation } from '../../../src/checker/history.ts';
+import { field } from '../../../src/checker/report.ts';
 import { hexOf } from '../../../src/systems/zookeeper/contract/hex.ts';
 
 export interface View {

@@ -3,8 +3,10 @@
  * evidence.
  */
 
-import type { CheckResult, Operation } from '../../../src/checker/doors/results.ts';
-import { type FactSource, factsOf } from '../../../src/harness/doors/judging.ts';
+import type { Operation } from '../../../src/checker/history.ts';
+import type { CheckResult } from '../../../src/checker/verdict.ts';
+import { factsOf } from '../../../src/harness/facts/facts.ts';
+import type { FactSource } from '../../../src/harness/facts/faults.ts';
 
 export function withOperations(
   evidence: FactSource,

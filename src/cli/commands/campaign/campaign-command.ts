@@ -6,22 +6,21 @@
 import { randomBytes } from 'node:crypto';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
-import { nameOfPlan } from '../../../harness/doors/basics.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import {
-  type Campaign,
-  type CampaignFiles,
-  type CampaignWatcher,
-  closeRedis,
-  conduct,
-  createCampaign,
-  findCampaign,
-  openRedis,
-} from '../../../jobs/doors/campaign.ts';
-import { codeVersion, type PortfolioRun, type RunContext } from '../../../jobs/doors/runs.ts';
-import type { JobOptions } from '../../../jobs/doors/stored.ts';
-import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
-import { summarizeJob, Triage, withTestbed } from '../../../jobs/doors/tasks.ts';
+import { nameOfPlan } from '../../../harness/plan/printed-seed.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import type { Campaign } from '../../../jobs/campaign/campaign.ts';
+import { type CampaignFiles, createCampaign, findCampaign } from '../../../jobs/campaign/files.ts';
+import { closeRedis, openRedis } from '../../../jobs/campaign/redis.ts';
+import { type CampaignWatcher, conduct } from '../../../jobs/campaign/simulate.ts';
+import type { RunContext } from '../../../jobs/engine/run-context.ts';
+import { codeVersion } from '../../../jobs/runs/code-version.ts';
+import type { PortfolioRun } from '../../../jobs/runs/tally.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
+import { summarizeJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { Triage } from '../../../jobs/tasks/triage.ts';
 import { isSeedGiven, parseCount, randomSeed } from '../../shared/arguments.ts';
 import { DEFAULT_STORE } from '../../shared/defaults.ts';
 import { storedOptions } from '../../shared/jobs/maelstrom-job.ts';

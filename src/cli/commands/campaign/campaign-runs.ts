@@ -1,12 +1,14 @@
 /** What a campaign runs, as its coordinator and its workers read it from the same options. */
 
 import { register } from '../../../../workloads/register/workload.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { type CampaignRuns, portfolioRuns } from '../../../jobs/doors/campaign.ts';
-import { checkFaults, codeVersion } from '../../../jobs/doors/runs.ts';
-import type { JobOptions } from '../../../jobs/doors/stored.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { codeOf, type summarizeJob, withTestbed } from '../../../jobs/doors/tasks.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { type CampaignRuns, portfolioRuns } from '../../../jobs/campaign/simulate.ts';
+import { checkFaults } from '../../../jobs/plans/plan-run.ts';
+import { codeVersion } from '../../../jobs/runs/code-version.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { codeOf, type summarizeJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
 import { patternRuns } from '../../../main-job/tolerance/pattern-runs.ts';
 import { parseSeed } from '../../shared/arguments.ts';
 import { timingOptions } from '../../shared/fault-timing.ts';

@@ -3,25 +3,22 @@
  * whichever worker did which run.
  */
 
-import type { Spec } from '../../../../spec/index.ts';
 import type { RunResult } from '../../../../spec/kernel/check.ts';
-import type { Model, Run } from '../../../../spec/kernel/model.ts';
+import type { Model, Run, Spec } from '../../../../spec/kernel/model.ts';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { commandLine } from '../../../build/installation.ts';
-import { mergeVerdicts, type Verdict } from '../../../checker/doors/results.ts';
-import { ExitCode, RESULT_VERSION } from '../../../harness/doors/basics.ts';
-import { bundleOnce } from '../../../harness/doors/store.ts';
-import {
-  appendRuns,
-  type CampaignFiles,
-  type CampaignRedis,
-  coordinate,
-  type Numbered,
-  type Runner,
-  readRuns,
-} from '../../../jobs/doors/campaign.ts';
-import { WorkerPool, withoutResult } from '../../../jobs/doors/runs.ts';
-import { exitCodeOf, UsageError } from '../../../jobs/doors/summary.ts';
+import { mergeVerdicts, type Verdict } from '../../../checker/verdict.ts';
+import { ExitCode, RESULT_VERSION } from '../../../harness/interfaces/result.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
+import type { Numbered } from '../../../jobs/campaign/campaign.ts';
+import { coordinate } from '../../../jobs/campaign/coordinator.ts';
+import { appendRuns, type CampaignFiles, readRuns } from '../../../jobs/campaign/files.ts';
+import type { CampaignRedis } from '../../../jobs/campaign/redis.ts';
+import type { Runner } from '../../../jobs/campaign/worker.ts';
+import { WorkerPool } from '../../../jobs/engine/worker-pool.ts';
+import { withoutResult } from '../../../jobs/runs/run-series.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { exitCodeOf } from '../../../jobs/summary/exit-code.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { parseSpecRequest, type SpecOptions } from '../spec/spec-request.ts';

@@ -2,18 +2,13 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { plainLines } from '../../../base/plain-text.ts';
-import { parseJson } from '../../../checker/doors/results.ts';
-import { isObject } from '../../../harness/doors/basics.ts';
-import { followLatest } from '../../../harness/doors/store.ts';
-import {
-  type CheckOutput,
-  checkerNames,
-  checkHistory,
-  checkIndex,
-  type Engine,
-  type Options,
-} from '../../../jobs/doors/stored.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { parseJson } from '../../../checker/history/json.ts';
+import { followLatest } from '../../../harness/store/latest-run.ts';
+import { isObject } from '../../../harness/support/stored-format.ts';
+import { type CheckOutput, checkHistory } from '../../../jobs/check/check-history.ts';
+import { checkIndex } from '../../../jobs/check/check-index.ts';
+import { checkerNames, type Engine, type Options } from '../../../jobs/check/checkers.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import { LATEST } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';

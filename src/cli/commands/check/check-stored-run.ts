@@ -1,8 +1,9 @@
 /** `umpire check` on the directory of a run. */
 
 import { formatCount } from '../../../base/counted.ts';
-import { checkRun, loadRun } from '../../../jobs/doors/stored.ts';
-import { systemOf } from '../../../jobs/doors/tasks.ts';
+import { checkRun } from '../../../jobs/check/check-run.ts';
+import { loadRun } from '../../../jobs/stored/stored-run.ts';
+import { systemOf } from '../../../jobs/tasks/plan-system.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { noteOneOfMany, refuseHiddenViolation } from '../../shared/stored/one-of-many.ts';

@@ -17,11 +17,13 @@ import {
   judgeFindings,
   ModelRunner,
 } from '../../../../spec/claims/index.ts';
-import { models, mutantsOf } from '../../../../spec/index.ts';
+import { mutantsOf } from '../../../../spec/kernel/check.ts';
+import { models } from '../../../../spec/models/index.ts';
 import { formatCount } from '../../../base/counted.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { renderClaimsPage } from '../../../report/claims/page.ts';
 import { parseNames, unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -4,15 +4,16 @@ import { basename, join, resolve } from 'node:path';
 import { type ModelFindings, parseRecorded, type Recorded } from '../../../../spec/claims/index.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
+import { keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import {
   checkVersion,
   isObject,
   parseJson,
   parseStored,
   type StoredFormat,
-} from '../../../harness/doors/basics.ts';
-import { keepEarlier, RunDirectory } from '../../../harness/doors/store.ts';
-import { EnvironmentError, shownPath } from '../../../jobs/doors/summary.ts';
+} from '../../../harness/support/stored-format.ts';
+import { EnvironmentError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 
 const EVIDENCE: StoredFormat = { name: 'evidence', version: 1 };
 const FINDINGS: StoredFormat = { name: 'a list of findings', version: 1 };

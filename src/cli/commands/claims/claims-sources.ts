@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import type { chapters } from '../../../../spec/claims/index.ts';
-import type { models } from '../../../../spec/index.ts';
+import type { models } from '../../../../spec/models/index.ts';
 import { projectRoot } from '../../../build/installation.ts';
 
 /** Hash of everything that the findings of a claim depend on, given the models that it asks. */
@@ -66,7 +66,7 @@ interface Loaded {
 async function load(files: readonly string[]): Promise<Loaded> {
   const contents = [
     "export { chapters } from './spec/claims/index.ts';",
-    "export { models } from './spec/index.ts';",
+    "export { models } from './spec/models/index.ts';",
     ...files.map((file, index) => `import * as m${index} from './${file}';`),
     `export const modules = [${files.map((_, index) => `m${index}`)}];`,
   ].join('\n');

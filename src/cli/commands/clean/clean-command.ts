@@ -3,14 +3,12 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { formatCount } from '../../../base/counted.ts';
-import { findEngine, removeImages, sweep } from '../../../harness/doors/containers.ts';
-import {
-  followLatest,
-  isInUse,
-  removeDanglingLatest,
-  removeServiceData,
-} from '../../../harness/doors/store.ts';
-import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { followLatest, removeDanglingLatest } from '../../../harness/store/latest-run.ts';
+import { isInUse } from '../../../harness/store/run-in-use.ts';
+import { removeServiceData } from '../../../harness/support/service-files.ts';
+import { findEngine, removeImages, sweep } from '../../../harness/world/container/docker.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { foreignFileIn, isRun } from './own-files.ts';

@@ -1,5 +1,7 @@
 /** The form of one command of `umpire client`. */
-import type { WatchFired, ZooKeeper } from '../../../client/index.ts';
+
+import type { ZooKeeper } from '../../../client/client.ts';
+import type { WatchFired } from '../../../client/core/program.ts';
 
 export interface OperationContext {
   readonly client: ZooKeeper;

@@ -1,7 +1,9 @@
 /** The texts of `umpire client`: its command lines, and output as zkCli prints it. */
 import { formatHex } from '../../../base/zxid.ts';
-import type { Acl, Stat, WatchFired, ZkError } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { WatchFired, ZkError } from '../../../client/core/program.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import type { Acl } from '../../../wire/client/acl.ts';
+import type { Stat } from '../../../wire/client/stat.ts';
 import { permissionLetters, permissionText } from '../../../wire/client.ts';
 
 /** Cuts a line into words. A word with spaces stands in single or double quotes. */

@@ -1,8 +1,8 @@
 /** The option `--login` of commands that authenticate by SASL. */
 import { readFileSync } from 'node:fs';
 import { messageOf } from '../../../base/thrown.ts';
-import type { ConnectOptions } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { ConnectOptions } from '../../../client/client.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { readLoginSection } from '../../../server/runtime/config/jaas.ts';
 
 export const loginOption = [

@@ -2,8 +2,10 @@
  * The commands for quotas, with the options and output of zkCli. A quota is two nodes below `/zookeeper/quota` that
  * the client writes (`wire/quota.ts`).
  */
-import { ZkError, type ZooKeeper } from '../../../client/index.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+
+import type { ZooKeeper } from '../../../client/client.ts';
+import { ZkError } from '../../../client/core/program.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { formatQuota, limitsPath, parseQuota, type Quota, statsPath } from '../../../wire/quota.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Flags, Operation, OperationContext } from './client-operation.ts';

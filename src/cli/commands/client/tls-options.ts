@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { messageOf } from '../../../base/thrown.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 
 export const tlsOptions = [
   ['--tls', 'encrypt, and trust the authorities that Node.js trusts'],

@@ -2,10 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import type { DiscoveryWorkload } from '../../../../workloads/discovery/workload.ts';
-import { faultKinds, type WorldName } from '../../../harness/doors/basics.ts';
-import { worldNames, worldOfProcesses } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { loadSystemFile, testbedOf, withTestbed } from '../../../jobs/doors/tasks.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
+import { worldOfProcesses } from '../../../jobs/plans/other-world.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import { loadSystemFile, testbedOf } from '../../../jobs/test-file/system-file.ts';
 import { type Comparison, type Contestant, compare } from '../../../main-job/compare.ts';
 import {
   type ComparedSystem,

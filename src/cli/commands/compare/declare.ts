@@ -1,6 +1,6 @@
 /** The arguments and options of `umpire compare`. */
 import type { Command } from 'commander';
-import { worldNames } from '../../../jobs/doors/runs.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
 import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
 import type { CompareOptions } from './compare-command.ts';
 

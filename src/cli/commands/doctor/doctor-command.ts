@@ -1,6 +1,6 @@
 /** `umpire doctor`: exits with 5 if nothing can run on this host. */
 
-import { ExitCode } from '../../../harness/doors/basics.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
 import { describeFindings, examineHost } from '../../../local/doctor.ts';
 import type { Shell } from '../../shared/shell.ts';
 

@@ -1,7 +1,7 @@
 /** `umpire ensemble`: temporary servers with their links, controlled by HTTP, until the command is interrupted. */
 import { once } from 'node:events';
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { serveControl } from '../../../local/control-server.ts';
 import { createEnsemble } from '../../../server/tools/embedded-ensemble.ts';
 import { parseCount } from '../../shared/arguments.ts';

@@ -14,11 +14,12 @@ import { type EvidenceRequest, gatherEvidence } from '../../../../experiments/ga
 import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/claims/index.ts';
 import { recordedVerdicts } from '../../../../spec/claims/recorded.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
-import { mergeVerdicts, type Verdict } from '../../../checker/doors/results.ts';
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { mergeVerdicts, type Verdict } from '../../../checker/verdict.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import {
   parseDuration,
   parseNames,

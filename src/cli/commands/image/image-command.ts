@@ -1,9 +1,10 @@
 /** `umpire image`: the images of the container world, built where they are missing. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { findEngine, prepareImages } from '../../../harness/doors/containers.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
-import { EnvironmentError } from '../../../jobs/doors/summary.ts';
+import { findEngine } from '../../../harness/world/container/docker.ts';
+import { prepareImages } from '../../../harness/world/container/images.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { EnvironmentError } from '../../../jobs/summary/errors.ts';
 import { serverStage } from '../../../systems/zookeeper/hosts/image.ts';
 import type { Shell } from '../../shared/shell.ts';
 

@@ -8,11 +8,11 @@ import {
   type ComposeService,
   firstPortOf,
   isJob,
-  mountOf,
   readComposeFile,
   replicasOf,
-} from '../../../harness/doors/containers.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+} from '../../../harness/world/container/compose/compose-file.ts';
+import { mountOf } from '../../../harness/world/container/compose/host-paths.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 
 type Named = readonly [name: string, service: ComposeService];
 

@@ -6,8 +6,9 @@ import { transform } from 'sucrase';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { whyNotUsable } from '../../../build/optional-packages.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { EnvironmentError, shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { DEFAULT_SYSTEM_FILE } from '../../shared/defaults.ts';
 import type { Shell } from '../../shared/shell.ts';
 

@@ -1,12 +1,13 @@
 /** `umpire list`: what can be run, injected, checked, reached and broken, and the models. */
 
-import { models } from '../../../../spec/index.ts';
+import { models } from '../../../../spec/models/index.ts';
 import { workloads } from '../../../../workloads/index.ts';
 import { mixed } from '../../../../workloads/mixed/workload.ts';
-import { faultFamilies, faultKinds } from '../../../harness/doors/basics.ts';
-import { checkersIn, goalNames } from '../../../harness/doors/judging.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { loadSystemFile } from '../../../jobs/doors/tasks.ts';
+import { goalNames } from '../../../harness/judge/goals.ts';
+import { checkersIn } from '../../../harness/judge/judge.ts';
+import { faultFamilies, faultKinds } from '../../../harness/nemesis/faults.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { loadSystemFile } from '../../../jobs/test-file/system-file.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { unknownName } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -1,6 +1,6 @@
 /** `umpire maelstrom`: tests a node that speaks Maelstrom's protocol. */
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import { runJob } from '../../../jobs/doors/tasks.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { runJob } from '../../../jobs/tasks/job.ts';
 import { describeRequests } from '../../../systems/maelstrom/protocol/requests.ts';
 import { definitions } from '../../../systems/maelstrom/workloads/index.ts';
 import { maelstromJob } from '../../shared/jobs/maelstrom-job.ts';

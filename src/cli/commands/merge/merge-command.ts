@@ -1,7 +1,7 @@
 /** `umpire merge`. */
 
-import { readShards, shardFile } from '../../../jobs/doors/stored.ts';
-import { commonOptions, merge } from '../../../jobs/doors/tasks.ts';
+import { readShards, shardFile } from '../../../jobs/stored/shard-files.ts';
+import { commonOptions, merge } from '../../../jobs/tasks/merge.ts';
 import { moduleOf, storedJob } from '../../shared/jobs/stored-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

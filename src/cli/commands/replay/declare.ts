@@ -1,7 +1,7 @@
 /** The arguments and options of `umpire replay`. */
 
 import type { Command } from 'commander';
-import { worldNames } from '../../../jobs/doors/runs.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
 import {
   type Act,
   type OutputOptions,

@@ -1,9 +1,9 @@
 /** `umpire replay`. */
 
 import { existsSync } from 'node:fs';
-import { worldNames } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { replay } from '../../../jobs/doors/tasks.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { replay } from '../../../jobs/tasks/replay.ts';
 import { parseCount, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -3,8 +3,9 @@
 import { pathToFileURL } from 'node:url';
 import { counted } from '../../../base/counted.ts';
 import { isBuilt } from '../../../build/installation.ts';
-import { bundleOnce } from '../../../harness/doors/store.ts';
-import { exitCodeOf, UsageError } from '../../../jobs/doors/summary.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { exitCodeOf } from '../../../jobs/summary/exit-code.ts';
 import { evidenceOf, ruled, sentenceOf } from '../../../playground/browser/texts.ts';
 import { Judge } from '../../../playground/judge.ts';
 import { parseLink } from '../../../playground/link.ts';

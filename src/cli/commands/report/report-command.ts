@@ -1,8 +1,8 @@
 /** `umpire report`. */
 
-import { mergeVerdicts } from '../../../checker/doors/results.ts';
-import { writeAllReports } from '../../../jobs/doors/stored.ts';
-import { shownPath } from '../../../jobs/doors/summary.ts';
+import { mergeVerdicts } from '../../../checker/verdict.ts';
+import { writeAllReports } from '../../../jobs/stored/stored-reports.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { checkerProperties } from '../../../systems/zookeeper/properties.ts';
 import type { Shell } from '../../shared/shell.ts';
 

@@ -2,10 +2,12 @@
 
 import { join } from 'node:path';
 import { projectRoot } from '../../../build/installation.ts';
-import { faultKindsOf, type RunResult } from '../../../harness/doors/basics.ts';
-import type { JobDetails } from '../../../harness/doors/judging.ts';
-import { enterWorld } from '../../../harness/doors/running.ts';
-import { runJob, withTestbed } from '../../../jobs/doors/tasks.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
+import type { JobDetails } from '../../../harness/judge/job-result.ts';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { runJob } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
 import { unusedSourcesSeed } from '../../../main-job/job-seed.ts';
 import { runMainJob, TEST_FILE } from '../../../main-job/main-job.ts';
 import { testbed as ownServers } from '../../../main-job/testbeds/built-in.ts';

@@ -1,7 +1,7 @@
 /** Gives `umpire run` and `umpire test` the same options, and chooses the system that they test. */
 import type { Command } from 'commander';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { runJob } from '../../../jobs/doors/tasks.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { runJob } from '../../../jobs/tasks/job.ts';
 import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
 import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
@@ -25,7 +25,7 @@ const FOR_TEST_FILES: Readonly<Record<string, string>> = {
   world:
     'simulation, process, namespace or container; default: container if the nodes need Docker, else namespace where possible, else process',
   workload: 'workloads of the file, with commas; default: all',
-  without: 'faults or families that are not drawn, such as kill-all,db-kill',
+  without: 'faults or families to leave out, also of a script, such as kill-all,db-kill',
   nodes: 'nodes of the cluster; default: 3, or random with many simulated runs',
   seed: 'hex digits, or random; default: random',
   timeLimit:
@@ -39,22 +39,21 @@ const ONLY_FOR_FILES = [
   ['without', '--without', '--nemesis'],
 ] as const;
 
-/** `test` accepts the options of the built-in server as released, but its help has only those of a test file. */
+/** Only `run` has the options of the built-in server. */
 export function addSharedOptions(command: Command): void {
   const isTest = command.name() === 'test';
   const groups = {
     [isTest ? 'For the runs:' : 'For every system:']: Object.entries(testOptions).filter(
       ([name]) => !(name in connectOptions),
     ),
-    'For ZooKeeper servers that Umpire starts:': builtInOptions,
+    'For ZooKeeper servers that Umpire starts:': isTest ? [] : builtInOptions,
     'For a cluster that runs already:': Object.entries(connectOptions),
   };
   for (const [heading, options] of Object.entries(groups)) {
     command.optionsGroup(heading);
-    const isHidden = isTest && options === builtInOptions;
     for (const [name, { flags, about }] of options) {
       const text = (isTest ? FOR_TEST_FILES[name] : undefined) ?? about;
-      command.addOption(command.createOption(flags, text).hideHelp(isHidden));
+      command.option(flags, text);
     }
   }
 }
@@ -69,9 +68,7 @@ export async function runOrTest(
   const builtInFlag = builtInOptions
     .find(([option]) => option in options)?.[1]
     .flags.replace(/ .*/, '');
-  const namesJob = jobFlagOf(options) !== undefined;
-  const namesBuiltIn = name === 'run' || 'system' in options || namesJob;
-  const isBuiltIn = file === undefined && options.connect === undefined && namesBuiltIn;
+  const isBuiltIn = name === 'run' && file === undefined && options.connect === undefined;
   const isZooKeeper = isBuiltIn || (file === undefined && options.connect !== undefined);
   for (const [option, flag, instead] of ONLY_FOR_FILES) {
     if (!isZooKeeper || options[option] === undefined) continue;

@@ -1,6 +1,6 @@
 /** `umpire serve`: shows the store in a browser until it is interrupted. */
 import { resolve } from 'node:path';
-import { shownPath } from '../../../jobs/doors/summary.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import { serveStore } from '../../../local/serve-store.ts';
 import { parseCount } from '../../shared/arguments.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -1,7 +1,7 @@
 /** `umpire server check` and `umpire server print`: look at the files of a server that does not start. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CommandError, UsageError } from '../../../jobs/doors/summary.ts';
+import { CommandError, UsageError } from '../../../jobs/summary/errors.ts';
 import { hasQuorumWithout, salvageLine } from '../../../local/damage-advice.ts';
 import { findServers } from '../../../local/local-servers.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';

@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from 
 import { resolve } from 'node:path';
 import { messageOf } from '../../../base/thrown.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { CommandError, EnvironmentError } from '../../../jobs/doors/summary.ts';
+import { CommandError, EnvironmentError } from '../../../jobs/summary/errors.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { directoriesOf, readCatalog } from '../../../server/core/storage/directory.ts';
 import { CUT_MESSAGE, recoverDirectory } from '../../../server/core/storage/recovery.ts';

@@ -1,7 +1,7 @@
 /** `umpire server salvage`: lets a server with damaged files start again, with the part of its history that is whole. */
 import type { FileOperationId, FileResult } from '../../../base/file.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { CommandError, UsageError } from '../../../jobs/doors/summary.ts';
+import { CommandError, UsageError } from '../../../jobs/summary/errors.ts';
 import {
   clientAddressOf,
   findServers,

@@ -3,8 +3,9 @@ import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundleServer } from '../../../build/bundle.ts';
 import { commandLine, isBuilt, projectRoot } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { EnvironmentError, shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import {
   clientAddressOf,
   createServers,

@@ -1,7 +1,7 @@
 /** `umpire shrink`. */
-import { worldNames } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { shrink } from '../../../jobs/doors/tasks.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shrink } from '../../../jobs/tasks/shrink.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
 import type { Shell } from '../../shared/shell.ts';

@@ -1,23 +1,25 @@
 /** `umpire spec`: checks models, all of them or one, and shows the shortest way to anything wrong. */
 
 import { resolve } from 'node:path';
-import { mutantsOf } from '../../../../spec/index.ts';
 import {
   assess,
   type ModelResult,
   type MutantResult,
+  mutantsOf,
   type RunResult,
   runsOf,
 } from '../../../../spec/kernel/check.ts';
 import type { Progress } from '../../../../spec/kernel/explore.ts';
 import type { Model, ScopeRecord } from '../../../../spec/kernel/model.ts';
 import { formatCount } from '../../../base/counted.ts';
-import { mergeVerdicts } from '../../../checker/doors/results.ts';
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import { bundleOnce } from '../../../harness/doors/store.ts';
-import { cores, WorkerPool } from '../../../jobs/doors/runs.ts';
-import { EnvironmentError, exitCodeOf, UsageError } from '../../../jobs/doors/summary.ts';
-import { whyBroken, workerModule } from '../../../jobs/doors/tasks.ts';
+import { mergeVerdicts } from '../../../checker/verdict.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
+import { cores } from '../../../jobs/engine/run-context.ts';
+import { WorkerPool } from '../../../jobs/engine/worker-pool.ts';
+import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { exitCodeOf } from '../../../jobs/summary/exit-code.ts';
+import { whyBroken, workerModule } from '../../../jobs/test-file/user-modules.ts';
 import type { Shell } from '../../shared/shell.ts';
 import { exploreModel } from './spec-explorer.ts';
 import { isPath, loadModels } from './spec-file.ts';

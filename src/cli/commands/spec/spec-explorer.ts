@@ -1,15 +1,15 @@
 /** `umpire spec MODEL --explore`: walks through a model by hand, step by step and back. */
 
 import { createInterface } from 'node:readline';
-import { enabledSteps, type Spec } from '../../../../spec/index.ts';
 import { changes, renderChart, show, showStep } from '../../../../spec/kernel/explain.ts';
+import type { Spec } from '../../../../spec/kernel/model.ts';
 import {
   initialStates,
   type Model,
   type ScopeRecord,
   type Step,
 } from '../../../../spec/kernel/model.ts';
-import { actionNamed } from '../../../../spec/kernel/step.ts';
+import { actionNamed, enabledSteps } from '../../../../spec/kernel/step.ts';
 import { showScope } from './spec-text.ts';
 
 const help = 'a number takes that step · b back · s state · p properties · c chart · q quit';

@@ -1,5 +1,5 @@
 /** The worker thread for a user's models. It is not one bundle, because the models and the checker must share one kernel. */
-import { serveCalls } from '../../../jobs/doors/runs.ts';
+import { serveCalls } from '../../../jobs/engine/worker-pool.ts';
 import { loadModels } from './spec-file.ts';
 import { specFunctions } from './spec-tasks.ts';
 

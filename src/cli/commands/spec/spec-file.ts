@@ -3,8 +3,8 @@ import { existsSync, statSync } from 'node:fs';
 import type { Model, Spec } from '../../../../spec/kernel/model.ts';
 import { checkedSpec, isModel, withCheckedActions } from '../../../../spec/kernel/shape.ts';
 import { simulate } from '../../../../spec/kernel/simulate.ts';
-import { EnvironmentError, UsageError } from '../../../jobs/doors/summary.ts';
-import { importUserFile, whyBroken } from '../../../jobs/doors/tasks.ts';
+import { EnvironmentError, UsageError } from '../../../jobs/summary/errors.ts';
+import { importUserFile, whyBroken } from '../../../jobs/test-file/user-modules.ts';
 
 /** The name of a built-in model has neither a dot nor a slash. */
 export const isPath = (word: string): boolean => /[./\\]/.test(word);

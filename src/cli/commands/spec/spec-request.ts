@@ -1,13 +1,13 @@
 /** Turns the options of `umpire spec` into a request. Options that make no sense are a UsageError. */
 
-import { models as builtIn } from '../../../../spec/index.ts';
 import type { Model, Run, ScopeRecord, ScopeValue } from '../../../../spec/kernel/model.ts';
 import { findAsymmetry } from '../../../../spec/kernel/symmetry.ts';
+import { models as builtIn } from '../../../../spec/models/index.ts';
 import { nearest } from '../../../base/nearest.ts';
 import { prngStream } from '../../../base/prng.ts';
 import { commandLine } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { parseCount, parseSeed, randomSeed, unknownName } from '../../shared/arguments.ts';
 
 export interface SpecOptions {

@@ -1,14 +1,14 @@
 /** Results of model checks as text for people and as JSON for scripts. */
 
-import { renderTrace, type Spec } from '../../../../spec/index.ts';
 import {
   gapsIn,
   type ModelResult,
   type MutantResult,
   type RunResult,
 } from '../../../../spec/kernel/check.ts';
-import { explainTrace } from '../../../../spec/kernel/explain.ts';
+import { explainTrace, renderTrace } from '../../../../spec/kernel/explain.ts';
 import type { Violation } from '../../../../spec/kernel/explore.ts';
+import type { Spec } from '../../../../spec/kernel/model.ts';
 import { type Model, mutate, type ScopeRecord } from '../../../../spec/kernel/model.ts';
 import type { Trace } from '../../../../spec/kernel/trace.ts';
 import { formatCount } from '../../../base/counted.ts';

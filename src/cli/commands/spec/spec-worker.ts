@@ -1,6 +1,6 @@
 /** The worker thread for the built-in models. */
-import { models } from '../../../../spec/index.ts';
-import { serveCalls } from '../../../jobs/doors/runs.ts';
+import { models } from '../../../../spec/models/index.ts';
+import { serveCalls } from '../../../jobs/engine/worker-pool.ts';
 import { specFunctions } from './spec-tasks.ts';
 
 serveCalls(specFunctions(models));

@@ -6,8 +6,8 @@
  */
 
 import { commandLine } from '../../../build/installation.ts';
-import type { WorldName } from '../../../harness/doors/basics.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
 import { LARGEST_SIZE, type ToleranceRequest } from '../../../main-job/tolerance/ensembles.ts';
 import { runTolerance, runTolerancePlans } from '../../../main-job/tolerance/save-tolerance.ts';
 import { parseCount, parseNames, parseSeed, randomSeed } from '../../shared/arguments.ts';

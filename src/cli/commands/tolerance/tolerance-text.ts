@@ -1,5 +1,5 @@
 /** The tolerance tables as a terminal shows them: worlds side by side, one row a size. */
-import type { TableCell, ToleranceTable } from '../../../harness/doors/judging.ts';
+import type { TableCell, ToleranceTable } from '../../../harness/tolerance/judge-tolerance.ts';
 
 const signs: Readonly<Record<TableCell['outcome'], string>> = {
   served: '●',

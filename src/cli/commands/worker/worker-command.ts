@@ -3,16 +3,12 @@
 import { statSync } from 'node:fs';
 import { printable } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
-import {
-  assist,
-  type Campaign,
-  closeRedis,
-  openRedis,
-  openRuns,
-  type Runner,
-} from '../../../jobs/doors/campaign.ts';
-import { cores } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { Campaign } from '../../../jobs/campaign/campaign.ts';
+import { closeRedis, openRedis } from '../../../jobs/campaign/redis.ts';
+import { assist, openRuns } from '../../../jobs/campaign/simulate.ts';
+import type { Runner } from '../../../jobs/campaign/worker.ts';
+import { cores } from '../../../jobs/engine/run-context.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { parseDuration } from '../../shared/arguments.ts';
 import { moduleOf } from '../../shared/jobs/stored-job.ts';
 import type { Shell } from '../../shared/shell.ts';

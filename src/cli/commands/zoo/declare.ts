@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { KillMatrixOptions } from '../../../../tools/kill-matrix/command.ts';
 import type { MutantsOptions } from '../../../../tools/mutants/command.ts';
-import { worldNames } from '../../../jobs/doors/runs.ts';
+import { worldNames } from '../../../jobs/engine/testbed.ts';
 import { type Act, type OutputOptions, output } from '../../shared/declaration.ts';
 import { asTool, runTool } from '../../shared/tools.ts';
 import type { ZooOptions } from './zoo-command.ts';

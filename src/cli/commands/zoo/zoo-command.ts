@@ -2,14 +2,20 @@
 
 import { indented } from '../../../base/plain-text.ts';
 import { commandLine } from '../../../build/installation.ts';
-import { ExitCode, type WorldName } from '../../../harness/doors/basics.ts';
-import { withoutPlantedBugs } from '../../../harness/doors/judging.ts';
-import { enterWorld } from '../../../harness/doors/running.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
-import { createRunDirectory, RunDirectory } from '../../../harness/doors/store.ts';
-import { type Catch, catchBug, Meter, type Traits, worldNames } from '../../../jobs/doors/runs.ts';
-import { countsOf, saveFinished } from '../../../jobs/doors/stored.ts';
-import { exitCodeOf, type Summary, shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
+import { createRunDirectory, RunDirectory } from '../../../harness/store/store.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import { Meter } from '../../../jobs/engine/meter.ts';
+import { type Traits, worldNames } from '../../../jobs/engine/testbed.ts';
+import { type Catch, catchBug } from '../../../jobs/runs/known-bug.ts';
+import { countsOf, saveFinished } from '../../../jobs/stored/save-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { exitCodeOf } from '../../../jobs/summary/exit-code.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
+import type { Summary } from '../../../jobs/summary/summary.ts';
 import {
   type AimedEntry,
   aimedEntries,

@@ -1,8 +1,11 @@
 /** `umpire zoo shrink`: how small the plans become that find the bugs of the zoo, and how fast. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { ExitCode, HarnessError, type Plan } from '../../../harness/doors/basics.ts';
-import { openPool, searchBug } from '../../../jobs/doors/runs.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { openPool } from '../../../jobs/engine/run-context.ts';
+import { searchBug } from '../../../jobs/runs/bug-search.ts';
 import { endlessPlans } from '../../../main-job/list/default-plans.ts';
 import { readZoo } from '../../../systems/zookeeper/zoo.ts';
 import { parseDuration, unknownName } from '../../shared/arguments.ts';

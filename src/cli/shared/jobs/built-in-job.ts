@@ -1,8 +1,8 @@
 /** The job of `umpire run` with options: ZooKeeper servers that Umpire starts. */
 
 import { readVersion } from '../../../build/installation.ts';
-import { isSingleRun } from '../../../jobs/doors/runs.ts';
-import type { Job } from '../../../jobs/doors/tasks.ts';
+import { isSingleRun } from '../../../jobs/plans/plan-run.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
 import { testbed } from '../../../main-job/testbeds/built-in.ts';
 import { conformanceSummary } from '../output/conformance-text.ts';
 import { featuresSummary } from '../output/features-text.ts';

@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { hostPort } from '../../../base/host-port.ts';
 import { type ConnectString, parseConnectString } from '../../../client/connect-string.ts';
-import type { RunningCluster } from '../../../harness/doors/basics.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { RunningCluster } from '../../../harness/plan/plan.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { TEST_PREFIX } from '../../../systems/zookeeper/hosts/test-prefix.ts';
 
 export const connectOptions = {

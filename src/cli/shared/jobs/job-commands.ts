@@ -1,8 +1,8 @@
 /** The options of a job as they are stored, and the commands that are made from them. */
-import { printedSeed, type RunName } from '../../../harness/doors/basics.ts';
-import type { RunRequest } from '../../../jobs/doors/runs.ts';
-import type { JobOptions } from '../../../jobs/doors/stored.ts';
-import type { Job } from '../../../jobs/doors/tasks.ts';
+import { printedSeed, type RunName } from '../../../harness/plan/printed-seed.ts';
+import type { RunRequest } from '../../../jobs/plans/plan-run.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
 
 /** These options decide which runs take place, and not what the plan of a run is. */
 export const notOfPlans = {

@@ -1,9 +1,9 @@
 /** The job of `umpire maelstrom test`. */
 
 import { commandLine } from '../../../build/installation.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import type { JobOptions } from '../../../jobs/doors/stored.ts';
-import type { Job } from '../../../jobs/doors/tasks.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
 import { nodeTestbed } from '../../../systems/maelstrom/node-testbed.ts';
 import { maelstrom } from '../../../systems/maelstrom/system.ts';
 import { parseShard } from '../arguments.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { decodeText } from '../../../base/decode-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { namesProblem } from '../../../systems/maelstrom/params.ts';
 
 interface NodeOptions {

@@ -1,8 +1,8 @@
 /** The options of `umpire maelstrom test`: Maelstrom's own, and some of ours. */
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { shellWord } from '../../../harness/doors/store.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { isTypeScript } from '../../../systems/maelstrom/node-testbed.ts';
 import { defaultParams, NODES_MAX, type TestParams } from '../../../systems/maelstrom/params.ts';
 import { topologyNames } from '../../../systems/maelstrom/protocol/topology.ts';

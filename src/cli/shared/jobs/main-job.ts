@@ -1,7 +1,8 @@
 /** The options of the main job: `umpire run` without options, with `--job`, `--full` or `--from-model`. */
 
-import { type ArgumentsFor, faultKinds } from '../../../harness/doors/basics.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
+import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import type { JobRequest } from '../../../systems/zookeeper/scenarios/job-scenario.ts';
 import { zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import { parseCount } from '../arguments.ts';

@@ -1,7 +1,7 @@
 /** Makes the simulated job that a shard or a campaign has stored as options. */
-import { faultKindsOf } from '../../../harness/doors/basics.ts';
-import type { JobOptions } from '../../../jobs/doors/stored.ts';
-import type { Job } from '../../../jobs/doors/tasks.ts';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
+import type { JobOptions } from '../../../jobs/stored/shard-files.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
 import { zookeeper } from '../../../systems/zookeeper/system.ts';
 import { parseRunOptions, type RunOptions } from '../run-options.ts';
 import type { Shell } from '../shell.ts';

@@ -1,21 +1,23 @@
 /** The job of `umpire test`: a system of the user under faults, as a file describes it, or as it runs already. */
 
-import { type FaultKind, faultKindsOf, type WorldName } from '../../../harness/doors/basics.ts';
-import { isInNamespaces, whyNoNamespaces } from '../../../harness/doors/running.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
-import { shellWord } from '../../../harness/doors/store.ts';
-import type { RunRequest } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { FaultKind } from '../../../harness/interfaces/fault-kind.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
+import { shellWord } from '../../../harness/support/shell-word.ts';
+import { isInNamespaces, whyNoNamespaces } from '../../../harness/world/namespace/enter.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
+import type { RunRequest } from '../../../jobs/plans/plan-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import type { TestFileOptions } from '../../../jobs/test-file/run-test-file.ts';
 import {
-  type Job,
   loadSystemFile,
   neededWorld,
   requireFit,
   type SystemFile,
   systemsOf,
-  type TestFileOptions,
   testbedOf,
-} from '../../../jobs/doors/tasks.ts';
+} from '../../../jobs/test-file/system-file.ts';
 import { parseNames, parseShard, unknownName } from '../arguments.ts';
 import { DEFAULT_SYSTEM_FILE } from '../defaults.ts';
 import {

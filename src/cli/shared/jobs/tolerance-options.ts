@@ -1,6 +1,6 @@
 /** The sizes of ensembles in `tolerance`, `campaign --tolerance` and the seeds of their runs. */
-import type { ArgumentsFor } from '../../../harness/doors/basics.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import type { ArgumentsFor } from '../../../harness/plan/printed-seed.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { LARGEST_SIZE } from '../../../main-job/tolerance/ensembles.ts';
 import { parseCount } from '../arguments.ts';
 import { optionWords, runOptions } from '../run-options.ts';

@@ -1,6 +1,6 @@
 /** The conformance line of `run`: how much was explained, and at what cost. */
 import { counted, formatCount } from '../../../base/counted.ts';
-import type { RunResult } from '../../../harness/doors/basics.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
 import { partlyFollowed } from '../../../systems/zookeeper/checkers/modelled-events.ts';
 
 /** What the servers reported, and the messages between them. */

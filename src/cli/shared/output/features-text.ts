@@ -1,6 +1,6 @@
 /** What `run --settings rare` prints about the features that few ensembles use: a pass without them would say nothing. */
 import { formatCount } from '../../../base/counted.ts';
-import type { RunResult } from '../../../harness/doors/basics.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
 import { featureGoals } from '../../../systems/zookeeper/checkers/goals.ts';
 
 /** One line for each feature: how often it was used, and in how many of the runs that could use it. */

@@ -6,7 +6,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { counted } from '../../../base/counted.ts';
 import { plainLines } from '../../../base/plain-text.ts';
-import type { Summary } from '../../../jobs/doors/summary.ts';
+import type { Summary } from '../../../jobs/summary/summary.ts';
 
 /** A workflow command is one line, with percent-encoding. */
 function annotation(title: string, lines: readonly string[]): string {

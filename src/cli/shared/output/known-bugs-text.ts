@@ -1,6 +1,6 @@
 /** The line of `run` about bugs that the developers of the tested servers know: see `systems/zookeeper/known-bugs.ts`. */
 import { formatCount } from '../../../base/counted.ts';
-import type { RunResult } from '../../../harness/doors/basics.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
 
 const ISSUE = /\((ZOOKEEPER-\d+)\b/g;
 

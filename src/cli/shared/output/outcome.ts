@@ -1,6 +1,6 @@
 /** Prints the verdict of a command and its JSON line. */
-import { ExitCode } from '../../../harness/doors/basics.ts';
-import type { Summary } from '../../../jobs/doors/summary.ts';
+import { ExitCode } from '../../../harness/interfaces/result.ts';
+import type { Summary } from '../../../jobs/summary/summary.ts';
 import type { Shell } from '../shell.ts';
 import { reportToGitHub } from './github.ts';
 import { type SummaryStyle, summaryText } from './summary-text.ts';

@@ -6,7 +6,7 @@
 import type { createLogUpdate } from 'log-update';
 import { counted } from '../../../base/counted.ts';
 import { plainLines } from '../../../base/plain-text.ts';
-import type { JobStatus, Progress } from '../../../jobs/doors/runs.ts';
+import type { JobStatus, Progress } from '../../../jobs/engine/meter.ts';
 import { Screen } from './screen.ts';
 import { terminal } from './terminal-libraries.ts';
 

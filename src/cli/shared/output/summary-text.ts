@@ -2,13 +2,9 @@
 import { join } from 'node:path';
 import { counted, formatCount } from '../../../base/counted.ts';
 import { indented } from '../../../base/plain-text.ts';
-import {
-  type FailureGroup,
-  faultsOfGroup,
-  namingPlantedBugs,
-  withoutPlantedBugs,
-} from '../../../harness/doors/judging.ts';
-import { type Summary, verdictWords } from '../../../jobs/doors/summary.ts';
+import { type FailureGroup, faultsOfGroup } from '../../../harness/judge/failure-groups.ts';
+import { namingPlantedBugs, withoutPlantedBugs } from '../../../harness/judge/planted-bugs.ts';
+import { type Summary, verdictWords } from '../../../jobs/summary/summary.ts';
 
 export const FOUND = '✓ FOUND';
 export const MISSED = '✕ MISSED';

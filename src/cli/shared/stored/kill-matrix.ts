@@ -2,8 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { workloads } from '../../../../workloads/index.ts';
-import { parseStored, type StoredFormat, usualFaults } from '../../../harness/doors/basics.ts';
-import type { BugSearch } from '../../../jobs/doors/runs.ts';
+import { usualFaults } from '../../../harness/nemesis/faults.ts';
+import { parseStored, type StoredFormat } from '../../../harness/support/stored-format.ts';
+import type { BugSearch } from '../../../jobs/runs/bug-search.ts';
 import { needsRealServers, zooEntries } from '../../../systems/zookeeper/zoo.ts';
 import type { Shell } from '../shell.ts';
 
@@ -38,7 +39,6 @@ export const defaultRequest = (seed: string) => ({
   seed,
   workloads: [...workloads.keys()] as readonly string[],
   nemesis: usualFaults,
-  isNemesisOwed: false,
   concurrency: CONCURRENCY,
 });
 

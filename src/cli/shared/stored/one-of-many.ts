@@ -1,8 +1,9 @@
 /** A command for one run may get the directory of a job. It then takes the run that the job's report shows. */
 
-import { RunDirectory } from '../../../harness/doors/store.ts';
-import { locateRun } from '../../../jobs/doors/stored.ts';
-import { shownPath, UsageError } from '../../../jobs/doors/summary.ts';
+import { RunDirectory } from '../../../harness/store/store.ts';
+import { locateRun } from '../../../jobs/stored/stored-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { shownPath } from '../../../jobs/summary/host.ts';
 import type { Shell } from '../shell.ts';
 
 /** Says which run is taken, so that its verdict is not read as that of the job. */

@@ -1,7 +1,7 @@
 /** What commands say about a plan or a run that another version of Umpire stored. */
 
 import { isThisVersion, umpireVersion } from '../../../build/umpire-version.ts';
-import { isInNamespaces } from '../../../harness/doors/running.ts';
+import { isInNamespaces } from '../../../harness/world/namespace/enter.ts';
 import type { Shell } from '../shell.ts';
 
 /** Prints a line and returns it, unless `stored` is the version of this code. */

@@ -2,11 +2,12 @@
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { printable } from '../../../base/plain-text.ts';
-import { type Plan, planHash } from '../../../harness/doors/basics.ts';
-import { isOwnPlan } from '../../../harness/doors/store.ts';
-import { locateRun } from '../../../jobs/doors/stored.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { locateSystemFile } from '../../../jobs/doors/tasks.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import { planHash } from '../../../harness/plan/plan-hash.ts';
+import { isOwnPlan } from '../../../harness/store/plan-origin.ts';
+import { locateRun } from '../../../jobs/stored/stored-run.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import { locateSystemFile } from '../../../jobs/test-file/system-file.ts';
 import type { Shell } from '../shell.ts';
 
 export interface ConsentOptions {

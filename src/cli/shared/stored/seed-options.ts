@@ -1,6 +1,6 @@
 /** The options that `replay` and `shrink` take with a seed. They are those of the command that drew the plan. */
 import { type Command, Option } from 'commander';
-import { UsageError } from '../../../jobs/doors/summary.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
 import { connectOptions } from '../jobs/connect.ts';
 import { notOfPlans } from '../jobs/job-commands.ts';
 import { maelstromOptions } from '../jobs/maelstrom-options.ts';

@@ -2,20 +2,23 @@
 
 import { register } from '../../../../workloads/register/workload.ts';
 import { commandLine } from '../../../build/installation.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import { faultKindsOf } from '../../../harness/nemesis/faults.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import {
   type ArgumentsFor,
-  faultKindsOf,
   fitsSeed,
   nameOfPlan,
   type ParsedSeed,
-  type Plan,
   printedSeed,
-  type WorldName,
-} from '../../../harness/doors/basics.ts';
-import { enterWorld } from '../../../harness/doors/running.ts';
-import { isSingleRun, planRun, portfolioPlanWithId } from '../../../jobs/doors/runs.ts';
-import { UsageError } from '../../../jobs/doors/summary.ts';
-import { type Job, type StoredPlan, withTestbed } from '../../../jobs/doors/tasks.ts';
+} from '../../../harness/plan/printed-seed.ts';
+import { enterWorld } from '../../../harness/world/namespace/enter.ts';
+import { isSingleRun, planRun } from '../../../jobs/plans/plan-run.ts';
+import { portfolioPlanWithId } from '../../../jobs/plans/series.ts';
+import { UsageError } from '../../../jobs/summary/errors.ts';
+import type { Job } from '../../../jobs/tasks/job.ts';
+import { withTestbed } from '../../../jobs/tasks/job-context.ts';
+import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
 import { listedPlan } from '../../../main-job/list/job-list.ts';
 import { ensemblesFor, tolerancePlan } from '../../../main-job/tolerance/ensembles.ts';
 import { patternPlansOf } from '../../../main-job/tolerance/pattern-runs.ts';

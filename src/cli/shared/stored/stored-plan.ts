@@ -2,10 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { HarnessError, parsePrintedSeed } from '../../../harness/doors/basics.ts';
-import { RunDirectory, readPlanFile } from '../../../harness/doors/store.ts';
-import { locateRun } from '../../../jobs/doors/stored.ts';
-import type { StoredPlan } from '../../../jobs/doors/tasks.ts';
+import { parsePrintedSeed } from '../../../harness/plan/printed-seed.ts';
+import { readPlanFile } from '../../../harness/store/plan-file.ts';
+import { RunDirectory } from '../../../harness/store/store.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { locateRun } from '../../../jobs/stored/stored-run.ts';
+import type { StoredPlan } from '../../../jobs/tasks/replay.ts';
 import { runOptions } from '../run-options.ts';
 import type { Shell } from '../shell.ts';
 import { sourceOf } from '../systems.ts';

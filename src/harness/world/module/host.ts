@@ -1,7 +1,7 @@
 /** The node's end of the calls to a module. It runs in the process of the node, which may be a simulated one. */
 import { messageOf } from '../../../base/thrown.ts';
 import { UNTRANSLATED } from '../../../build/typescript-project.ts';
-import { plainValue } from '../../../checker/doors/results.ts';
+import { plainValue } from '../../../checker/history/plain-value.ts';
 import {
   MODULE_START,
   type ModuleCall,

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync, statSync } from 'node:fs';
-import { field, textField } from '../../../checker/doors/results.ts';
+import { field, textField } from '../../../checker/report.ts';
 import { type Assertion, assertionOf, membersOf, recordsIn } from '../../output/assertion-line.ts';
 import { fieldsOfLine } from '../../output/json-line.ts';
 import { placesIn } from '../../output/places.ts';

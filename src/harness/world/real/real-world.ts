@@ -47,7 +47,7 @@ import type {
   WorldName,
 } from '../../interfaces/world.ts';
 import { CLIENTS } from '../../interfaces/world.ts';
-import type { DiskWitness, RealLinks } from '../../interfaces/world-capabilities.ts';
+import type { DiskWitness } from '../../interfaces/world-capabilities.ts';
 import { mergeRecordings, type WireRecording, WireTap } from '../../messages/wire-tap/wire-tap.ts';
 import { describeUnhandled } from '../../output/places.ts';
 import { TimedOutput } from '../../output/timed-output.ts';
@@ -57,7 +57,6 @@ import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { ClientFaults } from '../shared/client-faults.ts';
 import { modeResultOf } from '../shared/ensemble.ts';
 import { ListingWorld, unanswered } from '../shared/listing-world.ts';
-import { linksOf } from '../shared/released-world.ts';
 import { ASSERTIONS, AssertionFiles } from './assertion-files.ts';
 import type { ClientLinks, ConnectionBreaks, LinkDefect } from './bad-links.ts';
 import { ClientGates } from './client-gates.ts';
@@ -145,8 +144,6 @@ export function clientSupport({ library }: Pick<System, 'library'>): Support {
 
 export abstract class RealWorld extends ListingWorld implements World {
   abstract readonly name: WorldName;
-  /** @deprecated Use `inject` and `probe`. */
-  readonly links: RealLinks = linksOf(this);
   readonly output = new TimedOutput();
   readonly held: RelayedNetwork | undefined;
   protected readonly directory: string;
@@ -216,10 +213,6 @@ export abstract class RealWorld extends ListingWorld implements World {
   /** Releases the resources of `prepare`, after all servers have ended. Called once, also after a failure. */
   protected abstract release(): Promise<void>;
 
-  /** @deprecated Use `primitives`. */
-  protected whyNoLinkFault(fault: Parameters<RealLinks['whyNot']>[0]): string | undefined {
-    return this.links.whyNot(fault);
-  }
   /** The primitives that this kind of world supports. This class has their steps. */
   protected abstract listSupport(): Support;
 

@@ -9,7 +9,6 @@ import {
   type ProbeResult,
   primitivesWith,
 } from '../../interfaces/primitives.ts';
-import { missingIn } from './released-world.ts';
 
 type Answer = (result: ProbeResult) => void;
 
@@ -22,7 +21,6 @@ interface AnySteps {
 
 export abstract class ListingWorld {
   #primitives: Primitives | undefined;
-  #missing: ReadonlyMap<Injection['action'], string> | undefined;
 
   abstract schedule(delayMs: number, action: () => void): { cancel(): void };
   /** Called once, after the constructor. */
@@ -34,17 +32,6 @@ export abstract class ListingWorld {
   get primitives(): Primitives {
     this.#primitives ??= this.listPrimitives();
     return this.#primitives;
-  }
-
-  /** @deprecated Use `primitives`. */
-  get missing(): ReadonlyMap<Injection['action'], string> {
-    this.#missing ??= missingIn(this.primitives);
-    return this.#missing;
-  }
-
-  /** @deprecated Use `primitives`. */
-  get hasClientFaults(): boolean {
-    return gapIn(this.primitives, 'client-pause') === undefined;
   }
 
   /** Applies or undoes a primitive. A gap prevents only the first, so a node that ended by itself can still be started. */

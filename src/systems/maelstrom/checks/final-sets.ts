@@ -1,15 +1,12 @@
 /** At the end every node has every element that any node acknowledged. */
 
 import { formatCount } from '../../../base/counted.ts';
-import { answeredFinalReads, isMarkedFinal, listOf } from '../../../checker/doors/checks.ts';
-import {
-  type Anomaly,
-  canonicalText,
-  Findings,
-  formatTime,
-  type Operation,
-  shownValue,
-} from '../../../checker/doors/results.ts';
+import { canonicalText, shownValue } from '../../../checker/history/values.ts';
+import type { Operation } from '../../../checker/history.ts';
+import { listOf } from '../../../checker/jepsen/elements.ts';
+import { answeredFinalReads, isMarkedFinal } from '../../../checker/jepsen/final-reads.ts';
+import { Findings, formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { judging } from './operations.ts';
 
 const SHOWN_MAX = 5;

@@ -1,8 +1,10 @@
 /** Checks a run by its operations: each workload brings its own judgement. */
 
-import type { Checker, CheckResult, Layer, Operation } from '../../../checker/doors/results.ts';
-import type { Evidence } from '../../../harness/doors/basics.ts';
-import { factsOf } from '../../../harness/doors/judging.ts';
+import type { Checker } from '../../../checker/checker.ts';
+import type { Operation } from '../../../checker/history.ts';
+import type { CheckResult, Layer } from '../../../checker/verdict.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Evidence } from '../../../harness/interfaces/evidence.ts';
 
 /** `check` may return several results; `name` is that of the first. */
 export function judging(

@@ -1,7 +1,8 @@
 /** Validates every reply that a node sent to a client. */
 
-import { type Checker, Findings, formatTime } from '../../../checker/doors/results.ts';
-import type { Evidence } from '../../../harness/doors/basics.ts';
+import type { Checker } from '../../../checker/checker.ts';
+import { Findings, formatTime } from '../../../checker/report.ts';
+import type { Evidence } from '../../../harness/interfaces/evidence.ts';
 import type { Body } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
 import { replyProblem, type WorkloadName } from '../protocol/requests.ts';

@@ -1,6 +1,6 @@
 /** `--availability`: so many of all requests must succeed. */
 import { formatCount } from '../../../base/counted.ts';
-import { Findings } from '../../../checker/doors/results.ts';
+import { Findings } from '../../../checker/report.ts';
 import { judging } from './operations.ts';
 
 /** `share`: from 0 to 1. */

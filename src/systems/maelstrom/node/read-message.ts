@@ -1,5 +1,6 @@
 /** Reads a message for a node of this library. */
-import { hasRoundedInteger, parseExactJson, parseNumber } from '../../../checker/doors/results.ts';
+import { hasRoundedInteger, parseExactJson } from '../../../checker/history/json.ts';
+import { parseNumber } from '../../../checker/history/numbers.ts';
 import type { Message } from './message.ts';
 
 /** An integer above 2^53 is a bigint, unless it is written with a point or an exponent. */

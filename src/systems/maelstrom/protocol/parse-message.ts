@@ -2,14 +2,9 @@
 
 import { exactText, NumberLiteral } from '../../../base/exact-text.ts';
 import { shortened } from '../../../base/plain-text.ts';
-import {
-  isNumber,
-  isTooDeep,
-  MAX_DEPTH,
-  parseExactJson,
-  parseJson,
-  parseNumber,
-} from '../../../checker/doors/results.ts';
+import { parseExactJson, parseJson } from '../../../checker/history/json.ts';
+import { isTooDeep, MAX_DEPTH } from '../../../checker/history/limits.ts';
+import { isNumber, parseNumber } from '../../../checker/history/numbers.ts';
 import type { Body, Message } from '../node/message.ts';
 
 /** The message, or what is wrong with the line. */

@@ -3,7 +3,7 @@
  * table. `umpire maelstrom workloads` prints it, and `docs/reference/workloads.md` has a copy.
  */
 import * as z from 'zod';
-import { isSameValue } from '../../../checker/doors/results.ts';
+import { isSameValue } from '../../../checker/history/values.ts';
 import type { Body } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 

@@ -3,12 +3,12 @@
  * journal of all of them. The simulator and the world of real processes use the same router.
  */
 import type { Prng } from '../../../base/prng.ts';
-import {
-  describeMessage,
-  type Endpoint,
-  type MessageRecorder,
-  type TracedMessage,
-} from '../../../harness/doors/basics.ts';
+import type {
+  Endpoint,
+  MessageRecorder,
+  TracedMessage,
+} from '../../../harness/messages/message-trace.ts';
+import { describeMessage } from '../../../harness/messages/narrator.ts';
 import type { Message } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 

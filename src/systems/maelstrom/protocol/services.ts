@@ -3,7 +3,7 @@
  * one seed gives one run.
  */
 import type { Prng } from '../../../base/prng.ts';
-import { canonicalText } from '../../../checker/doors/results.ts';
+import { canonicalText } from '../../../checker/history/values.ts';
 import type { Body } from '../node/message.ts';
 import { excerpt } from './parse-message.ts';
 

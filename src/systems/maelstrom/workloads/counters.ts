@@ -1,5 +1,5 @@
 /** `g-counter` and `pn-counter`: a sum that every node learns. */
-import { checkGCounter, checkPnCounter } from '../../../checker/doors/checks.ts';
+import { checkGCounter, checkPnCounter } from '../../../checker/jepsen/final-counter.ts';
 import { judging } from '../checks/operations.ts';
 import type { Definition } from './definition.ts';
 

@@ -1,17 +1,13 @@
 /** A workload of Maelstrom: which requests clients send, and how the replies are judged. */
 
 import type { Prng } from '../../../base/prng.ts';
-import { checkStats } from '../../../checker/doors/checks.ts';
-import type { Checker } from '../../../checker/doors/results.ts';
+import type { Checker } from '../../../checker/checker.ts';
+import { checkStats } from '../../../checker/jepsen/stats.ts';
 import type { Program } from '../../../client/core/program.ts';
-import type {
-  Evidence,
-  OperationContext,
-  PlanClient,
-  PlanOperation,
-  System,
-  Workload,
-} from '../../../harness/doors/basics.ts';
+import type { Evidence } from '../../../harness/interfaces/evidence.ts';
+import type { System } from '../../../harness/interfaces/system.ts';
+import type { OperationContext, Workload } from '../../../harness/interfaces/workload.ts';
+import type { PlanClient, PlanOperation } from '../../../harness/plan/plan.ts';
 import { successShare } from '../checks/success-share.ts';
 import { RpcError } from '../node/errors.ts';
 import type { Body } from '../node/message.ts';

@@ -1,5 +1,7 @@
 /** `echo`: the reply has the value of the request. */
-import { Findings, formatTime, isSameValue, shownValue } from '../../../checker/doors/results.ts';
+
+import { isSameValue, shownValue } from '../../../checker/history/values.ts';
+import { Findings, formatTime } from '../../../checker/report.ts';
 import { judging } from '../checks/operations.ts';
 import { nodeName } from '../params.ts';
 import type { Definition } from './definition.ts';

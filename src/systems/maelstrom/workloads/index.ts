@@ -1,5 +1,8 @@
 /** The workloads by their names. */
-import type { Plan, System, Workload } from '../../../harness/doors/basics.ts';
+
+import type { System } from '../../../harness/interfaces/system.ts';
+import type { Workload } from '../../../harness/interfaces/workload.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import type { NodeDefinition } from '../node/node.ts';
 import { nodeName, type TestParams } from '../params.ts';
 import type { Latency, MessageWatcher } from '../protocol/router.ts';

@@ -1,9 +1,9 @@
 /** `kafka`: a log for each key, with committed offsets. Each client remembers how far it has read. */
 
-import { checkKafka } from '../../../checker/doors/checks.ts';
-import { addNumbers, type Exact } from '../../../checker/doors/results.ts';
+import { addNumbers, type Exact } from '../../../checker/history/numbers.ts';
+import { checkKafka } from '../../../checker/jepsen/kafka/check.ts';
 import type { Program } from '../../../client/core/program.ts';
-import type { OperationContext } from '../../../harness/doors/basics.ts';
+import type { OperationContext } from '../../../harness/interfaces/workload.ts';
 import { judging } from '../checks/operations.ts';
 import { ask } from '../system.ts';
 import type { Definition } from './definition.ts';

@@ -1,5 +1,7 @@
 /** `lin-kv`: a linearizable key-value store. */
-import { casRegisterModel, checkModel } from '../../../checker/doors/checks.ts';
+
+import { checkModel } from '../../../checker/linearizability/check-model.ts';
+import { casRegisterModel } from '../../../checker/models/register.ts';
 import { judging } from '../checks/operations.ts';
 import type { Definition } from './definition.ts';
 

@@ -1,5 +1,5 @@
 /** `broadcast` and `g-set`: a set that only grows, and that every node learns. */
-import { checkSetFull } from '../../../checker/doors/checks.ts';
+import { checkSetFull } from '../../../checker/jepsen/set-full.ts';
 import { finalSets } from '../checks/final-sets.ts';
 import { judging } from '../checks/operations.ts';
 import { topologyOf } from '../protocol/topology.ts';

@@ -1,13 +1,10 @@
 /** `txn-list-append` and `txn-rw-register`: transactions over several keys. */
 
 import type { Prng } from '../../../base/prng.ts';
-import {
-  type IsolationLevel,
-  isolationLevels,
-  type TransactionOptions,
-  transactionCheck,
-} from '../../../checker/doors/checks.ts';
-import type { CheckResult } from '../../../checker/doors/results.ts';
+import type { TransactionOptions } from '../../../checker/transactions/check.ts';
+import { type IsolationLevel, isolationLevels } from '../../../checker/transactions/levels.ts';
+import { transactionCheck } from '../../../checker/transactions/transaction-check.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
 import { judging } from '../checks/operations.ts';
 import type { TestParams } from '../params.ts';
 import type { Definition } from './definition.ts';

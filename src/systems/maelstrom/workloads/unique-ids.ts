@@ -1,5 +1,5 @@
 /** `unique-ids`: no two replies have the same id. */
-import { checkUniqueIds } from '../../../checker/doors/checks.ts';
+import { checkUniqueIds } from '../../../checker/jepsen/unique-ids.ts';
 import { judging } from '../checks/operations.ts';
 import type { Definition } from './definition.ts';
 

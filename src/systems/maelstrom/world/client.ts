@@ -7,12 +7,9 @@ import type {
   ProgramOutcome,
   SessionView,
 } from '../../../client/core/program.ts';
-import {
-  type ClientSpec,
-  clientEndpoint,
-  type WorldClient,
-} from '../../../harness/doors/basics.ts';
-import { ProgramClient } from '../../../harness/doors/simulation.ts';
+import { ProgramClient } from '../../../harness/define/program-client.ts';
+import type { ClientSpec, WorldClient } from '../../../harness/interfaces/world.ts';
+import { clientEndpoint } from '../../../harness/messages/message-trace.ts';
 import type { Body, Message } from '../node/message.ts';
 import type { Router, Timeline } from '../protocol/router.ts';
 

@@ -5,16 +5,17 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { exactText } from '../../../base/exact-text.ts';
 import { withoutColours } from '../../../base/plain-text.ts';
-import { lastWordOf, type ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { lastWordOf } from '../../../harness/output/last-words.ts';
+import { inheritedVariables } from '../../../harness/support/node-variables.ts';
 import {
   bringTo,
-  inheritedVariables,
   processState,
   processTree,
   type RunState,
-  ServerLog,
-  type Watchdog,
-} from '../../../harness/doors/running.ts';
+} from '../../../harness/world/real/process-state.ts';
+import { ServerLog } from '../../../harness/world/real/server-log.ts';
+import type { Watchdog } from '../../../harness/world/real/watchdog.ts';
 import type { Message } from '../node/message.ts';
 import { parseMessage } from '../protocol/parse-message.ts';
 import { LINE_MAX_BYTES, onLines } from './lines.ts';

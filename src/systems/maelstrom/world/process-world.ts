@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LagMeter, Watchdog } from '../../../harness/doors/running.ts';
-import { requireWorld } from '../../../harness/doors/simulation.ts';
+import { LagMeter } from '../../../harness/world/real/lag-meter.ts';
+import { Watchdog } from '../../../harness/world/real/watchdog.ts';
+import { requireWorld } from '../../../harness/world/shared/platform.ts';
 import { NodeProcess } from './node-process.ts';
 import { type MaelstromOptions, MaelstromWorld, type NodeHost, type NodeReports } from './world.ts';
 

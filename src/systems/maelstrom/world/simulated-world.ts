@@ -3,8 +3,10 @@
 import { formatCount } from '../../../base/counted.ts';
 import { exactText } from '../../../base/exact-text.ts';
 import type { Prng } from '../../../base/prng.ts';
-import { type DrivenWorld, type ServerFiles, TimedOutput } from '../../../harness/doors/basics.ts';
-import { EventQueue, TraceHash } from '../../../harness/doors/simulation.ts';
+import type { DrivenWorld, ServerFiles } from '../../../harness/interfaces/world.ts';
+import { TimedOutput } from '../../../harness/output/timed-output.ts';
+import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
+import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { Message } from '../node/message.ts';
 import { Node, type NodeDefinition } from '../node/node.ts';
 import { readMessage } from '../node/read-message.ts';

@@ -3,24 +3,26 @@
  * node runs is up to the subclass: as a child process, or as a pure core in a simulation.
  */
 import { RandomStreams } from '../../../base/prng.ts';
-import {
-  type ClientSpec,
-  type Done,
-  type Injection,
-  lastWordOf,
-  type MessageRecorder,
-  type Primitives,
-  type ProbeResult,
-  type ServerExit,
-  type ServerFiles,
-  type Service,
-  type Steps,
-  type WireRecording,
-  type World,
-  type WorldClient,
-  type WorldName,
-} from '../../../harness/doors/basics.ts';
-import { ListingWorld } from '../../../harness/doors/simulation.ts';
+import type {
+  Done,
+  Injection,
+  Primitives,
+  ProbeResult,
+  Steps,
+} from '../../../harness/interfaces/primitives.ts';
+import type {
+  ClientSpec,
+  ServerExit,
+  ServerFiles,
+  Service,
+  World,
+  WorldClient,
+  WorldName,
+} from '../../../harness/interfaces/world.ts';
+import type { MessageRecorder } from '../../../harness/messages/message-trace.ts';
+import type { WireRecording } from '../../../harness/messages/wire-tap/wire-tap.ts';
+import { lastWordOf } from '../../../harness/output/last-words.ts';
+import { ListingWorld } from '../../../harness/world/shared/listing-world.ts';
 import type { Body, Message } from '../node/message.ts';
 import { excerpt, isClientName } from '../protocol/parse-message.ts';
 import { type Latency, type MessageWatcher, Router } from '../protocol/router.ts';

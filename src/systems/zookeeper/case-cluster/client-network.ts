@@ -1,5 +1,6 @@
 /** The network of one client of a case: its port, its outages, and the rule of when those may have ended its session. */
-import type { CaseSite, Socket } from '../../../harness/doors/cases.ts';
+import type { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import type { Socket } from '../../../harness/world/simulation/network.ts';
 
 export const CLIENTS = ['a', 'b', 'c'] as const;
 

@@ -1,11 +1,11 @@
 /** What a search needs to put server cores on the machines of a `CaseSite`. */
+import type { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
+import type { Machine } from '../../../harness/world/simulation/network.ts';
 import {
-  type CaseSite,
-  type Machine,
   ServerHost,
   type ServerHostOptions,
-} from '../../../harness/doors/cases.ts';
-import { SimulatedDisk } from '../../../harness/doors/simulation.ts';
+} from '../../../harness/world/simulation/server-host.ts';
 
 export const PORTS = { client: 2181, quorum: 2888, election: 3888 } as const;
 

@@ -1,6 +1,6 @@
 /** The figures that one server owes to `mntr`. They follow from what its core was given and has done, and from the plain tree. */
 import type { ConnectionId } from '../../../base/core.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import {
   Listener,
   type ServerEffect,

@@ -2,14 +2,11 @@
 
 import type { Core } from '../../../base/core.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import {
-  type Accept,
-  type CaseSite,
-  type Computer,
-  HOME,
-  type Machine,
-} from '../../../harness/doors/cases.ts';
-import type { SimulatedDisk } from '../../../harness/doors/simulation.ts';
+import type { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import type { Computer } from '../../../harness/world/programs/computer.ts';
+import { HOME } from '../../../harness/world/programs/file-paths.ts';
+import type { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
+import type { Accept, Machine } from '../../../harness/world/simulation/network.ts';
 import type { ServerAddress, ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect, ServerEvent } from '../../../server/core/context/seam.ts';
 import { defaultThresholds } from '../../../server/core/context/thresholds.ts';

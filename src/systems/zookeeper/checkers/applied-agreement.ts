@@ -5,7 +5,8 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { type Anomaly, type Findings, formatTime } from '../../../checker/doors/results.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { causeOf } from '../facts/causes.ts';
 import { reportedCommits } from '../facts/commits.ts';

@@ -1,8 +1,8 @@
 /** The checkers that judge every run of ZooKeeper, with any workload. */
 
-import { type Checker, checkersOf, needing } from '../../../checker/doors/results.ts';
-import { quorumRuleOf } from '../../../harness/doors/basics.ts';
-import { whoServed } from '../../../harness/doors/judging.ts';
+import { type Checker, checkersOf, needing } from '../../../checker/checker.ts';
+import { quorumRuleOf } from '../../../harness/plan/voters.ts';
+import { whoServed } from '../../../harness/tolerance/who-served.ts';
 import { checkZooKeeper, judgeZooKeeper } from '../contract/contract.ts';
 import { contractOptions } from '../facts/contract-evidence.ts';
 import type { Evidence } from '../facts/evidence.ts';

@@ -4,7 +4,7 @@
  */
 
 import { property } from '../../../base/properties.ts';
-import { formatTime } from '../../../checker/doors/results.ts';
+import { formatTime } from '../../../checker/report.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { causeOf, causeOfDisconnection } from '../facts/causes.ts';
 import { defineChecker, OWN_SERVERS } from './define.ts';

@@ -19,8 +19,9 @@ import { type FollowedWires, followWires } from '../../../../spec/conform/wire.t
 import { formatCount } from '../../../base/counted.ts';
 import type { Property } from '../../../base/properties.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
-import { type Anomaly, type CheckResult, formatTime } from '../../../checker/doors/results.ts';
-import { quorumRuleOf, voterCount } from '../../../harness/doors/basics.ts';
+import { formatTime } from '../../../checker/report.ts';
+import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import type { TapEvent } from '../nodes/wire-tap/tap-event.ts';

@@ -1,5 +1,6 @@
 /** The form that most of ZooKeeper's checkers have, and the kinds of evidence that only some of its runs have. */
-import { type Checker, Findings, type Need, needing } from '../../../checker/doors/results.ts';
+import { type Checker, type Need, needing } from '../../../checker/checker.ts';
+import { Findings } from '../../../checker/report.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 

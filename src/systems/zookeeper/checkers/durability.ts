@@ -7,13 +7,8 @@
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import {
-  type Anomaly,
-  type Findings,
-  formatTime,
-  serversOf,
-  whenAndWhere,
-} from '../../../checker/doors/results.ts';
+import { type Findings, formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';

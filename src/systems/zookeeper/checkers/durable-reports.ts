@@ -1,8 +1,8 @@
 /** Compares what servers report as durable with what a loss of power at that moment would have left on their disks. */
 
 import type { ProtocolEvent } from '../../../base/protocol-event.ts';
-import { formatTime } from '../../../checker/doors/results.ts';
-import { SIMULATION } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { DurableState } from '../facts/durable-state.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';

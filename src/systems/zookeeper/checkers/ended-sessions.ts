@@ -4,7 +4,7 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { formatTime } from '../../../checker/doors/results.ts';
+import { formatTime } from '../../../checker/report.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { storedTxns } from '../facts/commits.ts';
 import { sessionsOf } from '../facts/sessions.ts';

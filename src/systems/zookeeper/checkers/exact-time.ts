@@ -4,16 +4,14 @@
  */
 
 import { property } from '../../../base/properties.ts';
-import { type Anomaly, type Findings, formatTime } from '../../../checker/doors/results.ts';
-import type { Plan } from '../../../harness/doors/basics.ts';
-import {
-  factsOf,
-  overlaps,
-  recoveryPhase,
-  SIMULATION,
-  type Span,
-  type Timeline,
-} from '../../../harness/doors/judging.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import { overlaps, type Span } from '../../../harness/facts/spans.ts';
+import type { Timeline } from '../../../harness/facts/timeline.ts';
+import { recoveryPhase } from '../../../harness/judge/recovery-phase.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';

@@ -5,8 +5,8 @@
 
 import type { ProtocolAct, RoleEndCode, RoleName, SyncMode } from '../../../base/protocol-event.ts';
 import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
-import { quorumRuleOf, voterCount } from '../../../harness/doors/basics.ts';
-import { factsOf } from '../../../harness/doors/judging.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import { isDone } from '../contract/transactions.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';

@@ -1,7 +1,7 @@
 /** A server grants the session timeout that a client asks for, unless it is shorter than 2 ticks or longer than 20. */
 
-import { formatTime } from '../../../checker/doors/results.ts';
-import { OWN_CLUSTER } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { OWN_CLUSTER } from '../../../harness/facts/needs.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { sessionsOf } from '../facts/sessions.ts';
 import { defineChecker } from './define.ts';

@@ -3,8 +3,8 @@
  * leak or a drifting counter to do harm, so no other check sees one.
  */
 
-import { formatTime } from '../../../checker/doors/results.ts';
-import { SIMULATION } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { defineChecker } from './define.ts';
 

@@ -5,8 +5,8 @@
 
 import type { Observation } from '../../../../spec/conform/observation.ts';
 import type { Refused } from '../../../../spec/conform/rejection.ts';
-import type { Anomaly, CheckResult } from '../../../checker/doors/results.ts';
-import { factsOf } from '../../../harness/doors/judging.ts';
+import type { Anomaly, CheckResult } from '../../../checker/verdict.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
 
 /** By the class and the method that throws. */

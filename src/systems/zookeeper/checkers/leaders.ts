@@ -6,12 +6,8 @@
 import { property } from '../../../base/properties.ts';
 import { describeRule, isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import {
-  type Anomaly,
-  formatTime,
-  serversOf,
-  whenAndWhere,
-} from '../../../checker/doors/results.ts';
+import { formatTime, serversOf, whenAndWhere } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import { type AcknowledgedWrite, acknowledgedWrites } from '../facts/acknowledged.ts';
 import { quorumsOf } from '../facts/quorums.ts';

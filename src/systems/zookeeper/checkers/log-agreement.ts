@@ -16,7 +16,7 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import type { Findings } from '../../../checker/doors/results.ts';
+import type { Findings } from '../../../checker/report.ts';
 import { acknowledgedWrites } from '../facts/acknowledged.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';

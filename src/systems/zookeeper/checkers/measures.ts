@@ -1,7 +1,8 @@
 /** Counts what one run shows about CP behaviour and split brain. The claims of a job add these counts. */
 
-import type { CheckResult } from '../../../checker/doors/results.ts';
-import { factsOf, plainName } from '../../../harness/doors/judging.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { plainName } from '../../../harness/define/combine-workloads.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { quorumsOf } from '../facts/quorums.ts';
 import { termsOf } from '../facts/terms.ts';

@@ -5,7 +5,8 @@
  */
 import { isQuorum } from '../../../base/quorum-rule.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { type CheckResult, Findings, serversOf } from '../../../checker/doors/results.ts';
+import { Findings, serversOf } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 

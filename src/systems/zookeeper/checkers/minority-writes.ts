@@ -3,8 +3,9 @@
  * partitions, so the check trusts no report of a server, except about changes of the members.
  */
 
-import { formatTime, serversOf } from '../../../checker/doors/results.ts';
-import { factsOf, type Partition } from '../../../harness/doors/judging.ts';
+import { formatTime, serversOf } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Partition } from '../../../harness/facts/timeline.ts';
 import { isDone } from '../contract/transactions.ts';
 import { changesNodes } from '../facts/acknowledged.ts';
 import { derived } from '../facts/derived.ts';

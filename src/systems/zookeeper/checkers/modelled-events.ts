@@ -5,8 +5,11 @@
  * - The model keeps a whole DIFF in memory. Where a plan lowers `diffBytes`, the events end when a learner logs a part early.
  * - The model's disks keep what they have flushed. So the events end when files are damaged.
  */
-import { type CheckResult, formatTime } from '../../../checker/doors/results.ts';
-import { type RunResult, voterCount } from '../../../harness/doors/basics.ts';
+
+import { formatTime } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
+import { voterCount } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { rolesIn } from '../facts/terms.ts';
 import { isDamage } from '../nodes/tuning.ts';

@@ -11,14 +11,12 @@ import {
 } from '../../../../spec/models/paxos/log-paxos.ts';
 import type { ProtocolAct } from '../../../base/protocol-event.ts';
 import { isQuorum } from '../../../base/quorum-rule.ts';
-import {
-  type Checker,
-  type CheckResult,
-  type Need,
-  needing,
-} from '../../../checker/doors/results.ts';
-import { quorumRuleOf, type RunResult } from '../../../harness/doors/basics.ts';
-import { conform, type NodeStep, OWN_CLUSTER, SIMULATION } from '../../../harness/doors/judging.ts';
+import { type Checker, type Need, needing } from '../../../checker/checker.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
+import { OWN_CLUSTER, SIMULATION } from '../../../harness/facts/needs.ts';
+import type { RunResult } from '../../../harness/interfaces/result.ts';
+import { conform, type NodeStep } from '../../../harness/judge/model-conformance.ts';
+import { quorumRuleOf } from '../../../harness/plan/voters.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { isDamage } from '../nodes/tuning.ts';
 import { ALL_EVENTS } from './define.ts';

@@ -4,8 +4,8 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import type { ClusterSpec } from '../../../harness/doors/basics.ts';
-import { SIMULATION } from '../../../harness/doors/judging.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import type { KeptFiles } from '../facts/server-disk.ts';
 import { defineChecker } from './define.ts';

@@ -3,8 +3,9 @@
  * has ended it. No fault excuses an earlier refusal: a server that is in doubt has to close the connection instead.
  */
 
-import { formatTime, type Need } from '../../../checker/doors/results.ts';
-import { SIMULATION } from '../../../harness/doors/judging.ts';
+import type { Need } from '../../../checker/checker.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { sessionsOf } from '../facts/sessions.ts';

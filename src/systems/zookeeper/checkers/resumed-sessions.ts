@@ -7,7 +7,7 @@
  */
 
 import { formatHex } from '../../../base/zxid.ts';
-import { type Findings, formatTime } from '../../../checker/doors/results.ts';
+import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Call } from '../contract/journal/call.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { hex } from '../contract/journal/sessions.ts';

@@ -1,7 +1,8 @@
 /** The checkers of the servers' events and disks. Each check of events has a twin that uses only outside evidence. */
 
 import type { QuorumRule } from '../../../base/quorum-rule.ts';
-import type { Checker, CheckResult } from '../../../checker/doors/results.ts';
+import type { Checker } from '../../../checker/checker.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
 import { serversIn } from '../facts/quorums.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 import { appliedAgreement } from './applied-agreement.ts';

@@ -3,14 +3,11 @@
  * server's own ticks, because a paused server has none. `lonely-leaders` judges the leader that loses its quorum later.
  */
 
-import { formatTime } from '../../../checker/doors/results.ts';
-import {
-  factsOf,
-  overlaps,
-  SIMULATION,
-  type Span,
-  type Timeline,
-} from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import { overlaps, type Span } from '../../../harness/facts/spans.ts';
+import type { Timeline } from '../../../harness/facts/timeline.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { rolesIn } from '../facts/terms.ts';

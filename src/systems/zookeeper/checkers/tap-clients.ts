@@ -4,13 +4,8 @@
  * is always counted. The model of ZAB has no clients, so conformance cannot find such an answer.
  */
 import { formatCount } from '../../../base/counted.ts';
-import {
-  type CheckResult,
-  Findings,
-  formatTime,
-  quorumOf,
-  serversOf,
-} from '../../../checker/doors/results.ts';
+import { Findings, formatTime, quorumOf, serversOf } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
 import type { TapEvent, TapRecording } from '../nodes/wire-tap/tap-event.ts';
 
 interface Proposed {

@@ -3,8 +3,10 @@
  * can judge it, because there every delay has a cause in the plan.
  */
 
-import { formatTime } from '../../../checker/doors/results.ts';
-import { factsOf, SIMULATION, type Span } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
 import { causeOf } from '../facts/causes.ts';

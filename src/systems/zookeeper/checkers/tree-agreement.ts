@@ -7,7 +7,8 @@
 
 import { property } from '../../../base/properties.ts';
 import { formatHex } from '../../../base/zxid.ts';
-import { type CheckResult, Findings } from '../../../checker/doors/results.ts';
+import { Findings } from '../../../checker/report.ts';
+import type { CheckResult } from '../../../checker/verdict.ts';
 import { parentOf } from '../contract/plain-tree.ts';
 import { type DiskIndex, indexDisks } from '../facts/disk-index.ts';
 import { diskNodes, type PlainState } from '../facts/plain-state.ts';

@@ -4,9 +4,11 @@
  */
 
 import type { DropCode } from '../../../base/disconnection.ts';
-import { formatTime } from '../../../checker/doors/results.ts';
-import { injects } from '../../../harness/doors/basics.ts';
-import { factsOf, SIMULATION, type Span } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
 import type { Connection } from '../contract/journal/call.ts';
 import { clientText, type JournalRecord } from '../contract/journal/journal.ts';
 import type { Evidence } from '../facts/evidence.ts';

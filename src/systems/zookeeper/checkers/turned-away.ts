@@ -3,9 +3,12 @@
  * handshake shows only so: both sides try again until they succeed, and no data is wrong.
  */
 
-import { formatTime } from '../../../checker/doors/results.ts';
-import { type Effect, injects } from '../../../harness/doors/basics.ts';
-import { factsOf, SIMULATION, type Span } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { SIMULATION } from '../../../harness/facts/needs.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
+import type { Effect } from '../../../harness/interfaces/primitives.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
 import { causeOf } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import type { Stay } from '../facts/terms.ts';

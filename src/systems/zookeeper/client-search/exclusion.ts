@@ -14,7 +14,7 @@ import { below } from '../../../client/core/recipes/parents.ts';
 import { retried } from '../../../client/core/recipes/retry.ts';
 import { acquireLease } from '../../../client/core/recipes/semaphore.ts';
 import { toBytes, toText, zk } from '../../../client/core/zk.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { type Actor, abortable, type Bench, beats, codeOf, DIR, type Play } from './bench.ts';
 import { BEAT_MS } from './frame-faults.ts';
 

@@ -1,5 +1,5 @@
 /** The faults that the search can inject at one frame of the tested client. */
-import type { Choices } from '../../../harness/doors/basics.ts';
+import type { Choices } from '../../../harness/interfaces/search.ts';
 
 /** Frames take no time. The clients of a case act at multiples of this time. */
 export const BEAT_MS = 100;

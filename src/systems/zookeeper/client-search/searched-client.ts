@@ -10,8 +10,9 @@ import type {
   SessionView,
 } from '../../../client/core/program.ts';
 import type { SessionObservation } from '../../../client/core/session-observation.ts';
-import { demand, type HeldConnection } from '../../../harness/doors/basics.ts';
-import type { EventQueue, Scheduled } from '../../../harness/doors/simulation.ts';
+import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import type { EventQueue, Scheduled } from '../../../harness/world/simulation/event-queue.ts';
 import { Xid } from '../../../wire/client/frames.ts';
 import { intAt } from '../../../wire/jute.ts';
 import { TappedFrames } from '../case-cluster/tapped-frames.ts';

@@ -1,5 +1,5 @@
 /** The searches of the client and its recipes. docs/internals/job.md has their promises and bounds. */
-import type { Subject } from '../../../harness/doors/basics.ts';
+import type { Subject } from '../../../harness/interfaces/search.ts';
 import { Bench, type Play } from './bench.ts';
 import * as exclusion from './exclusion.ts';
 import * as values from './values.ts';

@@ -11,7 +11,7 @@ import { takeSegment } from '../../../client/core/recipes/segment.ts';
 import { SnowflakeMaker } from '../../../client/core/recipes/snowflake.ts';
 import { nextId } from '../../../client/core/recipes/unique-id.ts';
 import { toText, zk } from '../../../client/core/zk.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { type Actor, type Bench, beats, codeOf, DIR, type Play } from './bench.ts';
 import { BEAT_MS, SESSION_MS } from './frame-faults.ts';
 import { WALL_MS } from './searched-client.ts';

@@ -6,7 +6,7 @@ import { type Observer, observe, readIfThere } from '../../../client/core/recipe
 import * as service from '../../../client/core/recipes/registration.ts';
 import { retried } from '../../../client/core/recipes/retry.ts';
 import { type Answer, type Children, toText, type Watched, zk } from '../../../client/core/zk.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import {
   abortable,
   type Bench,

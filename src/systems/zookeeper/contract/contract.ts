@@ -8,7 +8,8 @@
  * twice: once with the clients' knowledge alone (*raw*), and once with the log (*resolved*).
  */
 
-import { type CheckResult, Findings, mergeVerdicts } from '../../../checker/doors/results.ts';
+import { Findings } from '../../../checker/report.ts';
+import { type CheckResult, mergeVerdicts } from '../../../checker/verdict.ts';
 import { Callers, type ServerSettings } from './callers.ts';
 import { JournalError, type JournalRecord, type SuspectLog } from './journal/journal.ts';
 import { SessionCollector, type Sessions } from './journal/sessions.ts';

@@ -1,5 +1,7 @@
 /** Texts for the findings of the contract: requests, replies, clients, servers and times. */
-import { type Anomaly, type Findings, formatTime } from '../../../checker/doors/results.ts';
+
+import { type Findings, formatTime } from '../../../checker/report.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Connection } from './journal/call.ts';
 import { clientText } from './journal/journal.ts';
 import { type Call, hex, type SeenEvent } from './journal/sessions.ts';

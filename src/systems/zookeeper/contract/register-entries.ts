@@ -1,5 +1,7 @@
 /** Reads and writes of registers in a history. */
-import { field, type HistoryEntry, type Operation } from '../../../checker/doors/results.ts';
+
+import type { HistoryEntry, Operation } from '../../../checker/history.ts';
+import { field } from '../../../checker/report.ts';
 import { hexOf, pathOfKey } from './hex.ts';
 
 export interface ReadEntry {

@@ -3,7 +3,7 @@
  * to each write, and all states of every node.
  */
 
-import type { Findings } from '../../../checker/doors/results.ts';
+import type { Findings } from '../../../checker/report.ts';
 import { limitsPath } from '../../../wire/quota.ts';
 import { ANONYMOUS } from './acl.ts';
 import type { Callers } from './callers.ts';

@@ -6,7 +6,7 @@
  * nodes.
  */
 
-import type { Findings } from '../../../checker/doors/results.ts';
+import type { Findings } from '../../../checker/report.ts';
 import { aclOf, isDecidable } from './acl.ts';
 import { callText, factsOf, requestText } from './finding-text.ts';
 import type { Session } from './journal/call.ts';

@@ -1,7 +1,7 @@
 /** A caller at the election port that is no member. A server tells it the truth, or closes the connection after a mistake. */
 import { connect } from 'node:net';
-import { demand } from '../../../harness/doors/basics.ts';
-import { sleep } from '../../../harness/doors/cases.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import { sleep } from '../../../harness/world/programs/timers.ts';
 import { decodeNotification, encodeInitialMessage } from '../../../wire/election.ts';
 import { PORTS } from '../case-cluster/hosting.ts';
 import type { Member } from './member.ts';

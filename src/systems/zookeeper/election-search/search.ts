@@ -2,8 +2,9 @@
  * The search of elections. A calm ensemble meets one change at a time, so the right leader and the time for it are known. Random plans
  * cannot see a slow or a needless election, because the servers repeat their votes until one succeeds.
  */
-import { type Choices, demand, type Subject } from '../../../harness/doors/basics.ts';
-import { CaseSite, sleep } from '../../../harness/doors/cases.ts';
+import { type Choices, demand, type Subject } from '../../../harness/interfaces/search.ts';
+import { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import { sleep } from '../../../harness/world/programs/timers.ts';
 import { electionBoundMs } from '../../../server/core/zab/election/election.ts';
 import { addressOf, cheap, PORTS } from '../case-cluster/hosting.ts';
 import { drawEnsemble, simulatedConfig } from '../nodes/cluster.ts';

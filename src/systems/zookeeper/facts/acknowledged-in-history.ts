@@ -2,7 +2,9 @@
  * The acknowledged writes that a history shows without a journal. The names are those of the operations that the workloads of the
  * releases had, so they never change: the journal has the writes of any new workload.
  */
-import { clientOf, field, type HistoryEntry, textField } from '../../../checker/doors/results.ts';
+
+import type { HistoryEntry } from '../../../checker/history.ts';
+import { clientOf, field, textField } from '../../../checker/report.ts';
 import { hexOf, pathOfKey } from '../contract/hex.ts';
 
 export interface AcknowledgedWrite {

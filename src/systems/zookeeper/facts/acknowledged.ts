@@ -1,6 +1,8 @@
 /** From the clients' journal, which trusts no server: the writes that clients saw succeed, with their zxids. */
-import { clientOf, type HistoryEntry, type Operation } from '../../../checker/doors/results.ts';
-import { factsOf } from '../../../harness/doors/judging.ts';
+
+import type { HistoryEntry, Operation } from '../../../checker/history.ts';
+import { clientOf } from '../../../checker/report.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
 import type { Call } from '../contract/journal/call.ts';
 import { NO_STAT } from '../contract/tables/stat-table.ts';
 import { isDone, isWrite, zxidOf } from '../contract/transactions.ts';

@@ -5,7 +5,7 @@
  */
 
 import { messageOf } from '../../../base/thrown.ts';
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { adler32, crc32 } from '../../../wire/checksum.ts';
 import { OpCode, opName } from '../../../wire/client.ts';
 import { decodeEpoch, LogReader } from '../../../wire/storage.ts';

@@ -2,7 +2,7 @@
  * The `zoo.cfg` that each real server was given, beside the files that the server has left. The text is read without the server's
  * parser, so that checks can judge that parser.
  */
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { GIVEN_FILE, IGNORED_HEADING } from '../nodes/stored-files.ts';
 import type { ServerSetup, StoredFile } from './evidence.ts';
 

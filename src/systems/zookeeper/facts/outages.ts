@@ -1,6 +1,6 @@
 /** From the servers' events: the likely causes for which servers do not serve. */
-import { formatTime } from '../../../checker/doors/results.ts';
-import type { Span } from '../../../harness/doors/judging.ts';
+import { formatTime } from '../../../checker/report.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { slowestStartMs } from '../nodes/time-limits.ts';
 import { causeOf } from './causes.ts';

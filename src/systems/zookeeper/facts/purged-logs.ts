@@ -2,7 +2,7 @@
  * Brings back the logs that a server has purged, where the world has kept removed files. The checkers need them to place writes
  * that got no answer. The header of each log names the last transaction before it, which distinguishes them from truncated logs.
  */
-import { REMOVED_FILES, type ServerFiles } from '../../../harness/doors/basics.ts';
+import { REMOVED_FILES, type ServerFiles } from '../../../harness/interfaces/world.ts';
 import { LogReader } from '../../../wire/storage.ts';
 import { namesByZxid, zxidIn } from '../nodes/stored-files.ts';
 import type { KeptFiles } from './server-disk.ts';

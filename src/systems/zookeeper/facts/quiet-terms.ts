@@ -1,5 +1,6 @@
 /** The times in which a leader could do its periodic work: expire sessions, and delete containers and nodes with a TTL. */
-import { factsOf, type Span } from '../../../harness/doors/judging.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
 import type { ServerEvidence } from './server-evidence.ts';
 import { type Term, termsOf } from './terms.ts';
 

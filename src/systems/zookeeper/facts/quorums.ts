@@ -1,7 +1,7 @@
 /** The quorums of an ensemble in the course of a run: those of its plan, and then those of each committed change of the members. */
 
 import { isQuorum, type QuorumRule } from '../../../base/quorum-rule.ts';
-import { quorumRuleOf } from '../../../harness/doors/basics.ts';
+import { quorumRuleOf } from '../../../harness/plan/voters.ts';
 import { hexOf } from '../contract/hex.ts';
 import { derived } from './derived.ts';
 import type { ServerEvidence } from './server-evidence.ts';

@@ -1,6 +1,6 @@
 /** The logs and audit files of real servers, which are all that servers without a trace file report. */
 import { LogMessage } from '../../../base/log-message.ts';
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import type { ServerReport } from './evidence.ts';
 
 const AUDIT_LINE = /^\S+ \S+ (?:INFO|ERROR) audit\.Slf4jAuditLogger: (.*)$/;

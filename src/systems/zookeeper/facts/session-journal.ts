@@ -10,7 +10,8 @@ import type {
   ObservedRequest,
   SessionObservation,
 } from '../../../client/core/session-observation.ts';
-import type { ClientObserver, SessionJournal } from '../../../harness/doors/basics.ts';
+import type { SessionJournal } from '../../../harness/interfaces/system-capabilities.ts';
+import type { ClientObserver } from '../../../harness/interfaces/world.ts';
 import {
   type Acl,
   type MultiOperation,

@@ -1,5 +1,5 @@
 /** From the servers' events: the terms of leaders, and the stays of learners with them. */
-import type { Span } from '../../../harness/doors/judging.ts';
+import type { Span } from '../../../harness/facts/spans.ts';
 import { derived } from './derived.ts';
 import type { TimedEvent } from './evidence.ts';
 import type { ServerEvidence } from './server-evidence.ts';

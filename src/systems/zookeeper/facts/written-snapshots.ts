@@ -3,7 +3,7 @@
  * after a restart, so nothing else sees the content of the others. The snapshots of Apache's servers are fuzzy, and cannot be paired.
  */
 import { parseHex } from '../../../base/zxid.ts';
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { LogReader } from '../../../wire/storage.ts';
 import { decodeTxn } from '../../../wire/txn.ts';
 import { applyTxn, emptyState, type PlainState, readSnapshot } from './plain-state.ts';

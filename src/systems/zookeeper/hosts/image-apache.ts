@@ -8,8 +8,8 @@ import {
   type HostPackage,
   hostBaseTag,
   packHostBase,
-  type ServerImage,
-} from '../../../harness/doors/containers.ts';
+} from '../../../harness/world/container/image-base.ts';
+import type { ServerImage } from '../../../harness/world/container/server-container.ts';
 import { findApache } from '../nodes/apache.ts';
 import { inContainer } from '../system.ts';
 

@@ -1,5 +1,7 @@
 /** The image of this project's server. */
-import type { ServerImage, StageProgram } from '../../../harness/doors/containers.ts';
+
+import type { StageProgram } from '../../../harness/world/container/images.ts';
+import type { ServerImage } from '../../../harness/world/container/server-container.ts';
 import { inContainer } from '../system.ts';
 
 export const serverStage: Readonly<Record<'server', StageProgram>> = {

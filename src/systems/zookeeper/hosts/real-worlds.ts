@@ -2,25 +2,21 @@
 
 import { messageOf } from '../../../base/thrown.ts';
 import type { SourcePatch } from '../../../build/bundle.ts';
-import {
-  type ClusterSpec,
-  gapIn,
-  HarnessError,
-  type World,
-} from '../../../harness/doors/basics.ts';
+import { gapIn } from '../../../harness/interfaces/primitives.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
+import type { ContainerHost } from '../../../harness/world/container/container-world.ts';
 import {
   type FirstServers,
   type OpenEngine,
   openEngine,
-  type ServerImage,
-} from '../../../harness/doors/containers.ts';
-import {
-  type ContainerHost,
-  diskProgram,
-  interceptorProgram,
-} from '../../../harness/doors/running.ts';
-import { bundleOnce } from '../../../harness/doors/store.ts';
-import type { RealWorldName, WorldPlan } from '../../../jobs/doors/runs.ts';
+} from '../../../harness/world/container/open-engine.ts';
+import type { ServerImage } from '../../../harness/world/container/server-container.ts';
+import { diskProgram } from '../../../harness/world/fuse/mounted-disk.ts';
+import { interceptorProgram } from '../../../harness/world/namespace/interceptor-process.ts';
+import type { RealWorldName, WorldPlan } from '../../../jobs/engine/testbed.ts';
 import type { ZooKeeperEngine } from '../engine.ts';
 import { findApache } from '../nodes/apache.ts';
 import { isProduction } from '../nodes/cluster.ts';

@@ -7,11 +7,16 @@
  */
 
 import { messageOf } from '../../../base/thrown.ts';
+import { ZooKeeper } from '../../../client/client.ts';
 import { ClientCore } from '../../../client/core/client-core.ts';
-import { OPEN_ACL, toText, ZkError, ZooKeeper } from '../../../client/index.ts';
-import type { System, Workload, World } from '../../../harness/doors/basics.ts';
-import { RunningWorld } from '../../../harness/doors/running.ts';
-import type { WorldPlan } from '../../../jobs/doors/runs.ts';
+import { ZkError } from '../../../client/core/program.ts';
+import { toText } from '../../../client/core/zk.ts';
+import type { System } from '../../../harness/interfaces/system.ts';
+import type { Workload } from '../../../harness/interfaces/workload.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
+import { RunningWorld } from '../../../harness/world/running/running-world.ts';
+import type { WorldPlan } from '../../../jobs/engine/testbed.ts';
+import { OPEN_ACL } from '../../../wire/client/acl.ts';
 import { contractCheckers } from '../checkers/checkers.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { KEEPER_CREDENTIALS } from '../nodes/test-keeper.ts';

@@ -1,5 +1,5 @@
 /** Starts the server of this package from a test file. */
-import { bundleOnce } from '../../../harness/doors/store.ts';
+import { bundleOnce } from '../../../harness/support/bundles.ts';
 import { HEAP_FLAGS } from '../../../server/runtime/heap-limits.ts';
 
 /** Returns the command that runs Umpire's server in the foreground, for `program` of a system. Add the path of a `zoo.cfg`. */

@@ -3,7 +3,7 @@ import type { Step } from '../../../../spec/kernel/model.ts';
 import { cannotTruncate, fromLeader } from '../../../../spec/models/zab/system-links.ts';
 import type { State } from '../../../../spec/models/zab/system-state.ts';
 import type { FileRequest } from '../../../base/file.ts';
-import type { HeldConnection } from '../../../harness/doors/basics.ts';
+import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
 import { ConnectRequest, encodeFrame } from '../../../wire/client.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { Electorate } from './electorate.ts';

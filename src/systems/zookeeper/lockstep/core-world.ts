@@ -2,23 +2,15 @@
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf } from '../../../../spec/schedule/scopes.ts';
 import type { TracedEvent } from '../../../base/server-core.ts';
-import type {
-  Behaviour,
-  Done,
-  DrivenWorld,
-  HeldNetwork,
-  NodeAddress,
-  Plan,
-  Primitives,
-  ServerExit,
-  ServerFiles,
-} from '../../../harness/doors/basics.ts';
-import {
-  EventQueue,
-  ListingWorld,
-  type Scheduled,
-  TraceHash,
-} from '../../../harness/doors/simulation.ts';
+import type { HeldNetwork } from '../../../harness/interfaces/held-network.ts';
+import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
+import type { Done, Primitives } from '../../../harness/interfaces/primitives.ts';
+import type { DrivenWorld, ServerExit, ServerFiles } from '../../../harness/interfaces/world.ts';
+import type { Behaviour } from '../../../harness/plan/behaviour.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import { ListingWorld } from '../../../harness/world/shared/listing-world.ts';
+import { EventQueue, type Scheduled } from '../../../harness/world/simulation/event-queue.ts';
+import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import { simulatedConfig } from '../nodes/cluster.ts';
 import { zookeeperNodes } from '../nodes/nodes.ts';
 import { HeldCore, type MakeCore } from './held-core.ts';

@@ -2,12 +2,12 @@
  * Plays the other voters in the elections of one server, by the wire alone. Fast Leader Election has a model of its own. The
  * model of ZAB lets a server believe in any leader, so the harness sends the votes for the one that the model chose.
  */
-import {
-  type HeldConnection,
-  type HeldDial,
-  type HeldNetwork,
-  StreamParser,
-} from '../../../harness/doors/basics.ts';
+import type {
+  HeldConnection,
+  HeldDial,
+  HeldNetwork,
+} from '../../../harness/interfaces/held-network.ts';
+import { StreamParser } from '../../../harness/messages/wire-tap/stream-parser.ts';
 import { encodeInitialMessage, encodeNotification } from '../../../wire/election.ts';
 import { JuteWriter } from '../../../wire/jute.ts';
 import { electionStream } from '../nodes/wire-tap/election-stream.ts';

@@ -5,9 +5,9 @@ import {
   BufferedConnection,
   type HeldConnection,
   type HeldDial,
-  type ServerFiles,
-} from '../../../harness/doors/basics.ts';
-import type { TraceHash } from '../../../harness/doors/simulation.ts';
+} from '../../../harness/interfaces/held-network.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import type { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect, ServerEvent, ServerInput } from '../../../server/core/context/seam.ts';
 import { HeldDisk } from './held-disk.ts';

@@ -1,8 +1,9 @@
 /** The disk of a core in lockstep. It can hold each request until a step of the model completes it. */
 import type { FileOperationId, FileRequest, FileResult } from '../../../base/file.ts';
 import { Prng } from '../../../base/prng.ts';
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
-import { EventQueue, SimulatedDisk } from '../../../harness/doors/simulation.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
+import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
 import { encodeLogHeader, LOG_HEADER_SIZE_BYTES, LogReader } from '../../../wire/storage.ts';
 import { Refusal } from './refusal.ts';
 

@@ -1,6 +1,6 @@
 /** The connection of a learner with its leader. Each packet waits in the harness, and so does the news that one end has closed. */
 import type { Sid } from '../../../../spec/models/zab/system-state.ts';
-import type { HeldConnection } from '../../../harness/doors/basics.ts';
+import type { HeldConnection } from '../../../harness/interfaces/held-network.ts';
 import { PacketQueue, type Parcel } from './packet-queue.ts';
 
 interface LinkEnd {

@@ -3,7 +3,7 @@ import { concatBytes } from '@noble/hashes/utils.js';
 import type { Txn } from '../../../../spec/models/zab/history.ts';
 import type { Disk } from '../../../../spec/models/zab/system-state.ts';
 import { zxidOf } from '../../../base/zxid.ts';
-import type { ServerFiles } from '../../../harness/doors/basics.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import { Database } from '../../../server/core/tree/database.ts';
 import { OpCode } from '../../../wire/client.ts';
 import {

@@ -4,13 +4,10 @@ import { shrinkBehaviour } from '../../../../spec/kernel/behaviour.ts';
 import { startOf } from '../../../../spec/schedule/grain.ts';
 import { specOf, stepsOf } from '../../../../spec/schedule/scopes.ts';
 import { messageOf } from '../../../base/thrown.ts';
-import {
-  type Behaviour,
-  type Plan,
-  type Workload,
-  withoutClients,
-} from '../../../harness/doors/basics.ts';
-import { lockstepChecker } from '../../../harness/doors/judging.ts';
+import { type Workload, withoutClients } from '../../../harness/interfaces/workload.ts';
+import { lockstepChecker } from '../../../harness/judge/lockstep.ts';
+import type { Behaviour } from '../../../harness/plan/behaviour.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import { Server } from '../../../server/core/server.ts';
 import { paxos } from '../checkers/paxos.ts';
 import { zookeeperNodes } from '../nodes/nodes.ts';

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { HarnessError } from '../../../harness/doors/basics.ts';
-import { homeOfJava } from '../../../harness/doors/containers.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
+import { homeOfJava } from '../../../harness/world/container/image-base.ts';
 
 /** Of Debian's package. */
 const DEBIAN_JARS = '/usr/share/java';

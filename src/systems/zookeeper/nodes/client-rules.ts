@@ -3,7 +3,8 @@
  * in `ServerConfig`, `ThrottlingSettings` and `Thresholds`.
  */
 
-import type { AnsweringSystem, ClusterSpec } from '../../../harness/doors/basics.ts';
+import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import type { DigestAlgorithm, ServerConfig } from '../../../server/core/context/config.ts';
 import { Listener } from '../../../server/core/context/seam.ts';
 import { digestId } from '../contract/acl.ts';

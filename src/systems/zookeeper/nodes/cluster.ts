@@ -2,13 +2,10 @@
 
 import type { Prng } from '../../../base/prng.ts';
 import type { QuorumRule } from '../../../base/quorum-rule.ts';
-import {
-  type ClusterSpec,
-  HarnessError,
-  type NodeAddress,
-  quorumRuleOf,
-  voterCount,
-} from '../../../harness/doors/basics.ts';
+import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
+import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
+import { HarnessError } from '../../../harness/support/harness-error.ts';
 import { defaultConfig, type ServerConfig } from '../../../server/core/context/config.ts';
 import { defaultThresholds } from '../../../server/core/context/thresholds.ts';
 import { parseQuorumGroups } from '../../../server/core/quorum/quorum-groups.ts';

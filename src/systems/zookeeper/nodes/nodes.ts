@@ -6,7 +6,8 @@
 import { ClientCore } from '../../../client/core/client-core.ts';
 import { ZkError } from '../../../client/core/program.ts';
 import { zk } from '../../../client/core/zk.ts';
-import type { AnsweringSystem, Mode } from '../../../harness/doors/basics.ts';
+import type { Mode } from '../../../harness/interfaces/primitives.ts';
+import type { AnsweringSystem } from '../../../harness/interfaces/system.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import { parseQuorumVerifier } from '../../../server/core/quorum/quorum-verifier.ts';
 import { checkerProperties } from '../properties.ts';

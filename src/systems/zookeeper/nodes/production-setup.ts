@@ -3,12 +3,10 @@
  * server and metrics. Servers of an ensemble use TLS and SASL among themselves, so no proxy or wire tap is between them.
  */
 
-import type {
-  ClusterSpec,
-  MakeNodeProgram,
-  NodeAddress,
-  System,
-} from '../../../harness/doors/basics.ts';
+import type { NodeAddress } from '../../../harness/interfaces/node-address.ts';
+import type { System } from '../../../harness/interfaces/system.ts';
+import type { MakeNodeProgram } from '../../../harness/interfaces/system-capabilities.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { credentialsOf } from './certificates.ts';
 import { SUPER_DIGEST } from './cluster.ts';
 import { zookeeperNodes } from './nodes.ts';

@@ -2,7 +2,7 @@
  * How long a correct server may need with the settings of a simulated plan, and the time limits that follow from that. New plans
  * get these limits. The checkers use the same times for a stored or edited plan whose limits are shorter.
  */
-import type { Plan } from '../../../harness/doors/basics.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
 import { ensembleOf, progressBoundMs } from './cluster.ts';
 
 /** What one exchange between servers consists of. */

@@ -4,7 +4,8 @@
  * `ServerConfig`, `Thresholds` or `ClientOptions`.
  */
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import { injects, type Plan, type PlanFault } from '../../../harness/doors/basics.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
+import type { Plan, PlanFault } from '../../../harness/plan/plan.ts';
 import type { Thresholds } from '../../../server/core/context/thresholds.ts';
 import { dataScale, withTimeLimits } from './time-limits.ts';
 

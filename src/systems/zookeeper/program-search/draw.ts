@@ -13,7 +13,7 @@ import {
   subarray,
   tuple,
 } from 'fast-check';
-import type { Choices } from '../../../harness/doors/basics.ts';
+import type { Choices } from '../../../harness/interfaces/search.ts';
 import { type Acl, OPEN_ACL, Permission } from '../../../wire/client.ts';
 import { formatQuota, limitsPath, statsPath } from '../../../wire/quota.ts';
 import { ROLES, SASL_USER } from '../case-cluster/servers.ts';

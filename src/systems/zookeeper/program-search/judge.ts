@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { shortened } from '../../../base/plain-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { ZkError } from '../../../client/core/program.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { type Answer, plainValue, readAnswer, writeAnswer } from './plain-answers.ts';
 import { type PlainHistory, writesOf } from './plain-history.ts';
 import { PlainWatches } from './plain-watches.ts';

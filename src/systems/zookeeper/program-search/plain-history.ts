@@ -4,7 +4,7 @@
  */
 import { textOfBytes } from '../../../base/latin1.ts';
 import type { Bytes } from '../../../client/core/zk.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { type Acl, OpCode, opName } from '../../../wire/client.ts';
 import { ErrorCode, errorName } from '../../../wire/error-code.ts';
 import type { Txn } from '../../../wire/txn.ts';

@@ -1,6 +1,6 @@
 /** The events that the plain tree owes to the watches of one session, and their order among its answers. */
 import type { WatchFired } from '../../../client/core/program.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { permits, READ } from '../contract/acl.ts';
 import { type Change, callerOf, type EventType, type PlainHistory } from './plain-history.ts';
 import { fullPath, type Link, type Made, type Session, shortPath } from './records.ts';

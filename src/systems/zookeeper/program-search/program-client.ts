@@ -2,7 +2,8 @@
 import { type ConnectOptions, ZooKeeper } from '../../../client/client.ts';
 import type { WatchFired } from '../../../client/core/program.ts';
 import { zk } from '../../../client/core/zk.ts';
-import type { CaseSite, Socket } from '../../../harness/doors/cases.ts';
+import type { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import type { Socket } from '../../../harness/world/simulation/network.ts';
 import {
   OpCode,
   opName,

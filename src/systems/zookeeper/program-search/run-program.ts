@@ -1,15 +1,15 @@
 /** Runs one program with the shipped client against real server cores, and judges it. */
 
 import { prngStream } from '../../../base/prng.ts';
+import { CaseSite } from '../../../harness/world/programs/case-site.ts';
 import {
-  CaseSite,
   type ChooseResult,
   isError,
   ODD_RESULTS,
   type OddCall,
   type OddResult,
-  sleep,
-} from '../../../harness/doors/cases.ts';
+} from '../../../harness/world/programs/odd-results.ts';
+import { sleep } from '../../../harness/world/programs/timers.ts';
 import { CLIENTS, clientIndexOf, portOf } from '../case-cluster/client-network.ts';
 import { judgeReport, type Report } from '../case-cluster/plain-figures.ts';
 import { type Layout, Servers } from '../case-cluster/servers.ts';

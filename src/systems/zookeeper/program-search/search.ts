@@ -2,8 +2,8 @@
 
 import { check, property } from 'fast-check';
 import { messageOf } from '../../../base/thrown.ts';
-import type { Choices, Subject } from '../../../harness/doors/basics.ts';
-import { ChoiceError } from '../../../harness/doors/cases.ts';
+import type { Choices, Subject } from '../../../harness/interfaces/search.ts';
+import { ChoiceError } from '../../../harness/interfaces/search.ts';
 import { hostsOf, type Layout } from '../case-cluster/servers.ts';
 import { programs } from './draw.ts';
 import type { Program } from './program.ts';

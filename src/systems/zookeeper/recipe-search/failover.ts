@@ -2,8 +2,8 @@
 import { ActiveStandbyElector, type Candidacy } from '../../../client/active-standby.ts';
 import { SLEEP_AFTER_FAILURE_MS } from '../../../client/core/recipes/failover.ts';
 import { toText } from '../../../client/core/zk.ts';
-import { demand } from '../../../harness/doors/basics.ts';
-import { sleep } from '../../../harness/doors/cases.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import { sleep } from '../../../harness/world/programs/timers.ts';
 import { OpCode } from '../../../wire/client.ts';
 import { DIR, inTurns, type Use, type User } from './user.ts';
 

@@ -1,6 +1,7 @@
 /** The search of the recipes with promises. Three users share one recipe, and lose their network at any of their messages. */
-import type { Subject } from '../../../harness/doors/basics.ts';
-import { CaseSite, sleep } from '../../../harness/doors/cases.ts';
+import type { Subject } from '../../../harness/interfaces/search.ts';
+import { CaseSite } from '../../../harness/world/programs/case-site.ts';
+import { sleep } from '../../../harness/world/programs/timers.ts';
 import { CLIENTS, clientIndexOf, portOf } from '../case-cluster/client-network.ts';
 import { Servers } from '../case-cluster/servers.ts';
 import { failover } from './failover.ts';

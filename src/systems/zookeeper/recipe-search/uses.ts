@@ -6,7 +6,7 @@ import { hasCode } from '../../../client/core/recipes/retry.ts';
 import { part, toText } from '../../../client/core/zk.ts';
 import { NoIdError, Segments, Snowflake } from '../../../client/ids.ts';
 import * as recipes from '../../../client/recipes.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import { DIR, inTurns, type Scene, type Use, type User } from './user.ts';
 
 interface Claim {

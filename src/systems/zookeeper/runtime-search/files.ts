@@ -1,7 +1,9 @@
 /** One case of the search of the runtime's files: a core makes requests for a few files, one after another or many at once. */
 import type { FileOperationId, FileRequest } from '../../../base/file.ts';
-import { type Choices, demand } from '../../../harness/doors/basics.ts';
-import { type Directory, HOME, isError } from '../../../harness/doors/cases.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
+import type { Directory } from '../../../harness/world/disk/inode.ts';
+import { HOME } from '../../../harness/world/programs/file-paths.ts';
+import { isError } from '../../../harness/world/programs/odd-results.ts';
 import { PlainFiles, requestText } from './plain-files.ts';
 import { patternOf, Rig } from './rig.ts';
 

@@ -1,8 +1,10 @@
 /** What the seam promises about files, on plain copies of them. It takes each request when its completion comes. */
 import { counted } from '../../../base/counted.ts';
 import type { FileError, FileRequest, FileResult } from '../../../base/file.ts';
-import { demand } from '../../../harness/doors/basics.ts';
-import { type Directory, FileData, type OddResult } from '../../../harness/doors/cases.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import { FileData } from '../../../harness/world/disk/file-data.ts';
+import type { Directory } from '../../../harness/world/disk/inode.ts';
+import type { OddResult } from '../../../harness/world/programs/odd-results.ts';
 
 const ERRORS: Readonly<Record<string, FileError>> = {
   ...{ ENOSPC: 'no-space', EDQUOT: 'no-space', EFBIG: 'no-space' },

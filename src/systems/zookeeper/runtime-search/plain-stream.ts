@@ -4,8 +4,8 @@ import {
   type ConnectionId,
   INPUT_AFTER_PAUSE_MAX_BYTES,
 } from '../../../base/core.ts';
-import { demand } from '../../../harness/doors/basics.ts';
-import type { Socket, SocketOwner } from '../../../harness/doors/cases.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import type { Socket, SocketOwner } from '../../../harness/world/simulation/network.ts';
 import { patternOf } from './rig.ts';
 
 /** A driver need not report fewer bytes as drained. */

@@ -1,13 +1,9 @@
 /** What the searches of the runtime share: a computer whose system calls have chosen results, and a core that follows a script. */
 import { messageOf } from '../../../base/thrown.ts';
-import { type Choices, demand } from '../../../harness/doors/basics.ts';
-import {
-  CaseSite,
-  type Computer,
-  type OddCall,
-  type OddResult,
-  oddResults,
-} from '../../../harness/doors/cases.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
+import { CaseSite, oddResults } from '../../../harness/world/programs/case-site.ts';
+import type { Computer } from '../../../harness/world/programs/computer.ts';
+import type { OddCall, OddResult } from '../../../harness/world/programs/odd-results.ts';
 import type { ClientEvent } from '../../../program/program.ts';
 import { SocketDriver } from '../../../program/socket-driver.ts';
 import type { ServerEffect, ServerEvent } from '../../../server/core/context/seam.ts';

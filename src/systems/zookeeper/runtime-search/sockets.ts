@@ -1,7 +1,7 @@
 /** One case of the search of a driver's sockets: the core and the other end send, pause and close on a few connections. */
 import type { ConnectionId } from '../../../base/core.ts';
-import { type Choices, demand } from '../../../harness/doors/basics.ts';
-import { isError, type OddCall } from '../../../harness/doors/cases.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
+import { isError, type OddCall } from '../../../harness/world/programs/odd-results.ts';
 import type { ServerEffect } from '../../../server/core/context/seam.ts';
 import { PlainStream } from './plain-stream.ts';
 import { type Event, Rig, type Side, URGENT } from './rig.ts';

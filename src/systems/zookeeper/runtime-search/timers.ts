@@ -1,5 +1,5 @@
 /** One case of the search of a driver's timers. A server's driver also answers commands, ends turns, and survives a core that throws. */
-import { type Choices, demand } from '../../../harness/doors/basics.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
 import { CRASH_EXIT_CODE } from '../../../server/runtime/driver.ts';
 import { LATE_TIMER_MS, Rig, type Side, URGENT } from './rig.ts';
 

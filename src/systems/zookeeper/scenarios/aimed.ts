@@ -1,14 +1,10 @@
 /** The scenarios that the main job runs once each. Random plans seldom have both the order of faults and a client in the right place. */
 
-import {
-  type ClusterSpec,
-  type FaultKind,
-  faultKinds,
-  type Overrides,
-  type PlanOperation,
-  type ScenarioDraw,
-  type ScriptStep,
-} from '../../../harness/doors/basics.ts';
+import type { FaultKind } from '../../../harness/interfaces/fault-kind.ts';
+import type { Overrides, ScenarioDraw } from '../../../harness/interfaces/scenario.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
+import { faultKinds } from '../../../harness/nemesis/faults.ts';
+import type { ClusterSpec, PlanOperation } from '../../../harness/plan/plan.ts';
 import { clientRules } from '../nodes/client-rules.ts';
 import { idOf, type JobScenario } from './job-scenario.ts';
 

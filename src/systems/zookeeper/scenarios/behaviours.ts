@@ -6,7 +6,7 @@ import { startOf } from '../../../../spec/schedule/grain.ts';
 import { duelSchedule, paxosMutantSchedule } from '../../../../spec/schedule/paxos.ts';
 import { type ScheduleScope, specOf } from '../../../../spec/schedule/scopes.ts';
 import { walk } from '../../../../spec/schedule/walk.ts';
-import type { Behaviour } from '../../../harness/doors/basics.ts';
+import type { Behaviour } from '../../../harness/plan/behaviour.ts';
 import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 
 /** A behaviour is drawn when it is called for. */

@@ -6,11 +6,12 @@
 import { CONSISTENT, ONE_SIDED, type Replica } from '../../../../spec/models/cap-register.ts';
 import { type CapStep, capBehaviour } from '../../../../spec/schedule/cap.ts';
 import { prngStream } from '../../../base/prng.ts';
-import { formatTime, serversOf } from '../../../checker/doors/results.ts';
-import type { ClusterSpec, ComparedStep, PlanClient } from '../../../harness/doors/basics.ts';
-import { sidsOf } from '../../../harness/doors/judging.ts';
-import { cutBetween } from '../../../harness/doors/simulation.ts';
-import type { FinishedRun } from '../../../jobs/doors/runs.ts';
+import { formatTime, serversOf } from '../../../checker/report.ts';
+import { cutBetween } from '../../../harness/generate/script.ts';
+import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
+import type { ClusterSpec, PlanClient } from '../../../harness/plan/plan.ts';
+import { sidsOf } from '../../../harness/tolerance/pattern.ts';
+import type { FinishedRun } from '../../../jobs/engine/run-context.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { type Draw, idOf, type JobScenario, seedOf } from './job-scenario.ts';
 

@@ -1,7 +1,9 @@
 /** Random plans whose faults fall inside an exchange between servers. In other plans a synchronization or a change takes an instant. */
 
 import type { Prng } from '../../../base/prng.ts';
-import type { ClusterSpec, Scenario, ScriptStep } from '../../../harness/doors/basics.ts';
+import type { Scenario } from '../../../harness/interfaces/scenario.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
+import type { ClusterSpec } from '../../../harness/plan/plan.ts';
 import { companions } from '../nodes/cluster.ts';
 import { drawChange } from '../nodes/operator/reconfig.ts';
 

@@ -1,11 +1,8 @@
 /** The scenarios that take turns in the random plans: features that few ensembles use, and situations that drawn faults seldom reach. */
 
-import {
-  type FaultKind,
-  fastDisks,
-  type Scenario,
-  type ScriptStep,
-} from '../../../harness/doors/basics.ts';
+import type { FaultKind } from '../../../harness/interfaces/fault-kind.ts';
+import { fastDisks, type Scenario } from '../../../harness/interfaces/scenario.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
 import { companions, OBSERVER_MASTER_PORT, progressBoundMs } from '../nodes/cluster.ts';
 import { drawWeights } from '../nodes/weights.ts';
 import { electionsDuringChanges, longTransfers } from './exchanges.ts';

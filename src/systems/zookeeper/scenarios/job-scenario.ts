@@ -1,15 +1,15 @@
 /** The request for the main job, and the scenarios of its list. */
 
-import type {
-  ComparedStep,
-  Plan,
-  Scenario,
-  Workload,
-  WorldName,
-} from '../../../harness/doors/basics.ts';
-import { factsOf, type ModelRun } from '../../../harness/doors/judging.ts';
-import { generatePlan } from '../../../harness/doors/simulation.ts';
-import type { FinishedRun, RunRequest } from '../../../jobs/doors/runs.ts';
+import { factsOf } from '../../../harness/facts/facts.ts';
+import { generatePlan } from '../../../harness/generate/generator.ts';
+import type { Scenario } from '../../../harness/interfaces/scenario.ts';
+import type { Workload } from '../../../harness/interfaces/workload.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import type { ModelRun } from '../../../harness/judge/job-result.ts';
+import type { ComparedStep } from '../../../harness/plan/behaviour.ts';
+import type { Plan } from '../../../harness/plan/plan.ts';
+import type { FinishedRun } from '../../../jobs/engine/run-context.ts';
+import type { RunRequest } from '../../../jobs/plans/plan-run.ts';
 
 export interface JobRequest extends RunRequest {
   /** Only the part of the job that runs in this world. Default: the simulation and real servers. */

@@ -4,8 +4,10 @@
  */
 
 import { type Prng, prngStream } from '../../../base/prng.ts';
-import { injects, type PlanOperation, type ScriptStep } from '../../../harness/doors/basics.ts';
-import { whyNoMount } from '../../../harness/doors/running.ts';
+import type { ScriptStep } from '../../../harness/interfaces/script-step.ts';
+import { injects } from '../../../harness/nemesis/faults.ts';
+import type { PlanOperation } from '../../../harness/plan/plan.ts';
+import { whyNoMount } from '../../../harness/world/fuse/mount.ts';
 import { defaultConfig } from '../../../server/core/context/config.ts';
 import { PLAIN_SERVER, RETAINED_SNAPSHOTS } from '../nodes/production-setup.ts';
 import { powerLoss } from './features.ts';

@@ -9,8 +9,9 @@ import {
   type QuorumRule,
   servingGroups,
 } from '../../../../spec/models/quorum.ts';
-import type { WorldName } from '../../../harness/doors/basics.ts';
-import { crashPatterns, type Pattern, type Word } from '../../../harness/doors/judging.ts';
+import type { WorldName } from '../../../harness/interfaces/world.ts';
+import type { Word } from '../../../harness/tolerance/compare.ts';
+import { crashPatterns, type Pattern } from '../../../harness/tolerance/pattern.ts';
 
 /**
  * The groups that the model expects to serve under a rule. A rule other than ZooKeeper's is a mutant of the

@@ -1,12 +1,10 @@
 /** Patterns of crashes and partitions as scenarios. This file does not know which servers may serve under a pattern. */
-import type { ClusterSpec, Plan } from '../../../harness/doors/basics.ts';
-import {
-  assignParts,
-  describePattern,
-  type Pattern,
-  patternStep,
-} from '../../../harness/doors/judging.ts';
-import { cutBetween, generatePlan, type PlanOptions } from '../../../harness/doors/simulation.ts';
+
+import { generatePlan, type PlanOptions } from '../../../harness/generate/generator.ts';
+import { cutBetween } from '../../../harness/generate/script.ts';
+import type { ClusterSpec, Plan } from '../../../harness/plan/plan.ts';
+import { assignParts, describePattern, type Pattern } from '../../../harness/tolerance/pattern.ts';
+import { patternStep } from '../../../harness/tolerance/pattern-fault.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { type Draw, idOf, type JobScenario } from './job-scenario.ts';
 

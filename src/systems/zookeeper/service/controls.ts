@@ -1,5 +1,5 @@
 /** A simulated ensemble as a script of `simulate` controls it. */
-import type { Resume } from '../../../harness/doors/basics.ts';
+import type { Resume } from '../../../harness/interfaces/used-services.ts';
 import { connectStringOf, type Link, linkOver } from '../../../server/tools/link.ts';
 import type { Deployment } from './deployment.ts';
 

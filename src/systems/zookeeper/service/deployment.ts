@@ -1,5 +1,5 @@
 /** An ensemble that an application uses, with one link for each of its nodes. Real and simulated ones look the same. */
-import type { RunningService } from '../../../harness/doors/basics.ts';
+import type { RunningService } from '../../../harness/interfaces/used-services.ts';
 import type { Endpoint } from '../../../server/link/link-core.ts';
 import { connectStringOf, type RunningLink } from '../../../server/tools/link.ts';
 

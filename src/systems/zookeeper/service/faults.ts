@@ -1,12 +1,8 @@
 /** The table of the faults that an application gets from its ZooKeeper. */
 
 import type { Prng } from '../../../base/prng.ts';
-import type {
-  FaultKind,
-  FaultParams,
-  FaultSteps,
-  FaultTarget,
-} from '../../../harness/doors/basics.ts';
+import type { FaultKind, FaultParams, FaultSteps } from '../../../harness/interfaces/fault-kind.ts';
+import type { FaultTarget } from '../../../harness/plan/plan.ts';
 import type { Deployment } from './deployment.ts';
 import {
   cutSteps,

@@ -1,7 +1,8 @@
 /** The steps of faults of links. A cut and a delay are verified by a question through the link, and an expiry by the servers. */
 
 import { forAll } from '../../../base/for-all.ts';
-import { type FaultSteps, MIN_DELAY_MS, type World } from '../../../harness/doors/basics.ts';
+import { type FaultSteps, MIN_DELAY_MS } from '../../../harness/interfaces/fault-kind.ts';
+import type { World } from '../../../harness/interfaces/world.ts';
 import type { LinkCommand } from '../../../server/link/link-core.ts';
 import type { Deployment, Done } from './deployment.ts';
 

@@ -1,6 +1,6 @@
 /** Names the messages of one client connection: handshakes, requests, replies and watch events. */
 import { formatHex } from '../../../base/zxid.ts';
-import { type Narrator, narrateAny } from '../../../harness/doors/basics.ts';
+import { type Narrator, narrateAny } from '../../../harness/messages/narrator.ts';
 import { partsOf, plainOpName } from '../../../server/link/request-match.ts';
 import {
   ConnectRequest,

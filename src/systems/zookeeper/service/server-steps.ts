@@ -1,7 +1,7 @@
 /** The steps of faults that kill servers of a used ensemble. */
 
 import { forAll } from '../../../base/for-all.ts';
-import type { FaultSteps } from '../../../harness/doors/basics.ts';
+import type { FaultSteps } from '../../../harness/interfaces/fault-kind.ts';
 import { type DeployedServer, type Deployment, type Done, isServing } from './deployment.ts';
 
 const ANSWER_MS = 1000;

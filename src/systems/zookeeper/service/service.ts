@@ -1,5 +1,5 @@
 /** ZooKeeper as a service that an application under test uses. */
-import type { UsedService } from '../../../harness/doors/basics.ts';
+import type { UsedService } from '../../../harness/interfaces/used-service.ts';
 import type { ServerSettings } from '../../../server/tools/embedded-settings.ts';
 import type { SimulatedEnsemble } from './controls.ts';
 import type { ZooKeeperAccess } from './deployment.ts';

@@ -1,7 +1,7 @@
 /** Runs a used ensemble and its links as pure cores in a simulation. Each has a machine of its own. */
 
 import { forAll } from '../../../base/for-all.ts';
-import type { ServiceSite, SimulatedService } from '../../../harness/doors/basics.ts';
+import type { ServiceSite, SimulatedService } from '../../../harness/interfaces/used-services.ts';
 import type { ServerAddress, ServerConfig } from '../../../server/core/context/config.ts';
 import { type Endpoint, LinkCore } from '../../../server/link/link-core.ts';
 import { embeddedConfig } from '../../../server/tools/embedded-server.ts';

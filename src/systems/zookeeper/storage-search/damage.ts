@@ -1,7 +1,8 @@
 /** Damages the files of a searched server, within the limits of "What is not found" in docs/server/damaged-data.md. */
 
 import { bytesOfText } from '../../../base/latin1.ts';
-import { demand, type ServerFiles } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
 import {
   damageFile,
   FILE_DAMAGES,
@@ -9,7 +10,7 @@ import {
   middle,
   type Offsets,
   usedBytesOf,
-} from '../../../harness/doors/simulation.ts';
+} from '../../../harness/search/disk-outcomes.ts';
 import type { RecoveryResult } from '../../../server/core/storage/storage.ts';
 import { crc32 } from '../../../wire/checksum.ts';
 import { encodeLogHeader, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';

@@ -1,8 +1,9 @@
 /** Judges the form of the logs, the bytes that a procedure sets aside, and the history that a salvage must keep. */
 
 import { textOfBytes } from '../../../base/latin1.ts';
-import { demand, type ServerFiles } from '../../../harness/doors/basics.ts';
-import { usedBytesOf } from '../../../harness/doors/simulation.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { usedBytesOf } from '../../../harness/search/disk-outcomes.ts';
 import { LOG_HEADER_SIZE_BYTES, LOG_SEAL_SIZE_BYTES } from '../../../wire/storage.ts';
 import type { Oracle } from './oracle.ts';
 import { loggedBytesOf } from './storage-process.ts';

@@ -1,14 +1,12 @@
 /** The disk of a searched server, and the faults that end its process between two file operations. */
 import type { FileRequest, FileResult } from '../../../base/file.ts';
 import { Prng } from '../../../base/prng.ts';
-import { type Choices, demand, type ServerFiles } from '../../../harness/doors/basics.ts';
-import {
-  chooseFates,
-  EventQueue,
-  type Loss,
-  SimulatedDisk,
-  TraceHash,
-} from '../../../harness/doors/simulation.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
+import type { ServerFiles } from '../../../harness/interfaces/world.ts';
+import { chooseFates, type Loss } from '../../../harness/search/disk-outcomes.ts';
+import { SimulatedDisk } from '../../../harness/world/simulation/disk.ts';
+import { EventQueue } from '../../../harness/world/simulation/event-queue.ts';
+import { TraceHash } from '../../../harness/world/simulation/trace-hash.ts';
 
 export const ROOT = '/disk';
 

@@ -1,7 +1,7 @@
 /** The oracle of the search: a plain list of the transactions that the storage was given, and how many it has acknowledged. */
 
 import { epochOf, formatHex, ZXID_ZERO, type Zxid } from '../../../base/zxid.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import type { EpochName } from '../../../server/core/storage/epoch-files.ts';
 
 export interface Entry {

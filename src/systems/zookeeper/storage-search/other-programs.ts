@@ -1,6 +1,6 @@
 /** The files that an operator or Apache's server may leave to a searched server. */
 import { formatFileSuffix } from '../../../base/zxid.ts';
-import { middle } from '../../../harness/doors/simulation.ts';
+import { middle } from '../../../harness/search/disk-outcomes.ts';
 import { encodeLogEntry, encodeLogHeader } from '../../../wire/storage.ts';
 import { damage, demandRefusal, putDamaged, WITNESS } from './damage.ts';
 import type { Procedure } from './histories.ts';

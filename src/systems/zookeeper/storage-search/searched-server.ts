@@ -1,6 +1,6 @@
 /** Calls the procedures of the storage in the order in which the roles of a server do, and shows each result to the oracle. */
 import { epochOf, formatHex, nextZxid, ZXID_ZERO, type Zxid, zxidOf } from '../../../base/zxid.ts';
-import { type Choices, demand } from '../../../harness/doors/basics.ts';
+import { type Choices, demand } from '../../../harness/interfaces/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { CommittedTxn } from '../../../server/core/storage/committed-log.ts';
 import { type Salvaged, salvageDirectory } from '../../../server/core/storage/damaged-directory.ts';

@@ -1,7 +1,12 @@
 /** The searches of the storage. docs/internals/job.md has their bounds. */
 
-import type { Subject } from '../../../harness/doors/basics.ts';
-import { endsAndMiddle, everyByte, type Loss, middle } from '../../../harness/doors/simulation.ts';
+import type { Subject } from '../../../harness/interfaces/search.ts';
+import {
+  endsAndMiddle,
+  everyByte,
+  type Loss,
+  middle,
+} from '../../../harness/search/disk-outcomes.ts';
 import {
   damageNewest,
   damageNewestOne,

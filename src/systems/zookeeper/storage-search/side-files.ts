@@ -1,8 +1,8 @@
 /** The procedures for the files beside the log and the snapshots: the members, the note of the last commit, and an uploaded snapshot. */
 import { textOfBytes } from '../../../base/latin1.ts';
 import { formatHex, type Zxid } from '../../../base/zxid.ts';
-import { demand } from '../../../harness/doors/basics.ts';
-import { endsAndMiddle } from '../../../harness/doors/simulation.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
+import { endsAndMiddle } from '../../../harness/search/disk-outcomes.ts';
 import {
   MembershipFiles,
   type SavedMembers,

@@ -3,7 +3,7 @@
 import type { FileEffect } from '../../../base/file.ts';
 import { bytesOfText, textOfBytes } from '../../../base/latin1.ts';
 import { zxidFrom } from '../../../base/zxid.ts';
-import { demand } from '../../../harness/doors/basics.ts';
+import { demand } from '../../../harness/interfaces/search.ts';
 import type { ServerConfig } from '../../../server/core/context/config.ts';
 import type { ServerEffect } from '../../../server/core/context/seam.ts';
 import { ServerContext } from '../../../server/core/context/server-context.ts';

@@ -1,6 +1,7 @@
 /** Compares a checker with its plain definition on small random histories. A definition shares no code with its checker. */
+
+import type { CheckResult, Operation } from '../../../../src/api/checker.ts';
 import type { Prng } from '../../../../src/base/prng.ts';
-import type { CheckResult, Operation } from '../../../../src/checker/index.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
 import { entriesOf, type Step } from '../jepsen/steps.ts';
 

@@ -1,11 +1,12 @@
 /** Plain definitions of the promises of service registries. An entry's index is its time in milliseconds. */
+
+import type { Operation } from '../../../../src/api/checker.ts';
 import type { Prng } from '../../../../src/base/prng.ts';
 import {
   checkAgreement,
   checkCurrentLists,
   checkNodesAnswer,
 } from '../../../../src/checker/discovery/check.ts';
-import type { Operation } from '../../../../src/checker/index.ts';
 import type { Step } from '../jepsen/steps.ts';
 import {
   type Answer,

@@ -1,7 +1,5 @@
 /** Plain definitions of Jepsen's family, without the logs. */
 
-import type { Prng } from '../../../../src/base/prng.ts';
-import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import {
   checkBank,
   checkCausalRegister,
@@ -16,7 +14,9 @@ import {
   checkUnhandledErrors,
   checkUniqueIds,
   type Operation,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
+import type { Prng } from '../../../../src/base/prng.ts';
+import type { HistoryEntry } from '../../../../src/checker/history.ts';
 import type { Step } from '../jepsen/steps.ts';
 import {
   type Answer,

@@ -2,8 +2,9 @@
  * The plain definition of Kafka's logs: some content of the logs explains the history. Every content is tried. An
  * operation without an answer has committed or not, and a send without an offset may be anywhere.
  */
+
+import { checkKafka, type Operation } from '../../../../src/api/checker.ts';
 import type { Prng } from '../../../../src/base/prng.ts';
-import { checkKafka, type Operation } from '../../../../src/checker/index.ts';
 import type { Step } from '../jepsen/steps.ts';
 import {
   type Answer,

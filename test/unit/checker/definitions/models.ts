@@ -2,8 +2,9 @@
  * Plain definitions of the built-in models. The oracle of the engines takes its steps from a model, so it cannot see a
  * mistake in the model itself. Here every object is an array of numbers, and every order of the operations is tried.
  */
+
+import { checkModel, modelByName } from '../../../../src/api/checker.ts';
 import type { Prng } from '../../../../src/base/prng.ts';
-import { checkModel, modelByName } from '../../../../src/checker/index.ts';
 import type { Step } from '../jepsen/steps.ts';
 import {
   answer,

@@ -11,7 +11,7 @@ import {
   historyReader,
   operationsIn,
   readHistory,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
 import { checkBankByFirstRead } from '../../../../src/checker/jepsen/bank.ts';
 import { readHistoryFile } from '../../../../src/jobs/check/history-file.ts';
 

@@ -6,7 +6,7 @@ import {
   checkSetFull,
   checkTotalQueue,
   type Operation,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
 import { inTurn, type Step } from './steps.ts';
 
 const adds: readonly Step[] = [1, 2, 3, 4].map((value) => ({ f: 'add', value }));

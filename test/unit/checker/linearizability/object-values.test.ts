@@ -1,14 +1,14 @@
 /** Objects and lists as values: equal ones are one value, wherever the history names them. */
 
 import { describe, expect, test } from 'vitest';
-import type { HistoryEvent } from '../../../../src/checker/history/builder.ts';
 import {
   check,
   historyOf,
   Monitor,
   modelByName,
   registerModel,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
+import type { HistoryEvent } from '../../../../src/checker/history/builder.ts';
 import type { MonitorCheckpoint } from '../../../../src/checker/linearizability/monitor.ts';
 
 type Done = readonly [f: string, asked: unknown, answer: unknown];

@@ -8,7 +8,7 @@ import {
   checkRwRegister,
   historyOf,
   readHistory,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
 import type { TransactionOptions } from '../../../../src/checker/transactions/check.ts';
 
 const folder = join(import.meta.dirname, '../../../corpus/cases');

@@ -1,6 +1,6 @@
 /** Whole numbers above 2^53 are values and keys like others. */
 import { expect, test } from 'vitest';
-import { checkListAppend, checkRwRegister, readHistory } from '../../../../src/checker/index.ts';
+import { checkListAppend, checkRwRegister, readHistory } from '../../../../src/api/checker.ts';
 
 const LARGE = '9007199254740993';
 const NEXT = '9007199254740992';

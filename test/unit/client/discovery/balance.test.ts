@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { prngStream } from '../../../../src/base/prng.ts';
 import {
   type Balancer,
   type Candidate,
@@ -8,7 +7,8 @@ import {
   leastActive,
   roundRobin,
   weightedRandom,
-} from '../../../../src/client/discovery/index.ts';
+} from '../../../../src/api/discovery.ts';
+import { prngStream } from '../../../../src/base/prng.ts';
 
 const provider = (name: string, weight = 1, active = 0): Candidate => ({
   address: name,

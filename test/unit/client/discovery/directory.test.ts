@@ -2,6 +2,7 @@
 import { getEventListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { ZooKeeper } from '../../../../src/api/client.ts';
 import {
   type CallError,
   curatorLayout,
@@ -10,9 +11,8 @@ import {
   dubboLayout,
   provide,
   roundRobin,
-} from '../../../../src/client/discovery/index.ts';
-import { ZooKeeper } from '../../../../src/client/index.ts';
-import { createServer, type EmbeddedServer } from '../../../../src/server/index.ts';
+} from '../../../../src/api/discovery.ts';
+import { createServer, type EmbeddedServer } from '../../../../src/api/server.ts';
 import { findFreePorts } from '../../../../src/server/runtime/net/free-ports.ts';
 
 let server: EmbeddedServer;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { curatorLayout, dubboLayout } from '../../../../src/client/discovery/index.ts';
+import { curatorLayout, dubboLayout } from '../../../../src/api/discovery.ts';
 
 describe("Curator's layout", () => {
   const layout = curatorLayout();

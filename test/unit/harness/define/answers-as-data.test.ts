@@ -1,7 +1,7 @@
 /** What the functions of a user's workload return: it is judged as the history stores it. */
 
 import { expect, test } from 'vitest';
-import { checkSetFull, counterModel, transactionCheck } from '../../../../src/checker/index.ts';
+import { checkSetFull, counterModel, transactionCheck } from '../../../../src/api/checker.ts';
 import { registerModel } from '../../../../src/checker/models/register.ts';
 import { defineSystem } from '../../../../src/harness/define/define-system.ts';
 import { defineWorkload } from '../../../../src/harness/define/define-workload.ts';

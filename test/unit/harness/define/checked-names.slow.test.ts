@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { postgres, zookeeper } from '../../../../src/api/services.ts';
 import { projectRoot } from '../../../../src/build/installation.ts';
-import { postgres, zookeeper } from '../../../../src/entry/services.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
 
 const existing = [...faultKinds.values(), ...postgres().faults('db'), ...zookeeper().faults('zk')]

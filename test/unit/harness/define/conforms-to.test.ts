@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
-import { actionsOn, impossible, model, range, type Spec } from '../../../../spec/index.ts';
-import {
-  conformsTo,
-  defineSystem,
-  defineWorkload,
-  generatePlan,
-} from '../../../../src/harness/index.ts';
+import { conformsTo, defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
+import { actionsOn, impossible, model, range, type Spec } from '../../../../src/api/spec.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { type Judgement, judge } from '../../../../src/harness/judge/judge.ts';
 import { TimedOutput } from '../../../../src/harness/output/timed-output.ts';
 import type { Recording } from '../../../../src/harness/recording/recording.ts';

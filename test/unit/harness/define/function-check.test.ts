@@ -1,10 +1,11 @@
 /** What a check of a test file returns, and what it forgets. */
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
+import * as checker from '../../../../src/api/checker.ts';
+import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { checkSafely } from '../../../../src/checker/compose.ts';
-import * as checker from '../../../../src/entry/checker.ts';
 import { runCheck } from '../../../../src/harness/define/function-check.ts';
-import { defineSystem, defineWorkload, generatePlan } from '../../../../src/harness/index.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { mistakesIn } from '../../../../src/harness/judge/workload-mistakes.ts';
 import { fieldsOfLine } from '../../../../src/harness/output/json-line.ts';
 
@@ -46,7 +47,7 @@ const ARGUMENTS = {
 };
 
 test('each documented checker is noticed if its result is dropped, and only then', async () => {
-  const documented = Object.keys(await import('../../../../src/checker/index.ts'));
+  const documented = Object.keys(await import('../../../../src/api/checker.ts'));
   const calls = documented
     .filter((name) => name.startsWith('check'))
     .map((name) => () => Reflect.get(checker, name)(...(ARGUMENTS[name] ?? [[]])));

@@ -1,19 +1,19 @@
 /** Faults of one's own, and scripts of faults, on a cluster in virtual time. */
 import { expect, test } from 'vitest';
-import { checkSetFull } from '../../../../src/checker/index.ts';
-import { parseRunOptions } from '../../../../src/cli/shared/run-options.ts';
+import { checkSetFull } from '../../../../src/api/checker.ts';
 import {
   defineFault,
   defineSystem,
   defineWorkload,
   type FaultDefinition,
-  generatePlan,
-  type Plan,
-  type PlanOptions,
   type ScriptStep,
-  type Workload,
-} from '../../../../src/harness/index.ts';
+} from '../../../../src/api/harness.ts';
+import { parseRunOptions } from '../../../../src/cli/shared/run-options.ts';
+import type { PlanOptions } from '../../../../src/harness/generate/generator.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
+import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import { faultKindsOf } from '../../../../src/harness/nemesis/faults.ts';
+import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
 import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
-import { postgres, redis, service } from '../../../../src/entry/services.ts';
+import { defineFault, defineSystem } from '../../../../src/api/harness.ts';
+import { postgres, redis, service } from '../../../../src/api/services.ts';
 import { runCheck } from '../../../../src/harness/define/function-check.ts';
-import { defineFault, defineSystem } from '../../../../src/harness/index.ts';
 import {
   excludeEachOther,
   faultKinds,
@@ -27,9 +27,8 @@ test.each([
 
 test.each([
   ['reset', 'reset'],
-  ['reset-cache', 'reset'],
   ['connection-limit', 'connection'],
-])("a file's own fault %s is still what %s selects", (name, asked) => {
+])("a file's own fault %s is what %s selects", (name, asked) => {
   const own = defineFault({ name, start() {}, verify: () => true });
   expect(faultKindsNamed(asked, faultKindsOf({ faults: [own] }))).toEqual([own]);
   expect(excludeEachOther(own, faultKinds.get('lose-reply'))).toBe(true);

@@ -1,15 +1,11 @@
 /** Nothing in a test file is ignored in silence. */
 import assert from 'node:assert';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { always, sometimes } from '../../../../src/assertions/index.ts';
+import { defineModel } from '../../../../src/api/checker.ts';
+import { defineSystem, defineWorkload, Refused } from '../../../../src/api/harness.ts';
+import { always, sometimes } from '../../../../src/assertions/assertions.ts';
 import { SINK } from '../../../../src/assertions/sink.ts';
-import { defineModel } from '../../../../src/checker/index.ts';
-import {
-  defineSystem,
-  defineWorkload,
-  generatePlan,
-  Refused,
-} from '../../../../src/harness/index.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
 
 async function run(members, { module, ...ofSystem } = {}) {

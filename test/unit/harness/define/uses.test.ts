@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { zookeeper } from '../../../../src/entry/services.ts';
-import { defineSystem, defineWorkload, generatePlan } from '../../../../src/harness/index.ts';
+import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
+import { zookeeper } from '../../../../src/api/services.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 
 const plain = { name: 'app', ports: { http: 1 }, program: () => ({ command: [] }), open: () => 0 };
 const role = async () => 'leader' as const;

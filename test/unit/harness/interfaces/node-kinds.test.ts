@@ -1,14 +1,11 @@
 /** Nodes that take no clients or no faults, and mistakes in their description. */
 import { expect, test } from 'vitest';
+import { checkSetFull } from '../../../../src/api/checker.ts';
+import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { prngStream } from '../../../../src/base/prng.ts';
-import { checkSetFull } from '../../../../src/checker/index.ts';
-import {
-  defineSystem,
-  defineWorkload,
-  generatePlan,
-  type Plan,
-} from '../../../../src/harness/index.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
+import type { Plan } from '../../../../src/harness/plan/plan.ts';
 
 function planOf(kind: (id: number) => unknown, nemesis: readonly string[]): Plan {
   const system = defineSystem({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { redis } from '../../../../src/entry/services.ts';
-import { defineSystem, defineWorkload } from '../../../../src/harness/index.ts';
+import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
+import { redis } from '../../../../src/api/services.ts';
 import { faultNotes } from '../../../../src/harness/judge/fault-notes.ts';
 import { goalsOf, workAtStake } from '../../../../src/harness/judge/goals.ts';
 

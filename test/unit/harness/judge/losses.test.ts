@@ -1,13 +1,13 @@
 /** The checkers count lost writes, and name the faults that met them. */
 import { expect, test } from 'vitest';
-import { violationsIn } from '../../../../src/checker/findings.ts';
-import type { HistoryEntry, Operation } from '../../../../src/checker/history.ts';
 import {
   checkKafka,
   checkSetFull,
   checkTotalQueue,
   transactionCheck,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
+import { violationsIn } from '../../../../src/checker/findings.ts';
+import type { HistoryEntry, Operation } from '../../../../src/checker/history.ts';
 import { pairOperations } from '../../../../src/checker/pairing.ts';
 import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
 import { sceneOf } from '../../../../src/harness/judge/scene.ts';

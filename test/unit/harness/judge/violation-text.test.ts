@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { violationsIn } from '../../../../src/checker/findings.ts';
 import {
   checkKafka,
   checkSetFull,
   checkTotalQueue,
   pairOperations,
   transactionCheck,
-} from '../../../../src/checker/index.ts';
+} from '../../../../src/api/checker.ts';
+import { violationsIn } from '../../../../src/checker/findings.ts';
 import { checkServersLived } from '../../../../src/harness/judge/availability.ts';
 import { violationReasons } from '../../../../src/harness/judge/violation-text.ts';
 import { checkerProperties } from '../../../../src/systems/zookeeper/properties.ts';

@@ -1,6 +1,7 @@
 /** A fault or a heal that failed is never recorded as verified. */
 import { expect, test } from 'vitest';
-import { defineSystem, defineWorkload, generatePlan } from '../../../../src/harness/index.ts';
+import { defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { faultKinds } from '../../../../src/harness/nemesis/faults.ts';
 import { refusalSteps } from '../../../../src/harness/nemesis/refusal-steps.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';

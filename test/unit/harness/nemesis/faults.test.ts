@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { prngStream } from '../../../../src/base/prng.ts';
 import type { FaultKind } from '../../../../src/harness/interfaces/fault-kind.ts';
+import { NO_GAPS } from '../../../../src/harness/interfaces/primitives.ts';
 import {
   faultKinds,
   faultKindsNamed,
@@ -116,11 +117,13 @@ describe('the table', () => {
   });
 
   test('what a world lacks is not injectable, with its reason', () => {
-    const world = { name: 'process' as const, missing: new Map([['set-clock', 'no libfaketime']]) };
+    const world = {
+      name: 'process' as const,
+      primitives: { ...NO_GAPS, 'set-clock': 'no libfaketime' },
+    };
     const why = (name: string, nodes = 3) =>
       whyNotInjectable(kind(name), world as Parameters<typeof whyNotInjectable>[1], nodes);
     expect(why('clock-bump')).toBe('no libfaketime');
-    expect(why('members')).toMatch(/only in simulation/);
     expect(why('power-loss')).toBeUndefined();
     expect(why('partition-one', 1)).toMatch(/needs 2 servers/);
     expect(why('kill')).toBeUndefined();

@@ -1,17 +1,13 @@
 /** Faults against a system with slow failure detection last long enough for a failover. */
 import { expect, test } from 'vitest';
-import { checkSetFull } from '../../../../src/checker/index.ts';
+import { checkSetFull } from '../../../../src/api/checker.ts';
+import { defineSystem, defineWorkload, Refused } from '../../../../src/api/harness.ts';
 import { parseTiming } from '../../../../src/cli/shared/fault-timing.ts';
-import {
-  defineSystem,
-  defineWorkload,
-  generatePlan,
-  type Plan,
-  type PlanOptions,
-  Refused,
-  type Workload,
-} from '../../../../src/harness/index.ts';
+import type { PlanOptions } from '../../../../src/harness/generate/generator.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
+import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
+import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
 import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';

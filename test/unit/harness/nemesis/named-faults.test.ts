@@ -57,7 +57,7 @@ test('faults that the user has not named need not run', () => {
     notes: [],
   });
   expect(
-    judgeNamedFaults({ nemesis: ['kill'], isNemesisOwed: true }, [runWith([])]).reasons,
+    judgeNamedFaults({ nemesis: ['kill'], namedFaults: ['kill'] }, [runWith([])]).reasons,
   ).toHaveLength(1);
 });
 

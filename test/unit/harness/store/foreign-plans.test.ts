@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runProgram } from '../../../../src/cli/program.ts';
-import { generatePlan } from '../../../../src/harness/index.ts';
+import { generatePlan } from '../../../../src/harness/generate/generator.ts';
 import { checkRunnable } from '../../../../src/harness/run/plan-mistakes.ts';
 import { readPlan } from '../../../../src/harness/store/plan-file.ts';
 import { isOwnPlan } from '../../../../src/harness/store/plan-origin.ts';

@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { createServer } from '../../../../src/api/server.ts';
 import { readEvidence } from '../../../../src/cli/commands/claims/claims-files.ts';
 import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { findCampaign } from '../../../../src/jobs/campaign/files.ts';
 import { createServers, findServers } from '../../../../src/local/local-servers.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
-import { createServer } from '../../../../src/server/index.ts';
 import {
   filesIn,
   scratchFolder,

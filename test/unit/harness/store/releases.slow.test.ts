@@ -3,16 +3,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { ZooKeeper } from '../../../../src/api/client.ts';
+import type { RunResult } from '../../../../src/api/harness.ts';
+import { createServer } from '../../../../src/api/server.ts';
 import { readEvidence, writeEvidence } from '../../../../src/cli/commands/claims/claims-files.ts';
 import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
-import { ZooKeeper } from '../../../../src/client/index.ts';
-import type { RunResult } from '../../../../src/harness/index.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { findCampaign, readRuns } from '../../../../src/jobs/campaign/files.ts';
 import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
-import { createServer } from '../../../../src/server/index.ts';
 import { runUmpire } from '../../../support/cli/command-line.ts';
 import {
   filesIn,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { defineFault, defineSystem, defineWorkload } from '../../../../src/api/harness.ts';
 import { parseRunOptions } from '../../../../src/cli/shared/run-options.ts';
-import { defineFault, defineSystem, defineWorkload } from '../../../../src/harness/index.ts';
 import { faultKindsOf } from '../../../../src/harness/nemesis/faults.ts';
 import { contextFor } from '../../../../src/jobs/engine/run-context.ts';
 import { checkFaults, planRun, possibleFaults } from '../../../../src/jobs/plans/plan-run.ts';

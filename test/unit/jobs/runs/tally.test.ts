@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../../../src/api/harness.ts';
 import type { Verdict } from '../../../../src/checker/verdict.ts';
-import type { RunResult } from '../../../../src/harness/index.ts';
 import { type KeptRun, type PortfolioRun, Tally } from '../../../../src/jobs/runs/tally.ts';
 
 const verdicts: readonly Verdict[] = ['pass', 'violation', 'not-exercised', 'harness-error'];

@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Plan, Workload } from '../../../../src/harness/index.ts';
+import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import { checkersIn, judge } from '../../../../src/harness/judge/judge.ts';
+import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import {
   evidenceOf,

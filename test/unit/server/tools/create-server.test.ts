@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ZooKeeper } from '../../../../src/client/index.ts';
-import { createServer } from '../../../../src/server/index.ts';
+import { ZooKeeper } from '../../../../src/api/client.ts';
+import { createServer } from '../../../../src/api/server.ts';
 
 test('an embedded server serves a client, and a second life finds what was written', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'umpire-embedded-'));
@@ -41,7 +41,7 @@ test('without a directory the server has a temporary one, until it is closed', a
 });
 
 test('a process that ends without closing its server leaves no directory', () => {
-  const index = new URL('../../../../src/server/index.ts', import.meta.url).href;
+  const index = new URL('../../../../src/api/server.ts', import.meta.url).href;
   const program = `import(${JSON.stringify(index)}).then(async ({ createServer }) => {
     process.stdout.write((await createServer()).dataDir);
     process.exit();

@@ -1,8 +1,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { toText, ZooKeeper } from '../../../../src/client/index.ts';
-import { createEnsemble } from '../../../../src/server/index.ts';
+import { toText, ZooKeeper } from '../../../../src/api/client.ts';
+import { createEnsemble } from '../../../../src/api/server.ts';
 
 test('an ensemble outlives its leader, and leaves nothing behind', async () => {
   const ensemble = await createEnsemble({ servers: 3 });

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { toText, ZooKeeper, zk } from '../../../../src/client/index.ts';
-import { createEnsemble, createServer } from '../../../../src/server/index.ts';
+import { toText, ZooKeeper, zk } from '../../../../src/api/client.ts';
+import { createEnsemble, createServer } from '../../../../src/api/server.ts';
 import { embeddedConfig } from '../../../../src/server/tools/embedded-server.ts';
 import { applySettings } from '../../../../src/server/tools/embedded-settings.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ZooKeeper } from '../../../../src/client/index.ts';
-import { createEnsemble, createServer } from '../../../../src/server/index.ts';
+import { ZooKeeper } from '../../../../src/api/client.ts';
+import { createEnsemble, createServer } from '../../../../src/api/server.ts';
 
 test('a session ends on the servers, and behind a cut its client does not know', async () => {
   await using ensemble = await createEnsemble({ settings: { maxSessionTimeout: 600_000 } });

@@ -7,8 +7,8 @@ import {
 } from '../../../../experiments/evidence-rules.ts';
 import { claims } from '../../../../spec/claims/index.ts';
 import { worldsOf } from '../../../../spec/claims/recorded.ts';
+import type { RunResult } from '../../../../src/api/harness.ts';
 import type { CheckResult } from '../../../../src/checker/verdict.ts';
-import type { RunResult } from '../../../../src/harness/index.ts';
 import { readZoo } from '../../../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../../../workloads/index.ts';
 

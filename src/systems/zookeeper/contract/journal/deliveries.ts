@@ -3,7 +3,7 @@
  * gets the events that arrived for it, in their order. On each new connection the client sets its open watches again, and
  * reports to persistent ones that they may have missed events.
  */
-import { type Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { type Findings, formatTime } from '../../../../checker/report.ts';
 import type { Call } from './call.ts';
 import {
   clientText,

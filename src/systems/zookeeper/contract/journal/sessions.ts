@@ -2,7 +2,7 @@
  * Builds sessions from the records of a journal. Each session has its connections. Each connection has its
  * requests with their replies, and its watch events, in the order in which the client saw them.
  */
-import { Findings } from '../../../../checker/doors/results.ts';
+import { Findings } from '../../../../checker/report.ts';
 import { type Call, Calls, type Connection, type Session } from './call.ts';
 import { Deliveries } from './deliveries.ts';
 import { JournalError, type JournalRecord } from './journal.ts';

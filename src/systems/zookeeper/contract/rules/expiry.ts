@@ -7,7 +7,7 @@
  * - When a leader is established. It gives each session its full timeout, because clients could not reach it before. No fault
  *   excuses an earlier expiry.
  */
-import { Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { Findings, formatTime } from '../../../../checker/report.ts';
 import { clientText, excuse } from '../finding-text.ts';
 import type { Session } from '../journal/call.ts';
 import type { Calls, Sessions } from '../journal/sessions.ts';

@@ -5,14 +5,9 @@
  */
 
 import { formatHex } from '../../../../base/zxid.ts';
-import {
-  type Anomaly,
-  type CheckResult,
-  Findings,
-  field,
-  type Operation,
-  serversOf,
-} from '../../../../checker/doors/results.ts';
+import type { Operation } from '../../../../checker/history.ts';
+import { Findings, field, serversOf } from '../../../../checker/report.ts';
+import type { Anomaly, CheckResult } from '../../../../checker/verdict.ts';
 import { hexOf, pathOfKey } from '../hex.ts';
 import { readOf, type WriteEntry, writeOf } from '../register-entries.ts';
 

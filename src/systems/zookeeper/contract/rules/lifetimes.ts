@@ -2,7 +2,7 @@
  * Servers delete some nodes by themselves: containers that have lost their last child, and nodes that were not written for
  * their TTL. The log shows each deletion, and the replay shows whether it was due.
  */
-import { Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { Findings, formatTime } from '../../../../checker/report.ts';
 import { hex } from '../journal/sessions.ts';
 import type { PlainNode, PlainTree } from '../plain-tree.ts';
 import type { UncertainNodes } from '../transactions.ts';

@@ -5,7 +5,7 @@
  * nowhere.
  */
 
-import type { Findings } from '../../../../checker/doors/results.ts';
+import type { Findings } from '../../../../checker/report.ts';
 import { callText, factsOf, wrongAnswer } from '../finding-text.ts';
 import { type Call, type Calls, hex, type Sessions } from '../journal/sessions.ts';
 import { below, parentOf } from '../plain-tree.ts';

@@ -5,7 +5,7 @@
  * missing, a multi is seen in part, an ephemeral node exists without its session or is missing although its
  * session is alive, an ACL is not obeyed, or any other wrong state.
  */
-import { type Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { type Findings, formatTime } from '../../../../checker/report.ts';
 import { ADMIN, aclText, OPEN, permits, READ, shownAcl } from '../acl.ts';
 import type { Callers } from '../callers.ts';
 import {

@@ -4,16 +4,9 @@
  * older answer.
  */
 import { parseHex } from '../../../../base/zxid.ts';
-import {
-  type CheckResult,
-  clientOf,
-  Findings,
-  field,
-  type HistoryEntry,
-  type Operation,
-  textField,
-  whenAndWhere,
-} from '../../../../checker/doors/results.ts';
+import type { HistoryEntry, Operation } from '../../../../checker/history.ts';
+import { clientOf, Findings, field, textField, whenAndWhere } from '../../../../checker/report.ts';
+import type { CheckResult } from '../../../../checker/verdict.ts';
 import type { JournalRecord, JournalRequest } from '../journal/journal.ts';
 import { hex } from '../journal/sessions.ts';
 import { readOf } from '../register-entries.ts';

@@ -4,7 +4,7 @@
  * does not continue after its end. One rule holds across sessions: a sync brings its server up to date with
  * the leader.
  */
-import { Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { Findings, formatTime } from '../../../../checker/report.ts';
 import {
   callText,
   clientText,

@@ -5,7 +5,7 @@
  */
 import { bytesOfText } from '../../../../base/latin1.ts';
 import { firstIndex } from '../../../../base/search.ts';
-import type { Findings } from '../../../../checker/doors/results.ts';
+import type { Findings } from '../../../../checker/report.ts';
 import { limitsPath, parseQuota } from '../../../../wire/quota.ts';
 import type { Caller } from '../acl.ts';
 import { excuse, factsOf, LOOSELY, wrongAnswer } from '../finding-text.ts';

@@ -10,7 +10,7 @@
  * it read. If one edge does not lead forward, the check searches for a cycle in the graph of all edges. That graph
  * does not use zxids.
  */
-import { Findings } from '../../../../checker/doors/results.ts';
+import { Findings } from '../../../../checker/report.ts';
 import { callText, factsOf } from '../finding-text.ts';
 import type { Call, Sessions } from '../journal/sessions.ts';
 import { NONE, type Register, Registers } from '../registers.ts';

@@ -11,7 +11,7 @@
  */
 import { Heap } from '../../../../base/heap.ts';
 import { firstIndex } from '../../../../base/search.ts';
-import { Findings, formatTime } from '../../../../checker/doors/results.ts';
+import { Findings, formatTime } from '../../../../checker/report.ts';
 import {
   callText,
   factsOf,

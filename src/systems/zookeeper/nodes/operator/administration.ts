@@ -1,5 +1,6 @@
 /** What the steps of an operator share: clients that no history records, and tasks that wait for one step after the other. */
-import type { FaultKind, FaultSteps, World } from '../../../../harness/doors/basics.ts';
+import type { FaultKind, FaultSteps } from '../../../../harness/interfaces/fault-kind.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Program, ProgramOutcome } from '../../../../program/program.ts';
 
 /** Yields steps that call back. A simulation cannot await. */

@@ -4,13 +4,11 @@ import { hasWeight, isQuorum } from '../../../../base/quorum-rule.ts';
 import type { CommandAnswer } from '../../../../base/server-core.ts';
 import { ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
-import {
-  type FaultKind,
-  type Operator,
-  type Plan,
-  quorumRuleOf,
-  type World,
-} from '../../../../harness/doors/basics.ts';
+import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
+import type { Operator } from '../../../../harness/interfaces/operator.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
+import type { Plan } from '../../../../harness/plan/plan.ts';
+import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
 import type { Program } from '../../../../program/program.ts';
 import {
   inSession,

@@ -1,7 +1,7 @@
 /** Clients that stay connected while an operator restores older data. Their sessions must end, and must never see that data. */
 import { ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
-import type { World } from '../../../../harness/doors/basics.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Program } from '../../../../program/program.ts';
 import { PATIENCE_MS, type Task, until } from './administration.ts';
 

@@ -1,5 +1,5 @@
 /** Crashes at the moment of a change of the members. Only scripts ask for them, because no other fault of a process could be verified meanwhile. */
-import type { FaultContext, FaultSite } from '../../../../harness/doors/basics.ts';
+import type { FaultContext, FaultSite } from '../../../../harness/interfaces/fault-kind.ts';
 import { perform, type Task, until } from './administration.ts';
 
 const DOWN_MS = 1500;

@@ -3,15 +3,15 @@ import type { Prng } from '../../../../base/prng.ts';
 import type { Members } from '../../../../base/quorum-rule.ts';
 import { type ConfigChange, ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
-import {
-  type ClusterSpec,
-  type FaultContext,
-  type FaultKind,
-  type FaultSite,
-  type Operator,
-  quorumRuleOf,
-  type World,
-} from '../../../../harness/doors/basics.ts';
+import type {
+  FaultContext,
+  FaultKind,
+  FaultSite,
+} from '../../../../harness/interfaces/fault-kind.ts';
+import type { Operator } from '../../../../harness/interfaces/operator.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
+import type { ClusterSpec } from '../../../../harness/plan/plan.ts';
+import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
 import type { Program } from '../../../../program/program.ts';
 import { groupLines, SUPER_PASSWORD } from '../cluster.ts';
 import { drawWeights } from '../weights.ts';

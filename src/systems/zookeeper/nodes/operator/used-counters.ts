@@ -4,7 +4,8 @@ import { acquireLock, releaseLock } from '../../../../client/core/recipes/lock.t
 import { put, take } from '../../../../client/core/recipes/queue.ts';
 import { nextId } from '../../../../client/core/recipes/unique-id.ts';
 import { toText, zk } from '../../../../client/core/zk.ts';
-import type { Plan, World } from '../../../../harness/doors/basics.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
+import type { Plan } from '../../../../harness/plan/plan.ts';
 import type { Program } from '../../../../program/program.ts';
 import { zeroStat } from '../../../../server/core/tree/znode.ts';
 import { encodeSnapshotFile } from '../../../../wire/snapshot.ts';

@@ -2,7 +2,8 @@
 import { prngStream } from '../../../../base/prng.ts';
 import { ensureNode } from '../../../../client/core/recipes/parents.ts';
 import { zk } from '../../../../client/core/zk.ts';
-import type { Plan, World } from '../../../../harness/doors/basics.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
+import type { Plan } from '../../../../harness/plan/plan.ts';
 import type { Program } from '../../../../program/program.ts';
 import { inSession, insist, type Task, until } from './administration.ts';
 

@@ -1,5 +1,7 @@
 /** The fault `wrong-learner`: servers that are set up wrongly dial the leader, which must hang up and go on. */
-import type { FaultKind, Operator, World } from '../../../../harness/doors/basics.ts';
+import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
+import type { Operator } from '../../../../harness/interfaces/operator.ts';
+import type { World } from '../../../../harness/interfaces/world.ts';
 import { encode } from '../../../../wire/jute.ts';
 import {
   LEARNER_PROTOCOL_VERSION,

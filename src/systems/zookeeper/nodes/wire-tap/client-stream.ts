@@ -11,7 +11,7 @@ import {
   type Parser,
   viewOf,
   type Want,
-} from '../../../../harness/doors/basics.ts';
+} from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { OpCode, operationOf, opName, Xid } from '../../../../wire/client.ts';
 import type { TapMessage } from './tap-event.ts';
 

@@ -1,5 +1,5 @@
 /** Decodes the wires of ZooKeeper, for any implementation of the server. */
-import type { DecodeWire } from '../../../../harness/doors/basics.ts';
+import type { DecodeWire } from '../../../../harness/messages/wire-tap/wire-tap.ts';
 import { clientStream } from './client-stream.ts';
 import { electionStream } from './election-stream.ts';
 import { quorumStream } from './quorum-stream.ts';

@@ -11,7 +11,7 @@ import {
   type Parser,
   viewOf,
   type Want,
-} from '../../../../harness/doors/basics.ts';
+} from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { decodeNotification, MAX_ELECTION_FRAME_BYTES } from '../../../../wire/election.ts';
 import type { TapMessage } from './tap-event.ts';
 

@@ -13,7 +13,7 @@ import {
   type Parser,
   viewOf,
   type Want,
-} from '../../../../harness/doors/basics.ts';
+} from '../../../../harness/messages/wire-tap/stream-parser.ts';
 import { opName } from '../../../../wire/client.ts';
 import {
   MAX_PACKET_SIZE_BYTES,

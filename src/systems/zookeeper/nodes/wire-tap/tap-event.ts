@@ -3,7 +3,7 @@
  * in which the senders sent them. The tap records from outside, for any implementation of the server. So a
  * server cannot report a message incorrectly; it can only send a wrong one. Zxids and session ids are hex.
  */
-import type { WireEvent, WireRecording } from '../../../../harness/doors/basics.ts';
+import type { WireEvent, WireRecording } from '../../../../harness/messages/wire-tap/wire-tap.ts';
 
 export type TapLink = 'client' | 'election' | 'quorum';
 

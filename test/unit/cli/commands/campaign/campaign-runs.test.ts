@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
-import { models } from '../../../../../spec/index.ts';
 import { checkSpec, type RunResult } from '../../../../../spec/kernel/check.ts';
 import { mutate } from '../../../../../spec/kernel/model.ts';
 import { faultPatternsWithLeader } from '../../../../../spec/models/quorum.ts';
+import { models } from '../../../../../src/api/spec.ts';
 import {
   campaignCommandLine,
   campaignRuns,

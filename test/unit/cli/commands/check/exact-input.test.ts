@@ -3,18 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import {
-  check,
-  checkModel,
-  counterModel,
-  type HistoryEvent,
-  historyOf,
-  jsonText,
-  Monitor,
-  operationsIn,
-  readHistory,
-  registerModel,
-} from '../../../../../src/checker/index.ts';
+import { readHistory } from '../../../../../src/checker/formats/read-history.ts';
+import { type HistoryEvent, historyOf } from '../../../../../src/checker/history/builder.ts';
+import { jsonText } from '../../../../../src/checker/history/values.ts';
+import { check } from '../../../../../src/checker/linearizability/check-history.ts';
+import { checkModel } from '../../../../../src/checker/linearizability/check-model.ts';
+import { Monitor } from '../../../../../src/checker/linearizability/monitor.ts';
+import { counterModel } from '../../../../../src/checker/models/counter.ts';
+import { registerModel } from '../../../../../src/checker/models/register.ts';
+import { operationsIn } from '../../../../../src/checker/pairing.ts';
 import { checkCommand } from '../../../../../src/cli/commands/check/check-command.ts';
 import type { Shell } from '../../../../../src/cli/shared/shell.ts';
 

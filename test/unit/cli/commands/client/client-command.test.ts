@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { createServer, type EmbeddedServer } from '../../../../../src/api/server.ts';
 import { runProgram } from '../../../../../src/cli/program.ts';
 import { CommandError } from '../../../../../src/jobs/summary/errors.ts';
-import { createServer, type EmbeddedServer } from '../../../../../src/server/index.ts';
 
 let server: EmbeddedServer;
 beforeAll(async () => {
@@ -64,7 +64,7 @@ it('has one line of JSON for scripts', async () => {
 it('waits for the change that -w asks for', async () => {
   await act('create', '/watched');
   const watching = act('get', '-w', '/watched');
-  const { ZooKeeper } = await import('../../../../../src/client/index.ts');
+  const { ZooKeeper } = await import('../../../../../src/api/client.ts');
   const client = await ZooKeeper.connect(server.connectString);
   const isOver = { value: false };
   void watching.then(() => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ZkError } from '../../../../../src/api/client.ts';
 import {
   aclText,
   hexDump,
@@ -7,7 +8,6 @@ import {
   refusalText,
   wordsOf,
 } from '../../../../../src/cli/commands/client/client-text.ts';
-import { ZkError } from '../../../../../src/client/index.ts';
 
 it('cuts a line into words', () => {
   expect(wordsOf('  create /a "two words"  \'and "more"\' ')).toEqual([

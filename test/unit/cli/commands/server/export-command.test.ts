@@ -2,9 +2,9 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ZooKeeper } from '../../../../../src/api/client.ts';
+import { createServer } from '../../../../../src/api/server.ts';
 import { serverExportCommand } from '../../../../../src/cli/commands/server/export-command.ts';
-import { ZooKeeper } from '../../../../../src/client/index.ts';
-import { createServer } from '../../../../../src/server/index.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'umpire-export-'));
 const exporting = (name: string) => () =>

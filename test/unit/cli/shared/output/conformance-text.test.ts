@@ -1,7 +1,7 @@
 /** The line about conformance, also for portfolios that store most of their runs without details. */
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../../../../src/api/harness.ts';
 import { conformanceSummary } from '../../../../../src/cli/shared/output/conformance-text.ts';
-import type { RunResult } from '../../../../../src/harness/index.ts';
 import type { SimulationRun } from '../../../../../src/jobs/engine/engine.ts';
 import { portfolioRun } from '../../../../../src/jobs/runs/tally.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../../../../src/api/harness.ts';
 import { featuresSummary } from '../../../../../src/cli/shared/output/features-text.ts';
-import type { RunResult } from '../../../../../src/harness/index.ts';
 
 test('the summary shows how often a feature was used, and that another one never was', () => {
   const run = (goals: Readonly<Record<string, number>>) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../../../../src/api/harness.ts';
 import { knownBugsSummary } from '../../../../../src/cli/shared/output/known-bugs-text.ts';
-import type { RunResult } from '../../../../../src/harness/index.ts';
 
 const run = (...messages: readonly string[]): RunResult =>
   ({ checks: [{ anomalies: messages.map((message) => ({ message })) }] }) as unknown as RunResult;

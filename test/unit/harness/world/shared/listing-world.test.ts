@@ -1,11 +1,6 @@
 import { expect, test } from 'vitest';
 import { faultKinds, whyNotInjectable } from '../../../../../src/harness/nemesis/faults.ts';
 import { ListingWorld } from '../../../../../src/harness/world/shared/listing-world.ts';
-import {
-  injectInto,
-  linksOf,
-  probeIn,
-} from '../../../../../src/harness/world/shared/released-world.ts';
 
 function listing(primitives) {
   return new (class extends ListingWorld {
@@ -47,38 +42,8 @@ test('a world supports only what it lists', () => {
 test('a gap refuses a primitive with its reason, but does not refuse its undoing', () => {
   const world = listing({ kill: { ...named('kill'), gap: 'no command' } });
   expect(whyNotInjectable(faultKinds.get('kill'), world, 3)).toBe('no command');
-  expect(world.missing.get('kill')).toBe('no command');
   expect(answerOf((done) => world.inject({ action: 'kill', node: 1 }, done))).toContain(
     'no command',
   );
   expect(answerOf((done) => world.inject({ action: 'start', node: 1 }, done))).toBe('kill undone');
-});
-
-test('a wrapper with the members of a release has the faults of its world, less its own `missing`', () => {
-  const world = listing({
-    kill: {},
-    pause: {},
-    'client-pause': {},
-    'client-clock': {},
-    'cut-clients': {},
-  });
-  const { name, missing, hasClientFaults, primitives } = world;
-  expect(injectable({ name, missing, hasClientFaults, links: linksOf(world) })).toEqual(
-    injectable(world),
-  );
-  expect(injectable({ name, primitives, missing: new Map([['kill', 'no']]) })).not.toContain(
-    'kill',
-  );
-});
-
-test('a world of a release gets the faults of its links there', () => {
-  const links = {
-    setLoss: (from, to, percent, done) => done(`${from}→${to} ${percent}`),
-    areClientsCut: (_, done) => done(true),
-  };
-  const loss = { action: 'lose-packets', from: 1, to: 2, percent: 30 };
-  expect(answerOf((done) => injectInto({ links }, loss, done))).toBe('1→2 30');
-  expect(answerOf((done) => probeIn({ links }, { probe: 'clients', node: 1 }, done)).state).toBe(
-    'blocked',
-  );
 });

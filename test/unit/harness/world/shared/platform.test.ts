@@ -1,7 +1,9 @@
 /** Windows is only pretended here. test/process/windows.test.ts tests the commands. */
 import { beforeEach, expect, test, vi } from 'vitest';
-import { enterNamespaces, NamespaceWorld, ProcessWorld } from '../../../../../src/harness/index.ts';
 import { ContainerWorld } from '../../../../../src/harness/world/container/container-world.ts';
+import { enterNamespaces } from '../../../../../src/harness/world/namespace/enter.ts';
+import { NamespaceWorld } from '../../../../../src/harness/world/namespace/namespace-world.ts';
+import { ProcessWorld } from '../../../../../src/harness/world/process/process-world.ts';
 import { RunningWorld } from '../../../../../src/harness/world/running/running-world.ts';
 import { NodeProcessWorld } from '../../../../../src/systems/maelstrom/world/process-world.ts';
 import { zookeeper } from '../../../../../src/systems/zookeeper/system.ts';

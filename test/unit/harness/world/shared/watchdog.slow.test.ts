@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { generatePlan, runSimulated } from '../../../../../src/harness/index.ts';
+import { generatePlan } from '../../../../../src/harness/generate/generator.ts';
+import { runSimulated } from '../../../../../src/harness/run/one-run.ts';
 import { driveWatched } from '../../../../../src/harness/world/shared/watchdog.ts';
 import { counter } from '../../../../../workloads/counter/workload.ts';
 

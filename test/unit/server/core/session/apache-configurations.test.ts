@@ -1,6 +1,6 @@
 /** Configurations with which Apache ZooKeeper serves. */
 import { expect, onTestFinished, test } from 'vitest';
-import { ZooKeeper } from '../../../../../src/client/index.ts';
+import { ZooKeeper } from '../../../../../src/api/client.ts';
 import { SessionIdSource } from '../../../../../src/server/core/session/session-id.ts';
 import { ownerKind } from '../../../../../src/server/core/tree/znode.ts';
 import {

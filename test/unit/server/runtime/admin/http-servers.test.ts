@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ZooKeeper } from '../../../../../src/client/index.ts';
+import { ZooKeeper } from '../../../../../src/api/client.ts';
 import {
   testAdmin as admin,
   runTestServer,

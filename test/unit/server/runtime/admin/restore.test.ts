@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { ZooKeeper } from '../../../../../src/api/client.ts';
 import { serverExportCommand } from '../../../../../src/cli/commands/server/export-command.ts';
-import { ZooKeeper } from '../../../../../src/client/index.ts';
 import { digestId } from '../../../../../src/server/core/access/auth.ts';
 import { findFreePorts } from '../../../../../src/server/runtime/net/free-ports.ts';
 import {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ZooKeeper } from '../../../../../src/client/index.ts';
+import { ZooKeeper } from '../../../../../src/api/client.ts';
 import { digestId } from '../../../../../src/server/core/access/auth.ts';
 import { Server } from '../../../../../src/server/core/server.ts';
 import { sessionPassword } from '../../../../../src/server/core/session/session-id.ts';

@@ -2,10 +2,10 @@
 import { createRequire } from 'node:module';
 import { sample } from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseOnly } from '../../../../../scripts/reference/exports.ts';
 import { sampleCases } from '../../../../../src/harness/interfaces/search.ts';
 import { programs } from '../../../../../src/systems/zookeeper/program-search/draw.ts';
 import { chainOf } from '../../../../../src/systems/zookeeper/program-search/program.ts';
+import { parseOnly } from '../../../../support/cli/exports.ts';
 
 const ts = createRequire(import.meta.url)('typescript');
 const FILE = 'src/client/client.ts';

@@ -1,0 +1,3 @@
+/** `umpire/assert`: assertions for the tested program. */
+
+export { always, reachable, sometimes, unreachable } from '../assertions/assertions.ts';

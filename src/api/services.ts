@@ -1,0 +1,15 @@
+/** `umpire/services`: services that a system under test depends on, for `uses` of `defineSystem`. */
+
+export type { ServiceFault } from '../harness/nemesis/service-faults.ts';
+export type { SimulatedServer } from '../systems/services/controls.ts';
+export { type PostgresOptions, postgres } from '../systems/services/postgres.ts';
+export { type RedisOptions, redis } from '../systems/services/redis.ts';
+export {
+  type CommonServiceOptions,
+  type ServiceAccess,
+  type ServiceOptions,
+  service,
+} from '../systems/services/service.ts';
+export type { SimulatedEnsemble } from '../systems/zookeeper/service/controls.ts';
+export type { ZooKeeperAccess } from '../systems/zookeeper/service/deployment.ts';
+export { type ZooKeeperServiceOptions, zookeeper } from '../systems/zookeeper/service/service.ts';

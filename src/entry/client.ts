@@ -1,4 +1,0 @@
-/** The entry point `umpire/client`. */
-
-export * from '../client/index.ts';
-export * from '../deprecated/client/internals.ts';
