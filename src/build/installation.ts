@@ -1,6 +1,6 @@
 /**
  * Where this code runs from: a clone of the project, whose sources run as they are, or the built package, whose
- * modules lie side by side in `dist` (scripts/build.ts).
+ * modules lie side by side in `dist` (tools/scripts/build.ts).
  */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
@@ -29,15 +29,14 @@ export function readVersion(): string {
   return (JSON.parse(manifest) as { readonly version: string }).version;
 }
 
-/** Commands that have no script of their own in package.json. */
-const withoutScript: ReadonlySet<string> = new Set([
-  ...['campaign', 'compare', 'coverage', 'init', 'merge', 'server', 'test', 'worker'],
-]);
+/** The commands that have a script of their own in package.json. That of `run` is called `jepsen`. */
+const WITH_SCRIPT =
+  /^(run|replay|shrink|check|zoo|tolerance|spec|claims|evidence|serve|list|doctor)$/;
 
 /** A command line that works for the reader: `npm run replay -- store/latest`, or `npx umpire replay …`. */
 export function commandLine(command: string, options = ''): string {
   if (isBuilt) return `npx umpire ${command} ${options}`.trimEnd();
-  if (withoutScript.has(command)) {
+  if (!WITH_SCRIPT.test(command)) {
     return `npm run umpire -- ${command} ${options}`.trimEnd();
   }
   const script = command === 'run' ? 'jepsen' : command;

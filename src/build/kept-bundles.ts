@@ -20,7 +20,7 @@ import { hashCode } from './umpire-version.ts';
 
 /** All that a kept bundle may depend on. */
 export const BUNDLED_SOURCES: readonly string[] = [
-  ...['src/', 'spec/', 'workloads/', 'tools/', 'experiments/'],
+  ...['src/', 'spec/', 'workloads/', 'tools/'],
   ...['package.json', 'package-lock.json', 'tsconfig.json'],
 ];
 const PACKAGE = /^(.*\/)?node_modules\/(@[^/]+\/)?[^/]+\//;

@@ -4,12 +4,12 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { families } from '../../bench/checkers/families.ts';
-import { sections } from '../../bench/load/plan.ts';
-import { rows as serverRows } from '../../bench/server/rows.ts';
 import { projectRoot } from '../../src/build/installation.ts';
 import { whyNoMount } from '../../src/harness/world/fuse/mount.ts';
 import { whyNoNamespaces } from '../../src/harness/world/namespace/enter.ts';
+import { families } from '../../tools/bench/checkers/families.ts';
+import { sections } from '../../tools/bench/load/plan.ts';
+import { rows as serverRows } from '../../tools/bench/server/rows.ts';
 import { typeScriptArguments } from '../support/cli/programs.ts';
 import { applications } from '../support/harness/zookeeper-applications.ts';
 import { apacheMissing } from '../support/real-servers/apache.ts';
@@ -79,7 +79,7 @@ const loadRows = sized(
 
 const rounds: readonly Round[] = [
   {
-    file: 'bench/checkers/main.ts',
+    file: 'tools/bench/checkers/main.ts',
     words: () => ['--data', writeHistories()],
     prints: [
       ...Object.keys(families).map((name) => `\`${name}\`( \\| ${TIME} s, ${FIGURE} MB){2}`),
@@ -95,24 +95,24 @@ const rounds: readonly Round[] = [
     ],
   },
   {
-    file: 'bench/harness/disk.ts',
+    file: 'tools/bench/harness/disk.ts',
     missing: whyNoMount(),
     prints: [100, 4096].map((size) => `${size} bytes: plain ${FIGURE}, mounted ${FIGURE}, ratio`),
   },
   {
-    file: 'bench/harness/namespaces.ts',
+    file: 'tools/bench/harness/namespaces.ts',
     missing: whyNoNamespaces()?.why,
     prints: [3, 9].map((nodes) => `${nodes} nodes, .*"start":${FIGURE},"cut":${TIME},"proof"`),
   },
   {
-    file: 'bench/harness/throughput.ts',
+    file: 'tools/bench/harness/throughput.ts',
     missing: lacks('redis-server'),
     prints: [1, 5, 20].map(
       (count) => `\n${count} clients: plain loop ${FIGURE}, harness ${FIGURE}`,
     ),
   },
   {
-    file: 'bench/large/main.ts',
+    file: 'tools/bench/large/main.ts',
     words: () => [
       ...sized(['--sessions=200', '--nodes=5000'], ['--sessions=2000', '--nodes=100000']),
       ...sized(['--server=umpire'], []),
@@ -126,7 +126,7 @@ const rounds: readonly Round[] = [
     ],
   },
   {
-    file: 'bench/load/main.ts',
+    file: 'tools/bench/load/main.ts',
     words: () => [
       ...['--data', loadData, '--rounds=1', '--time=0.1', '--warm=0.1'],
       `--rows=${loadRows.join(',')}`,
@@ -135,23 +135,23 @@ const rounds: readonly Round[] = [
     prints: [...loadRows.map((row) => `${row}( +\\| +${FIGURE}){2} `), 'geometric mean[ |]+\\d'],
   },
   {
-    file: 'bench/server/main.ts',
+    file: 'tools/bench/server/main.ts',
     missing: lacks('valgrind'),
     prints: serverRows.map(({ title }) => `✓ ${title} +${FIGURE} `),
   },
   {
-    file: 'bench/server/run.ts',
+    file: 'tools/bench/server/run.ts',
     words: () => ['--times'],
     prints: serverRows.map(({ id }) => `(^|\n)${id}: ${FIGURE} µs`),
   },
   {
-    file: 'bench/simulation/main.ts',
+    file: 'tools/bench/simulation/main.ts',
     prints: ['without checkers', 'but conformance', 'with all checkers'].map(
       (row) => `${row} +${FIGURE}\n`,
     ),
   },
   {
-    file: 'bench/simulation/programs.ts',
+    file: 'tools/bench/simulation/programs.ts',
     nodeArguments: ['--expose-gc', ...typeScriptArguments],
     prints: [
       `growth of the heap in ${FIGURE} short runs, MB +-?${TIME}`,
@@ -161,7 +161,7 @@ const rounds: readonly Round[] = [
     ],
   },
   {
-    file: 'bench/spec/speed.ts',
+    file: 'tools/bench/spec/speed.ts',
     prints: ['paxos', 'zab'].map(
       (model) => `${model} .*\n +${FIGURE} states.*\n +kernel .* ${FIGURE} MB\n +plain JSON `,
     ),
@@ -195,10 +195,10 @@ for (const round of rounds) {
   );
 }
 
-test('each file of bench/ belongs to a benchmark that runs here', () => {
-  const sources = readSources(['bench']);
+test('each file of tools/bench belongs to a benchmark that runs here', () => {
+  const sources = readSources(['tools/bench']);
   // published.test.ts runs this one.
-  const reached = new Set([...rounds.map(({ file }) => file), 'bench/published/main.ts']);
+  const reached = new Set([...rounds.map(({ file }) => file), 'tools/bench/published/main.ts']);
   for (const path of reached) {
     const { imports = [], text = '' } = sources.find((source) => source.path === path) ?? {};
     for (const specifier of imports) reached.add(resolveImport(path, specifier));
@@ -209,7 +209,7 @@ test('each file of bench/ belongs to a benchmark that runs here', () => {
 });
 
 test.each(['0', '2', 'tiny', ''])('the scale "%s" is refused', (scale) => {
-  const { status, stderr } = run({ file: 'bench/scale.ts' }, { UMPIRE_BENCH_SCALE: scale });
+  const { status, stderr } = run({ file: 'tools/bench/scale.ts' }, { UMPIRE_BENCH_SCALE: scale });
   expect([status, stderr]).toEqual([64, expect.stringContaining('above 0 and up to 1')]);
 });
 
@@ -218,7 +218,7 @@ describe.skipIf(loadMissing !== undefined)(
   () => {
     test('says what to install', () => {
       const stderrOf = (words: readonly string[], env = {}): string =>
-        run({ file: 'bench/load/main.ts', words: () => ['--data', loadData, ...words] }, env)
+        run({ file: 'tools/bench/load/main.ts', words: () => ['--data', loadData, ...words] }, env)
           .stderr;
       expect(stderrOf([], { CC: join(loadData, 'cc') })).toContain('apt-get install gcc');
       expect(stderrOf(['--jars', loadData])).toContain('apt-get install zookeeper');

@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { measureNodes } from '../../bench/large/nodes.ts';
-import { measureSessions } from '../../bench/large/sessions.ts';
-import { IGNORES_DIGESTS } from '../../experiments/evidence-trials.ts';
 import { bundleServer, type SourcePatch } from '../../src/build/bundle.ts';
+import { IGNORES_DIGESTS } from '../../src/experiments/evidence-trials.ts';
+import { measureNodes } from '../../tools/bench/large/nodes.ts';
+import { measureSessions } from '../../tools/bench/large/sessions.ts';
 import { largeBugs } from '../support/server/large-bugs.ts';
 import { sized } from '../support/setup/size.ts';
 

@@ -16,7 +16,7 @@ const measure = (id) =>
       newFolder(),
       ...sized(['--', '--time-limit', '20s', '--nodes', '2', '--concurrency', '2'], []),
     ];
-    const argv = ['--import', 'tsx', 'bench/published/main.ts', ...words];
+    const argv = ['--import', 'tsx', 'tools/bench/published/main.ts', ...words];
     execFile(process.execPath, argv, { cwd: projectRoot }, (_, stdout, stderr) =>
       ended(stdout + stderr),
     );

@@ -59,7 +59,7 @@ test.each([
   ['npx umpire server begin', 'unknown command'],
   ['npx umpire run --nemesis earthquake', 'earthquake'],
   ['npm run fuzz -- --frame 1', 'no option'],
-  ['npx tsx bench/gone.ts', 'no file'],
+  ['npx tsx tools/bench/gone.ts', 'no file'],
   ['npm install PATH/umpire-0.0.1.tgz', 'Write umpire-VERSION.tgz'],
 ])('a wrong name is noticed: %s', async (line, why) => {
   await expect(checkNames(line)).rejects.toThrow(why);

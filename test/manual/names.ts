@@ -25,7 +25,7 @@ async function checkCommand(words: readonly string[]): Promise<void> {
   const expanded = withoutNpm(words);
   const [program, file = '', ...rest] = expanded;
   if (program === 'umpire') await parseUmpire(expanded.slice(1));
-  else if (program === 'node' && file === 'scripts/start.js') await parseUmpire(rest);
+  else if (program === 'node' && file === 'tools/scripts/start.js') await parseUmpire(rest);
   else if (program === 'tsx') checkOptions(file, rest);
 }
 

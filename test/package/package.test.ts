@@ -1,4 +1,4 @@
-/** The package, installed from a tarball and from git. scripts/try-package.ts has the checks. */
+/** The package, installed from a tarball and from git. tools/scripts/try-package.ts has the checks. */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { projectRoot } from '../../src/build/installation.ts';

@@ -1,6 +1,6 @@
 /** Model-planted bugs that store another ACL or Stat on the servers that do not answer the write. */
 import { expect, test } from 'vitest';
-import { IGNORES_DIGESTS } from '../../experiments/evidence-trials.ts';
+import { IGNORES_DIGESTS } from '../../src/experiments/evidence-trials.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';
 

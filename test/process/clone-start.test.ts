@@ -25,14 +25,15 @@ const clone = mkdtempSync(join(tmpdir(), 'umpire-clone-'));
 afterAll(() => rmSync(clone, { recursive: true, force: true }));
 
 test('a second start makes no bundle, and an edited source runs at once', () => {
-  for (const path of [...BUNDLED_SOURCES, 'scripts', 'zoo'])
+  for (const path of [...BUNDLED_SOURCES, 'zoo'])
     cpSync(join(projectRoot, path), join(clone, path), { recursive: true });
   mkdirSync(join(clone, 'node_modules'));
   for (const name of readdirSync(join(projectRoot, 'node_modules')))
     if (name !== '.cache')
       symlinkSync(join(projectRoot, 'node_modules', name), join(clone, 'node_modules', name));
   const run = () => {
-    const line = 'scripts/start.js run --workload lock --nemesis none --time-limit 1s --seed 1';
+    const line =
+      'tools/scripts/start.js run --workload lock --nemesis none --time-limit 1s --seed 1';
     const { status, stdout, stderr } = spawnSync(process.execPath, line.split(' '), { cwd: clone });
     const bundles = readdirSync(join(clone, 'node_modules/.cache/umpire'));
     return { status, output: `${stdout}${stderr}`, bundles };
@@ -50,7 +51,7 @@ test('a second start makes no bundle, and an edited source runs at once', () => 
   expect(run()).toMatchObject({ status: 1, output: expect.stringContaining('EDITED') });
 
   appendFileSync(join(clone, 'src/report/browser/style.css'), '.edited { color: red }');
-  spawnSync(process.execPath, ['scripts/start.js', 'report', 'store/latest'], { cwd: clone });
+  spawnSync(process.execPath, ['tools/scripts/start.js', 'report', 'store/latest'], { cwd: clone });
   expect(readFileSync(join(clone, 'store/latest/report.html'), 'utf8')).toContain('.edited{');
 });
 
@@ -72,7 +73,7 @@ test('a clone starts although its cache of bundles is full', ({ skip }) => {
       { cwd: projectRoot, encoding: 'utf8' },
     );
   skip(inMount('true').status !== 0, 'it needs unshare -rm');
-  const { status, stdout, stderr } = inMount('"$0" scripts/start.js --version');
+  const { status, stdout, stderr } = inMount('"$0" tools/scripts/start.js --version');
   expect({ status, stdout }, stderr).toEqual({
     status: 0,
     stdout: expect.stringMatching(/\d\.\d/),

@@ -1,10 +1,10 @@
-/** `bench/server/main.ts` with a Valgrind that fails. CI must not take a count that failed for a good one. */
+/** `tools/bench/server/main.ts` with a Valgrind that fails. CI must not take a count that failed for a good one. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import recorded from '../../bench/server/recorded.json' with { type: 'json' };
+import recorded from '../../tools/bench/server/recorded.json' with { type: 'json' };
 
 const folder = mkdtempSync(join(tmpdir(), 'umpire-count-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -14,7 +14,7 @@ function count(valgrindCode: number, option: string, nodeArguments: readonly str
   for (const name of ['valgrind', 'vgdb']) {
     writeFileSync(join(folder, name), `#!/bin/sh\nexit ${valgrindCode}\n`, { mode: 0o755 });
   }
-  const argv = [...nodeArguments, '--import', 'tsx', 'bench/server/main.ts', option];
+  const argv = [...nodeArguments, '--import', 'tsx', 'tools/bench/server/main.ts', option];
   return spawnSync(process.execPath, argv, {
     encoding: 'utf8',
     env: { ...process.env, PATH: folder },

@@ -1,7 +1,6 @@
 /** Large values reach the limits in bytes: on real servers for the memory, and in simulation under crashes. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import { Ensemble } from '../../bench/large/servers.ts';
 import { ZooKeeper } from '../../src/api/client.ts';
 import { bundleServer } from '../../src/build/bundle.ts';
 import { zk } from '../../src/client/core/zk.ts';
@@ -9,6 +8,7 @@ import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import type { Evidence } from '../../src/systems/zookeeper/facts/evidence.ts';
+import { Ensemble } from '../../tools/bench/large/servers.ts';
 import { workloads } from '../../workloads/index.ts';
 import { sized } from '../support/setup/size.ts';
 

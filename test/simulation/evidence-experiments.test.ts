@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { isWorseWith } from '../../experiments/evidence-trials.ts';
-import { experiments, measurements, simulateClaim } from '../../experiments/index.ts';
-import { Observations } from '../../experiments/observations.ts';
 import { claims, type RecordedVerdict } from '../../spec/claims/index.ts';
 import { worldsOf } from '../../spec/claims/recorded.ts';
+import { isWorseWith } from '../../src/experiments/evidence-trials.ts';
+import { experiments, measurements, simulateClaim } from '../../src/experiments/index.ts';
+import { Observations } from '../../src/experiments/observations.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { sized } from '../support/setup/size.ts';
 

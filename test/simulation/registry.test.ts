@@ -2,7 +2,7 @@
  * The AP registry with Netflix's own timings, in simulated time. The numbers of docs/reference/registry.md come from here.
  */
 import { expect, test } from 'vitest';
-import type { Actor, Ensemble, Script } from '../../experiments/ensemble.ts';
+import type { Actor, Ensemble, Script } from '../../src/experiments/ensemble.ts';
 import { leave, lookUp, register, request } from '../../src/systems/registry/system.ts';
 import { simulateRegistries } from '../support/harness/registries.ts';
 

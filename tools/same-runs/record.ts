@@ -80,7 +80,7 @@ export function recordCheckout(checkout: string, subjects: readonly string[]): R
     const store = mkdtempSync(join(tmpdir(), 'umpire-same-runs-'));
     try {
       const words = [...(SUBJECTS[subject] ?? []), ...SIMULATED, '--out', store];
-      const { stdout, stderr } = spawnSync(process.execPath, ['scripts/start.js', ...words], {
+      const { stdout, stderr } = spawnSync('npm', ['run', 'umpire', '--', ...words], {
         cwd: checkout,
         encoding: 'utf8',
       });

@@ -19,6 +19,6 @@ export async function runTool(need: string, work: () => Promise<number>): Promis
       `Clone the repository, or find one bug with ${commandLine('zoo', 'run half-is-enough')}.`,
     );
   }
-  const argv = [join(projectRoot, 'scripts/start.js'), ...process.argv.slice(2)];
+  const argv = [join(projectRoot, 'tools/scripts/start.js'), ...process.argv.slice(2)];
   return spawnSync(process.execPath, argv, { stdio: 'inherit' }).status ?? ExitCode.interrupted;
 }

@@ -95,7 +95,7 @@ export async function runTestFile(
   const child = spawn(
     process.execPath,
     [
-      join(projectRoot, isBuilt ? 'dist/umpire.js' : 'scripts/start.js'),
+      join(projectRoot, isBuilt ? 'dist/umpire.js' : 'tools/scripts/start.js'),
       ...(plan === undefined ? ['test'] : ['replay', pathOf(plan)]),
       path,
       '--json',

@@ -10,7 +10,7 @@ const loader = pathToFileURL(join(projectRoot, 'test/support/setup/loader.mjs'))
 export const typeScriptArguments = ['--import', loader];
 
 export const commandLineArguments = [
-  modules === undefined ? join(projectRoot, 'scripts/start.js') : join(modules, 'umpire.js'),
+  modules === undefined ? join(projectRoot, 'tools/scripts/start.js') : join(modules, 'umpire.js'),
 ];
 
 export const serverArguments =

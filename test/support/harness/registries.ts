@@ -1,8 +1,8 @@
 /** Servers of the AP registry in any world, for scripts. */
 
-import { Ensemble, play, type Script } from '../../../experiments/ensemble.ts';
-import { experimentPlan } from '../../../experiments/experiment.ts';
 import { prngStream } from '../../../src/base/prng.ts';
+import { Ensemble, play, type Script } from '../../../src/experiments/ensemble.ts';
+import { experimentPlan } from '../../../src/experiments/experiment.ts';
 import type { World } from '../../../src/harness/interfaces/world.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { SimulationWorld } from '../../../src/harness/world/simulation/simulation-world.ts';

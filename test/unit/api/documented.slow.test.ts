@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
-import { entryPoints } from '../../../scripts/entry-points.ts';
 import { projectRoot } from '../../../src/build/installation.ts';
+import { entryPoints } from '../../../tools/scripts/entry-points.ts';
 import { exportsOf, parseOnly } from '../../support/cli/exports.ts';
 import { complaintsAbout, runSnippet, snippetsOf } from '../../support/cli/snippets.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { report, type Sample } from '../../../bench/load/report.ts';
+import { report, type Sample } from '../../../tools/bench/load/report.ts';
 
 const costs = { p99Ms: 1, processorUs: 2, memoryMb: 4 };
 const rounds = (row: string, pairs: ReadonlyArray<readonly [number, number]>): Sample[] =>

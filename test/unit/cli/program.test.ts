@@ -47,21 +47,20 @@ describe('command line', () => {
     });
   });
 
-  it('gives run and test the same options, and ignores none of them', async () => {
+  it('gives test the options of run that fit a test file, and ignores none of them', async () => {
     const flags = async (name: string) =>
       (await printed(name, '--help')).text.match(/^ {2}--[\w-]+/gm);
     const ofServers = /--(job|full|from-model|observers|settings|system|jars|zoo)$/;
     expect(await flags('test')).toEqual((await flags('run')).filter((one) => !ofServers.test(one)));
-    for (const name of ['run', 'test']) {
-      const codeOf = async (line: string) => (await failure(name, ...line.split(' '))).code;
-      expect(await codeOf('--system apache --world simulation')).toBe('system-not-here');
-      expect(await codeOf('--system umpire --kill true')).toBe('options-apart');
-      expect(await codeOf('--system umpire --failover-time 3s')).toBe('bad-options');
-      expect(await codeOf('--system umpire --fault-length 9s --time-limit 3s')).toBe(
-        'fault-too-long',
-      );
-      expect(await codeOf('--connect 127.0.0.1:1 --zoo half-is-enough')).toBe('options-apart');
-    }
+    const codeOf = async (line: string) => (await failure(...line.split(' '))).code;
+    expect(await codeOf('run --system apache --world simulation')).toBe('system-not-here');
+    expect(await codeOf('run --system umpire --kill true')).toBe('options-apart');
+    expect(await codeOf('run --system umpire --failover-time 3s')).toBe('bad-options');
+    expect(await codeOf('run --system umpire --fault-length 9s --time-limit 3s')).toBe(
+      'fault-too-long',
+    );
+    expect(await codeOf('run --connect 127.0.0.1:1 --zoo half-is-enough')).toBe('options-apart');
+    expect(await codeOf('test --zoo half-is-enough')).toBe('wrong-usage');
     expect((await failure('run', 'mine.ts', '--job')).code).toBe('options-apart');
   });
 

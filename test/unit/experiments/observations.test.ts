@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { play, type Script } from '../../../experiments/ensemble.ts';
-import { judgeRule } from '../../../experiments/evidence-rules.ts';
-import { together } from '../../../experiments/evidence-trials.ts';
-import { Observations } from '../../../experiments/observations.ts';
+import { play, type Script } from '../../../src/experiments/ensemble.ts';
+import { judgeRule } from '../../../src/experiments/evidence-rules.ts';
+import { together } from '../../../src/experiments/evidence-trials.ts';
+import { Observations } from '../../../src/experiments/observations.ts';
 
 function observations(...seen: readonly (readonly ['stated' | 'onlyIf' | 'instead', boolean])[]) {
   const all = new Observations();

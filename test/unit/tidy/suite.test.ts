@@ -8,7 +8,7 @@ import { readSources } from './imports.ts';
 test('each test file is in one project that CI runs', () => {
   const { scripts } = manifest;
   const projects = [...`${scripts.test} ${scripts['test:real']}`.matchAll(/--project (\w+)/g)];
-  const folders = readSources(['test', 'examples', 'src', 'spec', 'workloads', 'bench', 'scripts'])
+  const folders = readSources(['test', 'examples', 'src', 'spec', 'workloads', 'tools'])
     .filter(({ path }) => path.endsWith('.test.ts'))
     .map(({ path }) =>
       path.endsWith('.slow.test.ts') ? 'slow' : path.replace(/^test\//, '').split('/')[0],

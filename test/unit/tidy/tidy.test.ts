@@ -10,7 +10,10 @@ import {
   stripText,
 } from './imports.ts';
 
-const sources = readSources(['src', 'workloads', 'experiments', 'spec', 'tools']);
+/** Benchmarks and scripts may use any part, so the rules leave them out. */
+const sources = readSources(['src', 'workloads', 'spec', 'tools']).filter(
+  ({ path }) => !/^tools\/(bench|scripts)\//.test(path),
+);
 const tests = readSources(['test']);
 
 /** Everything a system under test may be built from. Systems do not import each other. */
@@ -97,11 +100,11 @@ const allowed = {
     'src/report/',
     'src/playground/',
     'workloads/',
-    'experiments/',
+    'src/experiments/',
     'spec/',
   ],
   'workloads/': ['src/registry/', ...systemParts, ...systems],
-  'experiments/': [
+  'src/experiments/': [
     'src/main-job/',
     'src/registry/',
     ...systemParts,

@@ -7,14 +7,14 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { VIOLATIONS } from '../../../../experiments/evidence-rules.ts';
-import type { TrialOutcome } from '../../../../experiments/evidence-trials.ts';
-import { everywhere } from '../../../../experiments/experiment.ts';
-import { type EvidenceRequest, gatherEvidence } from '../../../../experiments/gather-evidence.ts';
 import { claims, type EvidenceWorld, type Recorded } from '../../../../spec/claims/index.ts';
 import { recordedVerdicts } from '../../../../spec/claims/recorded.ts';
 import { commandLine, isBuilt } from '../../../build/installation.ts';
 import { mergeVerdicts, type Verdict } from '../../../checker/verdict.ts';
+import { VIOLATIONS } from '../../../experiments/evidence-rules.ts';
+import type { TrialOutcome } from '../../../experiments/evidence-trials.ts';
+import { everywhere } from '../../../experiments/experiment.ts';
+import { type EvidenceRequest, gatherEvidence } from '../../../experiments/gather-evidence.ts';
 import { ExitCode } from '../../../harness/interfaces/result.ts';
 import { shellWord } from '../../../harness/support/shell-word.ts';
 import { requireWorld } from '../../../harness/world/shared/platform.ts';

@@ -5,13 +5,7 @@ import { runJob } from '../../../jobs/tasks/job.ts';
 import { connectOptions, parseRunning } from '../../shared/jobs/connect.ts';
 import { type TestOptions, testJob, testOptions } from '../../shared/jobs/test-job.ts';
 import { printSummary } from '../../shared/output/outcome.ts';
-import {
-  jobFlagOf,
-  type RunFlags,
-  type RunOptions,
-  runFlags,
-  runOptions,
-} from '../../shared/run-options.ts';
+import { type RunFlags, type RunOptions, runFlags, runOptions } from '../../shared/run-options.ts';
 import type { Shell } from '../../shared/shell.ts';
 
 export type SharedOptions = RunOptions & RunFlags & TestOptions;

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
+import { claims } from '../../../../spec/claims/index.ts';
+import { worldsOf } from '../../../../spec/claims/recorded.ts';
+import type { RunResult } from '../../../../src/api/harness.ts';
+import type { CheckResult } from '../../../../src/checker/verdict.ts';
 import {
   type EvidenceRule,
   evidenceRules,
   judgeRule,
   toleranceClaims,
-} from '../../../../experiments/evidence-rules.ts';
-import { claims } from '../../../../spec/claims/index.ts';
-import { worldsOf } from '../../../../spec/claims/recorded.ts';
-import type { RunResult } from '../../../../src/api/harness.ts';
-import type { CheckResult } from '../../../../src/checker/verdict.ts';
+} from '../../../../src/experiments/evidence-rules.ts';
 import { readZoo } from '../../../../src/systems/zookeeper/zoo.ts';
 import { workloads } from '../../../../workloads/index.ts';
 

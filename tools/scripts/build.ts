@@ -1,0 +1,176 @@
+/**
+ * `npm run build`: `dist`, all of the package that runs. It has no dependencies and no sources beside it.
+ *
+ *   dist/*.js           the exports and the command line; what they share lies in chunks
+ *   dist/types/         declarations of the exports
+ *   dist/server/main.js and other programs that workers, processes and containers run: one file each
+ *   dist/patches.json   the bugs of the zoo, as changes of those programs
+ *   dist/seed.txt       the seed of the first short job, which is a hash of the sources
+ *   dist/compiler/      TypeScript's compiler, for projects that have none
+ *   dist/report/        script and style of the report page
+ *   dist/licenses.txt   licenses of the packages that were bundled; the image takes its copy from dist/server
+ *   dist/sbom.cdx.json  the same packages with their versions, as a software bill of materials
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { type BuildOptions, build, type OutputFile, transform } from 'esbuild';
+import manifest from '../../package.json' with { type: 'json' };
+import {
+  BUILT_PATCHES,
+  type BuiltPatch,
+  builtProgram,
+  bundleServer,
+  type SourcePatch,
+  withConstants,
+} from '../../src/build/bundle.ts';
+import { projectRoot } from '../../src/build/installation.ts';
+import { exportedModules, moduleSources } from '../../src/build/modules.ts';
+import { NODE_NEEDED } from '../../src/build/node-version.ts';
+import { PAGE_SCRIPT, writePageAssets } from '../../src/build/page-bundle.ts';
+import { BUILT_COMPILER } from '../../src/build/typescript-project.ts';
+import { BUILT_SEED, sourcesSeed } from '../../src/build/umpire-version.ts';
+import { aimedEntries, patchesOf } from '../../src/systems/zookeeper/zoo.ts';
+import { bundledLibraries, licensesOf, sbomOf } from './bundled-libraries.ts';
+import { patchBetween } from './patch-between.ts';
+import { keepReachable } from './reachable-types.ts';
+
+/** It is built into dist/server, which is the context of docker/server/Dockerfile. */
+const IMAGE_CLIENT = 'src/cli/zk-cli.ts';
+
+const COMPILER = join(projectRoot, 'node_modules/typescript/lib/typescript.js');
+
+const programs = [
+  IMAGE_CLIENT,
+  'src/server/main.ts',
+  'src/server/container/main.ts',
+  'src/registry/main.ts',
+  'src/main-job/testbeds/engine.ts',
+  'src/playground/match.ts',
+  'src/cli/commands/spec/spec-worker.ts',
+  'src/harness/world/container/agent.ts',
+  'src/harness/world/container/watchdog-main.ts',
+  'src/harness/world/fuse/disk-main.ts',
+  'src/harness/world/namespace/interceptor-main.ts',
+];
+
+const modules = moduleSources();
+
+const forNode = {
+  absWorkingDir: projectRoot,
+  outdir: 'dist',
+  bundle: true,
+  splitting: true,
+  chunkNames: 'chunk-[hash]',
+  platform: 'node',
+  target: 'node20',
+  format: 'esm',
+  // A relative pattern would also match the imports of `src/server/tools`.
+  external: [...Object.keys(manifest.peerDependencies), 'esbuild', join(projectRoot, 'tools/*')],
+  write: false,
+  logLevel: 'warning',
+} satisfies BuildOptions;
+
+async function buildExports(): Promise<void> {
+  const { outputFiles } = await build({ ...forNode, entryPoints: modules });
+  for (const { path, text } of outputFiles.map(withRequire)) write(path, await withConstants(text));
+}
+
+/**
+ * CommonJS packages inside ES modules ask esbuild's helpers for a `require`. The checkers and models share the
+ * helpers, but load no such package, so that they also run in a browser.
+ */
+const requireForCommonJs = `const require =
+  globalThis.process?.getBuiltinModule?.('node:module').createRequire(import.meta.url) ??
+  (() => {
+    throw new Error('this part of umpire needs Node.js ${NODE_NEEDED} or newer');
+  });
+`;
+
+function withRequire({ path, text }: OutputFile): { path: string; text: string } {
+  const hasHelpers = text.includes('typeof require !== "undefined"');
+  return { path, text: hasHelpers ? requireForCommonJs + text : text };
+}
+
+/** The compiler looks for the declarations of the language beside itself. */
+async function buildCompiler(): Promise<void> {
+  const { code } = await transform(readFileSync(COMPILER, 'utf8'), { minify: true });
+  write(BUILT_COMPILER, code);
+  const library = 'lib.es5.d.ts';
+  write(join(BUILT_COMPILER, '..', library), readFileSync(join(COMPILER, '..', library), 'utf8'));
+}
+
+/** The programs and the report's page are bundled elsewhere, so this follows the imports of all entry points again. */
+async function listLibraries(): Promise<void> {
+  const { metafile } = await build({
+    ...forNode,
+    entryPoints: [...Object.values(modules), ...programs, PAGE_SCRIPT],
+    metafile: true,
+  });
+  const inputs = Object.keys(metafile.inputs).map((input) => resolve(projectRoot, input));
+  const libraries = bundledLibraries([...inputs, COMPILER]);
+  const licenses = licensesOf(libraries);
+  for (const file of ['dist/licenses.txt', 'dist/server/licenses.txt']) write(file, licenses);
+  write('dist/sbom.cdx.json', sbomOf(libraries));
+}
+
+async function buildPrograms(): Promise<void> {
+  const patches: BuiltPatch[] = [];
+  for (const entryPoint of programs) {
+    const file =
+      entryPoint === IMAGE_CLIENT ? 'dist/server/container/zk-cli.js' : builtProgram(entryPoint);
+    const bundle = async (...changes: SourcePatch[]): Promise<string> => {
+      await bundleServer({
+        entryPoint,
+        patches: changes,
+        outputFile: scratch,
+        hasSourceMap: false,
+      });
+      return readFileSync(scratch, 'utf8');
+    };
+    const text = await bundle();
+    write(file, text);
+    for (const source of patchesOf(aimedEntries())) {
+      // Every module stands below a comment with its path.
+      if (!text.includes(`\n// ${source.file}\n`)) continue;
+      patches.push({ source, built: { file, ...patchBetween(text, await bundle(source)) } });
+    }
+  }
+  write(BUILT_PATCHES, JSON.stringify(patches));
+}
+
+function buildTypes(): void {
+  const tsc = 'node_modules/typescript-7/bin/tsc';
+  const options = { cwd: projectRoot, stdio: 'inherit' } as const;
+  execFileSync(process.execPath, [tsc, '-p', 'tsconfig.build.json'], options);
+  keepReachable(
+    join(projectRoot, 'dist/types'),
+    exportedModules().map(({ source }) => source.replace(/\.ts$/, '.d.ts')),
+  );
+}
+
+/** `file` may be absolute. */
+function write(file: string, text: string): void {
+  const path = resolve(projectRoot, file);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+rmSync(join(projectRoot, 'dist'), { recursive: true, force: true });
+process.stdout.write('Building the package: a minute\n');
+const scratch = join(mkdtempSync(join(tmpdir(), 'umpire-build-')), 'program.mjs');
+try {
+  buildTypes();
+  await buildExports();
+  await buildPrograms();
+  await buildCompiler();
+  await listLibraries();
+  writePageAssets(join(projectRoot, 'dist'));
+  write(BUILT_SEED, sourcesSeed());
+  process.stdout.write(
+    'Built the package in dist. Next: npm pack, or node dist/server/main.js zoo.cfg\n',
+  );
+} finally {
+  rmSync(dirname(scratch), { recursive: true, force: true });
+}
