@@ -59,6 +59,7 @@ interface Stuck {
 
 type Connected = Extract<ProtocolEvent, { readonly act: 'Connected' }>;
 
+/** Checks the events of an ensemble's servers against the model `zab-system`. */
 export function follow(events: EventsByNode, scope: EnsembleScope): Followed {
   return new Follower(events, scope).run();
 }

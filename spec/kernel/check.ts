@@ -49,7 +49,7 @@ export interface CheckOptions {
 }
 
 /**
- * Checks one run of a model.
+ * Checks one run of a model. Sizes that the run does not name have the model's defaults.
  *
  * @example
  * ```ts
@@ -267,7 +267,7 @@ export interface ModelResult<S = object> {
   readonly seconds: number;
 }
 
-/** The everyday runs, or another list of runs, and the mutants. */
+/** Checks the everyday runs of a model, or another list of runs, with its coverage and its mutants. */
 export function checkModel<Scope, S extends object>(
   model: Model<Scope, S>,
   options: CheckOptions = {},

@@ -83,6 +83,7 @@ export interface Exploration<S> {
 const TURN = 2048;
 const NO_PARENT = 0xffffffff;
 
+/** Visits the reachable states, breadth first. */
 export function explore<S extends object>(
   spec: Spec<S>,
   options: ExploreOptions<S> = {},

@@ -11,7 +11,8 @@ import { produced } from '../produced.ts';
 import { type CheckOptions, check as decide, type HistoryVerdict } from './decide.ts';
 
 /**
- * Decides whether a history is linearizable with respect to a model.
+ * Decides whether a history is linearizable with respect to a model. The verdict is `unknown` if an operation does not fit, or if
+ * none succeeded.
  *
  * @example
  * ```ts

@@ -120,7 +120,8 @@ export class LibraryClient implements WorldClient {
       case 'external':
         return this.#use(call.value as (connection: unknown) => unknown);
       default:
-        throw new Error(`a client library cannot make the call ${call.call}`);
+        // A system may add calls of its own.
+        throw new Error(`a client library cannot make the call ${Reflect.get(call, 'call')}`);
     }
   }
 

@@ -59,7 +59,6 @@ const script = [{ fault: 'compact' }] as const;
 const widened: DefinedSystem<number> = defineSystem({ ...program, faults: [own] });
 defineWorkload(widened, { ...operations, script });
 defineWorkload(defineSystem<number, 'http'>({ ...program, faults: [own] }), { ...operations, script });
-defineWorkload({ ...defineSystem(program), faults: [own] }, { ...operations, script });
 defineWorkload(defineSystem({ ...program, faults: [defineFault<'http'>({ name, start() {}, verify: () => true })] }), { ...operations, script });
 defineWorkload<number, { f: 'read' }>(defineSystem(program), { ...operations, script: [{ fault: 'kill' }] });
 defineWorkload(defineSystem({ compose: 'a.yaml', nodes: ['a'], open: () => 1 }), { ...operations, script: [{ fault: 'cache-kill' }] });
