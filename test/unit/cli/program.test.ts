@@ -61,7 +61,6 @@ describe('command line', () => {
     );
     expect(await codeOf('run --connect 127.0.0.1:1 --zoo half-is-enough')).toBe('options-apart');
     expect(await codeOf('test --zoo half-is-enough')).toBe('wrong-usage');
-    expect((await failure('run', 'mine.ts', '--job')).code).toBe('options-apart');
   });
 
   it.each([

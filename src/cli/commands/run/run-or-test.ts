@@ -81,8 +81,8 @@ export async function runOrTest(
     return printSummary(shell, await runJob(await testJob(file, options, shell), shell));
   throw new UsageError({
     code: 'options-apart',
-    what: `${builtInFlag} does not go with a test file or with --connect.`,
+    what: `${builtInFlag} does not go with --connect.`,
     why: 'It concerns the ZooKeeper servers that Umpire starts itself.',
-    next: `Leave out ${builtInFlag}. To test those servers, use the command run.`,
+    next: `Leave out ${builtInFlag}. To test those servers, leave out --connect.`,
   });
 }
