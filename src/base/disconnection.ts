@@ -12,11 +12,12 @@ export type DisconnectionCause =
   | 'out-of-order'
   /** The server has no leader, and another server has one. */
   | 'better-server'
-  | 'session-ended';
+  | 'session-ended'
+  /** A stored journal does not say why. */
+  | 'unknown';
 
 export interface Disconnection {
-  /** Journals of earlier releases lack it. */
-  readonly cause?: DisconnectionCause;
+  readonly cause: DisconnectionCause;
   /** How the server broke the protocol. */
   readonly complaint?: string;
   /** The client closed the connection, because its server did this: `is silent`. */

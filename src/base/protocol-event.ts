@@ -49,7 +49,9 @@ export type RoleEndCode =
   | 'listen-failed'
   | 'disk-stalled'
   /** An operator restored a snapshot, on this server or on another one. */
-  | 'restored';
+  | 'restored'
+  /** A stored event does not say why. */
+  | 'unknown';
 
 export interface RoleEndCause {
   readonly code: RoleEndCode;
@@ -175,7 +177,5 @@ export type ProtocolEvent = {
     readonly act: A;
     readonly args: ProtocolActs[A];
     readonly post: ProtocolState;
-    /** Of `RoleEnded`. Events of earlier releases lack it. */
-    readonly cause?: RoleEndCause | undefined;
-  };
+  } & (A extends 'RoleEnded' ? { readonly cause: RoleEndCause } : { readonly cause?: undefined });
 }[ProtocolAct];

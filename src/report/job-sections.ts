@@ -28,11 +28,9 @@ the line. A red border marks a difference from the model.</p>${staircases(tolera
 
 export function searchesSection({ searches }: JobDetails): Html {
   if (searches === undefined) return html``;
-  const { verdict, sentence, unreached } = searches;
-  const list = html`<details><summary>${counted(unreached.length, 'pair')} that no branch reached</summary>
-<ul>${unreached.map((pair) => html`<li>${pair}</li>`)}</ul></details>`;
+  const { verdict, sentence } = searches;
   return html`<section id="searches"><h2>Searches ${verdictBadge(verdict)}</h2>
-<p class="quiet caption">${sentence}</p>${unreached.length === 0 ? '' : list}</section>`;
+<p class="quiet caption">${sentence}</p></section>`;
 }
 
 /** The runs in lockstep that the job has kept, each folded. */

@@ -212,7 +212,11 @@ export const production: Workload = {
       ...protocolAnswers,
       // The audit file of a real server has the lines that a simulated one logs.
       check(evidence) {
-        const records = (evidence as Evidence).reports?.map((report) => ({ ...report, time: 0 }));
+        const records = (evidence as Evidence).reports?.map((report) => ({
+          ...report,
+          time: 0,
+          level: 'unknown',
+        }));
         return protocolAnswers.check({ ...evidence, logRecords: records ?? evidence.logRecords });
       },
     },

@@ -181,7 +181,7 @@ const FLOOD = { characters: 64_000, withinNs: 250e6 };
 /** The number of the first line with which a life of a real node was ended in a flood of output. More may have waited in the node. */
 function floodAtEnd(lines: readonly OutputLine[], evidence: Evidence): number | undefined {
   const { isSimulated, history } = evidence;
-  if (isSimulated === true) return undefined;
+  if (isSimulated) return undefined;
   const kills = factsOf(evidence).timeline.faults.filter(
     (fault) => fault.effects.includes('stop') && fault.nodes.includes(lines[0]?.node ?? 0),
   );

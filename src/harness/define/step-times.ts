@@ -11,7 +11,7 @@ const ENGINE_MS = 1000;
 
 /** A node prints a step before others can see its effect, so only the reading of the lines can swap them. */
 export function defaultDelayMs({ isSimulated, isInContainers, maxLagMs = 0 }: Evidence): number {
-  if (isSimulated === true) return 0;
+  if (isSimulated) return 0;
   return (isInContainers === true ? ENGINE_MS : PIPE_MS) + 2 * maxLagMs;
 }
 

@@ -1,19 +1,9 @@
 /** Whether a server answered an operation, and how available the system was. */
 import type { HistoryEntry, Operation } from '../../checker/history.ts';
-import { NO_ANSWER_ERRORS } from '../history/outcome.ts';
-
-/** Histories of earlier releases lack the mark `isAnswered`. In those, these errors mean that no server answered. */
-const UNMARKED_ERRORS: ReadonlySet<string> = new Set([
-  ...NO_ANSWER_ERRORS,
-  'ConnectionLoss',
-  'SessionExpired',
-]);
 
 /** A refusal by a server, such as a lost compare-and-set, is an answer. An `info` has one only if its last call was refused. */
 export function isAnswered(completion: HistoryEntry | undefined): boolean {
-  if (completion?.type !== 'fail')
-    return completion?.type === 'ok' || completion?.isAnswered === true;
-  return completion.isAnswered ?? !UNMARKED_ERRORS.has(completion.error ?? '');
+  return completion?.type === 'ok' || completion?.isAnswered === true;
 }
 
 export interface Availability {

@@ -41,7 +41,7 @@ export function faultsIn({ history, plan, faults }: FactSource): readonly Fault[
     const effects = new Set(injections.map(effectOf));
     if (field(value, 'hasSteps') === true) effects.add('unknown');
     const isSteady = (plan?.faults.find((fault) => fault.id === id)?.params.periodMs ?? 0) === 0;
-    // Earlier releases did not record when a heal began.
+    // A record may not say when its heal began. Those that are made from a history never do.
     const isEndKnown = healRequested !== undefined || healed === undefined;
     const isCertain = verified !== undefined && isSteady && isEndKnown;
     // A flush or a message that began before the heal keeps its whole delay.

@@ -3,13 +3,10 @@ import type { Need } from '../../checker/checker.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
 
 /** In a simulation every delay has a cause in the plan, and disks can be read at any moment. */
-export const SIMULATION: Need<Pick<Evidence, 'isSimulated' | 'events'>> = {
+export const SIMULATION: Need<Pick<Evidence, 'isSimulated'>> = {
   name: 'simulation',
   description: 'a simulation',
-  // Recordings of earlier releases lack the mark. Only their simulations read disks during a run.
-  isMetBy: ({ isSimulated, events }) =>
-    isSimulated ??
-    [...events.values()].some((own) => own.some(({ durable }) => durable !== undefined)),
+  isMetBy: ({ isSimulated }) => isSimulated,
 };
 
 /** The harness does not see the processes or the settings of a cluster that it did not start. */

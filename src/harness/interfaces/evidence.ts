@@ -26,8 +26,8 @@ export interface SessionRecord {
 
 export interface Evidence {
   readonly plan: Plan;
-  /** Absent in runs of earlier releases. */
-  readonly isSimulated?: boolean | undefined;
+  /** The run was simulated, so its times are exact. */
+  readonly isSimulated: boolean;
   /** The nodes of a test file ran in containers, so their output came through the engine. */
   readonly isInContainers?: boolean;
   /** The longest time for which the harness's own event loop was late. */

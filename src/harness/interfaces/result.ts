@@ -80,7 +80,7 @@ export interface RunResult {
   /** Entries of the zoo that were put into the sources on purpose. */
   readonly plantedBugs?: readonly string[];
   readonly world: string;
-  /** Name of the system under test; absent if the run broke, and in results of earlier versions. */
+  /** Name of the system under test; absent if it is not known, as when the run broke. */
   readonly system?: string;
   readonly workload: string;
   readonly nemesis: readonly string[];

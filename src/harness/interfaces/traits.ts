@@ -1,6 +1,6 @@
 /** What judging, storing, replay and `check` ask a system about its runs. A plain system needs none of it. */
 import type { Plan } from '../plan/plan.ts';
-import type { SessionRecord } from './evidence.ts';
+import type { Evidence, SessionRecord } from './evidence.ts';
 import type { Claim, RunResult } from './result.ts';
 
 export interface SessionFormat {
@@ -10,11 +10,16 @@ export interface SessionFormat {
   parse(lines: readonly string[]): Iterable<SessionRecord>;
 }
 
+/** The parts of a recording whose format the system defines. */
+export type SystemRecords = Pick<Evidence, 'events' | 'sessions'>;
+
 export interface SystemTraits {
   /** By the name of a checker of the system or of its workloads: the property that it tests. */
   readonly properties?: ReadonlyMap<string, string>;
   /** The lines of `sessions.ndjson`. Default: JSON. */
   readonly sessions?: SessionFormat;
+  /** Converts the records of a stored run to their present format. It must leave present records as they are. */
+  upgrade?(stored: SystemRecords): SystemRecords;
   /** Says how far a pass of many runs reaches. It does not change their verdict. */
   claims?(results: readonly RunResult[]): readonly Claim[];
   /** True if the servers of the run are part of Umpire, so that the output need not name their version. */

@@ -36,11 +36,11 @@ function neverTried({ plan, isSimulated }: Evidence, { system, progress }: Workl
     !plan.faults.some(({ kind }) => injects(kind, primitive));
   const hasPeers = plan.cluster.nodes > 1;
   const gaps = {
-    'a power loss of a node': isSimulated !== true && lacks('power-loss'),
+    'a power loss of a node': !isSimulated && lacks('power-loss'),
     'a wrong clock (add `clock`)':
-      isSimulated !== true && !(clock ?? image ?? compose) && lacks('set-clock'),
+      !isSimulated && !(clock ?? image ?? compose) && lacks('set-clock'),
     'a partition (as processes, nodes need `linkProbe`)':
-      isSimulated !== true && hasPeers && !linkProbe && lacks('cut'),
+      !isSimulated && hasPeers && !linkProbe && lacks('cut'),
     'a fault that lasts until a failover (add `role` or `failoverMs`)':
       hasPeers && failover?.hasRoles === false && failover.timeMs === undefined,
     'a connection that stays silent for good (add `callLimitMs`)':

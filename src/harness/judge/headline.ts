@@ -38,8 +38,7 @@ export function amountOfLoss({ lost, acknowledged, isPartial }: Loss): string {
 
 /** The whole message of a finding. All checkers count a loss in the same words. */
 export function evidenceOf(finding: Finding): string {
-  // Stored messages of earlier releases may begin with these words, also if they are about one server.
-  const text = finding.message.replace(/^split brain: /, '');
+  const text = finding.message;
   const loss = lossOf(finding);
   if (loss === undefined) return text;
   const example = text.replace(/^[\d,]+ of [\d,]+ \w+ lost(?: (on .+?))?[;:] /, (_, where) =>

@@ -32,8 +32,7 @@ export interface JobDetails {
   readonly tolerance: readonly ToleranceTable[];
   /** How far the servers followed the behaviours of the models. A difference refutes none of the claims. */
   readonly lockstep?: Claim | undefined;
-  /** Only the jobs of release 0.2.0 have something `unreached`: pairs of an event and a role that got no fault. */
-  readonly searches?: (Claim & { readonly unreached: readonly string[] }) | undefined;
+  readonly searches?: Claim | undefined;
   readonly models: readonly ModelContribution[];
   readonly modelRuns: readonly ModelRun[];
   readonly times: readonly PartTime[];

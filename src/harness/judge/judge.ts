@@ -257,7 +257,8 @@ function judgeRun(
 export const INTERRUPTED = 'The run was interrupted before its end.';
 
 /** No checker runs: without the heal and the final reads, a write that is only late would look lost. */
-function interrupted(plan: Plan, { history, events, faults, problems }: Recording): Judgement {
+function interrupted(plan: Plan, recording: Recording): Judgement {
+  const { isSimulated, history, events, faults, problems } = recording;
   return {
     verdict: 'unknown',
     sentence: INTERRUPTED,
@@ -265,7 +266,7 @@ function interrupted(plan: Plan, { history, events, faults, problems }: Recordin
     checks: [],
     goals: [],
     faults,
-    evidence: { plan, history, events, faults },
+    evidence: { plan, isSimulated, history, events, faults },
     checkMs: {},
   };
 }

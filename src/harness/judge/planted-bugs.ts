@@ -18,7 +18,5 @@ export function withoutPlantedBugs(
   { verdict, sentence }: { readonly verdict: Verdict; readonly sentence: string },
   ids: readonly string[] = [],
 ): string {
-  const naming = (as: Verdict): string => namingPlantedBugs({ verdict: as, sentence: '' }, ids);
-  // Earlier releases named the bugs before a violation too, as before every other failure.
-  return sentence.replace(naming(verdict), '').replace(naming('unknown'), '');
+  return sentence.replace(namingPlantedBugs({ verdict, sentence: '' }, ids), '');
 }

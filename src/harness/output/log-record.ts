@@ -3,8 +3,7 @@ export interface LogRecord {
   readonly node: number;
   /** Nanoseconds on the world's clock. */
   readonly time: number;
-  /** Absent in runs of earlier releases. */
-  readonly level?: string | undefined;
+  readonly level: string;
   readonly message: string;
   readonly fields: Readonly<Record<string, unknown>>;
 }

@@ -19,8 +19,7 @@ export interface Unavailability {
 }
 
 export interface Recording {
-  /** Absent in runs of earlier releases. */
-  readonly isSimulated?: boolean;
+  readonly isSimulated: boolean;
   readonly history: Evidence['history'];
   readonly sessions?: readonly SessionRecord[];
   readonly events: ReadonlyMap<number, readonly TimedEvent[]>;
@@ -49,7 +48,7 @@ export interface Recording {
   readonly isInterrupted?: true;
   /** The longest stall of the harness. */
   readonly maxLagMs: number;
-  /** The same after the workload phase. Absent if there was none, and in runs of earlier releases. */
+  /** The same after the workload phase. Absent if there was none. */
   readonly finalLagMs?: number;
   /** Nanoseconds at which the workload phase began and ended. */
   readonly workloadNs: readonly [number, number];

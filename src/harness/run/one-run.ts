@@ -154,7 +154,6 @@ function search(run: SearchRun, stepLimitMs: number): Simulated {
   const failure = driveWatched(run, () => run.isDone, stepLimitMs);
   const recording: Recording = {
     ...emptyRecording(run),
-    isSimulated: true,
     history: [
       { index: 0, time: 0, process: 'nemesis', type: 'info', f: 'search', value: run.searched },
     ],
@@ -165,6 +164,7 @@ function search(run: SearchRun, stepLimitMs: number): Simulated {
 
 function emptyRecording(world: RunFacts): Recording {
   return {
+    isSimulated: world.name === 'simulation',
     history: [],
     events: new Map(),
     files: new Map(),
@@ -196,7 +196,8 @@ export function brokenRun(
   const recording: Recording = { ...emptyRecording(world), problems: [reason] };
   const crash = world.exits().find((exit) => exit.isCrash);
   const verdict: Verdict = 'harness-error';
-  const evidence: Evidence = { plan, history: [], events: new Map() };
+  const { isSimulated } = recording;
+  const evidence: Evidence = { plan, isSimulated, history: [], events: new Map() };
   const reasons =
     crash === undefined ? [reason] : [reason, `${nodeWordOf(plan)} ${crash.node}: ${crash.reason}`];
   const judgement: Judgement = {

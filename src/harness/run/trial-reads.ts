@@ -106,7 +106,9 @@ export function violationsWith(
     index: recorder.entries.length + index,
     client: client - TRIAL_CLIENT_ID + FINAL_CLIENT_ID,
   }));
-  const evidence = { plan, history: [...recorder.entries, ...finals], events: new Map() };
+  const history = [...recorder.entries, ...finals];
+  // Only the history is passed on, so the checkers cannot use the evidence of a simulation.
+  const evidence = { plan, isSimulated: false, history, events: new Map() };
   return (workload.checkers ?? [])
     .flatMap((checker) =>
       inWordsOf(plan, () => checkSafely(checker.name, (known) => checker.check(known), evidence)),

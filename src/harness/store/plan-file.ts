@@ -7,7 +7,7 @@ import { isThisVersion } from '../../build/umpire-version.ts';
 import { hasRoundedInteger, parseExactJson } from '../../checker/history/json.ts';
 import { isTooDeep, TOO_DEEP } from '../../checker/history/limits.ts';
 import { parseNumber } from '../../checker/history/numbers.ts';
-import { checkPlan, PLAN_VERSION, type Plan } from '../plan/plan.ts';
+import { checkPlan, type Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
 import { HarnessError } from '../support/harness-error.ts';
 import {
@@ -18,8 +18,8 @@ import {
   type StoredFormat,
 } from '../support/stored-format.ts';
 import { followLatest } from './latest-run.ts';
+import { upgradePlan } from './migrations/plan.ts';
 
-/** Version 2 of the file adds `umpireVersion`. The plan in it keeps `PLAN_VERSION`, and so its hash. */
 const FORMAT: StoredFormat = { name: 'a plan', version: 2, errorCode: 'plan-version' };
 
 const part = z.object({});
@@ -63,9 +63,9 @@ function parsePlanFile(text: string, source: string): PlanFile {
   let umpireVersion: string | null = null;
   if (isObject(value) && typeof value.v === 'number') {
     checkVersion(value, source, FORMAT);
-    const { umpireVersion: stored, ...fields } = value;
-    if (typeof stored === 'string') umpireVersion = stored;
-    value = { ...fields, v: PLAN_VERSION };
+    const upgraded = upgradePlan(value);
+    value = upgraded.plan;
+    umpireVersion = upgraded.umpireVersion;
   }
   const checked = checkPlan(value);
   if ('plan' in checked) return { plan: checked.plan, umpireVersion };
@@ -101,8 +101,7 @@ export function readPlan(path: string): Plan {
 
 /** Checks only what a report needs. A user's generator may draw a plan that `readPlan` refuses, and its run has a report too. */
 export function readShownPlan(path: string): Plan {
-  const { umpireVersion: _, ...plan } = parseStored<Plan & PlanFile>(readText(path), path, SHOWN);
-  return { ...plan, v: PLAN_VERSION };
+  return upgradePlan(parseStored(readText(path), path, SHOWN)).plan as Plan;
 }
 
 export function readPlanFile(path: string): PlanFile {

@@ -18,6 +18,7 @@ import { HarnessError } from '../support/harness-error.ts';
 import { parseStored, parseStoredLines, type StoredFormat } from '../support/stored-format.ts';
 import { readArchived } from './evidence-archive.ts';
 import { followLatest, pointLatest } from './latest-run.ts';
+import { upgradeResult } from './migrations/result.ts';
 import { formatPlan, readPlan } from './plan-file.ts';
 import { ORIGIN_FILE, originOf, reachesOutside } from './plan-origin.ts';
 import { markInUse } from './run-in-use.ts';
@@ -95,9 +96,7 @@ export class RunDirectory {
 
   readResult(): RunResult {
     const text = this.#read('result.json');
-    const result = parseStored<RunResult>(text, this.file('result.json'), RESULT_FORMAT);
-    // A result without a version must not get that of this code if it is stored again.
-    return { ...result, umpireVersion: result.umpireVersion ?? null };
+    return upgradeResult(parseStored(text, this.file('result.json'), RESULT_FORMAT));
   }
 
   readHistory(): HistoryEntry[] {

@@ -6,6 +6,7 @@ import type { HistoryEntry } from '../../checker/history.ts';
 import { field } from '../../checker/report.ts';
 import { toJson } from '../plan/plan-hash.ts';
 import { parseStored } from '../support/stored-format.ts';
+import { upgradeHistory } from './migrations/history.ts';
 
 export function formatHistory(history: readonly HistoryEntry[]): string {
   return history.map((entry) => `${formatEntry(entry)}\n`).join('');
@@ -24,7 +25,7 @@ function hasLargeNumber(value: unknown): boolean {
 
 /** Throws HarnessError for a damaged file. */
 export function parseHistory(text: string, file: string): HistoryEntry[] {
-  return parseExactLines(text, file, 'value');
+  return upgradeHistory(parseExactLines(text, file, 'value'));
 }
 
 /** `member`: the part of each line that holds values of a user. */

@@ -9,7 +9,7 @@ import { createDatedDirectory } from '../../harness/store/store.ts';
 import { writeRunReports } from '../../report/index.ts';
 import type { Traits } from '../engine/testbed.ts';
 import { countsOf, replayCommands } from '../stored/save-run.ts';
-import { reportInput, type StoredRun, withSessions } from '../stored/stored-run.ts';
+import { reportInput, type StoredRun, withSystemRecords } from '../stored/stored-run.ts';
 import { exitCodeOf } from '../summary/exit-code.ts';
 import { shownPath } from '../summary/host.ts';
 import type { Summary } from '../summary/summary.ts';
@@ -24,7 +24,7 @@ export function checkRun(
   budgetMs: number,
 ): { readonly result: RunResult; readonly summary: Summary } {
   const { directory, plan, recording } = run;
-  const { evidence: _, ...judged } = judgeAgain(withSessions(run, traits), workload, budgetMs);
+  const { evidence: _, ...judged } = judgeAgain(withSystemRecords(run, traits), workload, budgetMs);
   const { notJudged: __, ...stored } = run.result;
   const sentence = namingPlantedBugs(judged, plan.zoo);
   const marked = judged.reasons.map((reason) => (reason === judged.sentence ? sentence : reason));

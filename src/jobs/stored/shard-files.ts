@@ -6,6 +6,7 @@ import { umpireVersion } from '../../build/umpire-version.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
+import { upgradeTexts } from '../../harness/store/migrations/result.ts';
 import { outsideOf } from '../../harness/store/plan-origin.ts';
 import { JOB_SHAPE, RUN_LINE } from '../../harness/store/run-lines.ts';
 import type { RunDirectory } from '../../harness/store/store.ts';
@@ -17,7 +18,7 @@ import {
 } from '../../harness/support/stored-format.ts';
 import type { Traits } from '../engine/testbed.ts';
 import type { KeptRun, PortfolioRun } from '../runs/tally.ts';
-import { loadRun, withSessions } from './stored-run.ts';
+import { loadRun, withSystemRecords } from './stored-run.ts';
 
 /** Version 2 may name a user's system. */
 const FORMAT: StoredFormat = { name: 'a shard', version: 2, shape: JOB_SHAPE };
@@ -83,8 +84,12 @@ function readShard(path: string): StoredShard {
   const about = parseStored<ShardAbout>(readFileSync(file, 'utf8'), file, FORMAT);
   const runsFile = join(path, RUNS);
   const runs = parseStoredLines<PortfolioRun>(readFileSync(runsFile, 'utf8'), runsFile, RUN_LINE);
-  return { ...about, path, runs };
+  return { ...about, path, runs: runs.map(upgradeLine) };
 }
+
+/** A walk through a model has no result. */
+const upgradeLine = (run: PortfolioRun): PortfolioRun =>
+  run.result === undefined ? run : { ...run, result: upgradeTexts(run.result) };
 
 /** The file that describes a shard. */
 export const shardFile = ({ path }: StoredShard): string => join(path, ABOUT);
@@ -95,7 +100,7 @@ export function keptRunsOf({ path, runs }: StoredShard, job: Plan, traits?: Trai
   if (!existsSync(folder)) return [];
   const indexOf = new Map(runs.map(({ index, result }) => [result.planHash, index] as const));
   return readdirSync(folder).flatMap((name) => {
-    const { plan, result, recording } = withSessions(loadRun(join(folder, name)), traits);
+    const { plan, result, recording } = withSystemRecords(loadRun(join(folder, name)), traits);
     const index = indexOf.get(result.planHash);
     // The merged run would be signed as the user's own, so its plan would run without consent.
     const own = job.workloadParams.bin === undefined ? plan : withProgramOf(job, plan);

@@ -5,6 +5,7 @@ import { counted } from '../../base/counted.ts';
 import type { DiscoveryNumbers, Strip } from '../../checker/discovery/measure.ts';
 import { verdicts } from '../../checker/verdict.ts';
 import { RESULT_FORMAT, type RunResult } from '../../harness/interfaces/result.ts';
+import { upgradeJob, upgradeRow } from '../../harness/store/migrations/job.ts';
 import { readShownPlan } from '../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import { checkVersion } from '../../harness/support/stored-format.ts';
@@ -16,8 +17,8 @@ import { readReportInput } from './stored-run.ts';
 
 /** The `result.json` of a job. Its `reasons` also name each failed run. */
 export interface StoredJob extends Omit<PortfolioReportInput, 'rows' | 'focus'> {
-  /** The reasons that belong to no single run. Earlier releases did not store them. */
-  readonly remarks?: readonly string[];
+  /** The reasons that belong to no single run. */
+  readonly remarks: readonly string[];
   /** The run that commands for one run take. */
   readonly focus: string | null;
   readonly runs: readonly (Partial<RunResult> & { readonly link: string | null })[];
@@ -57,7 +58,7 @@ const JOB = common.extend({
     .extend({
       lockstep: z.object({ title: text, verdict, sentence: text }).optional(),
       searches: z
-        .object({ title: text, verdict, sentence: text, unreached: z.array(text) })
+        .object({ title: text, verdict, sentence: text, unreached: texts.optional() })
         .optional(),
     })
     .extend({
@@ -112,7 +113,9 @@ export function readJob(
   directory: RunDirectory,
   result: object,
 ): { readonly input: PortfolioReportInput; readonly gap?: string | undefined } {
-  const { runs, focus, remarks, ...job } = shaped<StoredJob>(directory, result, JOB);
+  const { runs, focus, remarks, ...job } = upgradeJob(
+    shaped<Omit<StoredJob, 'remarks'>>(directory, result, JOB),
+  );
   // Runs may have been removed to save space.
   const present = (path: string | null | undefined): RunDirectory | undefined => {
     const run = typeof path === 'string' ? runAt(directory, path) : undefined;
@@ -121,28 +124,26 @@ export function readJob(
   const results = readRows(directory, runs.length);
   const rows = runs.map(({ link, ...short }, index) => {
     const run = present(link);
-    const whole = results?.[index] ?? run?.readResult() ?? ({ ...UNKNOWN, ...short } as RunResult);
+    const whole = results?.[index] ?? run?.readResult() ?? upgradeRow(short);
     return { result: whole, ...(run && link !== null && { link }) };
   });
   const known = results?.length ?? rows.filter(({ link }) => link !== undefined).length;
   const gap =
     known === rows.length
       ? undefined
-      : `This job has no ${ROWS_FILE}, which earlier releases did not store. So the reports count the operations, faults and checks of only ${known} of its ${counted(rows.length, 'run')}.`;
+      : `This job has no ${ROWS_FILE}. So the reports count the operations, faults and checks of only ${known} of its ${counted(rows.length, 'run')}.`;
   const worst = job.failures?.find((group) => group.verdict === job.verdict);
   const shown = present(worst?.shrunk?.run) ?? present(focus);
   const run = shown && readReportInput(shown);
   const input: PortfolioReportInput = {
     ...job,
-    reasons: [...(gap === undefined ? [] : [gap]), ...(remarks ?? job.reasons)],
+    reasons: [...(gap === undefined ? [] : [gap]), ...remarks],
     replay: presentCommands(job.replay, present(focus)),
     rows,
     ...(run && { focus: withPresentPaths(shown, run) }),
   };
   return { input, gap };
 }
-
-const UNKNOWN = { counts: {}, checks: [], faults: [], goals: [], reasons: [], replay: [] };
 
 /** The commands of a failed job begin with those of its focus. */
 function presentCommands(commands: readonly string[], focus?: RunDirectory): readonly string[] {

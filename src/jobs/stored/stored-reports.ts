@@ -3,10 +3,10 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
-import { withProperties } from '../../checker/properties.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
+import { upgradeChecks } from '../../harness/store/migrations/result.ts';
 import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
 import {
@@ -28,7 +28,7 @@ export interface WrittenReport {
   readonly gap?: string | undefined;
 }
 
-/** By the name of a checker: what it tests. Results of earlier releases do not say that themselves. */
+/** By the name of a checker: what it tests. */
 type Properties = ReadonlyMap<string, string>;
 
 /** Writes the reports of the `result.json` in this directory, whichever command has stored it. */
@@ -38,7 +38,7 @@ export function writeStoredReports(directory: RunDirectory, known?: Properties):
   const { verdict } = result;
   const completed = <Part extends { readonly result: RunResult }>(part: Part): Part => ({
     ...part,
-    result: { ...part.result, checks: withProperties(part.result.checks, known) },
+    result: upgradeChecks(part.result, known),
   });
   if ('systems' in result) {
     const input = readComparison(directory, result);

@@ -20,11 +20,8 @@ import {
   type RunFiles,
 } from '../../harness/store/evidence-archive.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
-import {
-  readMessageTrace,
-  saveMessageTrace,
-  type WithFilms,
-} from '../../harness/store/message-trace-file.ts';
+import { readMessageTrace, saveMessageTrace } from '../../harness/store/message-trace-file.ts';
+import { type OlderFields, upgradeRecording } from '../../harness/store/migrations/recording.ts';
 import { readPlan, readShownPlan } from '../../harness/store/plan-file.ts';
 import { RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
@@ -38,7 +35,7 @@ import { type ReportInput, writeRunReports } from '../../report/index.ts';
 
 /** The version of `recording.json` is also that of the history, the sessions and the tap beside it. */
 const RECORDING: StoredFormat = { name: 'a recording', version: 3 };
-/** Version 3 differs only by its archive. A run without one is stored as version 2, which earlier releases open. */
+/** Version 3 differs only by its archive. A run without one is stored as version 2. */
 const PLAIN_VERSION = 2;
 const EVENTS: StoredFormat = { name: 'a list of events', version: PROTOCOL_EVENT_VERSION };
 
@@ -47,14 +44,15 @@ const AS_JSON: SessionFormat = {
   parse: (lines) => lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line)),
 };
 
-/** The rest of a recording, besides history, events and the servers' files. */
+/** The rest of a recording, besides history, events and the servers' files. It is not upgraded yet. */
 type RecordingMetadata = Omit<
   Recording,
-  'history' | 'sessions' | 'events' | 'files' | 'logs' | 'wires'
-> & {
-  readonly logs: readonly (readonly [number, readonly string[]])[];
-  readonly wires?: Omit<WireRecording, 'events'>;
-};
+  'history' | 'sessions' | 'events' | 'files' | 'logs' | 'wires' | keyof OlderFields
+> &
+  OlderFields & {
+    readonly logs: readonly (readonly [number, readonly string[]])[];
+    readonly wires?: Omit<WireRecording, 'events'>;
+  };
 
 /** Reports do not show the rest, which takes longest to read. */
 type ShownRecording = Omit<Recording, 'sessions' | 'files' | 'wires'>;
@@ -204,7 +202,7 @@ function portfolioFocus(path: string): string | undefined {
   return typeof focus === 'string' && existsSync(join(path, focus)) ? focus : undefined;
 }
 
-/** Reads all but the sessions, which only the run's system can read: see `withSessions`. */
+/** Reads all but the sessions, which only the run's system can read: see `withSystemRecords`. */
 export function loadRun(path: string): StoredRun {
   const located = locateRun(path);
   if (located.directory === undefined) {
@@ -246,25 +244,34 @@ function readShown(
       Number.parseInt(name, 10),
       parseStoredLines(new TextDecoder().decode(bytes), directory.file(`events/${name}`), format),
     ]);
-  const { film: _, programFilm: __, ...current } = metadata as typeof metadata & WithFilms;
-  return {
-    ...current,
+  const stored = {
+    ...metadata,
     logs: new Map(metadata.logs),
-    messageTrace: readMessageTrace(directory, metadata, nodes),
+    messageTrace: readMessageTrace(directory),
     history: directory.readHistory(),
     events: new Map(events.sort(([one], [other]) => one - other)),
   };
+  return upgradeRecording(stored, nodes);
 }
 
-export function withSessions(run: StoredRun, { sessions = AS_JSON }: SystemTraits = {}): StoredRun {
-  const { directory, recording } = run;
+/** Completes a loaded run for its checkers: its system reads the sessions, and upgrades them and the events. */
+export function withSystemRecords(run: StoredRun, traits: SystemTraits = {}): StoredRun {
+  const sessions = readSessions(run.directory, traits);
+  const recording = { ...run.recording, ...(sessions && { sessions }) };
+  return { ...run, recording: { ...recording, ...traits.upgrade?.(recording) } };
+}
+
+function readSessions(
+  directory: RunDirectory,
+  { sessions = AS_JSON }: SystemTraits,
+): Recording['sessions'] {
   const lines = directory.readSessions();
-  if (lines === undefined) return run;
+  if (lines === undefined) return undefined;
   const file = directory.file('sessions.ndjson');
   // A run without sessions has no such file. The checkers would skip an empty one in silence.
   if (lines.every((line) => line.trim() === '')) throw damaged(file, 'it is empty');
   try {
-    return { ...run, recording: { ...recording, sessions: [...sessions.parse(lines)] } };
+    return [...sessions.parse(lines)];
   } catch (error) {
     throw error instanceof SyntaxError ? damaged(file, error.message) : error;
   }

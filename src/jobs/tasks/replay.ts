@@ -4,13 +4,13 @@
  */
 
 import { basename, resolve } from 'node:path';
-import { withProperties } from '../../checker/properties.ts';
 import { mergeVerdicts } from '../../checker/verdict.ts';
 import { ExitCode, type RunResult } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import { isFailure } from '../../harness/judge/failure-groups.ts';
 import type { ArgumentsFor } from '../../harness/plan/printed-seed.ts';
 import { signatureOf } from '../../harness/shrink/shrink.ts';
+import { upgradeChecks } from '../../harness/store/migrations/result.ts';
 import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
 import { changedVersions } from '../../harness/world/programs/versions.ts';
 import { Meter } from '../engine/meter.ts';
@@ -77,9 +77,8 @@ export async function replay(
     Date.now(),
   );
   directory.writePlan(plan);
-  // The results of earlier releases do not say what their checks test.
-  const checks = withProperties(earlier?.checks ?? [], context.testbed.traits?.properties);
-  const known = { ...stored, earlier: earlier && { ...earlier, checks } };
+  const properties = context.testbed.traits?.properties;
+  const known = { ...stored, earlier: earlier && upgradeChecks(earlier, properties) };
   const summary =
     world === 'simulation'
       ? await replayInSimulation(known, directory, context)

@@ -115,6 +115,5 @@ export function judgeSearches(results: readonly RunResult[]): JobDetails['search
     title: 'Searches',
     verdict: mergeVerdicts([...searched.filter(isFailure).map(({ verdict }) => verdict), 'pass']),
     sentence: `${counted(cases, 'case')} in ${counted(names.size, 'search', 'searches')} of programs, the runtime, elections, the storage and the client.`,
-    unreached: [],
   };
 }

@@ -4,12 +4,14 @@ import type { SystemTraits } from '../../harness/interfaces/traits.ts';
 import { judgeClaims } from './claims.ts';
 import type { JournalRecord } from './contract/journal/journal.ts';
 import { formatRecord, parseJournal } from './contract/journal/journal-format.ts';
+import { upgradeRecords } from './migrations/causes.ts';
 import { isProduction } from './nodes/cluster.ts';
 import { zookeeperNodes } from './nodes/nodes.ts';
 
 export const traits: SystemTraits = {
   ...zookeeperNodes.traits,
   sessions: { format: (record) => formatRecord(record as JournalRecord), parse: parseJournal },
+  upgrade: upgradeRecords,
   claims(results) {
     if (results.every(({ measures }) => measures === undefined)) return [];
     return judgeClaims({ results, worlds: [...new Set(results.map(({ world }) => world))] });

@@ -131,6 +131,7 @@ function sampleHistory(
         process,
         type,
         time: time + took,
+        ...(type === 'fail' && { isAnswered: held === undefined }),
         ...(type === 'info'
           ? {}
           : { node: prng.int(1, 3), zxid: `0x${(0x100000000 + made).toString(16)}` }),

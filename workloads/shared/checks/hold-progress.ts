@@ -18,10 +18,9 @@ import type { CheckResult } from '../../../src/checker/verdict.ts';
 import { type RecoveryPhase, recoveryPhase } from '../../../src/harness/judge/recovery-phase.ts';
 import type { Session } from '../../../src/systems/zookeeper/contract/journal/call.ts';
 import type { Sessions } from '../../../src/systems/zookeeper/contract/journal/sessions.ts';
-import { isEpochUsedUp } from '../../../src/systems/zookeeper/facts/causes.ts';
 import type { ServerEvidence } from '../../../src/systems/zookeeper/facts/server-evidence.ts';
 import { hasJournal, sessionsOf } from '../../../src/systems/zookeeper/facts/sessions.ts';
-import { termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
+import { isEpochUsedUp, termsOf } from '../../../src/systems/zookeeper/facts/terms.ts';
 import { type Grant, grantsOf, type HoldNames } from './holds.ts';
 import { nodesLeftBehind, type QueueNode, queuedTwice } from './queue-nodes.ts';
 

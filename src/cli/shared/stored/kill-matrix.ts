@@ -17,7 +17,7 @@ const CONCURRENCY = 5;
 export interface MatrixRow extends BugSearch {
   /** The options of the campaign that found the bug, if the plans of the default job did not. */
   readonly campaign?: string;
-  /** Of the entry's patches. Absent from rows of earlier versions. */
+  /** Of the entry's patches. A row without it counts as up to date. */
   readonly patchHash?: string;
   readonly date: string;
   readonly commit: string | null;

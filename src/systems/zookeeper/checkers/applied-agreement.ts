@@ -8,7 +8,6 @@ import { formatHex } from '../../../base/zxid.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { hexOf } from '../contract/hex.ts';
-import { causeOf } from '../facts/causes.ts';
 import { reportedCommits } from '../facts/commits.ts';
 import type { ServerEvidence } from '../facts/server-evidence.ts';
 import { defineChecker, SOME_EVENTS } from './define.ts';
@@ -54,7 +53,7 @@ export const appliedAgreement = defineChecker<ServerEvidence>(
 /** A learner that repairs its tree would hide the bug that has made it differ. */
 function judgeRepairs(findings: Findings, events: ServerEvidence['events']): void {
   for (const [node, sequence] of events) {
-    if (!sequence.some((event) => causeOf(event)?.code === 'diverged')) continue;
+    if (!sequence.some((event) => event.cause?.code === 'diverged')) continue;
     findings.add({
       kind: 'digest-mismatch',
       message: `server ${node} found that its tree differed from its leader's`,

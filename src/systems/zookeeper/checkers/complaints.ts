@@ -6,7 +6,6 @@
 import { property } from '../../../base/properties.ts';
 import { formatTime } from '../../../checker/report.ts';
 import { clientText } from '../contract/journal/journal.ts';
-import { causeOf, causeOfDisconnection } from '../facts/causes.ts';
 import { defineChecker, OWN_SERVERS } from './define.ts';
 
 /** Apache's leaders are known to break the protocol in this way. */
@@ -24,7 +23,7 @@ export const complaints = defineChecker(
       for (const event of own) {
         if (event.act !== 'RoleEnded') continue;
         findings.looked++;
-        if (causeOf(event)?.code !== 'protocol-broken') continue;
+        if (event.cause.code !== 'protocol-broken') continue;
         const { args, time = 0 } = event;
         findings.add({
           kind: 'protocol-broken',
@@ -40,7 +39,7 @@ export const complaints = defineChecker(
       if (record.type !== 'disconnected') continue;
       findings.looked++;
       const { client, time, complaint: reason } = record;
-      if (causeOfDisconnection(record) !== 'protocol-broken') continue;
+      if (record.cause !== 'protocol-broken') continue;
       findings.add({
         kind: 'protocol-broken',
         message: `${clientText(client)} left its server at ${formatTime(time)}, because that server ${reason}`,

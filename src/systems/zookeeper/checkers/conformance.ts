@@ -67,7 +67,7 @@ function scopeOf({ cluster }: Evidence['plan']): EnsembleScope | undefined {
   };
 }
 
-/** Servers of earlier releases did not report the members that they proposed. */
+/** True if the members changed, and no event says which members were proposed. */
 function hasUnreportedChange(events: Evidence['events']): boolean {
   const all = [...events.values()].flat();
   return (

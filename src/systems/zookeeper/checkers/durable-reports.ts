@@ -14,7 +14,8 @@ export const durableReports = defineChecker<ServerEvidence>(
     name: 'durable-reports',
     promise: 'what a server reports as durable survives a loss of power: read from simulated disks',
     layer: 'disk',
-    needs: [SIMULATION],
+    // Another harness does not say whether it simulates. Its events may have durable states too.
+    needs: [{ ...SIMULATION, isMetBy: ({ isSimulated }) => isSimulated !== false }],
     items: 'reports',
     good: 'All that was reported was durable',
   },

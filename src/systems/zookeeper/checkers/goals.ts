@@ -8,7 +8,6 @@ import { counterOf, parseHex, zxidFrom } from '../../../base/zxid.ts';
 import { factsOf } from '../../../harness/facts/facts.ts';
 import { quorumRuleOf, voterCount } from '../../../harness/plan/voters.ts';
 import { isDone } from '../contract/transactions.ts';
-import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { createsWithLostAnswer } from '../facts/lost-answers.ts';
 import { sessionsOf } from '../facts/sessions.ts';
@@ -136,7 +135,7 @@ function aimed(name: string, count: Count): ZooKeeperGoal {
 function endsOfRoles(code: RoleEndCode, role?: RoleName): Count {
   return ({ events }) =>
     countEvents(events, (event) => {
-      if (event.act !== 'RoleEnded' || causeOf(event)?.code !== code) return false;
+      if (event.act !== 'RoleEnded' || event.cause.code !== code) return false;
       return role === undefined || event.args.role === role;
     });
 }

@@ -5,7 +5,6 @@ import { shortened } from '../../../base/plain-text.ts';
 import type { Call, Connection } from '../contract/journal/call.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
-import { causeOfDisconnection } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import { callsOn, sessionsOf } from '../facts/sessions.ts';
 import { roleEndsDuring } from '../facts/terms.ts';
@@ -76,7 +75,7 @@ export function hasOnlyPinged(evidence: Evidence, session: string): boolean {
  */
 export function hasOutrunWrite(evidence: Evidence, session: string, timeNs: number): boolean {
   const lost = lastLost(evidence, session, timeNs);
-  if (lost === undefined || causeOfDisconnection(lost.end) !== 'server-silent') return false;
+  if (lost === undefined || lost.end.cause !== 'server-silent') return false;
   const waitsForDisk = lost.open.some(({ op }) => op === 'sync' || isWriteOp(op));
   return waitsForDisk && slowestWriteMs(evidence.plan) > lost.timeoutMs / 3;
 }

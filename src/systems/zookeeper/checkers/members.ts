@@ -1,5 +1,5 @@
 /**
- * Checks the quorums of an ensemble whose members change. Recordings of earlier releases lack the proposed members, so the model of ZAB cannot follow them.
+ * Checks the quorums of an ensemble whose members change, if its events lack the proposed members. The model of ZAB cannot follow such events.
  * A decision of a leader needs a quorum of the members that are in force there. The commit of a change needs one of the new
  * members too.
  */

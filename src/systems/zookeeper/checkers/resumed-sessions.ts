@@ -6,7 +6,9 @@
  * Apache ZooKeeper does not promise this.
  */
 
+import type { ProtocolActs } from '../../../base/protocol-event.ts';
 import { formatHex } from '../../../base/zxid.ts';
+import type { Need } from '../../../checker/checker.ts';
 import { type Findings, formatTime } from '../../../checker/report.ts';
 import type { Call } from '../contract/journal/call.ts';
 import { clientText } from '../contract/journal/journal.ts';
@@ -17,18 +19,27 @@ import type { LoggedTxn } from '../facts/server-disk.ts';
 import { callsOn, sessionsOf } from '../facts/sessions.ts';
 import { ALL_EVENTS, defineChecker } from './define.ts';
 
-/** The servers of older releases do not make the promise, and report no `lastDecided`. */
-const promisesIt = ({ events }: Evidence): boolean =>
-  [...events.values()].some((own) =>
-    own.some(({ act, args }) => act === 'SessionRevalidated' && 'lastDecided' in args),
+const resumptionsIn = ({ events }: Evidence): readonly ProtocolActs['SessionRevalidated'][] =>
+  [...events.values()].flatMap((own) =>
+    own.flatMap(({ act, args }) => (act === 'SessionRevalidated' && args.valid ? args : [])),
   );
+
+/** A server makes the promise by reporting `lastDecided`. */
+const promisesIt = (evidence: Evidence): boolean =>
+  resumptionsIn(evidence).some(({ lastDecided }) => lastDecided !== undefined);
+
+const LAST_DECIDED: Need<Evidence> = {
+  name: 'last-decided',
+  description: 'servers that report which writes a resumed session will see',
+  isMetBy: (evidence) => promisesIt(evidence) || resumptionsIn(evidence).length === 0,
+};
 
 export const resumedSessions = defineChecker(
   {
     name: 'resumed-sessions',
     promise: "a resumed session sees the outcome of all its earlier writes: on Umpire's servers",
     layer: 'contract',
-    needs: [ALL_EVENTS],
+    needs: [ALL_EVENTS, LAST_DECIDED],
     items: 'connections after a write without an answer',
     good: 'Each resumed session saw its earlier writes',
   },

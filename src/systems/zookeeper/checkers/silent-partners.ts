@@ -8,7 +8,6 @@ import { factsOf } from '../../../harness/facts/facts.ts';
 import { SIMULATION } from '../../../harness/facts/needs.ts';
 import { overlaps, type Span } from '../../../harness/facts/spans.ts';
 import type { Timeline } from '../../../harness/facts/timeline.ts';
-import { causeOf } from '../facts/causes.ts';
 import type { TimedEvent } from '../facts/evidence.ts';
 import { rolesIn } from '../facts/terms.ts';
 import { type EnsembleSpec, ensembleOf } from '../nodes/cluster.ts';
@@ -80,7 +79,7 @@ export const silentPartners = defineChecker(
 function endedWait(role: readonly TimedEvent[], { tickTimeMs }: EnsembleSpec): Wait | undefined {
   const end = role.at(-1) as TimedEvent;
   const { now, time = 0 } = end;
-  const { code, silentMs = 0 } = causeOf(end) ?? {};
+  const { code, silentMs = 0 } = end.cause ?? {};
   if (code === 'leader-silent') {
     const limit = role.some(({ act }) => act === 'NewLeaderReceived') ? 'syncLimit' : 'initLimit';
     return { time, ticks: silentMs / tickTimeMs, limit, awaited: 'its leader' };

@@ -9,7 +9,6 @@ import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
 import { clientText } from '../contract/journal/journal.ts';
 import { isWriteOp } from '../contract/transactions.ts';
-import { causeOf } from '../facts/causes.ts';
 import type { Evidence, TimedEvent } from '../facts/evidence.ts';
 import { explainOutage, hasOutrunLeader } from '../facts/outages.ts';
 import { quorumsOf } from '../facts/quorums.ts';
@@ -72,7 +71,7 @@ function hasUsedUpEpoch(evidence: Evidence, { from, until }: Span): boolean {
   return roleEndsDuring(evidence, {
     from: Math.max(from, until - 1e6 * progressBoundMs(ensembleOf(evidence.plan.cluster))),
     until,
-  }).some((end) => causeOf(end)?.code === 'zxids-used-up');
+  }).some((end) => end.cause.code === 'zxids-used-up');
 }
 
 /** A server has work due while it has no role, or has logged a transaction that is not both flushed and applied. */

@@ -9,7 +9,6 @@ import { SIMULATION } from '../../../harness/facts/needs.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
 import type { Effect } from '../../../harness/interfaces/primitives.ts';
 import { injects } from '../../../harness/nemesis/faults.ts';
-import { causeOf } from '../facts/causes.ts';
 import type { Evidence } from '../facts/evidence.ts';
 import type { Stay } from '../facts/terms.ts';
 import { staysOf, termsOf } from '../facts/terms.ts';
@@ -49,7 +48,7 @@ export const joinedLearners = defineChecker(
           'learner-turned-away',
           `joined leader ${leader} at ${formatTime(from)} and lost it again at ${formatTime(until)}, without a fault`,
         );
-      if (end === undefined || causeOf(end)?.code !== 'leader-silent') continue;
+      if (end === undefined || end.cause.code !== 'leader-silent') continue;
       findings.looked++;
       judge(
         excuseOfSilence(evidence, stay),
@@ -66,7 +65,7 @@ export const joinedLearners = defineChecker(
  */
 function excuseOfShortStay(evidence: Evidence, stay: Stay): string | undefined {
   // A server may learn from its leader's history that an earlier change of the members gave it another role.
-  if (stay.end && causeOf(stay.end)?.code === 'role-changed') return 'the server got another role';
+  if (stay.end && stay.end.cause.code === 'role-changed') return 'the server got another role';
   if (hadFault(evidence, stay, ['cut', 'stop', 'pause', 'disk'])) return FAULT;
   if (handshakesIn(evidence, stay) > 1) return LATE_HANDSHAKE;
   if (hasLostSource(evidence, stay)) return 'the server that synchronized it gave up';

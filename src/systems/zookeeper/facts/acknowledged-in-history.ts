@@ -1,6 +1,6 @@
 /**
- * The acknowledged writes that a history shows without a journal. The names are those of the operations that the workloads of the
- * releases had, so they never change: the journal has the writes of any new workload.
+ * The acknowledged writes that a history shows without a complete journal. The list of operations never changes, because the
+ * journal has the writes of any new workload.
  */
 
 import type { HistoryEntry } from '../../../checker/history.ts';

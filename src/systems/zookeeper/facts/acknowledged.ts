@@ -16,7 +16,7 @@ export type { AcknowledgedWrite };
 /** The end of a local session has no transaction, so only requests that change nodes count. */
 export const changesNodes = (call: Call): boolean => isWrite(call) && call.op !== 'close';
 
-/** Evidence may lack a journal, and the journals of earlier releases leave some requests out. The history then stands in. */
+/** Evidence may lack a journal, and a journal may leave some requests out. The history then stands in. */
 export const acknowledgedWrites = derived(
   (evidence: ServerEvidence): readonly AcknowledgedWrite[] => {
     const { calls } = sessionsOf(evidence);

@@ -42,7 +42,7 @@ export interface Evidence extends AnyEvidence {
   readonly exceptions?: ReadonlyMap<number, readonly ServerException[]>;
   /** The lines of the logs and audit files of real servers that are set up as in production; absent elsewhere. */
   readonly reports?: readonly ServerReport[];
-  /** Of the same servers. Empty for a run of an earlier version. */
+  /** Of the same servers. Empty if they left no copy of their `zoo.cfg`. */
   readonly setups?: readonly ServerSetup[];
 }
 

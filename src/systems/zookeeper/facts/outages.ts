@@ -3,7 +3,6 @@ import { formatTime } from '../../../checker/report.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
 import { ensembleOf } from '../nodes/cluster.ts';
 import { slowestStartMs } from '../nodes/time-limits.ts';
-import { causeOf } from './causes.ts';
 import type { Evidence, TimedEvent } from './evidence.ts';
 import { roleEndsDuring } from './terms.ts';
 
@@ -37,7 +36,7 @@ export function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
   const { initLimit, tickTimeMs } = ensembleOf(evidence.plan.cluster);
   return (
     slowestStartMs(evidence.plan) > initLimit * tickTimeMs &&
-    roleEndsDuring(evidence, span).some((end) => causeOf(end)?.code === 'no-quorum')
+    roleEndsDuring(evidence, span).some((end) => end.cause.code === 'no-quorum')
   );
 }
 
@@ -45,7 +44,7 @@ export function hasOutrunLeader(evidence: Evidence, span: Span): boolean {
 export function tooShortLimit(evidence: Evidence, untilNs: number): string | undefined {
   const { plan, isSimulated } = evidence;
   const span = { from: untilNs - 1e6 * plan.final.timeoutMs, until: untilNs };
-  if (isSimulated !== true || !hasOutrunLeader(evidence, span)) return undefined;
+  if (!isSimulated || !hasOutrunLeader(evidence, span)) return undefined;
   const { initLimit, tickTimeMs } = ensembleOf(plan.cluster);
   const needed = Math.ceil(slowestStartMs(plan) / tickTimeMs);
   return `A leader gave up at initLimit=${initLimit}, but with the disks and links of this plan it may need ${needed} ticks. Raise cluster.initLimit in the plan`;

@@ -1,4 +1,5 @@
 /** From the servers' events: the terms of leaders, and the stays of learners with them. */
+import type { ProtocolEvent } from '../../../base/protocol-event.ts';
 import type { Span } from '../../../harness/facts/spans.ts';
 import { derived } from './derived.ts';
 import type { TimedEvent } from './evidence.ts';
@@ -108,3 +109,6 @@ export const sessionEndsOf = derived(
     return ends;
   },
 );
+
+/** The leader stepped down because its epoch has no more zxids. */
+export const isEpochUsedUp = ({ cause }: ProtocolEvent): boolean => cause?.code === 'zxids-used-up';

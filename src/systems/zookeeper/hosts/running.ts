@@ -38,7 +38,7 @@ const running: System = {
   ...zookeeper,
   // A wrong address or a missing right is not a fault of the servers.
   mayBeMisdescribed: true,
-  examine: (evidence) => ({ ...evidence, disks: new Map() }) as Evidence,
+  examine: (evidence) => ({ ...(evidence as Evidence), disks: new Map() }),
   causes: [],
   checkers: contractCheckers,
   goals: [],

@@ -18,7 +18,7 @@ export interface EnsembleSpec extends ClusterSpec {
   readonly commitLogCount: number;
   /**
    * Servers allow nodes with a TTL, and look for nodes to delete once in this time. They delete a container that never had
-   * a child after five times as much. Absent from plans of earlier versions.
+   * a child after five times as much. Absent: servers allow no TTL.
    */
   readonly containerCheckMs?: number;
   /** 1: all clients have the same chroot. */

@@ -38,7 +38,7 @@ export function unpack(
   else sink.push(bytes);
 }
 
-/** A copy of `zoo.cfg` in the data directory, whose files are the evidence of a run. Earlier versions wrote none. */
+/** A copy of `zoo.cfg` in the data directory, whose files are the evidence of a run. */
 export const GIVEN_FILE = 'given.cfg';
 /** A line of `zoo.cfg`. */
 export const IGNORED_HEADING =

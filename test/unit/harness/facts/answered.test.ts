@@ -32,9 +32,7 @@ test.each([
   expect(isAnswered(entry)).toBe(expected);
 });
 
-test('without a mark the type and the name of the error decide', () => {
-  const errors = ['BadVersion', 'ConnectionLoss', 'NotConnected', 'ECONNREFUSED'];
-  expect(errors.filter((error) => isAnswered({ type: 'fail', error }))).toEqual(['BadVersion']);
+test('an entry without a mark is an answer only if it is ok', () => {
   expect([{ type: 'ok' }, { type: 'info' }, undefined].map(isAnswered)).toEqual([
     ...[true, false, false],
   ]);

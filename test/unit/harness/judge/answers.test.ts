@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../../src/checker/history.ts';
+import { answerMarks } from '../../../../src/harness/history/outcome.ts';
 import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import { answersGoal, checkAnswers } from '../../../../src/harness/judge/answers.ts';
 import { goalsOf } from '../../../../src/harness/judge/goals.ts';
@@ -22,7 +23,8 @@ type Line = readonly [
 
 const historyOf = (lines: readonly Line[]): readonly HistoryEntry[] =>
   lines.map(([ms, process, type, f, more], index) => {
-    return { index, process, type, f, time: ms * 1e6, ...more };
+    const marks = answerMarks({ type, error: more?.error }, { system: zookeeper });
+    return { index, process, type, f, time: ms * 1e6, ...marks, ...more };
   });
 
 const step = (ms: number, op: string, name: string, injections?: readonly unknown[]): Line => [
@@ -161,16 +163,16 @@ test.each(['SessionExpired', 'timeout'])(
       [1900, 1, 'info', 'write', { client: 0, error }],
       [9000, 'nemesis', 'info', 'phase', { value: 'final' }],
     ]);
-    const isViolation = (reason: string): boolean => {
+    const isViolation = (code: string): boolean => {
       const ends = [500, 1500].map((ms) => ({
         act: 'RoleEnded',
-        args: { reason },
+        cause: { code },
         time: ms * 1e6,
       }));
       const recording = { history, events: new Map([[1, ends]]) } as unknown as Recording;
       return checkAnswers(workload, recording, 1000).some(({ verdict }) => verdict === 'violation');
     };
-    expect(isViolation('not enough synced followers for a quorum')).toBe(true);
-    expect(isViolation('the zxid counter of this epoch is used up')).toBe(false);
+    expect(isViolation('quorum-lost')).toBe(true);
+    expect(isViolation('zxids-used-up')).toBe(false);
   },
 );

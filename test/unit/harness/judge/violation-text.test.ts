@@ -52,11 +52,6 @@ test('a later fault is not named, and the symptom is named once', () => {
   ]);
 });
 
-test('a stored message does not call one server a split brain', () => {
-  const twice = violated('one-transaction-per-zxid', 'protocol', { message: 'split brain: twice' });
-  expect(reasonsOf([twice])[0]).toBe('Acknowledged write lost: twice');
-});
-
 const append = ['append', 'x', 7];
 
 test.each([

@@ -11,8 +11,9 @@ import { readStored } from '../../../../src/cli/shared/stored/kill-matrix.ts';
 import { planHash, toJson } from '../../../../src/harness/plan/plan-hash.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { findCampaign, readRuns } from '../../../../src/jobs/campaign/files.ts';
-import { loadRun } from '../../../../src/jobs/stored/stored-run.ts';
+import { loadRun, withSystemRecords } from '../../../../src/jobs/stored/stored-run.ts';
 import { Store } from '../../../../src/report/store-page/index.ts';
+import { traits } from '../../../../src/systems/zookeeper/traits.ts';
 import { runUmpire } from '../../../support/cli/command-line.ts';
 import {
   filesIn,
@@ -49,6 +50,20 @@ describe.each(['5786800', 'ca8249e8', '1fb9cdb3', ...WITH_TEST_FILES])('release 
     expect(checkersWith('pass', again)).toContain('conformance');
     expect((await umpire('report', run)).exitCode).toBe(0);
     expect(filesIn(run)).toMatchObject(before);
+  });
+
+  test('its recording has the fields that are required today', () => {
+    const { recording } = withSystemRecords(loadRun(unpack(release, 'runs/lock')), traits);
+    const { isSimulated, history, events, sessions } = recording;
+    const ends = [
+      ...[...events.values()].flat().filter(({ act }) => act === 'RoleEnded'),
+      ...sessions.filter(({ type }) => type === 'disconnected'),
+    ];
+    expect(isSimulated).toBe(release !== '5786800');
+    expect(ends).not.toEqual([]);
+    expect(ends.filter(({ cause }) => cause === undefined)).toEqual([]);
+    const failed = history.filter(({ type }) => type === 'fail');
+    expect(failed.filter(({ isAnswered }) => isAnswered === undefined)).toEqual([]);
   });
 
   test('events that no order of NEWLEADER explains are a violation', async () => {

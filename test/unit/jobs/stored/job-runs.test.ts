@@ -7,12 +7,12 @@ import { expect, test } from 'vitest';
 import { filesBelow } from '../../../../src/harness/store/evidence-archive.ts';
 import { RunDirectory } from '../../../../src/harness/store/store.ts';
 import { JobRuns } from '../../../../src/jobs/stored/job-runs.ts';
-import { loadRun, withSessions } from '../../../../src/jobs/stored/stored-run.ts';
+import { loadRun, withSystemRecords } from '../../../../src/jobs/stored/stored-run.ts';
 import { traits } from '../../../../src/systems/zookeeper/traits.ts';
 import { filesIn, scratchFolder, umpire, unpack } from '../../../support/cli/releases.ts';
 
 const released = (name: string) =>
-  withSessions(loadRun(unpack('ca8249e8', `runs/${name}`)), traits);
+  withSystemRecords(loadRun(unpack('ca8249e8', `runs/${name}`)), traits);
 const versionOf = (run: string) => JSON.parse(readFileSync(join(run, 'recording.json'), 'utf8')).v;
 
 function stored(name: string, limits?) {
@@ -30,7 +30,7 @@ test.each(['lock', 'process', 'maelstrom'])(
     expect(names).toEqual(expect.arrayContaining(['evidence.zip', 'history.ndjson', 'plan.json']));
     expect(names.filter((one) => /^(events|sessions|tap)|version-2/.test(one))).toEqual([]);
     expect(versionOf(path)).toBe(3);
-    const { files, ...rest } = withSessions(loadRun(path), traits).recording;
+    const { files, ...rest } = withSystemRecords(loadRun(path), traits).recording;
     const hex = (servers) =>
       [...servers].map(([sid, own]) => [
         sid,

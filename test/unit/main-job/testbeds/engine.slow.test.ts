@@ -11,7 +11,7 @@ import {
   loadRun,
   locateRun,
   saveRun,
-  withSessions,
+  withSystemRecords,
 } from '../../../../src/jobs/stored/stored-run.ts';
 import { engine } from '../../../../src/main-job/testbeds/engine.ts';
 import { traits } from '../../../../src/systems/zookeeper/traits.ts';
@@ -86,7 +86,7 @@ describe('stored run', () => {
     if (recording === undefined) throw new Error('the recording is missing');
     const directory = new RunDirectory(join(folder, 'run'));
     saveRun(directory, plan, result, recording, evidenceOf(recording, traits));
-    const loaded = withSessions(loadRun(directory.path), traits);
+    const loaded = withSystemRecords(loadRun(directory.path), traits);
     expect(loaded.plan).toEqual(plan);
     expect(loaded.recording.history).toHaveLength(recording.history.length);
     expect([...loaded.recording.files.keys()]).toEqual([1, 2, 3]);

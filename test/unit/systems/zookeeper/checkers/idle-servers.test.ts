@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import { idleServers } from '../../../../../src/systems/zookeeper/checkers/idle-servers.ts';
 
 const ticks = (length, held) =>
-  Array.from({ length }, () => ({ act: 'ClockTicked', time: 2e9, args: { held }, durable: {} }));
-const check = (...events) => idleServers.check({ events: new Map([[1, events.flat()]]) });
+  Array.from({ length }, () => ({ act: 'ClockTicked', time: 2e9, args: { held } }));
+const check = (...events) =>
+  idleServers.check({ isSimulated: true, events: new Map([[1, events.flat()]]) });
 
 test('a count that stays on an idle server is a leak', () => {
   const [{ anomalies }] = check(ticks(3, { watches: 2, proposals: 1 }), ticks(2, { watches: 2 }));

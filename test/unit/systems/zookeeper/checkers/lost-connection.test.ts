@@ -32,23 +32,20 @@ test.each([
 });
 
 test.each([
-  ['setData', 'is silent', 100, true],
-  ['sync', 'is silent', 100, true],
-  ['setData', 'is silent', 90, false],
-  ['setData', undefined, 100, false],
-  ['getData', 'is silent', 100, false],
-  ['ping', 'is silent', 100, false],
-])(
-  'a loss during %s (%s) on a disk of %d ms is excused: %s',
-  (op, leftBecause, diskMs, isExcused) => {
-    const sessions = [
-      { type: 'connecting', session: '', lastZxidSeen: 0, node: 2 },
-      { type: 'connected', session: '0x1', timeoutMs: 1200 },
-      { type: 'request', xid: 1, request: { op } },
-      { type: 'disconnected', leftBecause },
-    ].map((record, time) => Object.assign(record, { client: 'a', time }));
-    const simulation = { diskLatencyMs: [1, diskMs], networkLatencyMs: [1, 10] };
-    const plan = { cluster: {}, clients: [], knobs: { simulation } };
-    expect(hasOutrunWrite({ plan, sessions }, '0x1', 9)).toBe(isExcused);
-  },
-);
+  ['setData', 'server-silent', 100, true],
+  ['sync', 'server-silent', 100, true],
+  ['setData', 'server-silent', 90, false],
+  ['setData', 'closed', 100, false],
+  ['getData', 'server-silent', 100, false],
+  ['ping', 'server-silent', 100, false],
+])('a loss during %s (%s) on a disk of %d ms is excused: %s', (op, cause, diskMs, isExcused) => {
+  const sessions = [
+    { type: 'connecting', session: '', lastZxidSeen: 0, node: 2 },
+    { type: 'connected', session: '0x1', timeoutMs: 1200 },
+    { type: 'request', xid: 1, request: { op } },
+    { type: 'disconnected', cause },
+  ].map((record, time) => Object.assign(record, { client: 'a', time }));
+  const simulation = { diskLatencyMs: [1, diskMs], networkLatencyMs: [1, 10] };
+  const plan = { cluster: {}, clients: [], knobs: { simulation } };
+  expect(hasOutrunWrite({ plan, sessions }, '0x1', 9)).toBe(isExcused);
+});

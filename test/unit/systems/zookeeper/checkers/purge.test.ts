@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { purge } from '../../../../../src/systems/zookeeper/checkers/purge.ts';
 
-const tick = { act: 'ClockTicked', incarnation: 1, time: 10e9, durable: {} };
+const tick = { act: 'ClockTicked', incarnation: 1, time: 10e9 };
 const taken = (time) => ({ ...tick, act: 'SnapshotTaken', time });
 const synced = (mode) => ({ ...tick, act: 'SyncReceived', args: { mode } });
 const five = [1n, 2n, 3n, 4n, 5n];
@@ -9,6 +9,7 @@ const five = [1n, 2n, 3n, 4n, 5n];
 function check(kept, events = [], retainedSnapshots = 1) {
   const files = { snapshots: [1n, 2n, 3n], removedSnapshots: 1, reachedZxid: 9n, ...kept };
   return purge.check({
+    isSimulated: true,
     plan: { cluster: { purgeIntervalMs: 1000, retainedSnapshots } },
     disks: new Map([[1, { kept: files }]]),
     events: new Map([[1, [...events, tick]]]),

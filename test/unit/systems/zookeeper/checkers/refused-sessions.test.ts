@@ -5,7 +5,6 @@ const event = (act, time, op = 'closeSession') => ({
   act,
   time,
   args: { session: '0x1', op },
-  durable: {},
 });
 const created = event('SessionCreated', 1e9);
 
@@ -14,7 +13,12 @@ function check(own, cluster = {}) {
     { type: 'connecting', session: '', lastZxidSeen: 0, client: 'client/1/0', time: 4e9, node: 3 },
     { type: 'refused', client: 'client/1/0', time: 5e9, session: '0x1' },
   ];
-  return refusedSessions.check({ plan: { cluster }, sessions, events: new Map([[1, own]]) });
+  return refusedSessions.check({
+    plan: { cluster },
+    isSimulated: true,
+    sessions,
+    events: new Map([[1, own]]),
+  });
 }
 
 test.each([

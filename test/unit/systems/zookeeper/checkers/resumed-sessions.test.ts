@@ -20,7 +20,7 @@ function anomalies(zxid: number, given = {}): string[] {
   ];
   const results = resumedSessions.check({
     plan: { cluster: { nodes: 3 }, ...plan },
-    events: new Map([[1, [{ act: 'SessionRevalidated', args }]]]),
+    events: new Map([[1, [{ act: 'SessionRevalidated', args: { valid: true, ...args } }]]]),
     disks: disksWith([{ zxid: 5n, op }], holders),
     sessions,
   });
@@ -39,7 +39,17 @@ test('a refused or uncommitted write, another session and an answer without a zx
   expect(anomalies(-1)).toEqual([]);
 });
 
-test("Apache's servers and those of older releases are not held to the promise", () => {
+test("Apache's servers and those that report no lastDecided are not held to the promise", () => {
   expect(anomalies(4, { args: {} })).toEqual([]);
   expect(anomalies(4, { plan: { system: 'mixed' } })).toEqual([]);
+});
+
+test.each([
+  [[{ valid: true }], 'last-decided'],
+  [[{ valid: true, lastDecided: '0x5' }], undefined],
+  [[], undefined],
+])('a run with the resumptions %j lacks the evidence %s', (resumptions, lacking) => {
+  const own = resumptions.map((args) => ({ act: 'SessionRevalidated', args }));
+  const evidence = { plan: {}, events: new Map([[1, own]]) };
+  expect(resumedSessions.needs.find((need) => !need.isMetBy(evidence))?.name).toBe(lacking);
 });

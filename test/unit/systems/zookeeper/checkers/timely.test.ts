@@ -204,12 +204,12 @@ test.each([
 });
 
 test('a client leaves no server because of a wrong message', () => {
-  const kinds = (why: { readonly complaint?: string }) => {
+  const kinds = (why: { readonly cause: string }) => {
     const sessions = [{ client: 'client/1', time: 1e9, type: 'disconnected', ...why }];
     return kindsIn(complaints.check({ plan, history: [], events: new Map(), sessions } as never));
   };
-  expect(kinds({})).toEqual([]);
-  expect(kinds({ complaint: 'answers out of order' })).toEqual(['protocol-broken']);
+  expect(kinds({ cause: 'closed' })).toEqual([]);
+  expect(kinds({ cause: 'protocol-broken' })).toEqual(['protocol-broken']);
 });
 
 test('a session timeout is that which the client asked for, within 2 and 20 ticks', () => {

@@ -18,7 +18,7 @@ const SYNC_LIMIT_MS = 2500;
 
 type Timed = readonly [ms: number, record: object];
 const timed = (records: readonly Timed[]): readonly object[] =>
-  records.map(([ms, record]) => ({ time: ms * 1e6, incarnation: 1, durable: {}, ...record }));
+  records.map(([ms, record]) => ({ time: ms * 1e6, incarnation: 1, ...record }));
 
 function evidenceOf(
   events: Readonly<Record<number, readonly Timed[]>>,
@@ -41,11 +41,11 @@ describe('a server that has joined its leader', () => {
   const joining = (
     endMs: number,
     last = 'NewLeaderReceived',
-    reason = 'the connection ended',
+    code = 'connection-lost',
   ): readonly Timed[] => [
     [JOINED_MS, { act: 'Connected', args: { leader: 1 } }],
     [JOINED_MS + 1, { act: last, args: {} }],
-    [endMs, { act: 'RoleEnded', args: { reason } }],
+    [endMs, { act: 'RoleEnded', args: {}, cause: { code } }],
   ];
   const check = (own: readonly Timed[], faults: readonly object[] = [], leads = leader) =>
     kindsOf(joinedLearners.check(evidenceOf({ 1: leads, 2: own }, { faults })));
@@ -71,7 +71,7 @@ describe('a server that has joined its leader', () => {
   });
 
   test('hears from it before NEWLEADER too, unless a fault is open', () => {
-    const ignored = joining(7500, 'EpochAccepted', 'leader 1 was silent for 2500 ms');
+    const ignored = joining(7500, 'EpochAccepted', 'leader-silent');
     const greeted = leader.toSpliced(1, 0, [
       5010,
       { act: 'FollowerInfoReceived', args: { from: 2 } },
@@ -82,8 +82,7 @@ describe('a server that has joined its leader', () => {
   });
 
   test('may leave it for the role that a change of the members has given it', () => {
-    const reason = 'the members have changed, and this server has another role';
-    expect(check(joining(5100, 'NewLeaderReceived', reason))).toEqual([]);
+    expect(check(joining(5100, 'NewLeaderReceived', 'role-changed'))).toEqual([]);
   });
 
   test('may lose it when a late handshake of an earlier connection arrives', () => {

@@ -2,10 +2,7 @@ import { expect, test } from 'vitest';
 import { generatePlan } from '../../../../../src/harness/generate/generator.ts';
 import { judge } from '../../../../../src/harness/judge/judge.ts';
 import { runSimulated } from '../../../../../src/harness/run/one-run.ts';
-import {
-  causeOf,
-  causeOfDisconnection,
-} from '../../../../../src/systems/zookeeper/facts/causes.ts';
+import { upgradeRecords } from '../../../../../src/systems/zookeeper/migrations/causes.ts';
 import { workloads } from '../../../../../workloads/index.ts';
 
 test('no check and no goal depends on the words of a server or a client', () => {
@@ -27,7 +24,8 @@ test('no check and no goal depends on the words of a server or a client', () => 
         ? { ...record, ...codes, leftBecause: words ?? record.leftBecause }
         : record,
     );
-    const { checks, goals } = judge(plan, workload, { ...recording, events, sessions }, () => 0);
+    const upgraded = { ...recording, ...upgradeRecords({ events, sessions }) };
+    const { checks, goals } = judge(plan, workload, upgraded, () => 0);
     return { checks, goals };
   };
   const original = judged(undefined);
@@ -54,16 +52,21 @@ test.each([
   ['the zxid counter of this epoch is used up', { code: 'zxids-used-up' }],
   ['the members have changed, and another server leads', { code: 'handed-over' }],
   ['the members have changed, and this server has another role', { code: 'role-changed' }],
-  ['a sentence that no release wrote', undefined],
+  ['a sentence that no release wrote', { code: 'unknown' }],
 ])('an earlier release wrote "%s"', (reason, end) => {
-  expect(causeOf({ act: 'RoleEnded', args: { reason } })).toEqual(end);
+  const ended = { act: 'RoleEnded', args: { reason } };
+  const other = { act: 'Elected', args: { reason } };
+  const { events } = upgradeRecords({ events: new Map([[1, [ended, other]]]) });
+  expect(events.get(1)).toEqual([{ ...ended, cause: end }, other]);
 });
 
 test.each([
   [{ leftBecause: 'is silent' }, 'server-silent'],
   [{ leftBecause: 'x', complaint: 'x' }, 'protocol-broken'],
-  [{}, undefined],
+  [{}, 'unknown'],
   [{ leftBecause: 'is silent', cause: 'no-handshake' }, 'no-handshake'],
 ])('the disconnection %j has the cause %s', (end, cause) => {
-  expect(causeOfDisconnection(end)).toBe(cause);
+  const stored = [{ type: 'disconnected', ...end }, { type: 'connected' }];
+  const { sessions } = upgradeRecords({ events: new Map(), sessions: stored });
+  expect(sessions).toEqual([{ ...stored[0], cause }, stored[1]]);
 });

@@ -1,13 +1,13 @@
-/** The two formats in which releases up to d06119f5 kept messages. Their stored runs are converted to a message trace. */
+/** The two formats in which recordings up to 0.1.0 kept messages. They are converted to a message trace. */
 
-import type { FaultRecord } from '../interfaces/result.ts';
+import type { FaultRecord } from '../../interfaces/result.ts';
 import {
   clientEndpoint,
   type MessageTrace,
   type TracedCut,
   type TracedMessage,
-} from '../messages/message-trace.ts';
-import { faultKinds } from '../nemesis/faults.ts';
+} from '../../messages/message-trace.ts';
+import { faultKinds } from '../../nemesis/faults.ts';
 
 type WithEnds<Item, End> = Readonly<Omit<Item, 'from' | 'to'> & { from: End; to: End }>;
 

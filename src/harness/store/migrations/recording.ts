@@ -1,0 +1,43 @@
+/** Upgrades `recording.json`. A system upgrades its own events and sessions: see `SystemTraits.upgrade`. */
+import type { LogRecord } from '../../output/log-record.ts';
+import type { Recording } from '../../recording/recording.ts';
+import { type Film, fromFilm, fromProgramFilm, type ProgramFilm } from './films.ts';
+
+/** The properties that a recording up to 0.1.0 has in another form. */
+export interface OlderFields {
+  readonly isSimulated?: boolean;
+  readonly logRecords?: readonly (Omit<LogRecord, 'level'> & Partial<LogRecord>)[] | undefined;
+  readonly film?: Film;
+  readonly programFilm?: ProgramFilm;
+}
+
+type Stored = OlderFields & Pick<Recording, 'faults' | 'events' | 'messageTrace'>;
+type Upgraded<Given> = Omit<Given, keyof OlderFields> &
+  Pick<Recording, 'isSimulated' | 'logRecords' | 'messageTrace'>;
+
+export function upgradeRecording<Given extends Stored>(
+  stored: Given,
+  nodes: number,
+): Upgraded<Given> {
+  const { isSimulated, logRecords, film: _, programFilm: __, ...rest } = stored;
+  return {
+    ...rest,
+    isSimulated: isSimulated ?? hasDurableStates(stored),
+    ...(logRecords && { logRecords: logRecords.map((one) => ({ level: 'unknown', ...one })) }),
+    messageTrace: traceOf(stored, nodes),
+  };
+}
+
+/**
+ * Only a simulation reads disks during a run. The world in the result cannot decide: a simulation without these states also lacks
+ * other evidence that the checkers of simulations need, so it is checked as a real run is.
+ */
+function hasDurableStates({ events }: Stored): boolean {
+  return [...events.values()].some((own) => own.some(({ durable }) => durable !== undefined));
+}
+
+function traceOf(stored: Stored, nodes: number): Recording['messageTrace'] {
+  if (stored.programFilm !== undefined) return fromProgramFilm(stored.programFilm);
+  if (stored.film !== undefined) return fromFilm(stored.film, stored.faults, nodes);
+  return stored.messageTrace;
+}

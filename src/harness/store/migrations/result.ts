@@ -1,0 +1,47 @@
+/** Upgrades `result.json`, of a run or of any other command. Its shape may not have been checked yet. */
+import { withProperties } from '../../../checker/properties.ts';
+import type { RunResult } from '../../interfaces/result.ts';
+import { isObject } from '../../support/stored-format.ts';
+
+/** A result from before 0.1.0 has no version. It must not get the version of this code if it is stored again. */
+export function upgradeResult(stored: RunResult): RunResult {
+  return { ...upgradeTexts(stored), umpireVersion: stored.umpireVersion ?? null };
+}
+
+/** The part of the upgrade that also applies to the results in the lines of a shard, which never have a version. */
+export function upgradeTexts(stored: RunResult): RunResult {
+  const result = withBugsAtEnd(stored);
+  return mapList(result, 'checks', (check) => mapList(check, 'anomalies', withoutLabel));
+}
+
+/** Up to 0.1.0 a check did not say what it tests. Only its system knows that: `properties` is by the name of the checker. */
+export function upgradeChecks(
+  stored: RunResult,
+  properties: ReadonlyMap<string, string> | undefined,
+): RunResult {
+  return { ...stored, checks: withProperties(stored.checks, properties) };
+}
+
+/** Up to 0.1.0 the sentence of a violation began with the planted bugs. A reason may repeat the sentence. */
+export function withBugsAtEnd<Judged extends Pick<RunResult, 'verdict' | 'sentence'>>(
+  stored: Judged,
+): Judged {
+  const [, bugs, finding] = /^With the (planted bugs? [^:]+): (.*)$/s.exec(stored.sentence) ?? [];
+  if (stored.verdict !== 'violation' || bugs === undefined) return stored;
+  const sentence = `${finding} (with the ${bugs})`;
+  return mapList({ ...stored, sentence }, 'reasons', (reason) =>
+    reason === stored.sentence ? sentence : reason,
+  );
+}
+
+/** Up to 0.1.0 some messages began with this label, even if they were about one server. The property now replaces it. */
+function withoutLabel(anomaly: unknown): unknown {
+  if (!isObject(anomaly) || typeof anomaly.message !== 'string') return anomaly;
+  return { ...anomaly, message: anomaly.message.replace(/^split brain: /, '') };
+}
+
+/** Returns the value unchanged if it has no such list. */
+function mapList<Value>(value: Value, name: string, upgrade: (item: unknown) => unknown): Value {
+  const list = isObject(value) ? value[name] : undefined;
+  return Array.isArray(list) ? { ...value, [name]: list.map(upgrade) } : value;
+}

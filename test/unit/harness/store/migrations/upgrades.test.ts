@@ -1,0 +1,104 @@
+/** Each upgrade converts what an earlier release stored, and leaves the present format as it is. */
+import { expect, test } from 'vitest';
+import { planHash } from '../../../../../src/harness/plan/plan-hash.ts';
+import { upgradeHistory } from '../../../../../src/harness/store/migrations/history.ts';
+import { upgradeJob, upgradeRow } from '../../../../../src/harness/store/migrations/job.ts';
+import { upgradePlan } from '../../../../../src/harness/store/migrations/plan.ts';
+import { upgradeRecording } from '../../../../../src/harness/store/migrations/recording.ts';
+import {
+  upgradeChecks,
+  upgradeResult,
+} from '../../../../../src/harness/store/migrations/result.ts';
+
+const BUG_FIRST = 'With the planted bugs a, b: Two led: 1 and 2.';
+const BUG_LAST = 'Two led: 1 and 2. (with the planted bugs a, b)';
+
+test('both versions of a plan file give the same plan, with its hash', () => {
+  const plan = { v: 1, seed: '5eed', trunkSeed: '1' };
+  const newer = upgradePlan({ ...plan, v: 2, umpireVersion: '0.2.0+a' });
+  expect(upgradePlan(plan)).toEqual({ plan, umpireVersion: null });
+  expect(newer).toEqual({ plan, umpireVersion: '0.2.0+a' });
+  expect(planHash(newer.plan)).toBe(planHash(plan));
+});
+
+test.each([
+  [{ type: 'fail', error: 'BadVersion' }, true],
+  [{ type: 'fail' }, true],
+  [{ type: 'fail', error: 'ConnectionLoss' }, false],
+  [{ type: 'fail', error: 'NotConnected' }, false],
+  [{ type: 'fail', error: 'ECONNREFUSED' }, false],
+  [{ type: 'fail', error: 'NotHeld', isAnswered: false }, false],
+  [{ type: 'fail', error: 'timeout', isAnswered: true }, true],
+  [{ type: 'info', error: 'BadVersion' }, undefined],
+])('the history entry %j has isAnswered: %s', (entry, isAnswered) => {
+  expect(upgradeHistory([entry])).toEqual([{ ...entry, isAnswered }]);
+});
+
+test('a result gets the present wording, and no version of this code', () => {
+  const resultOf = (sentence: string, message: string) => ({
+    verdict: 'violation',
+    sentence,
+    reasons: [sentence, 'another reason'],
+    checks: [{ anomalies: [{ message }] }],
+  });
+  const present = { ...resultOf(BUG_LAST, 'twice'), umpireVersion: null };
+  expect(upgradeResult(resultOf(BUG_FIRST, 'split brain: twice'))).toEqual(present);
+  expect(upgradeResult(present)).toEqual(present);
+});
+
+test('a result that is no violation keeps its sentence, and a damaged one is left to its reader', () => {
+  const stored = { verdict: 'unknown', sentence: BUG_FIRST, checks: [null], umpireVersion: '1' };
+  expect(upgradeResult(stored)).toEqual(stored);
+});
+
+test('a check gets the property that its system knows', () => {
+  const stored = { checks: [{ checker: 'a' }, { checker: 'b' }] };
+  const { checks } = upgradeChecks(stored, new Map([['a', 'Split brain']]));
+  expect(checks).toEqual([{ checker: 'a', tests: 'Split brain' }, { checker: 'b' }]);
+});
+
+test('a job gets remarks, the present wording, and its unreached pairs as a sentence', () => {
+  const stored = {
+    reasons: ['a reason'],
+    failures: [{ verdict: 'violation', sentence: BUG_FIRST }],
+    job: { searches: { sentence: '9 cases.', unreached: ['a', 'b'] } },
+  };
+  const present = {
+    reasons: ['a reason'],
+    remarks: ['a reason'],
+    failures: [{ verdict: 'violation', sentence: BUG_LAST }],
+    job: { searches: { sentence: '9 cases. Not reached: a; b.' } },
+  };
+  expect(upgradeJob(stored)).toEqual(present);
+  expect(upgradeJob({ ...present, remarks: [] })).toEqual({ ...present, remarks: [] });
+});
+
+test('the summary of a run becomes a result without checks', () => {
+  expect(upgradeRow({ verdict: 'pass' })).toMatchObject({
+    verdict: 'pass',
+    checks: [],
+    counts: {},
+  });
+});
+
+test.each([
+  [undefined, { durable: {} }, true],
+  [undefined, {}, false],
+  [true, {}, true],
+])(
+  'a recording with isSimulated: %s and the event %j is simulated: %s',
+  (isSimulated, event, is) => {
+    const stored = { isSimulated, faults: [], events: new Map([[1, [event]]]) };
+    expect(upgradeRecording(stored, 1).isSimulated).toBe(is);
+  },
+);
+
+test('a recording gets levels in its log, and a message trace instead of its film', () => {
+  const film = { fromUs: 0, toUs: 9, flights: [{ from: -1, to: 1, message: 'ping' }] };
+  const logRecords = [{ message: 'a' }, { message: 'b', level: 'warn' }];
+  const upgraded = upgradeRecording({ faults: [], events: new Map(), film, logRecords }, 1);
+  expect(upgraded.logRecords.map(({ level }) => level)).toEqual(['unknown', 'warn']);
+  expect(upgraded.messageTrace.messages).toEqual([{ from: 'client 0', to: 1, text: 'ping' }]);
+  expect(upgraded).not.toHaveProperty('film');
+  expect(upgradeRecording(upgraded, 1)).toEqual(upgraded);
+});
