@@ -3,7 +3,7 @@
  * the kernel gives to outgoing connections (32768 and up on Linux): otherwise any connection of the
  * machine could take a dead server's port before its restart.
  */
-import { createServer } from 'node:net';
+import getPort from 'get-port';
 
 const FIRST_PORT = 15_000;
 const LAST_PORT = 32_000;
@@ -18,22 +18,15 @@ const shared = globalThis as { [CURSOR]?: number };
  */
 export async function findFreePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
-  const range = LAST_PORT - FIRST_PORT;
-  for (let tries = 0; ports.length < count; tries++) {
-    if (tries > range) throw new Error(`fewer than ${count} of the loopback ports are free`);
-    const candidate = ((shared[CURSOR] ?? Math.trunc(Math.random() * range)) + 1) % range;
-    shared[CURSOR] = candidate;
-    if (await isFree(FIRST_PORT + candidate)) ports.push(FIRST_PORT + candidate);
-  }
+  while (ports.length < count) ports.push(await getPort({ host: '127.0.0.1', port: inTurn() }));
   return ports;
 }
 
-function isFree(port: number): Promise<boolean> {
-  return new Promise((found) => {
-    const probe = createServer();
-    probe.on('error', () => found(false));
-    probe.listen({ host: '127.0.0.1', port, exclusive: true }, () => {
-      probe.close(() => found(true));
-    });
-  });
+function* inTurn(): Generator<number> {
+  const range = LAST_PORT - FIRST_PORT;
+  for (let tries = 0; tries < range; tries++) {
+    const offset = ((shared[CURSOR] ?? Math.trunc(Math.random() * range)) + 1) % range;
+    shared[CURSOR] = offset;
+    yield FIRST_PORT + offset;
+  }
 }

@@ -1,5 +1,6 @@
 /** Finds out whether ports can be opened. */
 import { createServer } from 'node:net';
+import getPort, { portNumbers } from 'get-port';
 import { ALL_ADDRESSES } from '../../core/context/config.ts';
 
 /**
@@ -8,35 +9,29 @@ import { ALL_ADDRESSES } from '../../core/context/config.ts';
  * free when it starts again.
  */
 const LOWEST = 10_000;
-const HIGHEST = 32_000;
+const HIGHEST_START = 32_000;
+const HIGHEST = 32_767;
 const ATTEMPTS = 100;
 
-/** `count` different ports of `host` that nothing listens on. */
+/** `count` different ports of `host` that nothing listens on. The search begins at random, so that two processes rarely collide. */
 export async function findFreePorts(host: string, count: number): Promise<number[]> {
-  const free = new Set<number>();
-  for (let attempt = 0; attempt < ATTEMPTS + count && free.size < count; attempt++) {
-    const port = LOWEST + Math.floor(Math.random() * (HIGHEST - LOWEST));
-    if (!free.has(port) && (await isFree(host, port))) free.add(port);
+  const start = LOWEST + Math.floor(Math.random() * (HIGHEST_START - LOWEST));
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const search = { port: portNumbers(start, HIGHEST), exclude: ports };
+    ports.push(await getPort(host === ALL_ADDRESSES ? search : { ...search, host }));
   }
-  if (free.size === count) return [...free];
-  throw new Error(`found no ${count} free ports from ${LOWEST} to ${HIGHEST} on ${host}`);
+  return ports;
 }
 
 /** A port of `host` such that nothing listens at any of these distances from it. */
 export async function findFirstPort(host: string, offsets: readonly number[]): Promise<number> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const [first = 0] = await findFreePorts(host, 1);
-    const answers = await Promise.all(offsets.map((offset) => isFree(host, first + offset)));
-    if (answers.every(Boolean)) return first;
+    const problems = await Promise.all(offsets.map((offset) => portProblem(host, first + offset)));
+    if (problems.every((problem) => problem === undefined)) return first;
   }
   throw new Error(`found no ${offsets.length} free ports from ${LOWEST} to ${HIGHEST} on ${host}`);
-}
-
-async function isFree(host: string, port: number): Promise<boolean> {
-  const problem = await portProblem(host, port);
-  if (problem === undefined) return true;
-  if (problem === 'EADDRINUSE' || problem === 'EACCES') return false;
-  throw new Error(`${host} cannot be used: ${problem}`);
 }
 
 /** The operating system's code for why the port cannot be opened, such as `EADDRINUSE`. Undefined if it can. */
