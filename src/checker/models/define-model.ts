@@ -1,5 +1,5 @@
 /** Makes a model from a user's definition. */
-import { editDistance } from '../../base/nearest.ts';
+import leven from 'leven';
 import type { Op } from '../history/columns.ts';
 import { parseJson } from '../history/json.ts';
 import { canonicalText } from '../history/values.ts';
@@ -71,7 +71,7 @@ const OPTIONAL = [
 /** A model may have helpers of its own, so only a name that is nearly that of an optional function is refused. */
 function refuseMisspelt(model: Partial<Model>): void {
   for (const name of Object.keys(model)) {
-    const meant = OPTIONAL.find((one) => !(one in model) && editDistance(name, one) === 1);
+    const meant = OPTIONAL.find((one) => !(one in model) && leven(name, one) === 1);
     if (meant !== undefined)
       throw new TypeError(`the model ${model.name} has \`${name}\`. Did you mean \`${meant}\`?`);
   }

@@ -140,7 +140,7 @@ const pureFolders = [
   'src/systems/registry/client.ts',
   'spec/',
 ];
-const purePackages = /^(pure-rand|fflate|ipaddr\.js|@noble\/hashes|zod)(\/|$)/;
+const purePackages = /^(pure-rand|fflate|ipaddr\.js|@noble\/hashes|@exodus\/bytes|leven|zod)(\/|$)/;
 const impure: ReadonlyArray<readonly [string, RegExp]> = [
   ['Buffer', /\bBuffer\b/],
   ['Date', /\bDate\b/],

@@ -2,7 +2,7 @@
  * The settings of one zoo.cfg by key, each with its line number for messages. The class remembers which
  * settings were read. The others have no effect on this server, and the user should see that.
  */
-import { editDistance } from '../../../base/nearest.ts';
+import leven from 'leven';
 import { type Property, parseProperties } from '../../core/context/java-properties.ts';
 import { ServerExitCode, StartupError } from '../startup-error.ts';
 import { settingsOfFlags } from './java-flags.ts';
@@ -111,7 +111,7 @@ export class ConfigEntries {
   rightSpelling(key: string, others: readonly string[], maxEdits: number): string | undefined {
     // The prefix belongs only to -D flags. A number at the end is that of a server or a group.
     const stem = key.replace(/^zookeeper\./, '').replace(/\.\d+$/, '');
-    const edits = (name: string): number => editDistance(stem.toLowerCase(), name.toLowerCase());
+    const edits = (name: string): number => leven(stem.toLowerCase(), name.toLowerCase());
     const allowed = (name: string): number => (name.length < 8 ? 1 : name.length < 15 ? 2 : 3);
     return [...this.#read, ...others]
       .filter((name) => !/\.\d+$/.test(name) && edits(name) <= Math.min(maxEdits, allowed(name)))
