@@ -123,7 +123,7 @@ function readServer(file: string, directorySid?: number): LocalServer | Unusable
   const configFile = resolve(file);
   try {
     const layoutFile = join(dirname(configFile), LAYOUT_FILE);
-    if (existsSync(layoutFile)) parseStored(readFileSync(layoutFile, 'utf8'), layoutFile, LAYOUT);
+    if (existsSync(layoutFile)) parseStored(readFileSync(layoutFile), layoutFile, LAYOUT);
     const { config, tls } = loadServerConfig(configFile);
     const { sid, dataDir } = config;
     const files = { configFile, ...filesIn(dataDir) };

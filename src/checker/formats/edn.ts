@@ -4,7 +4,7 @@
  * tag. Numbers are converted by `parseNumber`.
  */
 
-import { lineEndsIn } from '../../base/decode-text.ts';
+import { lineEndsIn } from '../../base/line-ends.ts';
 import { MAX_DEPTH, TOO_DEEP } from '../history/limits.ts';
 import { parseNumber } from '../history/numbers.ts';
 import { inSetOrder, memberName } from '../history/plain-value.ts';

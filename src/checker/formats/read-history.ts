@@ -32,11 +32,6 @@ export interface HistoryReader {
   end(): History;
 }
 
-const BYTE_ORDER_MARK = '\uFEFF';
-/** Files that were joined have a mark at the beginning of each. */
-const withoutMark = (text: string): string =>
-  text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text;
-
 /** Guesses the format of a text from its beginning. */
 export function detectFormat(beginning: string): HistoryFormat {
   const text = beginning.trimStart().slice(0, 65_536);
@@ -56,8 +51,9 @@ export function readerInto(format: HistoryFormat, events: Events): HistoryReader
   const push = (event: Fields | undefined, line: number): void => {
     if (event !== undefined) events.push(event, line);
   };
+  // `trim` also removes a byte order mark. Files that were joined have one at the beginning of each.
   const useJson = (text: string, line: number): void =>
-    push(jsonEvent(withoutMark(text), line, hasFractions), line);
+    push(jsonEvent(text.trim(), line, hasFractions), line);
   const useLog = (text: string, line: number): void => {
     if (events.hasBegun && beginsTest(text)) {
       throw new HistoryFormatError(
@@ -94,7 +90,7 @@ export function readHistory(text: string, options: ReadOptions = {}): History {
 }
 
 function jsonEvent(text: string, line: number, hasFractions: boolean): Fields | undefined {
-  if (text.trim() === '') return undefined;
+  if (text === '') return undefined;
   if (isTooDeep(text)) throw new HistoryFormatError(line, undefined, TOO_DEEP);
   let value: unknown;
   try {

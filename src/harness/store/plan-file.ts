@@ -13,7 +13,6 @@ import { HarnessError } from '../support/harness-error.ts';
 import {
   checkVersion,
   isObject,
-  parseJson,
   parseStored,
   type StoredFormat,
 } from '../support/stored-format.ts';
@@ -54,7 +53,7 @@ function parsePlanFile(text: string, source: string): PlanFile {
   if (isTooDeep(text)) throw notAPlan(source, TOO_DEEP);
   let value: unknown;
   try {
-    value = parseJson(text);
+    value = JSON.parse(text);
   } catch (error) {
     const why = messageOf(error);
     throw new HarnessError('plan-foreign', `${source} is not JSON: ${why}`, 'name a plan.json');

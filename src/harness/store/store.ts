@@ -125,7 +125,7 @@ export class RunDirectory {
 
   #read(name: string): string {
     try {
-      return readFileSync(this.file(name), 'utf8');
+      return new TextDecoder().decode(readFileSync(this.file(name)));
     } catch (error) {
       const archived = this.#unpack(name);
       if (archived !== undefined) return archived;

@@ -1,4 +1,5 @@
 /** Parses stored JSON and checks the version of its format. `docs/reference/stored-files.md` lists the formats. */
+import { decodeText } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from './harness-error.ts';
 
@@ -48,17 +49,18 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Some editors put a byte order mark before the text. */
-export const parseJson = (text: string): unknown => JSON.parse(text.replace(/^\uFEFF/, ''));
-
 /**
  * Throws HarnessError for a file that ends early, as after `kill -9` or on a full disk. With `format` it also checks the
  * version.
  */
-export function parseStored<T>(text: string, file: string, format?: StoredFormat): T {
+export function parseStored<T>(
+  content: string | Uint8Array,
+  file: string,
+  format?: StoredFormat,
+): T {
   let value: unknown;
   try {
-    value = parseJson(text);
+    value = JSON.parse(typeof content === 'string' ? content : decodeText(content));
   } catch (error) {
     throw damaged(file, messageOf(error));
   }

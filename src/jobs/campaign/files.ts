@@ -37,7 +37,7 @@ export function findCampaign(store: string, id: string): CampaignFiles | undefin
     const directory = new RunDirectory(join(folder, name));
     const file = directory.file(ABOUT);
     if (!existsSync(file)) continue;
-    const campaign = parseStored<Campaign>(readFileSync(file, 'utf8'), file);
+    const campaign = parseStored<Campaign>(readFileSync(file), file);
     if (campaign.id !== id) continue;
     checkVersion(campaign, file, FORMAT);
     return { directory, campaign };

@@ -81,7 +81,7 @@ function directoriesBelow(path: string): string[] {
 
 function readShard(path: string): StoredShard {
   const file = join(path, ABOUT);
-  const about = parseStored<ShardAbout>(readFileSync(file, 'utf8'), file, FORMAT);
+  const about = parseStored<ShardAbout>(readFileSync(file), file, FORMAT);
   const runsFile = join(path, RUNS);
   const runs = parseStoredLines<PortfolioRun>(readFileSync(runsFile, 'utf8'), runsFile, RUN_LINE);
   return { ...about, path, runs: runs.map(upgradeLine) };

@@ -195,7 +195,7 @@ function portfolioFocus(path: string): string | undefined {
   const file = join(path, 'result.json');
   if (!existsSync(file)) return undefined;
   const { focus } = parseStored<{ readonly focus?: unknown }>(
-    readFileSync(file, 'utf8'),
+    readFileSync(file),
     file,
     RESULT_FORMAT,
   );

@@ -67,7 +67,7 @@ export const load: LoadHook = (url, context, next) => {
   const file = isForeign(url) ? fileURLToPath(url) : '';
   const asModule = (source: string) => ({ format: 'module', source, shortCircuit: true }) as const;
   if (file.endsWith('.json') && context.importAttributes.type === undefined) {
-    const value: unknown = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+    const value: unknown = JSON.parse(new TextDecoder().decode(readFileSync(file)));
     return asModule(importedForm(file, Array.isArray(value) ? [] : Object.keys(value ?? {}), []));
   }
   if (!isTypeScriptFile(file)) return next(url, context);

@@ -138,7 +138,7 @@ function unfinished(modified: Date): ResultFacts {
 /** A result that is damaged or too new is listed with that reason, and never with its verdict. */
 function readFacts(file: string, modified: Date): ResultFacts {
   try {
-    return factsOf(parseStored(readFileSync(file, 'utf8'), 'result.json', RESULT_FORMAT));
+    return factsOf(parseStored(readFileSync(file), 'result.json', RESULT_FORMAT));
   } catch (error) {
     const isNewer = error instanceof HarnessError && error.code === 'unknown-version';
     return {

@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { type ModelFindings, parseRecorded, type Recorded } from '../../../../spec/claims/index.ts';
+import { decodeText } from '../../../base/decode-text.ts';
 import { messageOf } from '../../../base/thrown.ts';
 import { commandLine, projectRoot } from '../../../build/installation.ts';
 import { keepEarlier, RunDirectory } from '../../../harness/store/store.ts';
 import {
   checkVersion,
   isObject,
-  parseJson,
   parseStored,
   type StoredFormat,
 } from '../../../harness/support/stored-format.ts';
@@ -51,7 +51,7 @@ function readRecord(path: string, name: string): Recorded {
     });
   let value: unknown;
   try {
-    value = parseJson(readFileSync(path, 'utf8'));
+    value = JSON.parse(decodeText(readFileSync(path)));
   } catch (error) {
     throw broken(messageOf(error));
   }
@@ -91,7 +91,7 @@ const savedPath = (claim: string): string => join(goldenDirectory, `${claim}.jso
 export function readFindings(claim: string): SavedFindings | undefined {
   const path = savedPath(claim);
   if (!existsSync(path)) return undefined;
-  return parseStored(readFileSync(path, 'utf8'), shownPath(path), FINDINGS);
+  return parseStored(readFileSync(path), shownPath(path), FINDINGS);
 }
 
 export function writeFindings(claim: string, saved: SavedFindings): void {

@@ -45,5 +45,5 @@ export const defaultRequest = (seed: string) => ({
 export const matrixFile = (shell: Shell): string => resolve(shell.options.out, 'kill-matrix.json');
 
 export function readStored(file: string): Stored {
-  return existsSync(file) ? parseStored(readFileSync(file, 'utf8'), file, FORMAT) : { rows: {} };
+  return existsSync(file) ? parseStored(readFileSync(file), file, FORMAT) : { rows: {} };
 }

@@ -29,6 +29,7 @@ export interface Compiled {
 export type Code = Pick<Compiled, 'shape' | 'instantiate'>;
 
 const SCOPE = ['global', 'globalThis', '$mport'];
+const utf8 = new TextDecoder();
 const cache = new Map<string, { readonly stamp: string; readonly compiled: Compiled }>();
 
 export function compileFile(file: string): Compiled {
@@ -36,7 +37,7 @@ export function compileFile(file: string): Compiled {
   const stamp = `${mtimeMs}/${size}`;
   const cached = cache.get(file);
   if (cached?.stamp === stamp) return cached.compiled;
-  const source = readFileSync(file, 'utf8').replace(/^\uFEFF?(#!.*)?/, '');
+  const source = utf8.decode(readFileSync(file)).replace(/^#!.*/, '');
   // The options of the compiler are a part of the program.
   const plain = isTypeScriptFile(file) ? translate(file).code.replace(/^#!.*/, '') : source;
   const digest = createHash('sha256').update(plain).digest('hex');

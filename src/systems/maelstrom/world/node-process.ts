@@ -154,5 +154,5 @@ function messageIn(line: Buffer): ReturnType<typeof parseMessage> {
     return { problem: `is longer than the limit of ${LINE_MAX_BYTES / 1e6} MB` };
   // Decoding would make different values equal.
   if (!isUtf8(line)) return { problem: 'is not UTF-8' };
-  return parseMessage(line.toString().replace(/^\uFEFF/, ''));
+  return parseMessage(line.toString());
 }

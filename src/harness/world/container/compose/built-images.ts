@@ -74,7 +74,7 @@ export function buildOf(
   };
   // A context may also be the address of a repository.
   const read = (path: string): string | undefined =>
-    existsSync(path) ? readFileSync(path, 'utf8').replace(/^\ufeff/, '') : undefined;
+    existsSync(path) ? new TextDecoder().decode(readFileSync(path)) : undefined;
   const path = resolve(build.context ?? '.', build.dockerfile ?? 'Dockerfile');
   const contexts = Object.entries(build.additional_contexts ?? {});
   const original = build.dockerfile_inline ?? read(path) ?? '';
