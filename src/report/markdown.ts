@@ -1,5 +1,6 @@
 /** `summary.md`: what a pull request comment or a CI job summary shows. */
 
+import { markdownTable } from 'markdown-table';
 import { counted, formatCount } from '../base/counted.ts';
 import { nodeWord } from '../base/node-word.ts';
 import { plainLines } from '../base/plain-text.ts';
@@ -40,8 +41,7 @@ function escape(text: string): string {
 const code = (text: string): string => (/^\w+$/.test(text) ? `\`${text}\`` : escape(text));
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
+  return markdownTable([head, ...rows], { alignDelimiters: false });
 }
 
 function bounded(text: string): string {

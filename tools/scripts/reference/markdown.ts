@@ -1,4 +1,5 @@
 /** The parts that the generated pages share. */
+import { markdownTable } from 'markdown-table';
 
 export function page(title: string, blocks: readonly string[]): string {
   const notice = 'This page is generated from the code by `npm run reference`. Do not edit it.';
@@ -11,7 +12,6 @@ export const code = (text: string): string => `\`${text}\``;
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   const cell = (text: string): string => text.replaceAll('|', '\\|').replace(/\s+/g, ' ');
-  return [head, head.map(() => '---'), ...rows]
-    .map((row) => `| ${row.map(cell).join(' | ')} |`)
-    .join('\n');
+  const cells = [head, ...rows].map((row) => row.map(cell));
+  return markdownTable(cells, { alignDelimiters: false });
 }

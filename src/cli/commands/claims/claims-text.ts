@@ -1,5 +1,6 @@
 /** The claims ledger as a table on the terminal. */
 
+import wrapAnsi from 'wrap-ansi';
 import type { ClaimJudgement } from '../../../../spec/claims/index.ts';
 import { renderWords } from '../../../../spec/kernel/explain.ts';
 
@@ -23,12 +24,10 @@ export function claimLines(judgement: ClaimJudgement): readonly string[] {
     ...(missing.length === 0 ? [] : [`no evidence yet from ${namesOf(missing)}${partial}`]),
     ...(isAsExpected ? [] : [`✕ EXPECTED: ${claim.expected}, but it is: ${soFar}`]),
   ];
-  const [first = '', ...rest] = wrap(claim.says.en, WIDTH - INDENT);
+  const [first = '', ...rest] = wrap(claim.says.en);
   return [
     `${signs[verdict]} ${claim.id.padEnd(INDENT - 2)}${first}`,
-    ...[...rest, ...notes.flatMap((note) => wrap(note, WIDTH - INDENT))].map(
-      (line) => ' '.repeat(INDENT) + line,
-    ),
+    ...[...rest, ...notes.flatMap(wrap)].map((line) => ' '.repeat(INDENT) + line),
   ];
 }
 
@@ -43,17 +42,7 @@ function namesOf(missing: readonly string[]): string {
   return missing.map((kind) => evidenceNames[kind] ?? kind).join(' and ');
 }
 
-/** Breaks a text between words. */
-function wrap(text: string, width: number): string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const last = lines.length - 1;
-    const longer = lines[last] === '' ? word : `${lines[last]} ${word}`;
-    if (longer.length <= width || lines[last] === '') lines[last] = longer;
-    else lines.push(word);
-  }
-  return lines;
-}
+const wrap = (text: string): string[] => wrapAnsi(text, WIDTH - INDENT).split('\n');
 
 /** Lists each check of one claim and its result. */
 export function claimDetails({ model, recorded }: ClaimJudgement): readonly string[] {
