@@ -1,4 +1,7 @@
-/** A binary min-heap with an explicit order. */
+/**
+ * A binary min-heap with an explicit order.
+ * A library may return equal items in another order, which could change the evidence that a checker reports.
+ */
 export class Heap<T> {
   readonly #compare: (a: T, b: T) => number;
   #items: T[] = [];

@@ -2,6 +2,7 @@
 
 /** Control characters except tab and line feed, overrides of the writing direction, and characters that XML forbids. */
 const UNPRINTABLE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
+// `strip-ansi` would also remove other escape sequences, which `printable` has to show.
 const COLOUR = /(?!\s)\p{Cc}\[[\d;:]*[mK]/gu;
 
 /** The first character of a command of GitHub Actions. Its runner skips leading spaces, and finds the older form anywhere. */

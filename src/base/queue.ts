@@ -1,4 +1,7 @@
-/** First in, first out, in constant time on average. `shift` of an array may copy all other entries. */
+/**
+ * First in, first out, in constant time on average. `shift` of an array may copy all other entries.
+ * The package `denque` is not used, because it has had no release since 2022.
+ */
 export class Queue<T> {
   /** The places before `#head` are empty. `shift` cuts them off when they are half of the array. */
   #entries: Array<T | undefined> = [];

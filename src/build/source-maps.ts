@@ -29,6 +29,7 @@ function readMap(file: string): SourceMap | undefined {
   if (isTypeScriptFile(file))
     return new SourceMap({ ...JSON.parse(translate(file).map), sources: [address.href] });
   if (/[\\/]node_modules[\\/]/.test(file)) return undefined;
+  // `convert-source-map` does not return the address of the map, which the sources are relative to.
   const [, link] = /\/\/# sourceMappingURL=(.+?)\s*$/.exec(readFileSync(file, 'utf8')) ?? [];
   if (link === undefined) return undefined;
   const inline = /^data:[^,]*;base64,(.*)/.exec(link)?.[1];

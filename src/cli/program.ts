@@ -155,6 +155,7 @@ function usageErrorOf(
   const option = /'(--[^' ]+)/.exec(error.message)?.[1] ?? '';
   const [path, command] = commandIn(program, argv);
   const options = command.options.map(({ long }) => long ?? '');
+  // Commander appends its suggestion to the message, but a usage error has it in the field `next`.
   const near = option === '' ? undefined : nearest(option, options);
   return new UsageError({
     code: 'wrong-usage',

@@ -122,6 +122,7 @@ async function answer(routes: Routes, request: IncomingMessage): Promise<unknown
   const { method, url = '' } = request;
   const refusal = whyFromWebPage(request);
   if (refusal !== undefined) throw new Refusal(403, refusal);
+  // A router library would replace only this lookup, and the response for a wrong path needs the table.
   const route = routes[`${method} ${url.replace(/\d+/, 'ID')}`];
   if (route === undefined) {
     throw new Refusal(404, `there is no ${method} ${url}, only ${Object.keys(routes).join(', ')}`);

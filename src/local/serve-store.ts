@@ -140,6 +140,7 @@ function readRun(root: string, { path }: StoreEntry): ComparedRun {
 
 /** Only files that stand in the store, wherever links lead, and only of kinds that runs have. */
 function sendFile(root: string, encoded: string, response: ServerResponse): void {
+  // Static file servers such as `sirv` follow a symbolic link out of their root.
   const path = inside(root, encoded);
   const type = path === undefined ? undefined : fileTypes[extname(path)];
   if (path === undefined || type === undefined || !statSync(path).isFile()) {

@@ -2,6 +2,7 @@
  * The two checksums of ZooKeeper: Adler-32 guards log entries and snapshots on disk, CRC-32 makes
  * the digest of a znode. Both are incremental: pass the value so far to continue it. Upstream:
  * java.util.zip.Adler32 and CRC32.
+ * The packages `adler-32` and `crc-32` cannot read a range of an array, and `adler-32` is three times slower from 1 kB on.
  */
 import { setBytes } from '../base/slab.ts';
 

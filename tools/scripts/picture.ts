@@ -90,6 +90,7 @@ function pictureOf(file: Buffer): Buffer {
 
 /** One WebP file that plays the frames for ever. */
 function animate(frames: readonly Frame[], width: number, height: number): Buffer {
+  // `node-webpmux` could do this, but it has no types and is rarely updated.
   const hasAnimation = Buffer.from([2, 0, 0, 0]);
   const replaces = Buffer.from([2]);
   return chunk(

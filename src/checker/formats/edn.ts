@@ -2,6 +2,7 @@
  * Reads EDN, the notation of Clojure's data, as far as histories use it. Keywords and symbols become their
  * names. Lists become arrays, and sets sorted arrays. Maps become objects with their keys as text. Tagged values lose their
  * tag. Numbers are converted by `parseNumber`.
+ * The package `edn-data` cannot replace this reader, because it rounds large integers and long fractions.
  */
 
 import { lineEndsIn } from '../../base/line-ends.ts';

@@ -37,6 +37,7 @@ export function parseExactJson(
   text: string,
   numberOf: (word: string) => unknown = parseNumber,
 ): unknown {
+  // `lossless-json` takes twice as long, and this runs for each event that has a large number.
   return new ExactReader(text, numberOf).value();
 }
 

@@ -1,4 +1,7 @@
-/** What a definition of a system or workload has to have. */
+/**
+ * What a definition of a system or workload has to have.
+ * A zod schema would not be shorter, because each of these errors has its own code and advice.
+ */
 import { adviceForName } from '../../base/nearest.ts';
 import type { Prng } from '../../base/prng.ts';
 import { HarnessError } from '../support/harness-error.ts';

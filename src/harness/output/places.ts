@@ -1,4 +1,7 @@
-/** Finds the lines of source that a stack trace names. */
+/**
+ * Finds the lines of source that a stack trace names.
+ * `error-stack-parser-es` reads only the frames of JavaScript, but these lines also come from Python.
+ */
 import { isAbsolute, join, sep } from 'node:path';
 import { messageOf } from '../../base/thrown.ts';
 import { bundleFolder, projectRoot } from '../../build/installation.ts';

@@ -11,6 +11,7 @@ export function planHash(plan: Plan): string {
 
 /** JSON with sorted keys and without white space. Undefined members are left out. */
 export function canonicalJson(value: unknown): string {
+  // This text defines the hashes of stored plans, so it must not depend on the version of a library.
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   let text = '';

@@ -38,6 +38,7 @@ export class RunDirectory {
   /** Writes to a temporary name first, so that a reader never sees half a file. */
   write(name: string, content: string | Uint8Array): string {
     const target = this.file(name);
+    // `write-file-atomic` installs signal handlers, and `clean` would not recognize its temporary names.
     const temporary = `${target}.tmp`;
     guarded(target, () => {
       mkdirSync(resolve(target, '..'), { recursive: true });

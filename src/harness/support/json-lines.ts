@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 
 /** Returns a function that gives the text after the last line break. */
 export function readJsonLines(input: Readable, take: (line: string) => void): () => string {
+  // `split2` scans an unfinished line again for each chunk, which takes seconds for a line of 16 MB.
   let open = '';
   input.setEncoding('utf8').on('data', (text: string) => {
     const lines = text.split('\n');

@@ -23,6 +23,7 @@ function isPrivate(folder: string): boolean {
 }
 
 export function keptFolder(): string {
+  // `env-paths` names another folder on macOS and Windows, which would lose the key that signs stored plans.
   const usual = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'umpire');
   const found = [usual, join(tmpdir(), `umpire-cache-${process.geteuid?.()}`)].find(isPrivate);
   if (found !== undefined) return found;

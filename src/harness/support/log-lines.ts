@@ -8,6 +8,7 @@ const LEFT_OUT = ' … (the rest of this line is left out)';
 const LINE_ENDS = [0x0a, 0x0d];
 
 export function readLogLines(input: Readable, take: (line: string) => void): Interface {
+  // `split2` can only drop a long line or fail, but the beginning of that line must be kept.
   let openBytes = 0;
   const bounded = new Transform({
     transform(chunk: Buffer, _, done): void {

@@ -1,6 +1,7 @@
 /**
  * Worker threads that call functions of one module. The main thread stays free for progress and Ctrl-C, and
  * every core works. Tasks and results must survive a structured clone.
+ * `tinypool` starts its workers from a file of its own package, which a bundle does not have.
  */
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,7 @@
-/** The harness's own connection to a PostgreSQL server. */
+/**
+ * The harness's own connection to a PostgreSQL server.
+ * It shares its parser with the fault proxy, so `pg-protocol` would add a second one.
+ */
 import { connect, type Socket } from 'node:net';
 import { type Parser, StreamParser } from '../../harness/messages/wire-tap/stream-parser.ts';
 import type { Login } from './description.ts';

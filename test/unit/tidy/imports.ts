@@ -1,4 +1,7 @@
-/** Reads the sources as text: every import with its specifier, and which room a file stands in. */
+/**
+ * Reads the sources as text: every import with its specifier, and which room a file stands in.
+ * The import rules do not use `dependency-cruiser`, because its current version needs Node.js 22.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -9,6 +9,7 @@ import { permissionLetters, permissionText } from '../../../wire/client.ts';
 /** Cuts a line into words. A word with spaces stands in single or double quotes. */
 export function wordsOf(line: string): string[] {
   const words: string[] = [];
+  // `shlex` would remove backslashes, and the quotes inside a word such as {"a":1}.
   const pattern = /\s*(?:"([^"]*)"|'([^']*)'|([^\s"']\S*))(?=\s|$)/y;
   const text = line.trimEnd();
   while (pattern.lastIndex < text.length) {

@@ -26,6 +26,7 @@ export class Screen {
   readonly #hasColours: boolean;
 
   constructor(output: Output, environment: NodeJS.ProcessEnv = process.env) {
+    // `styleText` can check a stream itself, but only against the environment of this process.
     const { NO_COLOR = '', FORCE_COLOR, TERM } = environment;
     const isWanted =
       FORCE_COLOR === undefined

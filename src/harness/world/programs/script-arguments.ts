@@ -1,4 +1,7 @@
-/** Checks the arguments that a script of `simulate` passes. No compiler has seen a script in JavaScript. */
+/**
+ * Checks the arguments that a script of `simulate` passes. No compiler has seen a script in JavaScript.
+ * A zod schema would not be shorter, because each rule needs its own words for the error.
+ */
 import { posix } from 'node:path';
 import { inspect } from 'node:util';
 import { Prng } from '../../../base/prng.ts';

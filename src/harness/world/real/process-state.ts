@@ -109,6 +109,7 @@ function orNone<T>(list: () => T[]): T[] {
 
 /** A process and all that descend from it, also those that have left its process group. */
 export function processTree(root: number): number[] {
+  // `pidtree` is asynchronous, but a fault must send its signals before it returns.
   const hasLists = existsSync(`/proc/${process.pid}/task/${process.pid}/children`);
   const rows = hasLists ? undefined : psRows();
   const childrenOf = (parent: number): number[] =>

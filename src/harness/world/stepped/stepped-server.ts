@@ -200,6 +200,7 @@ export class SteppedServer {
   }
 
   #print(bytes: Uint8Array): void {
+    // A stream such as `split2` may deliver a line later, but it belongs to this step of the simulation.
     const lines = (this.#openLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
     this.#openLine = lines.pop() as string;
     for (const line of lines) {

@@ -1,6 +1,7 @@
 /**
  * The HTTP servers for administrators and for Prometheus. They read the state of the core between two steps, so
  * they cost nothing until somebody asks.
+ * A router library would save nothing, because the commands are already in a table by name.
  * Upstream: JettyAdminServer, PrometheusMetricsProvider.
  */
 

@@ -5,6 +5,7 @@ export const LINE_MAX_BYTES = 32_000_000;
 
 /** A longer line is passed on in pieces as soon as it exceeds the limit. */
 export function onLines(stream: Readable, take: (line: Buffer) => void): void {
+  // `split2` decodes leniently, but the caller needs the bytes to refuse a line that is not UTF-8.
   let pieces: Buffer[] = [];
   let size = 0;
   const flush = (): void => {
