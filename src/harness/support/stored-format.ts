@@ -1,5 +1,4 @@
 /** Parses stored JSON and checks the version of its format. `docs/reference/stored-files.md` lists the formats. */
-import { decodeText } from '../../base/decode-text.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { HarnessError } from './harness-error.ts';
 
@@ -60,7 +59,7 @@ export function parseStored<T>(
 ): T {
   let value: unknown;
   try {
-    value = JSON.parse(typeof content === 'string' ? content : decodeText(content));
+    value = JSON.parse(typeof content === 'string' ? content : new TextDecoder().decode(content));
   } catch (error) {
     throw damaged(file, messageOf(error));
   }
