@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { PRELOAD } from '../../src/harness/interfaces/service-program.ts';
 import { NOWHERE, Stepper } from '../../src/harness/world/stepped/stepper.ts';
 import { BUILDS, C_FOLDER } from '../../src/harness/world/stepped/stepper-tools.ts';
@@ -79,6 +79,23 @@ test('a power loss can undo all of a large overwrite', () => {
   stepper.exchange(1e6, []);
   const { ino } = statSync(`${stepper.folder}/data/file`);
   expect(statSync(`${stepper.folder}/undo/${ino}`).size).toBeGreaterThan(3 << 20);
+});
+
+test('the addresses that a server sees do not depend on PATH', () => {
+  const folder = newFolder();
+  const source = '#include <stdio.h>\nint main(void) { int local; printf("%p", (void *)&local); }';
+  spawnSync('cc', ['-xc', '-', '-o', join(folder, 'address')], { input: source });
+  const command = ['sh', '-c', `LD_PRELOAD=$${PRELOAD} exec ${folder}/address >address.txt`];
+  const addresses = ['', `:/${'x'.repeat(300)}`].map((more) => {
+    vi.stubEnv('PATH', `${process.env.PATH}${more}`);
+    const stepper = new Stepper(NOWHERE, { command });
+    onTestFinished(() => stepper.close());
+    vi.unstubAllEnvs();
+    stepper.exchange(0, [{ kind: 'start' }]);
+    stepper.exchange(1e6, []);
+    return readFileSync(`${stepper.folder}/address.txt`, 'utf8');
+  });
+  expect(addresses).toEqual([expect.stringMatching(/^0x/), addresses[0]]);
 });
 
 test('the C files compile without a warning', () => {

@@ -43,9 +43,19 @@ export type Order = Pick<StepRecord, 'kind'> & Partial<StepRecord>;
 /** The working directory of the server, as it sees it. */
 const HOME = '/dev/shm';
 const HEAD_BYTES = 16;
+const PATH_BYTES = 8192;
 const NO_BYTES = new Uint8Array();
 /** The scheduler gives up before the watchdog of the simulation does, because it knows more about the cause. */
 const LIMIT_MS = STEP_LIMIT_MS - 5000;
+
+/**
+ * The size of the environment moves the addresses in a process, and Redis's allocator takes its random numbers from addresses.
+ * `npm run` puts the project's folder into PATH, so without a fixed length each checkout would have another trace.
+ */
+function paddedPath(): string {
+  const path = `${process.env.PATH}:/`;
+  return path + '/'.repeat(Math.max(0, PATH_BYTES - Buffer.byteLength(path)));
+}
 
 /** Node.js has no documented way to block on the pipe of a child. */
 type Pipe = { readonly _handle: { readonly fd: number; setBlocking(isBlocking: boolean): void } };
@@ -59,7 +69,7 @@ export class Stepper {
 
   constructor({ host, port }: HostAndPort, program: NodeProgram, limitMs = LIMIT_MS) {
     const { scheduler, library } = stepperTools();
-    const env = { PATH: process.env.PATH, TZ: 'UTC', [PRELOAD]: `${HOME}/library.so` };
+    const env = { PATH: paddedPath(), TZ: 'UTC', [PRELOAD]: `${HOME}/library.so` };
     this.#child = spawn(scheduler, [host, `${port}`, `${limitMs}`, ...program.command], {
       env: { ...env, ...program.environment },
       stdio: ['pipe', 'ignore', 'ignore'],
