@@ -12,6 +12,7 @@ export const FIRST: readonly string[] = [
   'test/container/compose-files.test.ts',
   'test/systems/example-systems.test.ts',
   'test/process/main-job.test.ts',
+  'test/process/disk-verdicts.test.ts',
   'test/planted/',
   'test/bench/',
   'test/process/users-jobs.test.ts',
