@@ -23,7 +23,7 @@ export function saveMessageTrace(
 export function readMessageTrace(directory: RunDirectory): MessageTrace | undefined {
   const file = directory.file(FILE);
   if (!existsSync(file)) return undefined;
-  const text = readFileSync(file, 'utf8');
-  const { v: _, ...trace } = parseStored<MessageTrace & { v?: number }>(text, file, FORMAT);
+  const bytes = readFileSync(file);
+  const { v: _, ...trace } = parseStored<MessageTrace & { v?: number }>(bytes, file, FORMAT);
   return trace;
 }

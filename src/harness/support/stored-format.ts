@@ -67,11 +67,12 @@ export function parseStored<T>(
   return value as T;
 }
 
-/** One value in each line. */
+/** One value in each line. `trim` also removes a byte order mark. */
 export function parseStoredLines<T>(text: string, file: string, format?: StoredFormat): T[] {
   return text
     .split('\n')
-    .filter((line) => line.trim() !== '')
+    .map((line) => line.trim())
+    .filter((line) => line !== '')
     .map((line) => parseStored<T>(line, file, format));
 }
 

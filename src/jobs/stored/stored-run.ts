@@ -286,9 +286,9 @@ export function readMetadata(directory: RunDirectory): RecordingMetadata {
       'replay its plan.json instead',
     );
   }
-  const text = readFileSync(file, 'utf8');
+  const bytes = readFileSync(file);
   type Stored = RecordingMetadata & { readonly v?: number; readonly archive?: string };
-  const { v, archive = '', ...metadata } = parseStored<Stored>(text, file, RECORDING);
+  const { v, archive = '', ...metadata } = parseStored<Stored>(bytes, file, RECORDING);
   if (v === RECORDING.version) checkArchive(directory.path, archive);
   return metadata;
 }
