@@ -20,6 +20,12 @@ export function assert(
   if (!condition) throw new AssertionError(sentence, values);
 }
 
+/** Returns a value that must exist. A default in its place would hide the bug. */
+export function required<T>(value: T | undefined, what: string): T {
+  if (value === undefined) throw new AssertionError(`${what} is missing`, {});
+  return value;
+}
+
 /** Marks a branch that the types already exclude. */
 export function unreachable(value: never, sentence = 'this value is outside its type'): never {
   throw new AssertionError(sentence, { value });
