@@ -13,6 +13,7 @@ import { prngStream } from '../base/prng.ts';
 import type { ProtocolEvent } from '../base/protocol-event.ts';
 import { firstIndex } from '../base/search.ts';
 import type { TracedEvent } from '../base/server-core.ts';
+import { perform } from '../base/task.ts';
 import { type Program, ZkError } from '../client/core/program.ts';
 import { toText, zk } from '../client/core/zk.ts';
 import { HistoryRecorder } from '../harness/history/history.ts';
@@ -377,7 +378,7 @@ export class Match {
         key: 'x',
         value,
       };
-      runner.runOne(op, ({ type, value: answer }) => {
+      perform(runner.runOne(op), ({ type, value: answer }) => {
         const endUs = this.#clockUs();
         this.waiting.delete(id);
         const isRead = f === 'read' || f === 'plain-read';

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { zookeeper } from '../../src/api/services.ts';
 import { RandomStreams } from '../../src/base/prng.ts';
+import { perform } from '../../src/base/task.ts';
 import { zk } from '../../src/client/core/zk.ts';
 import { HistoryRecorder } from '../../src/harness/history/history.ts';
 import { UsedServices } from '../../src/harness/interfaces/used-services.ts';
 import type { World } from '../../src/harness/interfaces/world.ts';
-import { faultKindsOf } from '../../src/harness/nemesis/faults.ts';
 import { Nemesis } from '../../src/harness/nemesis/nemesis.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { ClientHost } from '../../src/harness/world/simulation/client-host.ts';
@@ -64,6 +64,7 @@ function strike(kind: string, node = 1, isInert = false) {
     nowNs: () => queue.nowUs * 1000,
     schedule: (ms: number, action: () => void) => queue.after(Math.round(ms * 1000), action),
     onEvent() {},
+    exits: () => [],
   } as unknown as World;
   const params = { delayMs: 200, mode: 'leader' };
   const fault = {
@@ -75,12 +76,13 @@ function strike(kind: string, node = 1, isInert = false) {
     heal: { after: 500 },
   };
   const plan = { seed, cluster, knobs: {}, clients: [], faults: [fault] } as unknown as Plan;
-  const nemesis = new Nemesis(
+  const nemesis = new Nemesis({
     plan,
     world,
-    new HistoryRecorder(world, 0),
-    faultKindsOf({ faults: service.faults('zk') }),
-  );
+    recorder: new HistoryRecorder(world, 0),
+    system: { faults: service.faults('zk') },
+    spawn: (task) => perform(task, () => {}),
+  });
   nemesis.start();
   runUntil(() => nemesis.records.length > 0 && nemesis.open.length === 0);
   runUntil(() => ['connected', 'lost'].includes(client.session().state));

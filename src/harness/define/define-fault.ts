@@ -1,11 +1,15 @@
 /** Describes a fault by async functions. It is drawn into plans as data, so it is replayed and shrunk like the others. */
 import type { Prng } from '../../base/prng.ts';
+import { settled, sleep, start, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { checkedParams, checkedTarget, isRole } from '../generate/script.ts';
 import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../interfaces/fault-kind.ts';
 import type { ScriptTarget } from '../interfaces/script-step.ts';
+import type { World } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
+import { STEP_RETRY_MS, STEP_TIMEOUT_MS, withinLimit } from '../nemesis/own-steps.ts';
 import { HarnessError } from '../support/harness-error.ts';
+import { isServingMode, probeModes } from '../world/shared/ensemble.ts';
 import type { Node } from './define-system.ts';
 import {
   checkMilliseconds,
@@ -130,7 +134,7 @@ export function defineFault<Port extends string = string, Name extends string = 
       nodes: context.victims,
       injections: [],
       expectations: [],
-      steps: (site) => stepsOf(definition, strikeOf(context, site)),
+      steps: (site) => stepsOf(definition, strikeOf(context, site), site.world),
     }),
   };
 }
@@ -151,18 +155,16 @@ function checkName(name: string): void {
   );
 }
 
-type Done = (error?: string) => void;
-
 function strikeOf({ victims: ids, params }: FaultContext, site: FaultSite): Strike {
   const all = (site.world.addresses?.() ?? []).map(
     ({ node: id, host, ports, dial }): Node => ({ id, host, ports, dial }),
   );
   const victims = ids.flatMap((id) => all.filter((node) => node.id === id));
-  const change = (node: Node, act: (id: number, done: Done) => void): Promise<void> =>
+  const change = (node: Node, act: (id: number) => Task): Promise<void> =>
     new Promise((changed, failed) => {
       if (typeof node?.id !== 'number')
         throw new TypeError(`${String(node)} is not a node; pass one of \`all\``);
-      act(node.id, (error) => (error === undefined ? changed() : failed(new Error(error))));
+      start(act(node.id), (end) => (end.state === 'failed' ? failed(end.error) : changed()));
     });
   return {
     node: victims[0] as Node,
@@ -170,39 +172,67 @@ function strikeOf({ victims: ids, params }: FaultContext, site: FaultSite): Stri
     all,
     params: { ...params },
     stopNode: (node) => change(node, site.stopNode),
-    startNode: (node, variant) => change(node, (id, done) => site.startNode(id, variant, done)),
+    startNode: (node, variant) => change(node, (id) => site.startNode(id, variant)),
   };
 }
 
-function stepsOf(definition: FaultDefinition, strike: Strike): FaultSteps {
-  const call = async (name: 'start' | 'heal' | 'verify'): Promise<unknown> =>
-    await definition[name]?.(strike);
-  const step =
-    (name: 'start' | 'heal') =>
-    (done: Done): void => {
-      call(name).then(
-        () => done(),
-        (error: unknown) => done(withCause(error)),
-      );
-    };
-  return {
-    start: step('start'),
-    ...(definition.heal === undefined ? {} : { heal: step('heal') }),
-    verify(done) {
-      call('verify').then(
-        (answer) =>
-          done(
-            typeof answer === 'boolean'
-              ? answer
-              : `it must return true or false, not a value of type ${typeof answer}`,
-          ),
-        (error: unknown) => done(withCause(error)),
-      );
-    },
-    needsPreparation: true,
+function stepsOf(definition: FaultDefinition, strike: Strike, world: World): FaultSteps {
+  const { timeoutMs = STEP_TIMEOUT_MS } = definition;
+  function* call(name: 'start' | 'heal' | 'verify'): Task<unknown> {
+    try {
+      return yield* settled(Promise.resolve(definition[name]?.(strike)));
+    } catch (cause) {
+      throw new Error(withCause(cause), { cause });
+    }
+  }
+  /** Returns a doubt if `verify` is true before the start. */
+  function* verifyBefore(): Task<string | undefined> {
+    try {
+      if (!(yield* steps.verify())) return undefined;
+      return 'verify() was true before start() already, so it shows no effect; let it ask for something that start() changes';
+    } catch {
+      // An error is no doubt, because an old version may not know the question.
+      return undefined;
+    }
+  }
+  const steps: FaultSteps = {
     evidence: 'verify() returned true',
-    timeoutMs: definition.timeoutMs,
+    timeoutMs,
+    *prepare(nodes) {
+      yield* awaitNodes(world, nodes, timeoutMs);
+      // With a heal, its verification shows that `verify` can be false.
+      if (steps.heal !== undefined) return;
+      const late = (): string => 'verify() did not answer before start()';
+      const doubt = yield* withinLimit(world, timeoutMs, verifyBefore(), late);
+      if (doubt === undefined) return;
+      steps.isMissed = true;
+      steps.evidence = doubt;
+    },
+    *start() {
+      yield* call('start');
+    },
+    *verify() {
+      const answer = yield* call('verify');
+      if (typeof answer === 'boolean') return answer;
+      throw new Error(`it must return true or false, not a value of type ${typeof answer}`);
+    },
   };
+  if (definition.heal !== undefined) {
+    steps.heal = function* () {
+      yield* call('heal');
+    };
+  }
+  return steps;
+}
+
+/** The end of the time is no failure, because a fault may work on a node that does not serve. */
+function* awaitNodes(world: World, nodes: readonly number[], timeoutMs: number): Task {
+  const deadlineNs = world.nowNs() + timeoutMs * 1e6;
+  while (world.nowNs() < deadlineNs) {
+    const responses = yield* probeModes(world, nodes);
+    if (responses.every(({ mode }) => isServingMode(mode))) return;
+    yield* sleep(world, STEP_RETRY_MS);
+  }
 }
 
 /** The message of `fetch` alone does not say what failed. */

@@ -1,5 +1,6 @@
 /** Defines a kind of fault as data that the nemesis carries out, verifies and heals. */
 import type { Prng } from '../../base/prng.ts';
+import type { Task } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { ClusterSpec, FaultTarget, PlanFault } from '../plan/plan.ts';
 import type { Expectation, HeldInjection } from './primitives.ts';
@@ -48,8 +49,8 @@ export interface FaultNeeds {
   readonly uses?: 'addresses' | 'operator';
   /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
   whyNot?(world: Abilities): string | undefined;
-  /** Calls back with a reason if its links have carried nothing so far. A plan with phases then leaves it out. */
-  whyNoTraffic?(world: World, done: (why: string | undefined) => void): void;
+  /** Returns a reason if its links have carried nothing so far. A plan with phases then leaves it out. */
+  whyNoTraffic?(world: World): Task<string | undefined>;
   /** The parameters that the cluster needs for it. */
   readonly settings?: Readonly<Record<string, number>>;
   /** It is left out in clusters of an even size. */
@@ -134,37 +135,37 @@ export interface FaultContext {
   readonly prng: Prng;
 }
 
-type Done = (error?: string) => void;
-
 /** What the steps of a fault can act on. */
 export interface FaultSite {
   readonly world: World;
   readonly cluster: ClusterSpec;
   /** Records in the history that the system has answered a step wrongly. Its checkers judge that. */
   complain(text: string): void;
+  /** Starts a task beside the steps. If it fails, the run proves nothing. */
+  spawn(task: Task): void;
   /** Kills a node. If it is still down after the fault's heal, the nemesis starts it. */
-  stopNode(node: number, done: Done): void;
+  stopNode(node: number): Task;
   /** Starts a node that this fault has stopped. `variant`: see `NodeStart`. */
-  startNode(node: number, variant: string | undefined, done: Done): void;
+  startNode(node: number, variant?: string): Task;
 }
 
-/** A fault as functions, for effects that no primitive of a world has. They call back, so a simulation can run them. */
+/** A fault as tasks, for effects that no primitive of a world has. A step that fails throws. */
 export interface FaultSteps {
-  start(done: Done): void;
+  /** Runs before `start`, outside its time limit. It gets the victims that should serve first. */
+  prepare?(nodes: readonly number[]): Task;
+  start(): Task;
   /** Absent if there is nothing to undo. Also called after a start that failed. */
-  heal?(done: Done): void;
-  /** Is the fault in effect? A text says why that is unknown. Asked until true after `start`, and until false after `heal`. */
-  verify(done: (answer: boolean | string) => void): void;
-  /** For the report: the fact that `verify` has shown. */
-  readonly evidence: string;
-  /** True if there was nothing to strike, as `evidence` explains. The fault then does not count. */
-  readonly isMissed?: boolean;
-  /** The steps assume victims that serve, and may not change anything. So the nemesis looks at both before `start`. */
-  readonly needsPreparation?: true;
+  heal?(): Task;
+  /** Is the fault in effect? It is asked until true after `start`, and until false after `heal`. It throws if it cannot tell. */
+  verify(): Task<boolean>;
+  /** For the report: the fact that `verify` has shown. The steps may change it. */
+  evidence: string;
+  /** The steps set it if there was nothing to act on, as `evidence` explains. The fault then does not count. */
+  isMissed?: boolean;
   /** `heal` starts a service. If `verify` stays true afterwards, the service is only late, and the verdict is `unknown`. */
   readonly restartsService?: true;
   /** For each step; default: 30,000. */
-  readonly timeoutMs?: number | undefined;
+  timeoutMs?: number;
 }
 
 export interface FaultEffect {

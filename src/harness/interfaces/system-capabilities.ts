@@ -4,6 +4,7 @@ import type { Core } from '../../base/core.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { Property } from '../../base/properties.ts';
 import type { ServerEffect, ServerEvent, TracedEvent } from '../../base/server-core.ts';
+import type { Task } from '../../base/task.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Program } from '../../program/program.ts';
 import type { MessageRecorder } from '../messages/message-trace.ts';
@@ -234,8 +235,8 @@ export interface Drill {
   readonly name: string;
   /** What a problem breaks. Default: `Recovery from disk broken`. */
   readonly property?: Property;
-  /** A problem is a violation. */
-  run(world: World, done: (problem: string | undefined) => void): void;
+  /** Returns a problem, which is a violation. */
+  run(world: World): Task<string | undefined>;
 }
 
 export interface Failover {

@@ -3,9 +3,12 @@
  * faults of its services have ended. Once it has served, an exit is a violation as usual.
  */
 
+import { required } from '../../base/assert.ts';
+import { sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { ServerExit, World } from '../interfaces/world.ts';
+import { isServingMode, probeMode } from '../world/shared/ensemble.ts';
 import type { FaultKinds } from './faults.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -20,12 +23,15 @@ export function faultsOfServices(kinds: FaultKinds, isCompose: boolean): readonl
     .map(({ name }) => name);
 }
 
-interface Site {
+interface Options {
   readonly world: World;
   readonly recorder: HistoryRecorder;
   readonly ledger: Ledger;
-  /** The faults of services that were open at some moment from this time on. */
-  outagesSince(timeNs: number): readonly FaultRecord[];
+  /** All faults that have begun. */
+  readonly faults: readonly { readonly state: string; readonly record: FaultRecord }[];
+  /** The result of `faultsOfServices`. Without such kinds, no exit is excused. */
+  readonly outageKinds: readonly string[];
+  spawn(task: Task): void;
   /** Called when no node waits any more. */
   onStarted(): void;
 }
@@ -41,12 +47,12 @@ export class FailedStarts {
   readonly waiting = new Set<number>();
   /** For each exit that is no violation, the kind of the fault that caused it. */
   readonly excuses = new Map<ServerExit, string>();
-  readonly #site: Site;
+  readonly #options: Options;
   /** By node: its newest start, until the node has served or exited. */
   readonly #starts = new Map<number, Start>();
 
-  constructor(site: Site) {
-    this.#site = site;
+  constructor(options: Options) {
+    this.#options = options;
   }
 
   /** True if the node of this injection or probe has exited during its start, and has not been started again. */
@@ -69,29 +75,41 @@ export class FailedStarts {
 
   /** Call it for each start of a node after the first. */
   watch(node: number): void {
-    const { world, recorder } = this.#site;
+    const { world, recorder, outageKinds, spawn } = this.#options;
+    if (outageKinds.length === 0) return;
     this.#excuse(node);
     const start = { timeNs: world.nowNs(), index: recorder.entries.length };
     this.#starts.set(node, start);
-    const look = (servingNs: number): void => {
+    spawn(this.#follow(node, start));
+  }
+
+  /** Ends when the node has served, has exited, or was started again. */
+  *#follow(node: number, start: Start): Task {
+    const { world } = this.#options;
+    let servingSinceNs = Infinity;
+    for (;;) {
+      yield* sleep(world, POLL_MS);
       if (this.#starts.get(node) === start) this.#notice(node);
       if (this.#starts.get(node) !== start) return;
-      if (world.nowNs() - servingNs >= SERVING_NS) {
-        this.#starts.delete(node);
-        return;
-      }
-      world.probe({ probe: 'mode', node }, (seen) => {
-        const isDown = !('mode' in seen) || ['unreachable', 'not-serving'].includes(seen.mode);
-        const sinceNs = isDown ? Infinity : Math.min(servingNs, world.nowNs());
-        world.schedule(POLL_MS, () => look(sinceNs));
-      });
-    };
-    world.schedule(POLL_MS, () => look(Infinity));
+      if (world.nowNs() - servingSinceNs >= SERVING_NS) break;
+      const { mode } = yield* probeMode(world, node);
+      servingSinceNs = isServingMode(mode) ? Math.min(servingSinceNs, world.nowNs()) : Infinity;
+    }
+    this.#starts.delete(node);
+  }
+
+  /** The faults of services that were active at some moment from this time on. */
+  #outagesSince(timeNs: number): readonly FaultRecord[] {
+    const { faults, outageKinds } = this.#options;
+    return faults
+      .filter(({ state, record }) => state !== 'done' || (record.healVerified ?? -1) >= timeNs)
+      .map(({ record }) => record)
+      .filter(({ kind }) => outageKinds.includes(kind));
   }
 
   /** Returns the exit of a node that has not served since its newest start. */
   #exitOf(node: number): ServerExit | undefined {
-    const { world, recorder } = this.#site;
+    const { world, recorder } = this.#options;
     const start = this.#starts.get(node);
     if (start === undefined) return undefined;
     const isOwn = (entry: { node?: number; time: number }): boolean =>
@@ -108,33 +126,31 @@ export class FailedStarts {
   #excuse(node: number): boolean {
     const exit = this.#exitOf(node);
     if (exit === undefined) return false;
-    const { timeNs } = this.#starts.get(node) as Start;
+    const { timeNs } = required(this.#starts.get(node), 'the start of the node');
     this.#starts.delete(node);
-    const outage = this.#site.outagesSince(timeNs).find(({ requested }) => requested <= exit.time);
+    const outage = this.#outagesSince(timeNs).find(({ requested }) => requested <= exit.time);
     if (outage !== undefined) this.excuses.set(exit, outage.kind);
     return outage !== undefined;
   }
 
   #notice(node: number): void {
-    if (!this.#excuse(node)) return;
-    const { world, ledger, outagesSince, onStarted } = this.#site;
+    if (this.#excuse(node)) this.#options.spawn(this.#restartAfterOutage(node));
+  }
+
+  *#restartAfterOutage(node: number): Task {
+    const { world, ledger, onStarted } = this.#options;
     const down = { action: 'kill', node } as const;
     this.waiting.add(node);
     ledger.acquire('', down);
-    const wait = (): void => {
-      if (outagesSince(Infinity).length > 0) return void world.schedule(POLL_MS, wait);
-      const started = (): void => {
-        this.waiting.delete(node);
-        if (this.waiting.size === 0) onStarted();
-      };
-      const start = ledger.release('', down);
-      if (start === undefined) started();
-      else {
-        this.watch(node);
-        // A start that fails is reported when the node does not serve.
-        world.inject(start, started);
-      }
-    };
-    wait();
+    while (this.#outagesSince(Infinity).length > 0) yield* sleep(world, POLL_MS);
+
+    const start = ledger.release('', down);
+    if (start !== undefined) {
+      this.watch(node);
+      // A start that fails is reported when the node does not serve.
+      yield* until<unknown>((done) => world.inject(start, done));
+    }
+    this.waiting.delete(node);
+    if (this.waiting.size === 0) onStarted();
   }
 }

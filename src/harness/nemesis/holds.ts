@@ -1,119 +1,89 @@
 /** Decides when a fault that is in effect has lasted long enough. Some faults wait for a reaction of the system. */
-import type { NodeWord } from '../../base/node-word.ts';
+import { required } from '../../base/assert.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { HeldInjection } from '../interfaces/fault-kind.ts';
 import type { World } from '../interfaces/world.ts';
-import type { Plan, PlanFault } from '../plan/plan.ts';
-import type { ActiveFault } from './active-fault.ts';
-import type { BoundFaults } from './bound-faults.ts';
+import type { PlanFault } from '../plan/plan.ts';
 import { leavesAlive } from './faults.ts';
-import type { PlanClock } from './plan-clock.ts';
-import type { ProgressWatch, Reactions } from './reactions.ts';
+import type { BegunFault, NemesisContext } from './nemesis-context.ts';
+import type { Led } from './victims.ts';
 
-/** A failing disk that began with an operation waits so long for a call that it can refuse. */
-const MEET_DISK_MS = 10_000;
+/** How long a failing disk that began with an operation waits for a call that it can refuse. */
+const DISK_CALL_WITHIN_MS = 10_000;
+/** How long an old leader stays isolated until a read has reached it. */
+const VISIT_WITHIN_MS = 4000;
 const POLL_MS = 50;
-const VISIT_MS = 4000;
 
-interface Site {
-  readonly plan: Plan;
-  readonly progress: ProgressWatch | undefined;
-  readonly world: World;
-  readonly clock: PlanClock;
-  readonly bound: BoundFaults;
-  readonly reactions: Reactions;
-  readonly unvisited: ReadonlySet<PlanFault>;
-  readonly nodes: readonly number[];
-  readonly word: NodeWord;
-  heal(active: ActiveFault): void;
-}
-
-/** A fault of disks has met the program if it did so on one of its victims. */
+/** A disk fault has affected the program if it did so on one of its victims. */
 export function whyUnmet(world: World, injections: readonly HeldInjection[]): string | undefined {
   const reasons = injections.map((injection) => world.disks?.whyUnmet(injection));
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 
-export class Holds {
-  readonly #site: Site;
+/** Waits for the planned length, which counts from the injection, and then for a call or a takeover that the fault needs. */
+export function* holdAsPlanned(
+  { world, clock, bound, reactions }: NemesisContext,
+  { planned, record, injections }: BegunFault,
+  lengthMs: number,
+): Task {
+  const appliedNs = required(record.applied, 'the time of the injection');
+  yield* sleep(world, Math.max(0, lengthMs - (world.nowNs() - appliedNs) / 1e6));
 
-  constructor(site: Site) {
-    this.#site = site;
-  }
+  const ofDisks = bound.has(planned) ? injections.filter((one) => one.action === 'fail-disk') : [];
+  const deadlineNs = appliedNs + DISK_CALL_WITHIN_MS * 1e6;
+  while (whyUnmet(world, ofDisks) !== undefined && world.nowNs() < deadlineNs)
+    yield* sleep(world, POLL_MS);
 
-  healWhenMet(active: ActiveFault): void {
-    const { fault, held, record } = active;
-    const isAwaited =
-      this.#site.bound.has(fault) &&
-      whyUnmet(
-        this.#site.world,
-        held.filter(({ action }) => action === 'fail-disk'),
-      ) !== undefined &&
-      this.#site.world.nowNs() < (record.applied ?? 0) + MEET_DISK_MS * 1e6;
-    if (isAwaited) this.#site.world.schedule(POLL_MS, () => this.healWhenMet(active));
-    else if (fault.takeoverMs === undefined || active.state !== 'held') this.#end(active);
-    else {
-      const resume = this.#site.clock.stop(`the other nodes to go on under ${fault.kind}`);
-      this.#site.reactions.takeover(record.nodes, fault.takeoverMs, () => {
-        resume();
-        this.#end(active);
-      });
-    }
-  }
+  if (planned.takeoverMs === undefined) return;
+  yield* clock.stopDuring(
+    `the other nodes to go on under ${planned.kind}`,
+    reactions.takeover(record.nodes, planned.takeoverMs),
+  );
+}
 
-  holdForFailover(
-    active: ActiveFault,
-    { withinMs, leaderlessMs }: NonNullable<PlanFault['failover']>,
-  ): void {
-    const { fault, record, led } = active;
-    const goOn = (waitedMs = 0): void => {
-      if (
-        record.newLeader !== undefined &&
-        leavesAlive(active.kind) &&
-        this.#site.unvisited.has(fault) &&
-        waitedMs < VISIT_MS
-      ) {
-        this.#site.world.schedule(POLL_MS, () => goOn(waitedMs + POLL_MS));
-        return;
-      }
-      active.resume?.();
-      if (fault.heal === 'final') return;
-      const { after } = fault.heal;
-      this.#site.world.schedule(Math.max(after / 3, after - waitedMs), () => this.#end(active));
-    };
-    if (led === undefined) {
-      this.#site.world.schedule(leaderlessMs, goOn);
-      return;
-    }
-    const candidates = this.#site.nodes.filter((node) => !led.leaders.includes(node));
-    this.#site.reactions.newLeader(candidates, led.groups, withinMs, (leader) => {
-      const seconds = ((this.#site.world.nowNs() - (record.applied ?? 0)) / 1e9).toFixed(1);
-      if (leader !== undefined) record.newLeader = leader;
-      record.evidence += `; ${leader === undefined ? `no other ${this.#site.word}` : `${this.#site.word} ${leader}`} led after ${seconds} s`;
-      goOn();
-    });
+/**
+ * Waits until another node leads, and writes the outcome into `record`. Then it waits for a read that reaches the old leader, and
+ * returns the time that this took.
+ */
+export function* awaitFailover(
+  { world, nodes, word, reactions, unvisited }: NemesisContext,
+  { planned, kind }: BegunFault,
+  record: { readonly applied?: number; evidence: string; newLeader?: number },
+  led: Led | undefined,
+): Task<number> {
+  const { withinMs, leaderlessMs } = required(planned.failover, 'the failover of the fault');
+  if (led === undefined) {
+    yield* sleep(world, leaderlessMs);
+    return 0;
   }
+  const candidates = nodes.filter((node) => !led.leaders.includes(node));
+  const leader = yield* reactions.newLeader(candidates, led.groups, withinMs);
+  const seconds = (world.nowNs() - required(record.applied, 'the time of the injection')) / 1e9;
+  const who = leader === undefined ? `no other ${word}` : `${word} ${leader}`;
+  record.evidence += `; ${who} led after ${seconds.toFixed(1)} s`;
+  if (leader === undefined) return 0;
 
-  /** The last waits before the heal. A length that the user has set gets none. */
-  #end(active: ActiveFault): void {
-    const { plan, world, clock, progress, reactions, heal } = this.#site;
-    const { fault, state } = active;
-    const mayWait = (plan.phases ?? fault.failover) !== undefined;
-    const isPending = (): boolean => mayWait && progress?.isPendingAfterFailover === true;
-    if (state !== 'held' || (!isPending() && fault.endsInCall !== true)) {
-      heal(active);
-      return;
-    }
-    const resume = clock.stop(`the clients under ${fault.kind}`);
-    const untilNs = world.nowNs() + (progress?.waitMs ?? 0) * 1e6;
-    const end = (): void => {
-      resume();
-      heal(active);
-    };
-    const look = (): void => {
-      if (isPending() && world.nowNs() < untilNs) world.schedule(POLL_MS, look);
-      else if (fault.endsInCall === true) reactions.openCall(end);
-      else end();
-    };
-    look();
+  record.newLeader = leader;
+  let waitedMs = 0;
+  while (leavesAlive(kind) && unvisited.has(planned) && waitedMs < VISIT_WITHIN_MS) {
+    yield* sleep(world, POLL_MS);
+    waitedMs += POLL_MS;
   }
+  return waitedMs;
+}
+
+/** The last waits before a heal: for the other nodes to respond after a failover, and for an open call. */
+export function* awaitEnd(context: NemesisContext, planned: PlanFault): Task {
+  const { plan, world, clock, reactions } = context;
+  // A length that the user has set is not extended.
+  const progress = (plan.phases ?? planned.failover) === undefined ? undefined : context.progress;
+  if (progress?.isPendingAfterFailover !== true && planned.endsInCall !== true) return;
+
+  function* awaitClients(): Task {
+    const startNs = world.nowNs();
+    while (progress?.isPendingAfterFailover && world.nowNs() < startNs + progress.waitMs * 1e6)
+      yield* sleep(world, POLL_MS);
+    if (planned.endsInCall === true) yield* reactions.openCall();
+  }
+  yield* clock.stopDuring(`the clients under ${planned.kind}`, awaitClients());
 }

@@ -1,118 +1,125 @@
-/** Passes the injections of faults to the world. The ledger keeps faults that overlap from undoing each other. */
-import type { NodeWord } from '../../base/node-word.ts';
-import type { RandomStreams } from '../../base/prng.ts';
-import type { HistoryRecorder } from '../history/history.ts';
+/** Passes the injections of one fault to the world. The ledger keeps overlapping faults from undoing each other. */
+import { all, sleep, type Task, until, untilDone } from '../../base/task.ts';
 import type { FaultSite, HeldInjection } from '../interfaces/fault-kind.ts';
-import type { Injection, World } from '../interfaces/world.ts';
-import type { Plan, PlanFault } from '../plan/plan.ts';
-import type { ActiveFault } from './active-fault.ts';
-import type { FailedStarts } from './failed-starts.ts';
-import { type Ledger, slotOf } from './ledger.ts';
+import type { Injection } from '../interfaces/world.ts';
+import type { PlanFault } from '../plan/plan.ts';
+import { slotOf } from './ledger.ts';
+import type { NemesisContext } from './nemesis-context.ts';
 
-interface Site {
-  readonly plan: Plan;
-  readonly world: World;
-  readonly recorder: HistoryRecorder;
-  readonly streams: RandomStreams;
-  readonly ledger: Ledger;
-  readonly nodes: readonly number[];
-  readonly word: NodeWord;
-  readonly failedStarts: FailedStarts | undefined;
-}
+/** Undefined stands for a change that another fault has made needless. */
+type Change = Injection | undefined;
 
 export class Injector {
-  readonly #site: Site;
+  /** The injections of this fault that are in effect. */
+  held: readonly HeldInjection[] = [];
+  readonly #context: NemesisContext;
+  readonly #planned: PlanFault;
+  #isSiteOpen = false;
 
-  constructor(site: Site) {
-    this.#site = site;
+  constructor(context: NemesisContext, planned: PlanFault) {
+    this.#context = context;
+    this.#planned = planned;
   }
 
-  /** The ledger knows the nodes that the steps stop, so other faults do not start them. */
-  siteOf(active: ActiveFault): FaultSite {
-    const change = (node: number, wanted: Injection, done: (error?: string) => void): void => {
-      const kill = { action: 'kill', node } as const;
-      const others = active.held.filter((item) => slotOf(item) !== slotOf(kill));
-      const isStop = wanted.action === 'kill';
-      if (active.steps === undefined) done('the fault is over');
-      else if (!this.#site.nodes.includes(node)) done(`there is no ${this.#site.word} ${node}`);
-      else if (!isStop && others.length === active.held.length) {
-        done(`this fault has not stopped ${this.#site.word} ${node}, so it cannot start it`);
-      } else if (this.exchange(active, isStop ? [...others, kill] : others).some(Boolean)) {
-        if (!isStop) this.#site.failedStarts?.watch(node);
-        this.#site.world.inject(wanted, done);
-      } else done(isStop ? undefined : `another fault keeps ${this.#site.word} ${node} down`);
-    };
+  get isActive(): boolean {
+    return this.held.length > 0 || this.#isSiteOpen;
+  }
+
+  /** For the steps of the fault. The ledger knows the nodes that they stop, so other faults do not start them. */
+  openSite(): FaultSite {
+    const { plan, world, recorder, spawn } = this.#context;
+    this.#isSiteOpen = true;
     return {
-      world: this.#site.world,
-      cluster: this.#site.plan.cluster,
+      world,
+      cluster: plan.cluster,
+      spawn,
       complain: (value) =>
-        this.#site.recorder.add({ process: 'nemesis', type: 'info', f: 'complaint', value }),
-      stopNode: (node, done) => change(node, { action: 'kill', node }, done),
-      startNode: (node, variant, done) => change(node, { action: 'start', node, variant }, done),
+        recorder.add({ process: 'nemesis', type: 'info', f: 'complaint', value }),
+      stopNode: (node) => this.#stopNode(node),
+      startNode: (node, variant) => this.#startNode(node, variant),
     };
   }
 
-  injectAll(
-    injections: readonly (Injection | undefined)[],
-    done: (errors: readonly string[]) => void,
-  ): void {
-    const wanted = injections.filter((injection) => injection !== undefined);
-    const errors: string[] = [];
-    let left = wanted.length;
-    if (left === 0) {
-      this.#site.world.schedule(0, () => done([]));
-      return;
-    }
-    for (const injection of wanted) {
-      if (injection.action === 'start') this.#site.failedStarts?.watch(injection.node);
-      this.#site.world.inject(injection, (error) => {
-        // A node that has exited cannot take a signal. The nemesis then counts the fault as missed.
-        const isExplained =
-          injection.action !== 'start' && this.#site.failedStarts?.hasEnded(injection) === true;
-        if (error !== undefined && !isExplained) errors.push(error);
-        if (--left === 0) done(errors);
-      });
-    }
+  *replaceWith(wanted: readonly HeldInjection[]): Task {
+    throwAny(yield* this.#carryOut(this.#exchange(wanted)));
   }
 
-  /** Heals all at once, or one by one in random order if the fault requires it. */
-  undoAll(
-    fault: PlanFault,
-    undo: readonly (Injection | undefined)[],
-    done: (errors: readonly string[]) => void,
-  ): void {
-    const staggerMs = Number(fault.params.staggerMs ?? 0);
-    if (staggerMs <= 0 || undo.length < 2) {
-      this.injectAll(undo, done);
-      return;
-    }
-    const order = this.#site.streams.stream(`heal/${fault.id}`).shuffle(undo);
+  /** Undoes all injections at once, or one by one in random order if the fault has `staggerMs`. */
+  *undoAll(): Task {
+    const { world, streams } = this.#context;
+    // A step that has run out of time must not stop a node later.
+    this.#isSiteOpen = false;
+    const changes = this.#exchange([]);
+    const staggerMs = Number(this.#planned.params.staggerMs ?? 0);
+    if (staggerMs <= 0 || changes.length < 2) return throwAny(yield* this.#carryOut(changes));
+
     const errors: string[] = [];
-    const next = (index: number): void => {
-      this.injectAll(order.slice(index, index + 1), (failed) => {
-        errors.push(...failed);
-        if (index + 1 >= order.length) done(errors);
-        else this.#site.world.schedule(staggerMs, () => next(index + 1));
-      });
-    };
-    next(0);
+    const shuffled = streams.stream(`heal/${this.#planned.id}`).shuffle(changes);
+    for (const [index, change] of shuffled.entries()) {
+      if (index > 0) yield* sleep(world, staggerMs);
+      errors.push(...(yield* this.#carryOut([change])));
+    }
+    throwAny(errors);
   }
 
-  /** Returns the changes to carry out, so that `wanted` holds instead of the fault's current injections. */
-  exchange(
-    active: ActiveFault,
-    wanted: readonly HeldInjection[],
-  ): readonly (Injection | undefined)[] {
-    const { id } = active.fault;
+  *#stopNode(node: number): Task {
+    const kill = { action: 'kill', node } as const;
+    if (this.#exchange([...this.#heldWithout(node), kill]).some(Boolean))
+      yield* untilDone((done) => this.#context.world.inject(kill, done));
+  }
+
+  *#startNode(node: number, variant: string | undefined): Task {
+    const { world, word, failedStarts } = this.#context;
+    const others = this.#heldWithout(node);
+    if (others.length === this.held.length)
+      throw new Error(`this fault has not stopped ${word} ${node}, so it cannot start it`);
+    if (!this.#exchange(others).some(Boolean))
+      throw new Error(`another fault keeps ${word} ${node} down`);
+    failedStarts.watch(node);
+    yield* untilDone((done) => world.inject({ action: 'start', node, variant }, done));
+  }
+
+  /** The held injections without the kill of this node. Throws if a step may not stop or start the node. */
+  #heldWithout(node: number): readonly HeldInjection[] {
+    const { nodes, word } = this.#context;
+    if (!this.#isSiteOpen) throw new Error('the fault is over');
+    if (!nodes.includes(node)) throw new Error(`there is no ${word} ${node}`);
+    return this.held.filter((one) => slotOf(one) !== slotOf({ action: 'kill', node }));
+  }
+
+  /** Updates the ledger, and returns the changes that make `wanted` hold instead of the present injections. */
+  #exchange(wanted: readonly HeldInjection[]): readonly Change[] {
+    const { ledger } = this.#context;
+    const { id } = this.#planned;
     const slots = new Set(wanted.map(slotOf));
-    const before = new Set(active.held.map(slotOf));
-    const ended = active.held.filter((item) => !slots.has(slotOf(item)));
+    const before = new Set(this.held.map(slotOf));
+    const ended = this.held.filter((one) => !slots.has(slotOf(one)));
     // A cut that continues is held already. A clock must be set again.
-    const begun = wanted.filter((item) => item.action === 'set-clock' || !before.has(slotOf(item)));
-    active.held = wanted;
+    const begun = wanted.filter((one) => one.action === 'set-clock' || !before.has(slotOf(one)));
+    this.held = wanted;
     return [
-      ...ended.map((item) => this.#site.ledger.release(id, item)),
-      ...begun.map((item) => this.#site.ledger.acquire(id, item)),
+      ...ended.map((one) => ledger.release(id, one)),
+      ...begun.map((one) => ledger.acquire(id, one)),
     ];
   }
+
+  /** Makes all changes at once, and returns their errors. One that fails must not keep the others from ending. */
+  *#carryOut(changes: readonly Change[]): Task<string[]> {
+    const injections = changes.filter((change) => change !== undefined);
+    if (injections.length === 0) yield* sleep(this.#context.world, 0);
+    const errors = yield* all(injections.map((injection) => this.#inject(injection)));
+    return errors.filter((error) => error !== undefined);
+  }
+
+  *#inject(injection: Injection): Task<string | undefined> {
+    const { world, failedStarts } = this.#context;
+    if (injection.action === 'start') failedStarts.watch(injection.node);
+    const error = yield* until<string | undefined>((done) => world.inject(injection, done));
+    // A node that has exited cannot take a signal. The fault then counts as missed.
+    return injection.action !== 'start' && failedStarts.hasEnded(injection) ? undefined : error;
+  }
+}
+
+function throwAny(errors: readonly string[]): void {
+  if (errors.length > 0) throw new Error(errors.join('; '));
 }

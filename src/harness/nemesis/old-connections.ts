@@ -2,6 +2,7 @@
  * A new connection works as soon as a fault is healed. An old one stays silent until TCP sends its lost packet again, and the pause
  * before that doubles up to two minutes. So a heal is verified only when those connections have gone on or ended.
  */
+import { sleep, type Task, until } from '../../base/task.ts';
 import type { World } from '../interfaces/world.ts';
 import type { PlanClock } from './plan-clock.ts';
 
@@ -12,6 +13,9 @@ const MIN_FAULT_MS = 1000;
 /** A reset may need two. If they get no answer either, the cause is the other end, and the checkers judge it. */
 const MORE_RETRANSMISSIONS = 2;
 const POLL_MS = 500;
+
+/** By connection: the number of its retransmissions. */
+type Counts = ReadonlyMap<unknown, number>;
 
 export class OldConnections {
   readonly #world: World;
@@ -26,32 +30,26 @@ export class OldConnections {
   }
 
   /** A fault that still holds may silence the same connections. Its own heal waits for them. */
-  awaitAfterHeal(faultMs: number, done: () => void): void {
+  *awaitAfterHeal(faultMs: number): Task {
     const world = this.#world;
     this.#mayBeStalled ||= faultMs >= MIN_FAULT_MS;
+    if (!this.#mayBeStalled || world.retransmissions === undefined) return;
     let atHeal: readonly (readonly [unknown, number])[] | undefined;
     let resume: (() => void) | undefined;
-    const finish = (): void => {
-      resume?.();
-      done();
-    };
-    const look = (): void => {
-      if (world.retransmissions === undefined || this.#isFaultHeld()) {
-        finish();
-        return;
-      }
-      world.retransmissions((counts) => {
+    try {
+      while (!this.#isFaultHeld()) {
+        const counts = yield* until<Counts>((done) => world.retransmissions?.(done));
         atHeal ??= [...counts].filter(([, count]) => count >= MIN_RETRANSMISSIONS);
         this.#mayBeStalled = atHeal.some(([connection, first]) => {
-          const count = counts.get(connection) ?? 0;
-          return count >= first && count < first + MORE_RETRANSMISSIONS;
+          const count = counts.get(connection);
+          return count !== undefined && count >= first && count < first + MORE_RETRANSMISSIONS;
         });
-        if (!this.#mayBeStalled) return finish();
+        if (!this.#mayBeStalled) return;
         resume ??= this.#clock.stop('old connections to go on after the heal');
-        world.schedule(POLL_MS, look);
-      });
-    };
-    if (this.#mayBeStalled) look();
-    else done();
+        yield* sleep(world, POLL_MS);
+      }
+    } finally {
+      resume?.();
+    }
   }
 }

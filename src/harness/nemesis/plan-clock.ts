@@ -1,4 +1,5 @@
 /** The time of the workload phase. It stands still while the nemesis waits for the system, so later faults keep their spacing. */
+import type { Task } from '../../base/task.ts';
 import type { World } from '../interfaces/world.ts';
 
 /** A plan has a finite number of operations. So once a wait has lasted `afterMs`, clients pause for at least `pauseMs`. */
@@ -58,6 +59,15 @@ export class PlanClock {
       for (const alarm of this.#alarms)
         this.#arm(alarm, Math.max(0, alarm.dueNs - this.nowNs()) / 1e6);
     };
+  }
+
+  *stopDuring<T>(reason: string, task: Task<T>): Task<T> {
+    const resume = this.stop(reason);
+    try {
+      return yield* task;
+    } finally {
+      resume();
+    }
   }
 
   #arm(alarm: Alarm, delayMs: number): void {

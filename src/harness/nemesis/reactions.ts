@@ -1,9 +1,10 @@
 /** Waits for the system to react: to the workload with writes, to a fault with a new leader, and to a heal with service. Each wait has a limit. */
 
+import { sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { World } from '../interfaces/world.ts';
-import { awaitServing, probeModes } from '../world/shared/ensemble.ts';
+import { awaitServing, groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
 
 const POLL_MS = 250;
 const ANSWERED_MS = 1500;
@@ -50,7 +51,7 @@ export class Reactions {
   readonly #missed = { leaders: 0, service: 0 };
 
   readonly #watch: Watch;
-  #takeovers = { count: 0, waitedMs: 0 };
+  readonly #takeovers = { count: 0, waitedMs: 0 };
 
   constructor(world: World, recorder: HistoryRecorder, watch: Watch) {
     this.#watch = watch;
@@ -58,103 +59,103 @@ export class Reactions {
     this.#recorder = recorder;
   }
 
-  /** Calls back with the first of these nodes that leads one of the groups, or with undefined when the time is over. */
-  newLeader(
+  /** Returns the first of these nodes that leads one of the groups, or undefined when the time is over. */
+  *newLeader(
     candidates: readonly number[],
     groups: readonly string[],
     withinMs: number,
-    done: (leader: number | undefined) => void,
-  ): void {
+  ): Task<number | undefined> {
+    if (candidates.length === 0 || this.#missed.leaders >= MAX_MISSES) return undefined;
     const world = this.#world;
     const deadlineNs = world.nowNs() + withinMs * 1e6;
-    const look = (): void =>
-      probeModes(world, candidates, (_, groupsLedBy) => {
-        const leader = candidates.find((node) =>
-          groupsLedBy(node).some((one) => groups.includes(one)),
-        );
-        if (leader === undefined && world.nowNs() < deadlineNs) {
-          world.schedule(POLL_MS, look);
-          return;
-        }
-        this.#missed.leaders = leader === undefined ? this.#missed.leaders + 1 : 0;
-        done(leader);
-      });
-    if (candidates.length === 0 || this.#missed.leaders >= MAX_MISSES) done(undefined);
-    else look();
+    for (;;) {
+      const responses = yield* probeModes(world, candidates);
+      const leader = responses.find((one) => groupsLedIn(one).some((led) => groups.includes(led)));
+      if (leader !== undefined) {
+        this.#missed.leaders = 0;
+        return leader.node;
+      }
+      if (world.nowNs() >= deadlineNs) break;
+      yield* sleep(world, POLL_MS);
+    }
+    this.#missed.leaders++;
+    return undefined;
   }
 
   /**
-   * Calls back at once, unless the other nodes are blocked by the victims. Then it waits until one of their writes succeeds, as after
-   * the end of a lease. `budgetMs` is for all such waits of the run.
+   * If the victims block the other nodes, waits until a write of those nodes succeeds, as after the end of a lease. `budgetMs` is
+   * for all such waits of the run.
    */
-  takeover(victims: readonly number[], budgetMs: number, done: () => void): void {
+  *takeover(victims: readonly number[], budgetMs: number): Task {
     const world = this.#world;
-    const writtenNs = (): number | undefined =>
-      this.#recorder.entries.findLast(
-        ({ type, f, node = 0 }) => type === 'ok' && !isReading(f) && !victims.includes(node),
-      )?.time;
-    const startNs = world.nowNs();
-    const look = (): void => {
-      const { count, waitedMs: earlierMs } = this.#takeovers;
-      const waitedMs = (world.nowNs() - startNs) / 1e6;
-      const isBlocked = (writtenNs() ?? Infinity) < startNs - BLOCKED_MS * 1e6;
-      if (isBlocked && count < MAX_TAKEOVERS && earlierMs + waitedMs < budgetMs) {
-        world.schedule(TAKEOVER_POLL_MS, look);
-        return;
-      }
-      const wasLease = waitedMs >= MIN_LEASE_MS;
-      if (wasLease) this.#takeovers = { count: count + 1, waitedMs: earlierMs + waitedMs };
-      world.schedule(wasLease ? AFTER_TAKEOVER_MS : 0, done);
-    };
-    look();
-  }
-
-  /** Calls back when a call has been waiting for a moment, or when the time is over. */
-  openCall(done: () => void, untilNs = this.#world.nowNs() + OPEN_CALL_MS * 1e6): void {
-    const nowNs = this.#world.nowNs();
-    const last = new Map(
-      this.#recorder.entries.slice(-LAST_ENTRIES).map((one) => [one.process, one]),
-    );
-    const isOpen = [...last.values()].some(
-      ({ type, time }) => type === 'invoke' && time <= nowNs - WAITING_MS * 1e6,
-    );
-    if (isOpen || nowNs >= untilNs) done();
-    else this.#world.schedule(WAITING_MS, () => this.openCall(done, untilNs));
-  }
-
-  /** Calls back when all nodes have written to their mounted disks, or when the time is over. */
-  firstWrites(done: () => void): void {
-    const world = this.#world;
-    const deadlineNs = world.nowNs() + FIRST_WRITES_MS * 1e6;
-    const look = (): void =>
-      world.disks?.haveAllWritten?.((haveAll) => {
-        if (haveAll || world.nowNs() >= deadlineNs) world.schedule(0, done);
-        else world.schedule(POLL_MS, look);
-      });
-    look();
-  }
-
-  /** Calls back when all nodes serve and make progress, and clients succeed again, or when the time is over. */
-  service(nodes: readonly number[], withinMs: number, done: () => void): void {
-    const world = this.#world;
+    const takeovers = this.#takeovers;
     const startNs = world.nowNs();
     const waitedMs = (): number => (world.nowNs() - startNs) / 1e6;
+    const isBlocked = (): boolean => {
+      const write = this.#recorder.entries.findLast(
+        ({ type, f, node }) =>
+          type === 'ok' && !isReading(f) && (node === undefined || !victims.includes(node)),
+      );
+      return write !== undefined && write.time < startNs - BLOCKED_MS * 1e6;
+    };
+    const mayWait = (): boolean =>
+      takeovers.count < MAX_TAKEOVERS && takeovers.waitedMs + waitedMs() < budgetMs;
+    while (isBlocked() && mayWait()) yield* sleep(world, TAKEOVER_POLL_MS);
+
+    const wasLease = waitedMs() >= MIN_LEASE_MS;
+    if (wasLease) {
+      takeovers.count++;
+      takeovers.waitedMs += waitedMs();
+    }
+    yield* sleep(world, wasLease ? AFTER_TAKEOVER_MS : 0);
+  }
+
+  /** Waits until a call has been open for a moment, or the time is over. */
+  *openCall(): Task {
+    const world = this.#world;
+    const deadlineNs = world.nowNs() + OPEN_CALL_MS * 1e6;
+    const isCallOpen = (): boolean => {
+      const recent = this.#recorder.entries.slice(-LAST_ENTRIES);
+      const lastOfProcess = new Map(recent.map((entry) => [entry.process, entry]));
+      const sentNs = world.nowNs() - WAITING_MS * 1e6;
+      return [...lastOfProcess.values()].some((one) => one.type === 'invoke' && one.time <= sentNs);
+    };
+    while (!isCallOpen() && world.nowNs() < deadlineNs) yield* sleep(world, WAITING_MS);
+  }
+
+  /** Waits until all nodes have written to their mounted disks, or the time is over. */
+  *firstWrites(): Task {
+    const world = this.#world;
+    const deadlineNs = world.nowNs() + FIRST_WRITES_MS * 1e6;
+    for (;;) {
+      const haveAll = yield* until<boolean>((done) => world.disks?.haveAllWritten?.(done));
+      if (haveAll || world.nowNs() >= deadlineNs) return yield* sleep(world, 0);
+      yield* sleep(world, POLL_MS);
+    }
+  }
+
+  /** Waits until all nodes serve and make progress, and clients succeed again, or the time is over. */
+  *service(nodes: readonly number[], withinMs: number): Task {
+    if (this.#missed.service >= MAX_MISSES) return;
+    const world = this.#world;
     const { progress, hasCrashed } = this.#watch;
+    const startNs = world.nowNs();
+    const waitedMs = (): number => (world.nowNs() - startNs) / 1e6;
     const limitMs = Math.max(withinMs, progress?.waitMs ?? 0);
     const isHopeless = (): boolean =>
       hasCrashed() || progress?.isBroken === true || waitedMs() >= limitMs;
-    const look = (isServing: boolean): void => {
-      if (isServing && progress?.isPending(startNs) !== true && this.#areClientsServed(startNs)) {
+
+    yield* sleep(world, POLL_MS);
+    const { isServing } = yield* awaitServing(world, nodes, limitMs, isHopeless);
+    while (isServing) {
+      if (progress?.isPending(startNs) !== true && this.#areClientsServed(startNs)) {
         this.#missed.service = 0;
-        world.schedule(Math.min(MAX_CALM_MS, waitedMs()), done);
-      } else if (isServing && !isHopeless()) world.schedule(POLL_MS, () => look(true));
-      else {
-        this.#missed.service++;
-        done();
+        return yield* sleep(world, Math.min(MAX_CALM_MS, waitedMs()));
       }
-    };
-    if (this.#missed.service >= MAX_MISSES) done();
-    else world.schedule(POLL_MS, () => awaitServing(world, nodes, limitMs, look, isHopeless));
+      if (isHopeless()) break;
+      yield* sleep(world, POLL_MS);
+    }
+    this.#missed.service++;
   }
 
   /**

@@ -1,9 +1,10 @@
 /** The steps of a fault that makes a living server answer with errors. The service brings the commands. */
 import type { Prng } from '../../base/prng.ts';
+import { sleep, type Task, until } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { FaultSteps } from '../interfaces/fault-kind.ts';
-import type { Done } from '../interfaces/primitives.ts';
 import type {
+  HostAndPort,
   Refusal,
   RefusalCommands,
   Refusals,
@@ -11,7 +12,7 @@ import type {
 } from '../interfaces/service-program.ts';
 import type { World } from '../interfaces/world.ts';
 
-/** A fault that strikes once looks so long for a statement or a session. */
+/** How long a fault that acts only once waits for a running statement or a session. */
 const SEARCH_MS = 500;
 const RETRY_MS = 50;
 
@@ -31,69 +32,55 @@ export function refusalSteps(
 ): FaultSteps {
   let commands: RefusalCommands | undefined;
   let isOpen = false;
-  const operate = <T>(
-    run: (own: RefusalCommands) => Promise<T>,
-    answered: (value: T) => void,
-    failed: (message: string, error: unknown) => void,
-  ): void =>
-    service.operate?.(
-      (at) => {
-        commands ??= commandsAt(at, prng);
-        return run(commands);
-      },
-      (answer) =>
-        'value' in answer ? answered(answer.value) : failed(messageOf(answer.error), answer.error),
+  function* operate<T>(run: (own: RefusalCommands) => Promise<T>): Task<T> {
+    const use = (at: HostAndPort): Promise<T> => {
+      commands ??= commandsAt(at, prng);
+      return run(commands);
+    };
+    const result = yield* until<{ readonly value: T } | { readonly error: unknown }>((done) =>
+      service.operate?.(use, done),
     );
-  const strike = (untilNs: number, done: Done): void => {
-    const started = (struck: string | undefined): void => {
-      const hasMissed = struck === undefined && commands?.heal === undefined;
-      if (hasMissed && world.nowNs() < untilNs) {
-        world.schedule(RETRY_MS, () => strike(untilNs, done));
-        return;
-      }
+    if ('error' in result) throw result.error;
+    return result.value;
+  }
+  function* strike(): Task {
+    const deadlineNs = world.nowNs() + SEARCH_MS * 1e6;
+    for (;;) {
+      const struck = yield* operate((own) => own.start());
       if (struck !== undefined) steps.evidence = `${name} ${struck}`;
-      steps.isMissed ||= hasMissed;
-      done();
-    };
-    // The settings of a test may forbid these commands.
-    const refused = (message: string, error: unknown): void => {
-      if (isOwnMistake(error)) {
-        done(message);
-        return;
-      }
-      Object.assign(steps, { isMissed: true, evidence: `${name} refused its command: ${message}` });
-      done();
-    };
-    operate((own) => own.start(), started, refused);
-  };
-  const steps = {
+      if (struck !== undefined || commands?.heal !== undefined) return;
+      if (world.nowNs() >= deadlineNs) break;
+      yield* sleep(world, RETRY_MS);
+    }
+    steps.isMissed = true;
+  }
+  const steps: FaultSteps = {
     evidence: `${name} had no waiting statement or session to end`,
-    isMissed: false,
-    start(done: Done): void {
+    *start() {
       isOpen = true;
-      strike(world.nowNs() + SEARCH_MS * 1e6, done);
+      try {
+        yield* strike();
+      } catch (error) {
+        if (isOwnMistake(error)) throw error;
+        // The settings of a test may forbid these commands.
+        steps.isMissed = true;
+        steps.evidence = `${name} refused its command: ${messageOf(error)}`;
+      }
     },
-    heal(done: Done): void {
+    *heal() {
       isOpen = false;
-      operate(
-        async (own) => await own.heal?.(),
-        () => done(),
+      try {
+        yield* operate(async (own) => await own.heal?.());
+      } catch (error) {
         // A server that refused the start may refuse the heal too. The trial then has to show that nothing is left.
-        (message, error) => done(steps.isMissed && !isOwnMistake(error) ? undefined : message),
-      );
+        if (steps.isMissed !== true || isOwnMistake(error)) throw error;
+      }
     },
-    verify(done: (answer: boolean | string) => void): void {
-      const tried = (error: string | undefined): void => {
-        if (error !== undefined) steps.evidence = `${name} answers: ${error}`;
-        done(error !== undefined);
-      };
-      if ((steps.isMissed && isOpen) || commands?.trial === undefined) done(isOpen);
-      else
-        operate(
-          async (own) => await own.trial?.(),
-          tried,
-          (message) => done(message),
-        );
+    *verify() {
+      if ((steps.isMissed === true && isOpen) || commands?.trial === undefined) return isOpen;
+      const refusal = yield* operate(async (own) => await own.trial?.());
+      if (refusal !== undefined) steps.evidence = `${name} answers: ${refusal}`;
+      return refusal !== undefined;
     },
   };
   return steps;

@@ -1,7 +1,7 @@
 /** The faults of a service that is one program. */
 
-import { forAll } from '../../base/for-all.ts';
 import type { Prng } from '../../base/prng.ts';
+import { all, now, sleep, type Task, until, untilDone } from '../../base/task.ts';
 import { type BreakOrder, Breaks } from '../interfaces/breaks.ts';
 import {
   type FaultContext,
@@ -31,8 +31,6 @@ interface Scene extends FaultContext {
   readonly refusals: Refusals | undefined;
 }
 
-type Steps = { -readonly [Key in keyof FaultSteps]: FaultSteps[Key] };
-
 interface Row
   extends Pick<
     FaultKind,
@@ -53,6 +51,7 @@ interface Row
 const SILENCE_MS = 500;
 /** A fault waits so long for traffic. For the first half, `lose-reply` waits for a write. */
 const TRAFFIC_MS = 6000;
+const USERS_POLL_MS = 100;
 
 const oneNode = (prng: Prng): FaultTarget => ({ pick: prng.pick(['leader', 'any'] as const) });
 const drawNothing: Row['draw'] = () => ({ target: { pick: 'any' }, params: {} });
@@ -195,11 +194,11 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
     ...row,
     name: `${name}-${fault}`,
     service: name,
-    whyNoTraffic: (world, done) =>
-      serviceIn(world).users((users, others = []) => {
-        if (users.length > 0 || (isOfServer && others.length > 0)) done(undefined);
-        else done(others.length > 0 ? undialled(name) : unused(name));
-      }),
+    *whyNoTraffic(world) {
+      const { connected, others } = yield* usersOf(serviceIn(world));
+      if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;
+      return others.length > 0 ? undialled(name) : unused(name);
+    },
     family: 'own',
     lane: 'client',
     needs: [],
@@ -225,49 +224,51 @@ export function serviceFault(name: string, fault: ServiceFault, refusals?: Refus
   };
 }
 
+/** The nodes that have opened TCP connections to the service, and those that had only other traffic with it. */
+function usersOf(
+  service: ServiceTarget,
+): Task<{ readonly connected: readonly number[]; readonly others: readonly number[] }> {
+  return until((resume) =>
+    service.users((connected, others = []) => resume({ connected, others })),
+  );
+}
+
 function breakSteps(
   { name, service, world, victims, params, prng }: Scene,
   how: BreakOrder['how'],
-): Steps {
+): FaultSteps {
   const order = orderOf(how, params);
   const open = victims.map((node) => ({ node, breaks: new Breaks(order, prng) }));
   const startNs = world.nowNs();
   let ends: (() => void)[] = [];
-  const steps: Steps = {
+  const describe = (node: number, request: string): string => {
+    if (how === 'reset') return `node ${node} got a reset`;
+    if (how !== 'lose-reply') return `a connection of node ${node} was ${disturbances[how].word}`;
+    return `node ${node} lost ${request === '' ? 'a reply' : `the reply to ${request}`}`;
+  };
+  const isInEffect = (): boolean => {
+    if (ends.length === 0) return false;
+    const waitedMs = (world.nowNs() - startNs) / 1e6;
+    const seen = open.flatMap(({ node, breaks }) =>
+      breaks.broken.slice(0, 1).map((request) => describe(node, request)),
+    );
+    steps.isMissed = seen.length === 0;
+    if (!steps.isMissed) steps.evidence = seen.join(', ');
+    else for (const { breaks } of open) breaks.prefersWrites = waitedMs < TRAFFIC_MS / 2;
+    return !steps.isMissed || waitedMs >= TRAFFIC_MS;
+  };
+  const steps: FaultSteps = {
     evidence: unused(name),
-    start(done) {
-      service.users((users) => {
-        if (users.length > 0) steps.evidence = `no node had traffic with ${name} at that time`;
-        ends = open.map(({ node, breaks }) => service.linkOf(node).breakConnections(breaks));
-        done();
-      });
+    *start() {
+      const { connected } = yield* usersOf(service);
+      if (connected.length > 0) steps.evidence = `no node had traffic with ${name} at that time`;
+      ends = open.map(({ node, breaks }) => service.linkOf(node).breakConnections(breaks));
     },
-    heal(done) {
+    heal() {
       for (const end of ends.splice(0)) end();
-      done();
+      return now(undefined);
     },
-    verify(done) {
-      if (ends.length === 0) return done(false);
-      const waitedMs = (world.nowNs() - startNs) / 1e6;
-      const seen = open.flatMap(
-        ({
-          node,
-          breaks: {
-            broken: [first],
-          },
-        }) => {
-          if (first === undefined) return [];
-          if (how === 'reset') return `node ${node} got a reset`;
-          if (how !== 'lose-reply')
-            return `a connection of node ${node} was ${disturbances[how].word}`;
-          return `node ${node} lost ${first === '' ? 'a reply' : `the reply to ${first}`}`;
-        },
-      );
-      steps.isMissed = seen.length === 0;
-      if (!steps.isMissed) steps.evidence = seen.join(', ');
-      else for (const { breaks } of open) breaks.prefersWrites = waitedMs < TRAFFIC_MS / 2;
-      done(!steps.isMissed || waitedMs >= TRAFFIC_MS);
-    },
+    verify: () => now(isInEffect()),
   };
   return steps;
 }
@@ -283,87 +284,96 @@ function slowSteps(
   scene: Scene,
   tripMs: number,
   set: (link: ServiceLink, isOn: boolean) => void,
-): Steps {
+): FaultSteps {
   const { name, service, victims } = scene;
   const links = victims.map((node) => service.linkOf(node));
   const isCut = tripMs === Infinity;
-  const setAll =
-    (isOn: boolean) =>
-    (done: () => void): void => {
-      for (const link of links) set(link, isOn);
-      done();
-    };
+  const setAll = (isOn: boolean): Task => {
+    for (const link of links) set(link, isOn);
+    return now(undefined);
+  };
+  const limitMs = isCut ? SILENCE_MS : tripMs + 2 * SILENCE_MS;
   return whenUsed(scene, victims, false, {
     evidence: `${name} ${isCut ? 'does not answer' : `takes ${tripMs} ms to answer`} through the link of node ${victims.join(', ')}`,
-    start: setAll(true),
-    heal: setAll(false),
-    verify: (done) =>
-      forAll<ServiceLink, number>(
-        links,
-        (link, timed) => link.roundTrip(isCut ? SILENCE_MS : tripMs + 2 * SILENCE_MS, timed),
-        (times) =>
-          done(
-            !isCut && times.includes(Infinity)
-              ? 'the link is silent'
-              : Math.min(...times) >= tripMs / 2,
-          ),
-      ),
+    start: () => setAll(true),
+    heal: () => setAll(false),
+    *verify() {
+      const times = yield* all(
+        links.map((link) => until<number>((done) => link.roundTrip(limitMs, done))),
+      );
+      if (!isCut && times.includes(Infinity)) throw new Error('the link is silent');
+      return Math.min(...times) >= tripMs / 2;
+    },
   });
 }
 
-function stopSteps(scene: Scene, change: ServiceChange): Steps {
+const changed = (service: ServiceTarget, change: ServiceChange): Task =>
+  untilDone((done) => service.change(change, done));
+
+function stopSteps(scene: Scene, change: ServiceChange): FaultSteps {
   const { name, service, nodes, world, params } = scene;
   let refusing: { cancel(): void } | undefined;
-  const steps: Steps = whenUsed(scene, nodes, true, {
+  const steps: FaultSteps = whenUsed(scene, nodes, true, {
     evidence: `${name} does not serve`,
     restartsService: true,
     timeoutMs: SERVICE_START_MS,
-    start: (done) =>
-      service.change(change, (error) => {
-        const evidence = change.action === 'kill' ? undefined : service.whyUnmet?.();
-        if (evidence !== undefined) Object.assign(steps, { isMissed: true, evidence });
-        if (params.refusesAfterMs !== undefined)
-          refusing = world.schedule(Number(params.refusesAfterMs), () => service.refuse?.());
-        done(error);
-      }),
-    heal(done) {
-      refusing?.cancel();
-      service.change({ action: 'start' }, done);
+    *start() {
+      yield* changed(service, change);
+      const why = change.action === 'kill' ? undefined : service.whyUnmet?.();
+      if (why !== undefined) {
+        steps.isMissed = true;
+        steps.evidence = why;
+      }
+      if (params.refusesAfterMs !== undefined)
+        refusing = world.schedule(Number(params.refusesAfterMs), () => service.refuse?.());
     },
-    verify: (done) => service.isServing((isServing) => done(!isServing)),
+    heal() {
+      refusing?.cancel();
+      return changed(service, { action: 'start' });
+    },
+    *verify() {
+      const isServing = yield* until<boolean>((done) => service.isServing(done));
+      return !isServing;
+    },
   });
   return steps;
 }
 
-function pauseSteps(scene: Scene): Steps {
+function pauseSteps(scene: Scene): FaultSteps {
   const { name, service, nodes } = scene;
   return whenUsed(scene, nodes, true, {
     evidence: `${name} stands still`,
-    start: (done) => service.change({ action: 'pause' }, done),
-    heal: (done) => service.change({ action: 'resume' }, done),
-    verify: (done) => service.isPaused(done),
+    start: () => changed(service, { action: 'pause' }),
+    heal: () => changed(service, { action: 'resume' }),
+    verify: () => until((done) => service.isPaused(done)),
   });
 }
 
-/** A fault tests nothing if none of the nodes that it concerns uses the service. */
+/** Lets the steps wait for traffic first. A fault tests nothing if none of the nodes that it concerns uses the service. */
 function whenUsed(
   { name, service, world }: Scene,
   nodes: readonly number[],
   isOfServer: boolean,
-  steps: Steps,
-): Steps {
+  steps: FaultSteps,
+): FaultSteps {
   const { start } = steps;
-  const untilNs = world.nowNs() + TRAFFIC_MS * 1e6;
-  steps.start = (done) =>
-    service.users((diallers, others = []) => {
-      const users = isOfServer ? [...diallers, ...others] : diallers;
-      if (users.length === 0 && world.nowNs() < untilNs)
-        return void world.schedule(100, () => steps.start(done));
-      const evidence =
+  const deadlineNs = world.nowNs() + TRAFFIC_MS * 1e6;
+  function* awaitUsers(): Task<readonly number[]> {
+    for (;;) {
+      const { connected, others } = yield* usersOf(service);
+      const users = isOfServer ? [...connected, ...others] : connected;
+      if (users.length > 0 || world.nowNs() >= deadlineNs) return users;
+      yield* sleep(world, USERS_POLL_MS);
+    }
+  }
+  steps.start = function* () {
+    const users = yield* awaitUsers();
+    if (!nodes.some((node) => users.includes(node))) {
+      steps.isMissed = true;
+      steps.evidence =
         users.length === 0 ? unused(name) : `node ${nodes.join(', ')} had no traffic with ${name}`;
-      if (!nodes.some((node) => users.includes(node)))
-        Object.assign(steps, { isMissed: true, evidence });
-      start(done);
-    });
+    }
+    yield* start();
+  };
   return steps;
 }

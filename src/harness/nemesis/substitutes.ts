@@ -1,4 +1,5 @@
 /** In a plan with phases, a fault whose links have carried nothing is left out, and its time goes to its substitute. */
+import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
@@ -10,7 +11,7 @@ const FIRST_OPERATIONS = 50;
 const FIRST_TRAFFIC_MS = 3000;
 const POLL_MS = 200;
 
-interface Site {
+interface Options {
   readonly plan: Plan;
   readonly world: World;
   readonly recorder: HistoryRecorder;
@@ -18,51 +19,51 @@ interface Site {
   readonly clock: PlanClock;
 }
 
+type WhyNoTraffic = (world: World) => Task<string | undefined>;
+
 export class Substitutes {
-  readonly #site: Site;
-  readonly #startNs: number;
-  /** Links do not lose their traffic, so these kinds need no further look. */
-  readonly #met = new Set<string>();
+  readonly #options: Options;
+  #startNs = 0;
+  /** A link that has had traffic counts as used for good, so these kinds are not checked again. */
+  readonly #withTraffic = new Set<string>();
   readonly #leftOut = new Set<string>();
 
-  /** Call it when the workload begins. */
-  constructor(site: Site) {
-    this.#site = site;
-    this.#startNs = site.world.nowNs();
+  constructor(options: Options) {
+    this.#options = options;
   }
 
-  /** Calls back with the fault itself, with a substitute, or with nothing. */
-  choose(fault: PlanFault, done: (chosen: PlanFault | undefined) => void): void {
-    const { plan, world, recorder, kinds, clock } = this.#site;
+  beginWorkload(): void {
+    this.#startNs = this.#options.world.nowNs();
+  }
+
+  /** Returns the fault itself, a substitute, or undefined if none of them finds traffic. */
+  *choose(fault: PlanFault): Task<PlanFault | undefined> {
+    const { plan, recorder, kinds, clock } = this.#options;
     const { kind } = fault;
     const ask = kinds.get(kind)?.whyNoTraffic;
-    if (ask === undefined || plan.phases === undefined || this.#met.has(kind)) {
-      done(fault);
-      return;
+    if (ask === undefined || plan.phases === undefined || this.#withTraffic.has(kind)) return fault;
+    const why = yield* clock.stopDuring(`traffic for ${kind}`, this.#awaitTraffic(ask));
+    if (why === undefined) {
+      this.#withTraffic.add(kind);
+      return fault;
     }
-    const resume = clock.stop(`traffic for ${kind}`);
-    const answered = (why: string | undefined): void => {
-      const isEarly =
-        world.nowNs() < this.#startNs + FIRST_TRAFFIC_MS * 1e6 &&
-        recorder.entries.filter(({ type }) => type === 'ok').length < FIRST_OPERATIONS;
-      if (why !== undefined && isEarly) {
-        world.schedule(POLL_MS, () => ask(world, answered));
-        return;
-      }
-      resume();
-      if (why === undefined) {
-        this.#met.add(kind);
-        done(fault);
-        return;
-      }
-      if (!this.#leftOut.has(kind))
-        recorder.add({ process: 'nemesis', type: 'info', f: 'left-out', value: { kind, why } });
-      this.#leftOut.add(kind);
-      const next = plan.faults.find(({ insteadOf }) => insteadOf === fault.id);
-      if (next === undefined) done(undefined);
-      else this.choose(next, done);
-    };
-    ask(world, answered);
+    if (!this.#leftOut.has(kind))
+      recorder.add({ process: 'nemesis', type: 'info', f: 'left-out', value: { kind, why } });
+    this.#leftOut.add(kind);
+    const substitute = plan.faults.find(({ insteadOf }) => insteadOf === fault.id);
+    return substitute && (yield* this.choose(substitute));
+  }
+
+  *#awaitTraffic(ask: WhyNoTraffic): Task<string | undefined> {
+    const { world, recorder } = this.#options;
+    const isEarly = (): boolean =>
+      world.nowNs() < this.#startNs + FIRST_TRAFFIC_MS * 1e6 &&
+      recorder.entries.filter(({ type }) => type === 'ok').length < FIRST_OPERATIONS;
+    for (;;) {
+      const why = yield* ask(world);
+      if (why === undefined || !isEarly()) return why;
+      yield* sleep(world, POLL_MS);
+    }
   }
 }
 

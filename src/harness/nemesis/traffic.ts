@@ -1,34 +1,35 @@
 /** A fault of links between nodes tests nothing if the nodes do not use those links. */
+import { type Task, until } from '../../base/task.ts';
 import type { HeldInjection } from '../interfaces/primitives.ts';
 import type { World } from '../interfaces/world.ts';
 
-type Answer = (why: string | undefined) => void;
+type Links = readonly (readonly [number, number])[];
 
 const SILENT = 'there was no traffic between the nodes';
 
-/** A world that cannot see its traffic gives no reason. */
-export function whyNodesAreSilent(world: World, done: Answer): void {
-  if (world.usedLinks === undefined) done(undefined);
-  else world.usedLinks((links) => done(links?.length === 0 ? SILENT : undefined));
+/** Returns undefined if the world cannot see its traffic. */
+function* usedLinks(world: World): Task<Links | undefined> {
+  if (world.usedLinks === undefined) return undefined;
+  return yield* until<Links | undefined>((done) => world.usedLinks?.(done));
 }
 
-/** Calls back with a reason if the injections act on links, and none of these has carried anything so far. */
-export function whyLinksAreSilent(
+export function* whyNodesAreSilent(world: World): Task<string | undefined> {
+  const links = yield* usedLinks(world);
+  return links?.length === 0 ? SILENT : undefined;
+}
+
+/** Returns a reason if the injections act on links, and none of these links has carried anything so far. */
+export function* whyLinksAreSilent(
   world: World,
   injections: readonly HeldInjection[],
-  done: Answer,
-): void {
-  const struck = injections.flatMap((one) => ('from' in one ? one : []));
-  if (struck.length === 0 || world.usedLinks === undefined) {
-    done(undefined);
-    return;
-  }
-  world.usedLinks((links) => {
-    // A connection needs both directions, whichever end has dialled it.
-    const isMet = struck.some(({ from, to }) =>
-      links?.some((ends) => ends.includes(from) && ends.includes(to)),
-    );
-    if (links === undefined || isMet) done(undefined);
-    else done(links.length === 0 ? SILENT : 'there was no traffic on its links');
-  });
+): Task<string | undefined> {
+  const affected = injections.flatMap((one) => ('from' in one ? one : []));
+  const links = affected.length === 0 ? undefined : yield* usedLinks(world);
+  if (links === undefined) return undefined;
+  // A connection needs both directions, whichever end has opened it.
+  const isUsed = affected.some(({ from, to }) =>
+    links.some((ends) => ends.includes(from) && ends.includes(to)),
+  );
+  if (isUsed) return undefined;
+  return links.length === 0 ? SILENT : 'there was no traffic on its links';
 }

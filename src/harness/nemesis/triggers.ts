@@ -1,77 +1,63 @@
 /** Lets faults wait for a protocol step of a node, or for the acknowledgement of a write. */
-import type { World } from '../interfaces/world.ts';
+import { forever, race, sleep, type Task, type Timers, until } from '../../base/task.ts';
 import { ACKNOWLEDGED, type PlanFault } from '../plan/plan.ts';
-import type { Due } from './active-fault.ts';
 
-export interface Trigger {
-  fault: PlanFault;
+type When = NonNullable<PlanFault['when']>;
+
+interface Armed {
+  readonly when: When;
+  /** Triggers that wait for the same step fire in the order of their ranks. */
+  readonly rank: number;
+  /** True while another fault keeps this one waiting. Steps do not count then. */
+  readonly isBlocked: () => boolean;
   seen: number;
-  isArmed: boolean;
-  fallback: { cancel(): void } | undefined;
-}
-
-interface Site {
-  readonly world: World;
-  mustWait(fault: PlanFault): boolean;
-  request(due: Due): void;
+  fire?: (node: number) => void;
 }
 
 export class Triggers {
-  readonly #site: Site;
-  readonly #all: Trigger[] = [];
+  readonly #timers: Timers;
+  #armed: readonly Armed[] = [];
 
-  constructor(site: Site) {
-    this.#site = site;
+  constructor(timers: Timers) {
+    this.#timers = timers;
   }
 
   get awaitsWrite(): boolean {
-    return this.#all.some(({ isArmed, fault }) => isArmed && fault.when?.act === ACKNOWLEDGED);
+    return this.#armed.some(({ when }) => when.act === ACKNOWLEDGED);
   }
 
-  /** Triggers that wait for the same event fire in the order of these calls. */
-  add(fault: PlanFault): Trigger {
-    const trigger: Trigger = { fault, seen: 0, isArmed: false, fallback: undefined };
-    this.#all.push(trigger);
-    return trigger;
-  }
-
-  /** `fault` may be a substitute of the planned one. */
-  arm(trigger: Trigger, fault: PlanFault): void {
-    Object.assign(trigger, { fault, isArmed: true });
-    const { withinMs } = fault.when ?? {};
-    if (withinMs === undefined) return;
-    const wait = (): void => {
-      trigger.fallback = this.#site.world.schedule(withinMs, () => {
-        if (this.#site.mustWait(fault)) wait();
-        else this.#fire(trigger);
-      });
-    };
-    wait();
+  /** Returns the node that took the step, or undefined if `withinMs` has passed first. */
+  *wait(when: When, rank: number, isBlocked: () => boolean): Task<number | undefined> {
+    const trigger: Armed = { when, rank, isBlocked, seen: 0 };
+    this.#armed = [...this.#armed, trigger].sort((a, b) => a.rank - b.rank);
+    try {
+      return yield* race(this.#awaitStep(trigger), this.#awaitLimit(trigger));
+    } finally {
+      this.#armed = this.#armed.filter((other) => other !== trigger);
+    }
   }
 
   /** A node has taken a protocol step. */
   reached(node: number, act: string): void {
-    for (const trigger of this.#all) {
-      const { when } = trigger.fault;
-      if (!trigger.isArmed || when === undefined || when.act !== act) continue;
-      if (when.node !== undefined && when.node !== node) continue;
-      if (this.#site.mustWait(trigger.fault)) continue;
-      if (++trigger.seen === when.nth)
-        this.#site.world.schedule(when.afterMs ?? 0, () => this.#fire(trigger, node));
+    for (const trigger of this.#armed) {
+      const { when } = trigger;
+      if (when.act !== act || (when.node ?? node) !== node || trigger.isBlocked()) continue;
+      if (++trigger.seen === when.nth) trigger.fire?.(node);
     }
   }
 
-  disarmAll(): void {
-    for (const trigger of this.#all) {
-      trigger.isArmed = false;
-      trigger.fallback?.cancel();
-    }
+  *#awaitStep(trigger: Armed): Task<number> {
+    const node = yield* until<number>((resume) => {
+      trigger.fire = resume;
+    });
+    yield* sleep(this.#timers, trigger.when.afterMs ?? 0);
+    return node;
   }
 
-  #fire(trigger: Trigger, reporter?: number): void {
-    if (!trigger.isArmed) return;
-    trigger.isArmed = false;
-    trigger.fallback?.cancel();
-    this.#site.request({ fault: trigger.fault, reporter });
+  *#awaitLimit({ when: { withinMs }, isBlocked }: Armed): Task<undefined> {
+    if (withinMs === undefined) return yield* forever();
+    do yield* sleep(this.#timers, withinMs);
+    while (isBlocked());
+    return undefined;
   }
 }

@@ -1,6 +1,7 @@
 /** Verifies from the victim's side that a fault was injected or healed. */
 
 import type { NodeWord } from '../../base/node-word.ts';
+import { all, sleep, type Task, until } from '../../base/task.ts';
 import { MIN_DELAY_MS } from '../interfaces/fault-kind.ts';
 import { type Expectation, nameOf, placeOf } from '../interfaces/primitives.ts';
 import type { Probe, ProbeResult, World } from '../interfaces/world.ts';
@@ -131,56 +132,41 @@ function seen(result: ProbeResult): string {
   }
 }
 
-interface Exceptions {
-  /** It need not hold any more. */
+interface VerifyOptions {
+  readonly word: NodeWord;
+  /** The expectation need not hold any more. */
   readonly isWaived?: (expectation: Expectation) => boolean;
-  /** It cannot hold yet, so the time begins anew. */
+  /** The expectation cannot hold yet, so the time begins anew. */
   readonly isPostponed?: (expectation: Expectation) => boolean;
 }
 
-/**
- * Sends all probes in parallel and repeats them until all expectations hold or the time is over. Calls back
- * with the failed ones.
- */
-export function verify(
+/** Sends all probes in parallel, and repeats them until all expectations hold or the time is over. Returns the failures. */
+export function* verify(
   world: World,
   expectations: readonly Expectation[],
   timeoutMs: number,
-  done: (failures: readonly string[]) => void,
-  {
-    isWaived = () => false,
-    isPostponed = () => false,
-    word,
-  }: Exceptions & { readonly word?: NodeWord } = {},
-): void {
-  let deadlineNs = world.nowNs() + timeoutMs * 1e6;
+  { word, isWaived = () => false, isPostponed = () => false }: VerifyOptions,
+): Task<string[]> {
   const readings = new Map<Expectation, Reading>();
-  const attempt = (open: readonly Expectation[]): void => {
-    if (open.length === 0) {
-      done([]);
-      return;
-    }
-    const failures = new Map<Expectation, string>();
-    let answered = 0;
-    for (const expectation of open) {
-      world.probe(questionOf(expectation), (result) => {
-        const atMs = world.nowNs() / 1e6;
-        const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
-        const first = readings.get(expectation) ?? { atMs, offsetMs };
-        if (Number.isFinite(offsetMs)) readings.set(expectation, first);
-        if (!holds(expectation, result, first, atMs)) {
-          failures.set(expectation, `${describe(expectation, word)}: seen ${seen(result)}`);
-        }
-        if (++answered < open.length) return;
-        const failed = open.filter((item) => failures.has(item) && !isWaived(item));
-        if (failed.some(isPostponed)) deadlineNs = world.nowNs() + timeoutMs * 1e6;
-        if (failed.length === 0) done([]);
-        else if (world.nowNs() < deadlineNs) world.schedule(RETRY_MS, () => attempt(failed));
-        else done(failed.map((item) => failures.get(item) as string));
-      });
-    }
-  };
-  attempt(expectations);
+  function* check(expectation: Expectation): Task<{ expectation: Expectation; text: string }[]> {
+    const result = yield* until<ProbeResult>((done) => world.probe(questionOf(expectation), done));
+    const atMs = world.nowNs() / 1e6;
+    const offsetMs = result.probe === 'clock' ? result.wallOffsetMs : 0;
+    const first = readings.get(expectation) ?? { atMs, offsetMs };
+    if (Number.isFinite(offsetMs)) readings.set(expectation, first);
+    if (holds(expectation, result, first, atMs)) return [];
+    return [{ expectation, text: `${describe(expectation, word)}: seen ${seen(result)}` }];
+  }
+  let deadlineNs = world.nowNs() + timeoutMs * 1e6;
+  let open = expectations;
+  for (;;) {
+    const results = yield* all(open.map(check));
+    const failures = results.flat().filter(({ expectation }) => !isWaived(expectation));
+    open = failures.map(({ expectation }) => expectation);
+    if (open.some(isPostponed)) deadlineNs = world.nowNs() + timeoutMs * 1e6;
+    if (open.length === 0 || world.nowNs() >= deadlineNs) return failures.map(({ text }) => text);
+    yield* sleep(world, RETRY_MS);
+  }
 }
 
 function questionOf(expectation: Expectation): Probe {

@@ -1,39 +1,52 @@
-/** Turns the target of a fault into nodes or clients, at the moment at which it strikes. */
-import type { RandomStreams } from '../../base/prng.ts';
+/** Turns the target of a fault into nodes or clients, at the moment at which it is injected. */
+import type { Prng, RandomStreams } from '../../base/prng.ts';
 import type { TracedEvent } from '../../base/server-core.ts';
+import { type Signal, sleep, type Task } from '../../base/task.ts';
 import { field } from '../../checker/report.ts';
+import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { primitives } from '../interfaces/primitives.ts';
 import type { World } from '../interfaces/world.ts';
-import type { Plan } from '../plan/plan.ts';
-import { probeModes } from '../world/shared/ensemble.ts';
-import type { Due, Led } from './active-fault.ts';
-import { type FaultKinds, primitivesOf } from './faults.ts';
+import type { Plan, PlanFault } from '../plan/plan.ts';
+import { groupsLedIn, probeModes } from '../world/shared/ensemble.ts';
+import { primitivesOf } from './faults.ts';
 import type { Ledger } from './ledger.ts';
 
-/** How long a fault waits for a leader that it wants to strike. */
-const FIND_LEADER_MS = 3000;
+/** How long a fault waits for a node with the role that it targets. */
+const FIND_ROLE_MS = 3000;
 const FIND_RETRY_MS = 200;
 /** The fields of events that name another node. */
 const naming = ['leader', 'learner', 'from'] as const;
 
-interface Site {
+/** The groups that a victim led, and all nodes that led one of them at that time. */
+export interface Led {
+  readonly groups: readonly string[];
+  readonly leaders: readonly number[];
+}
+
+export interface Chosen {
+  readonly victims: readonly number[];
+  /** Present if the fault targets a leader, and has found one. */
+  readonly led?: Led;
+}
+
+interface Cluster {
   readonly plan: Plan;
   readonly world: World;
   readonly streams: RandomStreams;
   readonly ledger: Ledger;
-  readonly kinds: FaultKinds;
-  /** The nodes that a rule may choose. */
+  /** The nodes that take faults. */
   readonly exposed: readonly number[];
-  isOver(): boolean;
+  /** Fires when the workload is over. */
+  readonly over: Signal;
 }
 
 export class Victims {
-  readonly #site: Site;
+  readonly #cluster: Cluster;
   /** By node: the other node that its events named last. */
-  readonly #partners = new Map<number, number>();
+  readonly #partners = new Map<number | undefined, number>();
 
-  constructor(site: Site) {
-    this.#site = site;
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
   }
 
   observe(event: TracedEvent): void {
@@ -43,58 +56,54 @@ export class Victims {
     }
   }
 
-  resolve({ fault, reporter }: Due, done: (victims: readonly number[], led?: Led) => void): void {
-    const { plan, world, streams, ledger, kinds, exposed, isOver } = this.#site;
-    const { target } = fault;
-    if ('nodes' in target) {
-      done(target.nodes);
-      return;
+  *choose({ id, target }: PlanFault, kind: FaultKind, reporter: number | undefined): Task<Chosen> {
+    const { plan, streams, ledger, exposed } = this.#cluster;
+    if ('nodes' in target) return { victims: target.nodes };
+    const { pick } = target;
+    const prng = streams.stream(`target/${id}`);
+    if (pick === 'client' || pick === 'clients') {
+      const ids = plan.clients.map((client) => client.id);
+      return { victims: ids.length === 0 || pick === 'clients' ? ids : [prng.pick(ids)] };
     }
-    const prng = streams.stream(`target/${fault.id}`);
-    if (target.pick === 'client' || target.pick === 'clients') {
-      const ids = plan.clients.map(({ id }) => id);
-      done(ids.length === 0 || target.pick === 'clients' ? ids : [prng.pick(ids)]);
-      return;
+    if (exposed.length === 0) return { victims: [] };
+    const running = exposed.filter((node) => !ledger.isStopped({ node }));
+    if (pick === 'all') {
+      const isOfMachines = primitivesOf(kind).some((name) => primitives[name].isOfMachine);
+      return { victims: isOfMachines ? exposed : running };
     }
-    if (exposed.length === 0) {
-      done([]);
-      return;
+    const candidates = running.length === 0 ? exposed : running;
+    if (pick === 'leader' || pick === 'follower' || pick === 'primary')
+      return yield* this.#findRole(pick, candidates, prng);
+    const wanted = { any: undefined, reporter, partner: this.#partners.get(reporter) }[pick];
+    const isThere = wanted !== undefined && candidates.includes(wanted);
+    return { victims: [isThere ? wanted : prng.pick(candidates)] };
+  }
+
+  /** Chooses any node if none has the role in time. */
+  *#findRole(
+    pick: 'leader' | 'follower' | 'primary',
+    candidates: readonly number[],
+    prng: Prng,
+  ): Task<Chosen> {
+    const { world, over } = this.#cluster;
+    const role = pick === 'primary' ? 'leader' : pick;
+    const deadlineNs = world.nowNs() + FIND_ROLE_MS * 1e6;
+    for (;;) {
+      const responses = yield* probeModes(world, candidates);
+      const found = responses.filter(({ mode }) => mode === role);
+      if (found.length > 0) {
+        const victim = prng.pick(found);
+        if (role === 'follower') return { victims: [victim.node] };
+        const groups = groupsLedIn(victim);
+        const rivals = found.filter((one) => groupsLedIn(one).some((led) => groups.includes(led)));
+        return { victims: [victim.node], led: { groups, leaders: rivals.map(({ node }) => node) } };
+      }
+      // Where all nodes are equal, none of them will ever lead.
+      const isLeaderless = responses.some(({ mode }) => mode === 'equal');
+      if (isLeaderless && pick === 'primary') return { victims: candidates.slice(0, 1) };
+      if (isLeaderless || world.nowNs() >= deadlineNs || over.hasFired)
+        return { victims: [prng.pick(candidates)] };
+      yield* sleep(world, FIND_RETRY_MS);
     }
-    const standing = exposed.filter((node) => !ledger.isStopped({ node }));
-    if (target.pick === 'all') {
-      const used = primitivesOf(kinds.get(fault.kind));
-      const isOfMachines = used.some((name) => primitives[name].isOfMachine);
-      done(isOfMachines ? exposed : standing);
-      return;
-    }
-    const candidates = standing.length === 0 ? exposed : standing;
-    if (target.pick === 'any' || target.pick === 'reporter' || target.pick === 'partner') {
-      const partner = this.#partners.get(reporter ?? 0);
-      const wanted = { any: undefined, reporter, partner }[target.pick];
-      const isThere = wanted !== undefined && candidates.includes(wanted);
-      done([isThere ? wanted : prng.pick(candidates)]);
-      return;
-    }
-    const isPrimary = target.pick === 'primary';
-    const pick = isPrimary ? 'leader' : target.pick;
-    const deadlineNs = world.nowNs() + FIND_LEADER_MS * 1e6;
-    const look = (): void =>
-      probeModes(world, candidates, (modes, groupsLedBy) => {
-        const found = candidates.filter((sid) => modes.get(sid) === pick);
-        // Where all nodes are equal, none of them will ever lead.
-        const isEqual = [...modes.values()].includes('equal');
-        if (found.length > 0) {
-          const victim = prng.pick(found);
-          const groups = groupsLedBy(victim);
-          const leaders = found.filter((node) =>
-            groupsLedBy(node).some((one) => groups.includes(one)),
-          );
-          done([victim], pick === 'leader' ? { groups, leaders } : undefined);
-        } else if (isEqual) done(isPrimary ? candidates.slice(0, 1) : [prng.pick(candidates)]);
-        else if (world.nowNs() < deadlineNs && !isOver()) {
-          world.schedule(FIND_RETRY_MS, look);
-        } else done([prng.pick(candidates)]);
-      });
-    look();
   }
 }

@@ -3,6 +3,7 @@
  * not blamed for a loss. The wait goes on while the system makes progress.
  */
 
+import { sleep, type Task } from '../../base/task.ts';
 import type { CheckResult } from '../../checker/verdict.ts';
 import type { Unsettled } from '../facts/facts.ts';
 import type { Ending } from '../history/outcome.ts';
@@ -68,20 +69,12 @@ class Patience {
 }
 
 /**
- * Calls back when the answers to the workload's trial reads are good enough, or no longer get better. `hasWaited`: a look
+ * Waits until the answers to the workload's trial reads are good enough, or no longer get better. `hasWaited`: a look
  * between two phases has already waited in vain for a write, so the same wait would only delay the verdict.
  */
-export function awaitCatchUp(
-  run: RunContext,
-  nodes: readonly number[],
-  hasWaited: boolean,
-  done: () => void,
-): void {
+export function* awaitCatchUp(run: RunContext, nodes: readonly number[], hasWaited: boolean): Task {
   const { reads = [], withinMs: limitMs = 0, isUntilAccepted = false } = run.workload.catchUp ?? {};
-  if (reads.length === 0 || limitMs === 0) {
-    done();
-    return;
-  }
+  if (reads.length === 0 || limitMs === 0) return;
   const withinMs = hasWaited ? Math.min(limitMs, CERTAIN_MS) : limitMs;
   const patience = new Patience(run, withinMs);
   let lastContent: string | undefined;
@@ -102,38 +95,27 @@ export function awaitCatchUp(
     if (isAnswered && isDue) violations ??= violationsWith(run, trial.entries);
     return patience.isOver(violations, isChanged);
   };
-  const read = (): void =>
-    readEverywhere(run, nodes, reads, (trial) =>
-      isOver(trial) ? done() : run.world.schedule(pauseAfterMs(patience.waitedMs), read),
-    );
-  read();
+  while (!isOver(yield* readEverywhere(run, nodes, reads)))
+    yield* sleep(run.world, pauseAfterMs(patience.waitedMs));
 }
 
 /**
  * Runs the final operations. Those that may change the data, such as `drain`, cannot be tried beforehand. So they run again, as
  * part of the history, while writes are missing that may only be late.
  */
-export function runFinals(
-  run: RunContext,
-  runRound: (done: (isAnswered: boolean) => void) => void,
-  done: () => void,
-): void {
+export function* runFinals(run: RunContext, runRound: () => Task<boolean>): Task {
   const { plan, workload } = run;
   const isRepeated =
     workload.catchUp?.reads.length === 0 && workload.final?.(plan.workloadParams).length !== 0;
   const patience = new Patience(run, workload.catchUp?.withinMs ?? 0);
   let lastSummary: string | undefined;
-  const round = (): void =>
-    runRound((isAnswered) => {
-      if (!isRepeated || !isAnswered) return done();
-      const late = violationsWith(run, []).filter(mayBeLag);
-      const summary = late.map((result) => result.summary).join();
-      const isChanged = summary !== lastSummary;
-      lastSummary = summary;
-      if (patience.isOver(late, isChanged)) done();
-      else run.world.schedule(Math.max(REPEAT_MS, patience.waitedMs / 2), round);
-    });
-  round();
+  while ((yield* runRound()) && isRepeated) {
+    const late = violationsWith(run, []).filter(mayBeLag);
+    const summary = late.map((result) => result.summary).join();
+    if (patience.isOver(late, summary !== lastSummary)) return;
+    lastSummary = summary;
+    yield* sleep(run.world, Math.max(REPEAT_MS, patience.waitedMs / 2));
+  }
 }
 
 function agree(endings: readonly Ending[]): boolean {

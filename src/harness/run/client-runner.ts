@@ -4,10 +4,10 @@
  * with a new session continues. The same happens if the session was lost.
  */
 
-import { forAll } from '../../base/for-all.ts';
 import { prngStream } from '../../base/prng.ts';
+import { all, race, Signal, sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
-import type { Program } from '../../program/program.ts';
+import type { Program, ProgramOutcome } from '../../program/program.ts';
 import type { HistoryRecorder } from '../history/history.ts';
 import { answerMarks, CANCELLED, type Ending, endingOf } from '../history/outcome.ts';
 import type { SessionJournal } from '../interfaces/system-capabilities.ts';
@@ -16,7 +16,7 @@ import { CLIENTS, type World, type WorldClient } from '../interfaces/world.ts';
 import { MIN_SERVING_LIMIT_MS } from '../nemesis/long-faults.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
 import type { NoteAssertion } from './assertion-notes.ts';
-import type { Pace } from './load.ts';
+import type { Pace } from './pace.ts';
 import type { Progress as NodeProgress } from './progress.ts';
 
 export interface RunContext {
@@ -51,6 +51,9 @@ export interface RunnerOptions {
 /** The error of the last entry of a client that was killed. */
 export const CRASHED = 'crashed';
 
+/** How long the harness waits for the end of a session whose end is not checked. */
+export const CLOSE_TIMEOUT_MS = 3000;
+
 /** Within the limit of progress, a silent node is asked by so many clients in turn. */
 const CLIENTS_PER_LIMIT = 3;
 
@@ -77,7 +80,7 @@ export class ClientRunner {
   #owedMs = 0;
   #nextOp = 0;
   /** The operation that is under way. */
-  #pending: { readonly sinceNs: number; expire(): void } | undefined;
+  #pending: { readonly sinceNs: number; readonly givenUp: Signal } | undefined;
   /** Operations with `at` come so much later, so that the client does not hurry after it was slowed down. */
   #delayMs = 0;
   readonly #memory = new Map<string, unknown>();
@@ -118,86 +121,67 @@ export class ClientRunner {
     this.#client = this.#open();
   }
 
-  /**
-   * Continues with the operations of its plan until there are none left, or until `isOver`. The session stays
-   * open.
-   */
-  work(ops: readonly PlanOperation[], isOver: () => boolean, done: () => void): void {
+  /** Continues with the operations of its plan until there are none left, or until `isOver`. The session stays open. */
+  *work(ops: readonly PlanOperation[], isOver: () => boolean): Task {
     const { world, workload } = this.#run;
-    const { pace } = this.#options;
-    const step = (): void => {
-      const op = ops[this.#nextOp];
-      if (op === undefined || isOver()) {
-        done();
-        return;
-      }
-      const { at, after = 0 } = op;
-      const waitMs =
-        at === undefined
-          ? (pace?.pauseMs(after + this.#owedMs) ?? after)
-          : (this.#options.startNs - world.nowNs()) / 1e6 + at + this.#delayMs;
-      this.#owedMs = 0;
-      const minPauseMs = pace?.minPauseMs() ?? 0;
-      if (minPauseMs > 0 && at !== undefined) this.#delayMs += Math.max(0, minPauseMs - waitMs);
-      world.schedule(Math.max(minPauseMs, waitMs), () => {
-        if (isOver()) {
-          done();
-          return;
-        }
-        const depth = pace?.isBurst() === true ? (workload.pipeline ?? 1) : 1;
-        const batch = ops.slice(this.#nextOp, this.#nextOp + depth);
-        this.#nextOp += batch.length;
-        // The pauses of the other operations are saved up, so that the plan lasts.
-        for (const other of batch.slice(1)) this.#owedMs += other.after ?? 0;
-        forAll(batch, (one, ended) => this.runOne(one, ended), step);
-      });
-    };
-    step();
+    for (let op = ops[this.#nextOp]; op !== undefined && !isOver(); op = ops[this.#nextOp]) {
+      yield* sleep(world, this.#pauseBeforeMs(op));
+      if (isOver()) return;
+      const depth = this.#options.pace?.isBurst() === true ? (workload.pipeline ?? 1) : 1;
+      const batch = ops.slice(this.#nextOp, this.#nextOp + depth);
+      this.#nextOp += batch.length;
+      // The pauses of the other operations are saved up, so that the plan lasts.
+      for (const other of batch.slice(1)) this.#owedMs += other.after ?? 0;
+      yield* batch.length === 1 ? this.runOne(op) : all(batch.map((one) => this.runOne(one)));
+    }
   }
 
-  /** Runs one operation and calls back with its outcome. */
-  runOne(op: PlanOperation, done: (ending: Ending) => void): void {
+  #pauseBeforeMs({ at, after = 0 }: PlanOperation): number {
+    const { pace, startNs } = this.#options;
+    const plannedMs =
+      at === undefined
+        ? (pace?.pauseMs(after + this.#owedMs) ?? after)
+        : (startNs - this.#run.world.nowNs()) / 1e6 + at + this.#delayMs;
+    this.#owedMs = 0;
+    const minPauseMs = pace?.minPauseMs() ?? 0;
+    if (minPauseMs > 0 && at !== undefined) this.#delayMs += Math.max(0, minPauseMs - plannedMs);
+    return Math.max(minPauseMs, plannedMs);
+  }
+
+  /** Runs one operation, records it, and returns how it ended. */
+  *runOne(op: PlanOperation): Task<Ending> {
     const { plan, world, workload } = this.#run;
     const invoke = this.#invoke(op);
     const progress: Progress = { invoke, hasBegun: false, isDone: false };
     this.#run.begins?.(op.id);
-    const finish = (ending: Ending): void => {
-      if (progress.isDone) return;
-      progress.isDone = true;
-      this.#pending = undefined;
-      timeout.cancel();
-      this.#complete(op, invoke, ending);
-      done(ending);
-    };
-    const running = this.#client.run(this.#program(op, progress), (outcome) =>
-      finish(endingOf(outcome, progress.hasBegun, workload.system.errorOf)),
+    const givenUp = new Signal();
+    this.#pending = { sinceNs: world.nowNs(), givenUp };
+    const outcome = yield* race(
+      runProgram(this.#client, this.#program(op, progress)),
+      sleep(world, op.limitMs ?? plan.knobs.operationTimeoutMs),
+      givenUp.wait(),
     );
-    const { limitMs } = op;
-    const expire = (): void => {
-      if (progress.isDone) return;
-      running.cancel();
-      const error = limitMs === undefined ? 'timeout' : CANCELLED;
-      const reason = workload.system.library && { reason: '`open` had not ended' };
-      finish(
-        progress.hasBegun
-          ? { type: 'info', error }
-          : { type: 'fail', error: 'NotConnected', ...reason },
-      );
-    };
-    const timeout = world.schedule(limitMs ?? plan.knobs.operationTimeoutMs, expire);
-    this.#pending = { sinceNs: world.nowNs(), expire };
+    progress.isDone = true;
+    this.#pending = undefined;
+    const ending = outcome
+      ? endingOf(outcome, progress.hasBegun, workload.system.errorOf)
+      : this.#timedOut(op, progress.hasBegun);
+    this.#complete(op, invoke, ending);
+    return ending;
+  }
+
+  #timedOut({ limitMs }: PlanOperation, hasBegun: boolean): Ending {
+    if (hasBegun) return { type: 'info', error: limitMs === undefined ? 'timeout' : CANCELLED };
+    const reason = this.#run.workload.system.library && { reason: '`open` had not ended' };
+    return { type: 'fail', error: 'NotConnected', ...reason };
   }
 
   /** Ends an operation as its timeout would, if it began at this node before that time. Returns true if it did. */
   giveUp(node: number, beforeNs: number): boolean {
     const pending = this.#pending;
-    if (
-      pending === undefined ||
-      pending.sinceNs >= beforeNs ||
-      this.#client.session().server !== node
-    )
-      return false;
-    pending.expire();
+    if (pending === undefined || pending.sinceNs >= beforeNs) return false;
+    if (this.#client.session().server !== node) return false;
+    pending.givenUp.fire();
     return true;
   }
 
@@ -281,19 +265,11 @@ export class ClientRunner {
     return world.nowNs() - this.#silentNs >= limitMs * 1e6;
   }
 
-  /** Ends the session in good order. Without an answer it drops the client after `timeoutMs`. */
-  close(timeoutMs: number, done: (isAnswered: boolean) => void): void {
+  /** Ends the session in good order, and drops the client. Returns false if there was no response within `timeoutMs`. */
+  *close(timeoutMs: number): Task<boolean> {
     const { world, workload } = this.#run;
-    let isDone = false;
-    const finish = (isAnswered: boolean): void => {
-      if (isDone) return;
-      isDone = true;
-      timeout.cancel();
-      this.#client.drop();
-      done(isAnswered);
-    };
-    this.#client.run(workload.system.close(), () => finish(true));
-    const timeout = world.schedule(timeoutMs, () => finish(false));
+    const outcome = yield* runAndDrop(world, this.#client, workload.system.close(), timeoutMs);
+    return outcome !== undefined;
   }
 
   /** Ends as a killed process does. Its session is left to expire. */
@@ -301,6 +277,27 @@ export class ClientRunner {
     const op = { id: `crash-${this.#options.id}`, f: 'final-crash' };
     this.#complete(op, this.#invoke(op), { type: 'info', error: CRASHED });
     this.#client.drop();
+  }
+}
+
+/** Cancelling the task cancels the program. */
+function runProgram(client: WorldClient, program: Program<unknown>): Task<ProgramOutcome> {
+  return until((done) => client.run(program, done));
+}
+
+/** Runs the last program of a client. Returns undefined if the time is over first. */
+export function* runAndDrop(
+  world: World,
+  client: WorldClient,
+  program: Program<unknown>,
+  timeoutMs: number,
+): Task<ProgramOutcome | undefined> {
+  // The program is not cancelled at the timeout, because it ends with its client.
+  const outcome = until<ProgramOutcome>((done) => void client.run(program, done));
+  try {
+    return (yield* race(outcome, sleep(world, timeoutMs))) ?? undefined;
+  } finally {
+    client.drop();
   }
 }
 

@@ -1,24 +1,13 @@
 /** Runs the final operations of a workload on each node in turn, after the last heal. */
-import { nodeWordOf } from '../../base/node-word.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import { FINAL_CLIENT_ID } from '../../checker/report.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { PlanOperation } from '../plan/plan.ts';
-import { ClientRunner, type RunContext } from './client-runner.ts';
+import { CLOSE_TIMEOUT_MS, ClientRunner } from './client-runner.ts';
+import type { Run } from './run.ts';
 
 const ATTEMPTS = 8;
 const RETRY_MS = 500;
-const CLOSE_TIMEOUT_MS = 3000;
-
-interface Site {
-  readonly run: RunContext;
-  readonly nodes: readonly number[];
-  /** The kinds of operations that have succeeded in this run so far. */
-  readonly succeeded: ReadonlySet<string>;
-  sessionTimeoutMs(node: number): number | undefined;
-  /** True if the run cannot pass any more, so that a long wait is useless. */
-  hasFailed(): boolean;
-  unavailable(message: string, time: number): void;
-}
 
 interface Failure {
   readonly op: PlanOperation;
@@ -27,90 +16,81 @@ interface Failure {
   readonly time: number;
 }
 
-export class FinalOperations {
-  readonly #site: Site;
-  readonly #failures: Failure[] = [];
-
-  constructor(site: Site) {
-    this.#site = site;
-  }
-
-  /** Calls back with false if an operation failed, or if the run had already failed in another way. */
-  runRound(done: (isAnswered: boolean) => void, index: number = 0): void {
-    const { run, nodes, sessionTimeoutMs } = this.#site;
-    const node = nodes[index];
-    if (node === undefined) {
-      for (const failure of this.#failures) this.#report(failure);
-      done(!this.#site.hasFailed());
-      return;
-    }
+/** Returns false if an operation failed, or if the run had already failed in another way. */
+export function* runFinalOperations(run: Run): Task<boolean> {
+  const { plan, world, workload, recorder } = run;
+  const failures: Failure[] = [];
+  for (const node of run.clientNodes) {
     const runner = new ClientRunner(run, {
       id: FINAL_CLIENT_ID + node,
       servers: [node],
-      startNs: run.world.nowNs(),
-      firstProcess: run.recorder.newProcess(),
-      sessionTimeoutMs: sessionTimeoutMs(node),
+      startNs: world.nowNs(),
+      firstProcess: recorder.newProcess(),
+      sessionTimeoutMs: extremeTimeoutMs(run, node),
     });
-    const ops = run.workload.final?.(run.plan.workloadParams) ?? [];
-    this.#runAll(runner, ops, 0, node, () =>
-      runner.close(CLOSE_TIMEOUT_MS, () => this.runRound(done, index + 1)),
-    );
-  }
-
-  #runAll(
-    runner: ClientRunner,
-    ops: readonly PlanOperation[],
-    index: number,
-    node: number,
-    done: () => void,
-  ): void {
-    const op = ops[index];
-    if (op === undefined) {
-      done();
-      return;
+    for (const op of workload.final(plan.workloadParams)) {
+      const ending = yield* insist(run, runner, op, node, failures.length === 0);
+      if (ending.type === 'ok') continue;
+      if (workload.mayRefuseFinal === true && isExcused(run, node, ending)) continue;
+      // An error that a program has thrown is no fault of the node. It was recorded as a problem already.
+      if (ending.problem === undefined)
+        failures.push({ op, node, error: ending.error ?? ending.type, time: world.nowNs() });
+      break;
     }
-    const { plan, world, workload, progress } = this.#site.run;
-    const next = (): void => this.#runAll(runner, ops, index + 1, node, done);
-    const mayBeSilent = workload.system.kindOf?.(node, plan.cluster.nodes)?.progress === false;
-    // A node may be called here for the first time since its last start. It gets the limit of progress too.
-    const untilNs = world.nowNs() + (plan.knobs.progressMs ?? 0) * 1e6;
-    const mayWait = (ending: Ending): boolean =>
-      world.nowNs() < untilNs &&
-      progress?.isBroken === false &&
-      this.#failures.length === 0 &&
-      !this.#site.hasFailed() &&
-      !(isRefusal(ending) || mayBeSilent);
-    const attempt = (count: number): void =>
-      runner.runOne({ ...op, id: `${op.id}@${node}` }, (ending) => {
-        if (ending.type === 'ok') next();
-        else if (count < ATTEMPTS || mayWait(ending))
-          world.schedule(RETRY_MS, () => attempt(count + 1));
-        else if (workload.mayRefuseFinal === true && (isRefusal(ending) || mayBeSilent)) next();
-        else {
-          const error = ending.error ?? ending.type;
-          // An error thrown by a program does not concern the server. It was recorded as a problem already.
-          if (ending.problem === undefined)
-            this.#failures.push({ op, node, error, time: world.nowNs() });
-          done();
-        }
-      });
-    attempt(1);
+    yield* runner.close(CLOSE_TIMEOUT_MS);
   }
+  for (const failure of failures) report(run, failure);
+  return !run.hasFailed;
+}
 
-  /** An operation that has never worked on any node shows a mistake in the test, such as a misspelt query. */
-  #report({ op: { f, key }, node, error, time }: Failure): void {
-    const { run, succeeded, unavailable } = this.#site;
-    const name = `${f}${key === undefined ? '' : ` ${key}`}`;
-    const advice =
-      error === 'timeout' ? 'If it needs longer, set `timeoutMs`' : 'Check it for a mistake';
-    if (!succeeded.has(f) && run.workload.system.mayBeMisdescribed === true)
-      run.problem(
-        `the final operation ${name} has never succeeded on any node: ${error}. ${advice}`,
-      );
-    else
-      unavailable(
-        `the operation ${name} did not succeed on ${nodeWordOf(run.plan)} ${node} after the heal: ${error}`,
-        time,
-      );
+/**
+ * A session timeout that is too short or too long for most systems, so that they have to grant another one. On real servers a
+ * session with a short timeout might end while the host is busy.
+ */
+function extremeTimeoutMs({ plan, world, journal }: Run, node: number): number | undefined {
+  if (world.name !== 'simulation' || journal === undefined) return undefined;
+  return plan.cluster.tickTimeMs * (node % 2 === 0 ? 100 : 1.5);
+}
+
+/** The node has refused the operation, or does not have to respond. */
+function isExcused({ plan, workload }: Run, node: number, ending: Ending): boolean {
+  return (
+    isRefusal(ending) || workload.system.kindOf?.(node, plan.cluster.nodes)?.progress === false
+  );
+}
+
+/**
+ * Repeats the operation until it succeeds, and returns its last ending. A node may be called here for the first time since its last
+ * start, so it gets the limit of progress too, unless the run cannot pass any more.
+ */
+function* insist(
+  run: Run,
+  runner: ClientRunner,
+  op: PlanOperation,
+  node: number,
+  haveOthersSucceeded: boolean,
+): Task<Ending> {
+  const { plan, world, progress } = run;
+  const deadlineNs = world.nowNs() + (plan.knobs.progressMs ?? 0) * 1e6;
+  for (let attempt = 1; ; attempt++) {
+    const ending = yield* runner.runOne({ ...op, id: `${op.id}@${node}` });
+    if (ending.type === 'ok') return ending;
+    const mayPass = haveOthersSucceeded && progress?.isBroken === false && !run.hasFailed;
+    const mayWait = mayPass && world.nowNs() < deadlineNs && !isExcused(run, node, ending);
+    if (attempt >= ATTEMPTS && !mayWait) return ending;
+    yield* sleep(world, RETRY_MS);
   }
+}
+
+/** An operation that has never worked on any node shows a mistake in the test, such as a misspelt query. */
+function report(run: Run, { op: { f, key }, node, error, time }: Failure): void {
+  const name = key === undefined ? f : `${f} ${key}`;
+  if (run.succeededKinds.has(f) || run.workload.system.mayBeMisdescribed !== true) {
+    const message = `the operation ${name} did not succeed on ${run.word} ${node} after the heal: ${error}`;
+    run.unavailable.push({ phase: 'final', message, time });
+    return;
+  }
+  const advice =
+    error === 'timeout' ? 'If it needs longer, set `timeoutMs`' : 'Check it for a mistake';
+  run.problem(`the final operation ${name} has never succeeded on any node: ${error}. ${advice}`);
 }

@@ -1,4 +1,5 @@
 /** Lets the time of a world pass while its nodes take the steps of a behaviour. */
+import { sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import type { ComparedStep } from '../plan/behaviour.ts';
 import type { RunContext } from './client-runner.ts';
@@ -7,22 +8,18 @@ import type { RunContext } from './client-runner.ts';
 export const STEP_POLL_MS = 5;
 
 /** `steps` comes from `Lockstep.follow`. Each step becomes an entry of the history. */
-export function followSteps(
-  steps: Iterator<ComparedStep | undefined, void>,
+export function* followSteps(
   run: RunContext,
-  done: () => void,
-): void {
+  steps: Iterator<ComparedStep | undefined, void>,
+): Task {
   try {
-    const next = steps.next();
-    if (next.done !== true) {
+    for (let next = steps.next(); next.done !== true; next = steps.next()) {
       const { value } = next;
       if (value !== undefined)
         run.recorder.add({ process: 'nemesis', type: 'info', f: 'step', value });
-      run.world.schedule(STEP_POLL_MS, () => followSteps(steps, run, done));
-      return;
+      yield* sleep(run.world, STEP_POLL_MS);
     }
   } catch (error) {
     run.problem(`the behaviour cannot go on: ${messageOf(error)}`);
   }
-  done();
 }

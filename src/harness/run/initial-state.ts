@@ -2,12 +2,13 @@
  * Reads the data that a system has before the first operation, as from a dump or a copied folder. Each read that finds something
  * becomes an operation of the history, from which the checkers take their initial state.
  */
+import { sleep, type Task } from '../../base/task.ts';
 import { INITIAL_ID } from '../../checker/input/initial-state.ts';
 import type { Ending } from '../history/outcome.ts';
 import { isReading } from '../interfaces/workload.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import type { RunContext } from './client-runner.ts';
-import { readEverywhere, TRIAL_CLIENT_ID } from './trial-reads.ts';
+import { readEverywhere, TRIAL_CLIENT_ID, type Trial } from './trial-reads.ts';
 
 const BATCH = 32;
 /** A plan with more keys makes a new key for many operations. Its reads end after a batch that has found nothing. */
@@ -16,11 +17,7 @@ const KEYS_MAX = 256;
 const WARM_UP_MS = 5000;
 const RETRY_MS = 250;
 
-export function readInitialState(
-  run: RunContext,
-  nodes: readonly number[],
-  done: () => void,
-): void {
+export function* readInitialState(run: RunContext, nodes: readonly number[]): Task {
   const reads = run.workload.system.library === undefined ? [] : distinctReads(run);
   // A read may fail before the first write, also by an assertion. It must not trigger a fault that waits for it.
   const quiet: RunContext = {
@@ -30,25 +27,21 @@ export function readInitialState(
     assertionFailed: undefined,
   };
   const warmNs = run.world.nowNs() + WARM_UP_MS * 1e6;
-  const readFrom = (start: number): void => {
-    const batch = reads.slice(start, start + BATCH);
-    if (batch.length === 0) {
-      done();
-      return;
+  function* readWhenWarm(batch: readonly PlanOperation[]): Task<Trial['endings']> {
+    for (;;) {
+      const { endings } = yield* readEverywhere(quiet, nodes, batch);
+      const isAnswered = endings.every((own) => own.some(({ type }) => type === 'ok'));
+      if (isAnswered || run.world.nowNs() >= warmNs) return endings;
+      yield* sleep(run.world, RETRY_MS);
     }
-    readEverywhere(quiet, nodes, batch, ({ endings }) => {
-      const isUnanswered = endings.some((own) => own.every(({ type }) => type !== 'ok'));
-      if (isUnanswered && run.world.nowNs() < warmNs) {
-        run.world.schedule(RETRY_MS, () => readFrom(start));
-        return;
-      }
-      const found = batch.map((read, index) => record(run, read, endings[index] ?? []));
-      // Many systems answer 0 for a key that they do not have.
-      if (reads.length <= KEYS_MAX || found.some(Boolean)) readFrom(start + BATCH);
-      else done();
-    });
-  };
-  readFrom(0);
+  }
+  for (let start = 0; start < reads.length; start += BATCH) {
+    const batch = reads.slice(start, start + BATCH);
+    const endings = yield* readWhenWarm(batch);
+    const found = batch.map((read, index) => record(run, read, endings[index] ?? []));
+    // Many systems answer 0 for a key that they do not have.
+    if (reads.length > KEYS_MAX && !found.some(Boolean)) return;
+  }
 }
 
 /** One read of each key, among the final and the planned operations. */

@@ -2,8 +2,10 @@
  * Sends requests to a leader that is paused or cut off, once another node leads. Only a request that begins after the successor's
  * write can show a stale read, and the node's own clients hang in earlier ones.
  */
+import { required } from '../../base/assert.ts';
+import { Signal, type Task } from '../../base/task.ts';
 import { isReading } from '../interfaces/workload.ts';
-import type { Nemesis } from '../nemesis/nemesis.ts';
+import type { Isolation, Nemesis } from '../nemesis/nemesis.ts';
 import type { PlanOperation } from '../plan/plan.ts';
 import { ClientRunner, type RunContext } from './client-runner.ts';
 import type { LastLed } from './leader-watch.ts';
@@ -18,21 +20,20 @@ const LED_WITHIN_NS = 1e9;
 /** In a workload without reads, a hanging client is replaced after so long. */
 const HANG_NS = 1e9;
 
-type Isolation = Nemesis['isolations'][number];
-
 interface Cluster {
   readonly clientNodes: readonly number[];
   readonly runners: readonly ClientRunner[];
   /** When each node last claimed to lead. Undefined in a system without roles. */
   readonly ledNs: LastLed | undefined;
+  spawn(task: Task): void;
 }
 
 /** It ends with the world's timers. */
-export function visitOldLeaders(
+export function* visitOldLeaders(
   run: RunContext,
   nemesis: Nemesis,
-  { clientNodes, runners, ledNs }: Cluster,
-): void {
+  { clientNodes, runners, ledNs, spawn }: Cluster,
+): Task<never> {
   const { plan, world, recorder } = run;
   // A read can be repeated. Any other operation may have a value that must stay unique.
   const reads = plan.clients.flatMap(({ ops }) => ops.filter(({ f }) => isReading(f)));
@@ -45,14 +46,14 @@ export function visitOldLeaders(
   const note = (node: number): void => {
     recorder.add({ process: 'nemesis', type: 'info', f: 'old-leader', value: { node } });
   };
-  const read = (node: number, { fault, nodes, sinceNs }: Isolation): void => {
+  function* visit(node: number, { fault, nodes, sinceNs }: Isolation): Task {
     const written = recorder.entries.findLast(
       (one) => one.type === 'ok' && !isReading(one.f) && !nodes.includes(one.node ?? 0),
     );
     const isAfterWrite = (written?.time ?? 0) > sinceNs;
     const connecting = [...visitors.keys()].filter((one) => !one.isConnected).length;
     if (visitors.size >= (isAfterWrite ? VISITORS_MAX : 1) || connecting >= CONNECTING_MAX) return;
-    const id = freeIds.shift() as number;
+    const id = required(freeIds.shift(), 'an id for a visitor');
     const alike = reads.filter(({ key }) => key === written?.key);
     const op = (alike[++count % alike.length] ?? reads[count % reads.length]) as PlanOperation;
     const runner = new ClientRunner(run, {
@@ -64,16 +65,15 @@ export function visitOldLeaders(
     const arrive = (): unknown => isAfterWrite && nemesis.unvisited.delete(fault);
     visitors.set(runner, arrive);
     note(node);
-    runner.runOne({ ...op, id: `${op.id}+${count}` }, () =>
-      runner.close(EVERY_MS, () => {
-        arrive();
-        visitors.delete(runner);
-        freeIds.unshift(id);
-      }),
-    );
-  };
-  const look = (): void => {
-    world.schedule(EVERY_MS, look);
+    yield* runner.runOne({ ...op, id: `${op.id}+${count}` });
+    yield* runner.close(EVERY_MS);
+    arrive();
+    visitors.delete(runner);
+    freeIds.unshift(id);
+  }
+  for (;;) {
+    const nextLook = new Signal();
+    world.schedule(EVERY_MS, () => nextLook.fire());
     for (const [runner, arrive] of visitors) if (runner.isConnected) arrive();
     for (const isolation of nemesis.isolations) {
       const { fault, nodes, sinceNs } = isolation;
@@ -85,12 +85,12 @@ export function visitOldLeaders(
           ? fault.failover !== undefined
           : withSuccessor.some((group) => (group.get(node) ?? -Infinity) > sinceNs - LED_WITHIN_NS);
       for (const node of nodes.filter((one) => clientNodes.includes(one) && hasLed(one))) {
-        if (reads.length > 0) read(node, isolation);
+        if (reads.length > 0) spawn(visit(node, isolation));
         else
           for (const runner of runners)
             if (runner.giveUp(node, world.nowNs() - HANG_NS)) note(node);
       }
     }
-  };
-  look();
+    yield* nextLook.wait();
+  }
 }

@@ -24,7 +24,8 @@ import type { Recording } from '../recording/recording.ts';
 import { SearchRun } from '../search/search-run.ts';
 import { driveWatched, STEP_LIMIT_MS } from '../world/shared/watchdog.ts';
 import { SimulationWorld, type WireWatcher } from '../world/simulation/simulation-world.ts';
-import { interpret, type RunStatus } from './interpreter.ts';
+import { interpret } from './interpreter.ts';
+import type { RunStatus } from './run-status.ts';
 
 /** Facts that a plan does not contain. */
 export interface RunSettings {

@@ -6,6 +6,8 @@
  * that is paused or cut off, once it has a successor.
  */
 
+import { required } from '../../base/assert.ts';
+import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Stuck } from '../facts/facts.ts';
 import { MIN_CALLS, NodeAnswers, type Track } from '../facts/node-answers.ts';
@@ -79,18 +81,19 @@ export class Progress implements ProgressWatch {
     return this.#nodeAnswers.follow(this.#site.recorder.entries);
   }
 
-  start(): void {
+  /** Ends after `stop`, or when something is stuck. */
+  *watch(): Task {
     const { world, nemesis } = this.#site;
-    const dueNs = world.nowNs() + POLL_MS * 1e6;
-    world.schedule(POLL_MS, () => {
+    for (;;) {
+      const dueNs = world.nowNs() + POLL_MS * 1e6;
+      yield* sleep(world, POLL_MS);
       if (this.#isOver || this.isBroken) return;
       const isStalled = world.nowNs() - dueNs > STALL_MS * 1e6;
       const isRestarting = world.used?.ends().some(({ state }) => state === 'restarting');
       if (isStalled || isRestarting || nemesis().isDisturbing) this.#disturbedNs = world.nowNs();
       if (isStalled || isRestarting) this.#failover = undefined;
       this.#look();
-      this.start();
-    });
+    }
   }
 
   stop(): void {
@@ -137,12 +140,13 @@ export class Progress implements ProgressWatch {
 
   #followFailover(): Failover | undefined {
     const { plan, world, nemesis } = this.#site;
-    const record = plan.knobs.failoverProgressMs && nemesis().soleIsolation;
-    const { id: fault = '', nodes: [old = 0] = [], applied = Infinity } = record || {};
-    const leader = record ? this.#answers.successorOf(old, applied) : undefined;
-    if (leader === undefined) this.#failover = undefined;
-    else if (this.#failover?.fault !== fault)
-      this.#failover = { fault, leader, old, sinceNs: world.nowNs() };
+    const isolation = plan.knobs.failoverProgressMs ? nemesis().soleIsolation : undefined;
+    const old = isolation && required(isolation.nodes[0], 'the isolated node');
+    const leader = isolation && old && this.#answers.successorOf(old, isolation.sinceNs);
+    if (isolation === undefined || old === undefined || leader === undefined)
+      this.#failover = undefined;
+    else if (this.#failover?.fault !== isolation.fault.id)
+      this.#failover = { fault: isolation.fault.id, leader, old, sinceNs: world.nowNs() };
     return this.#failover;
   }
 
@@ -194,7 +198,7 @@ export class Progress implements ProgressWatch {
         continue;
       const calls = {
         node,
-        first: unanswered[0]?.invoke.index ?? 0,
+        first: required(unanswered[0], 'the first unanswered call').invoke.index,
         calls: unanswered.length,
         ...(failover && { failover: { fault: failover.fault, leader: failover.leader } }),
       };

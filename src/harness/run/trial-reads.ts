@@ -1,6 +1,6 @@
 /** Tries the final reads of a workload, and judges their answers. These reads are not part of the history. */
-import { forAll } from '../../base/for-all.ts';
 import { inWordsOf } from '../../base/node-word.ts';
+import { all, type Task } from '../../base/task.ts';
 import { checkSafely } from '../../checker/compose.ts';
 import { type Finding, isDuplicate, violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
@@ -9,9 +9,8 @@ import type { CheckResult } from '../../checker/verdict.ts';
 import { HistoryRecorder } from '../history/history.ts';
 import { type Ending, isRefusal } from '../history/outcome.ts';
 import type { Plan, PlanOperation } from '../plan/plan.ts';
-import { ClientRunner, type RunContext } from './client-runner.ts';
+import { CLOSE_TIMEOUT_MS, ClientRunner, type RunContext } from './client-runner.ts';
 
-const CLOSE_TIMEOUT_MS = 3000;
 export const TRIAL_CLIENT_ID = 2000;
 const RETRY_MS = 500;
 /** Each round may need a check of the whole history. So its pause grows to this share of the wait so far. */
@@ -49,12 +48,11 @@ export function patienceMsOf(withinMs: number, violations: readonly CheckResult[
 const isDrawn = ({ clients }: Plan, f: string | undefined): boolean =>
   clients.some(({ ops }) => ops.some((op) => op.f === f));
 
-export function readEverywhere(
+export function* readEverywhere(
   run: RunContext,
   nodes: readonly number[],
   reads: readonly PlanOperation[],
-  done: (trial: Trial) => void,
-): void {
+): Task<Trial> {
   // No process of the history has a number as high as its length.
   const unused = run.plan.clients.length + run.recorder.entries.length;
   const recorder = new HistoryRecorder(run.world, unused);
@@ -67,33 +65,26 @@ export function readEverywhere(
     },
     recorder,
   };
-  const endings = reads.map(() => new Map<number, Ending>());
-  const readAt = (node: number, ended: () => void): void => {
-    const options = { id: TRIAL_CLIENT_ID + node, servers: [node], startNs: 0 };
+  function* readAt(node: number): Task<Ending[]> {
     const runner = new ClientRunner(unrecorded, {
-      ...options,
+      id: TRIAL_CLIENT_ID + node,
+      servers: [node],
+      startNs: 0,
       firstProcess: recorder.newProcess(),
     });
-    const next = (index: number): void => {
-      const read = reads[index];
-      if (read === undefined) {
-        runner.close(CLOSE_TIMEOUT_MS, () => ended());
-        return;
-      }
-      runner.runOne(read, (ending) => {
-        endings[index]?.set(node, ending);
-        // A silent node would take a timeout for each further read.
-        next(
-          ending.error === 'timeout' || ending.error === 'NotConnected' ? reads.length : index + 1,
-        );
-      });
-    };
-    next(0);
-  };
-  forAll<number, void>(nodes, readAt, () => {
-    const ordered = endings.map((own) => nodes.flatMap((node) => own.get(node) ?? []));
-    done({ endings: ordered, entries: recorder.entries });
-  });
+    const endings: Ending[] = [];
+    for (const read of reads) {
+      const ending = yield* runner.runOne(read);
+      endings.push(ending);
+      // A silent node would take a timeout for each further read.
+      if (ending.error === 'timeout' || ending.error === 'NotConnected') break;
+    }
+    yield* runner.close(CLOSE_TIMEOUT_MS);
+    return endings;
+  }
+  const ofNodes = yield* all(nodes.map(readAt));
+  const endings = reads.map((_, index) => ofNodes.flatMap((own) => own[index] ?? []));
+  return { endings, entries: recorder.entries };
 }
 
 /** Judges the history as if the trial reads were the final ones. */

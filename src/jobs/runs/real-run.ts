@@ -4,7 +4,7 @@ import { counted } from '../../base/counted.ts';
 import { shortened } from '../../base/plain-text.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
-import type { RunStatus } from '../../harness/run/interpreter.ts';
+import type { RunStatus } from '../../harness/run/run-status.ts';
 import { selectMessages } from '../../harness/run/trace-violation.ts';
 import { discardNodeFiles, holdNodeFiles } from '../../harness/store/node-files.ts';
 import {

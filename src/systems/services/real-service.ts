@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
+import { perform } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { defineSystem } from '../../harness/define/define-system.ts';
 import { systemIn } from '../../harness/define/opaque.ts';
@@ -100,13 +101,10 @@ export async function startService(
     world.output.onLine = (line) => run.print(line);
     if (run.cluster[diskSetting(run.name)] === 1) world.expect(['power-loss']);
     await unlessFailed((done) => world.start(done));
+    const isHopeless = (): boolean => failure() !== undefined || run.isOver();
     await unlessFailed((done) =>
-      awaitServing(
-        world,
-        [1],
-        START_MS,
-        (isServing, _, seen) => done(isServing ? undefined : (failure() ?? seen)),
-        () => failure() !== undefined || run.isOver(),
+      perform(awaitServing(world, [1], START_MS, isHopeless), ({ isServing, seen }) =>
+        done(isServing ? undefined : (failure() ?? seen)),
       ),
     );
     const server = placeOf(world.addresses()[0] as NodeAddress, password);

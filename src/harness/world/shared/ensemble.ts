@@ -1,11 +1,13 @@
-/** Looks at the whole ensemble from outside: which servers serve, and in which mode. */
+/** Looks at the whole cluster from outside: which nodes serve, and in which mode. */
+import { assert } from '../../../base/assert.ts';
 import type { NodeWord } from '../../../base/node-word.ts';
+import { all, sleep, type Task, until } from '../../../base/task.ts';
 import type { GroupModes } from '../../interfaces/primitives.ts';
 import type { Mode, ProbeResult, World } from '../../interfaces/world.ts';
 
 export type Modes = ReadonlyMap<number, Mode>;
 
-type ModeResult = Extract<ProbeResult, { probe: 'mode' }>;
+export type ModeResult = Extract<ProbeResult, { probe: 'mode' }>;
 
 export function modeResultOf(answer: Mode | GroupModes): ModeResult {
   if (typeof answer === 'string') return { probe: 'mode', mode: answer };
@@ -14,6 +16,9 @@ export function modeResultOf(answer: Mode | GroupModes): ModeResult {
   return { probe: 'mode', mode, groups: answer };
 }
 
+export const isServingMode = (mode: Mode | undefined): boolean =>
+  mode !== 'not-serving' && mode !== 'unreachable';
+
 /** A system without groups has one, whose name is empty. */
 const groupsIn = ({ mode, groups = { '': mode } }: ModeResult): GroupModes => groups;
 
@@ -21,50 +26,43 @@ const groupsIn = ({ mode, groups = { '': mode } }: ModeResult): GroupModes => gr
 export const groupsLedIn = (result: ModeResult): readonly string[] =>
   Object.entries(groupsIn(result)).flatMap(([group, mode]) => (mode === 'leader' ? group : []));
 
-function modesByGroup(answers: ReadonlyMap<number, ModeResult>): ReadonlyMap<string, Modes> {
+/** The response of one node to the question for its mode. */
+export interface NodeMode extends ModeResult {
+  readonly node: number;
+}
+
+export function* probeMode(world: Pick<World, 'probe'>, node: number): Task<NodeMode> {
+  const result = yield* until<ProbeResult>((done) => world.probe({ probe: 'mode', node }, done));
+  assert(result.probe === 'mode', 'a probe of a mode returns a mode', { result });
+  return { ...result, node };
+}
+
+/** Asks all these nodes at once. The responses are in the order of the nodes. */
+export function probeModes(world: World, nodes: readonly number[]): Task<NodeMode[]> {
+  return all(nodes.map((node) => probeMode(world, node)));
+}
+
+export const modesByNode = (responses: readonly NodeMode[]): Modes =>
+  new Map(responses.map(({ node, mode }) => [node, mode]));
+
+function modesByGroup(responses: readonly NodeMode[]): ReadonlyMap<string, Modes> {
   const groups = new Map<string, Map<number, Mode>>();
-  for (const [node, answer] of answers)
-    for (const [group, mode] of Object.entries(groupsIn(answer)))
-      groups.set(group, (groups.get(group) ?? new Map<number, Mode>()).set(node, mode));
+  for (const response of responses) {
+    for (const [group, mode] of Object.entries(groupsIn(response))) {
+      const members = groups.get(group) ?? new Map<number, Mode>();
+      groups.set(group, members.set(response.node, mode));
+    }
+  }
   return groups;
 }
 
-function askModes(
-  world: World,
-  nodes: readonly number[],
-  done: (answers: ReadonlyMap<number, ModeResult>) => void,
-): void {
-  const found = new Map<number, ModeResult>();
-  for (const node of nodes) {
-    world.probe({ probe: 'mode', node }, (result) => {
-      if (result.probe === 'mode') found.set(node, result);
-      // The result is ordered by server id, not by the order of the answers.
-      if (found.size === nodes.length) {
-        done(new Map(nodes.map((sid) => [sid, found.get(sid) as ModeResult] as const)));
-      }
-    });
-  }
-}
-
-export function probeModes(
-  world: World,
-  nodes: readonly number[],
-  done: (modes: Modes, groupsLedBy: (node: number) => readonly string[]) => void,
-): void {
-  askModes(world, nodes, (answers) =>
-    done(new Map([...answers].map(([sid, { mode }]) => [sid, mode] as const)), (node) =>
-      groupsLedIn(answers.get(node) as ModeResult),
-    ),
-  );
-}
-
-/** True if all servers serve and, where some follow, exactly one leads. */
+/** True if all nodes serve and, where some follow, exactly one leads. */
 export function isWholeAndServing(modes: Modes): boolean {
   const count = (wanted: Mode): number =>
     [...modes.values()].filter((mode) => mode === wanted).length;
   const leaders = count('leader');
   const followers = count('follower') + count('observer');
-  // Of several servers, one that believes to be alone has lost the others.
+  // Of several nodes, one that believes to be alone has lost the others.
   const others = modes.size === 1 ? count('standalone') + count('equal') : count('equal');
   return (
     leaders + followers + others === modes.size &&
@@ -76,72 +74,50 @@ export function isWholeAndServing(modes: Modes): boolean {
 /** `whys`: the reasons of nodes that do not serve, as far as they are known. */
 export function describeModes(
   modes: Modes,
-  whys: ReadonlyMap<number, string> = new Map(),
+  whys: ReadonlyMap<number, string | undefined> = new Map(),
   word: NodeWord = 'server',
 ): string {
-  const reason = (sid: number): string => (whys.has(sid) ? ` (${whys.get(sid)})` : '');
-  return [...modes].map(([sid, mode]) => `${word} ${sid} ${mode}${reason(sid)}`).join(', ');
+  const reason = (node: number): string => (whys.get(node) ? ` (${whys.get(node)})` : '');
+  return [...modes].map(([node, mode]) => `${word} ${node} ${mode}${reason(node)}`).join(', ');
 }
 
-const POLL_MS = 200;
+export interface Serving {
+  readonly isServing: boolean;
+  readonly modes: Modes;
+  /** The modes in words, and what is missing. */
+  readonly seen: string;
+}
 
-/**
- * Asks until all servers serve and agree on it, or `timeoutMs` has passed, or `isHopeless`. Calls back with the last
- * modes, also in words.
- */
-export function awaitServing(
+export const SERVING_POLL_MS = 200;
+
+/** Asks until all nodes serve and agree on it, or `timeoutMs` has passed, or `isHopeless`. Returns the last responses. */
+export function* awaitServing(
   world: World,
   nodes: readonly number[],
   timeoutMs: number,
-  done: (isServing: boolean, modes: Modes, seen: string) => void,
-  isHopeless: () => boolean = () => false,
+  isHopeless: () => boolean,
   word?: NodeWord,
-): void {
+): Task<Serving> {
   const deadlineNs = world.nowNs() + timeoutMs * 1e6;
-  const goOn = (modes: Modes, seen: string): void => {
-    if (isHopeless() || world.nowNs() >= deadlineNs) done(false, modes, seen);
-    else world.schedule(POLL_MS, ask);
-  };
-  const ask = (): void =>
-    askModes(world, nodes, (answers) => {
-      const modes = new Map([...answers].map(([sid, { mode }]) => [sid, mode] as const));
-      const whys = [...answers].flatMap(([sid, { why }]) =>
-        why === undefined ? [] : [[sid, why] as const],
-      );
-      const seen = describeModes(modes, new Map(whys), word);
-      const [group, members] =
-        [...modesByGroup(answers)].find(([, own]) => !isWholeAndServing(own)) ?? [];
-      if (group)
-        goOn(
-          modes,
-          `${seen}; the group ${group} needs one leader, and has ${describeModes(members as Modes, undefined, word)}`,
-        );
-      else if (group !== undefined) goOn(modes, seen);
-      else if (world.agreement === undefined) done(true, modes, seen);
-      else {
-        world.agreement((missing) => {
-          if (missing === undefined) done(true, modes, seen);
-          else goOn(modes, `${seen}; ${missing}`);
-        });
-      }
-    });
-  ask();
+  for (;;) {
+    const serving = yield* askServing(world, nodes, word);
+    if (serving.isServing || isHopeless() || world.nowNs() >= deadlineNs) return serving;
+    yield* sleep(world, SERVING_POLL_MS);
+  }
 }
 
-/** Waits until all nodes accept connections, and lets the system form its cluster. Calls back once, with the reason of a failure. */
-export function bootstrap(world: World, timeoutMs: number, done: (error?: string) => void): void {
-  const late = `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
-  const limit = world.schedule(timeoutMs, () => finish(late));
-  let finish = (error?: string): void => {
-    finish = () => {};
-    limit.cancel();
-    world.schedule(0, () => done(error));
-  };
-  const attempt = (): void =>
-    world.bootstrap?.((answer) => {
-      if (typeof answer === 'string') finish(`bootstrap() failed: ${answer}`);
-      else if (answer || world.exits().length > 0) finish();
-      else world.schedule(POLL_MS, attempt);
-    });
-  attempt();
+function* askServing(world: World, nodes: readonly number[], word?: NodeWord): Task<Serving> {
+  const responses = yield* probeModes(world, nodes);
+  const modes = modesByNode(responses);
+  const whys = new Map(responses.map(({ node, why }) => [node, why]));
+  const seen = describeModes(modes, whys, word);
+  for (const [group, members] of modesByGroup(responses)) {
+    if (isWholeAndServing(members)) continue;
+    const ofGroup = `; the group ${group} needs one leader, and has ${describeModes(members, undefined, word)}`;
+    return { isServing: false, modes, seen: group === '' ? seen : seen + ofGroup };
+  }
+  if (world.agreement === undefined) return { isServing: true, modes, seen };
+  const missing = yield* until<string | undefined>((done) => world.agreement?.(done));
+  if (missing === undefined) return { isServing: true, modes, seen };
+  return { isServing: false, modes, seen: `${seen}; ${missing}` };
 }

@@ -1,10 +1,11 @@
 /** The steps of faults of links. A cut and a delay are verified by a question through the link, and an expiry by the servers. */
 
-import { forAll } from '../../../base/for-all.ts';
+import type { CommandAnswer } from '../../../base/server-core.ts';
+import { all, now, sleep, type Task, until } from '../../../base/task.ts';
 import { type FaultSteps, MIN_DELAY_MS } from '../../../harness/interfaces/fault-kind.ts';
 import type { World } from '../../../harness/interfaces/world.ts';
 import type { LinkCommand } from '../../../server/link/link-core.ts';
-import type { Deployment, Done } from './deployment.ts';
+import type { Deployment } from './deployment.ts';
 
 export interface Scene {
   readonly deployment: Deployment;
@@ -13,7 +14,6 @@ export interface Scene {
 }
 
 type Values = Readonly<Record<string, string>>;
-type Steps = { -readonly [Key in keyof FaultSteps]: FaultSteps[Key] };
 
 const SILENCE_MS = 500;
 /** A node may just be starting. */
@@ -26,101 +26,112 @@ const PING_WAIT_MS = 15_000;
 /** The link has its own limit, which depends on the session's timeout. */
 const EXPIRE_LIMIT_MS = 600_000;
 
-/** Calls back with the values of the links that did it, each with its `node`, and with the first refusal. */
-function command(
-  { deployment, victims }: Scene,
-  sent: LinkCommand,
-  done: (error: string | undefined, answers: readonly Values[]) => void,
-): void {
-  let error: string | undefined;
-  forAll<number, Values[]>(
-    victims,
-    (node, answered) =>
-      deployment.linkOf(node).ask(sent, (answer) => {
-        if (!answer.ok) error ??= answer.reason;
-        answered(answer.ok ? [{ ...answer.values, node: `${node}` }] : []);
-      }),
-    (answers) => done(error, answers.flat()),
-  );
+/** Returns the responses of the victims' links. The values of each have its `node`. */
+function* send({ deployment, victims }: Scene, command: LinkCommand): Task<CommandAnswer[]> {
+  function* ask(node: number): Task<CommandAnswer> {
+    const answer = yield* until<CommandAnswer>((done) =>
+      deployment.linkOf(node).ask(command, done),
+    );
+    return answer.ok ? { ...answer, values: { ...answer.values, node: `${node}` } } : answer;
+  }
+  return yield* all(victims.map(ask));
 }
 
-/** The time until an answer or a close, for each port of the victims' links. Infinite for silence. */
-function roundTrips(scene: Scene, timeoutMs: number, done: (ms: readonly number[]) => void): void {
-  const { deployment, world, victims } = scene;
+/** Returns the values of the links that have carried out the command. */
+function* attempt(scene: Scene, command: LinkCommand): Task<Values[]> {
+  const answers = yield* send(scene, command);
+  return answers.flatMap((answer) => (answer.ok ? [answer.values] : []));
+}
+
+/** The same, but throws if a link refuses. */
+function* order(scene: Scene, command: LinkCommand): Task<Values[]> {
+  const answers = yield* send(scene, command);
+  return answers.map((answer) => {
+    if (!answer.ok) throw new Error(answer.reason);
+    return answer.values;
+  });
+}
+
+/** The time until a response or a close, for each port of the victims' links. It is infinite for silence. */
+function roundTrips({ deployment, world, victims }: Scene, timeoutMs: number): Task<number[]> {
   const startNs = world.nowNs();
-  forAll(
-    victims.flatMap((node) => deployment.linkOf(node).addresses),
-    (address, timed: (ms: number) => void) =>
-      deployment.askStatus(address, timeoutMs, (answer) =>
-        timed(answer === undefined ? Infinity : (world.nowNs() - startNs) / 1e6),
-      ),
-    done,
+  const addresses = victims.flatMap((node) => deployment.linkOf(node).addresses);
+  return all(
+    addresses.map(function* (address) {
+      const answer = yield* until<string | undefined>((done) =>
+        deployment.askStatus(address, timeoutMs, done),
+      );
+      return answer === undefined ? Infinity : (world.nowNs() - startNs) / 1e6;
+    }),
   );
 }
 
 /** A fault of a link that no client uses tests nothing. */
-function awaitUse(
-  scene: Scene,
-  steps: Steps,
-  count: 'live' | 'handshakes',
-  next: () => void,
-): void {
+function* awaitUse(scene: Scene, steps: FaultSteps, count: 'live' | 'handshakes'): Task {
   const { world, victims } = scene;
-  const untilNs = world.nowNs() + SESSION_WAIT_MS * 1e6;
-  const look = (): void =>
-    command(scene, { do: 'count' }, (_, answers) => {
-      if (answers.some((values) => values[count] !== '0')) next();
-      else if (world.nowNs() < untilNs) world.schedule(POLL_MS, look);
-      else {
-        steps.isMissed = true;
-        steps.evidence = `node ${victims.join(', ')} had no session through the connectString that program() gets`;
-        next();
-      }
-    });
-  look();
+  const deadlineNs = world.nowNs() + SESSION_WAIT_MS * 1e6;
+  for (;;) {
+    const counts = yield* attempt(scene, { do: 'count' });
+    if (counts.some((values) => values[count] !== '0')) return;
+    if (world.nowNs() >= deadlineNs) break;
+    yield* sleep(world, POLL_MS);
+  }
+  steps.isMissed = true;
+  steps.evidence = `node ${victims.join(', ')} had no session through the connectString that program() gets`;
 }
 
-export function cutSteps(scene: Scene, needed: 'live' | 'handshakes' = 'handshakes'): Steps {
-  const steps: Steps = {
+export function cutSteps(scene: Scene, needed: 'live' | 'handshakes' = 'handshakes'): FaultSteps {
+  const steps: FaultSteps = {
     evidence: `no server answers through the link of node ${scene.victims.join(', ')}`,
-    start: (done) => awaitUse(scene, steps, needed, () => command(scene, { do: 'cut' }, done)),
-    heal: (done) => command(scene, { do: 'join' }, done),
-    verify: (done) =>
-      roundTrips(scene, SILENCE_MS, (times) => done(Math.min(...times) === Infinity)),
-  };
-  return steps;
-}
-
-export function resetSteps(scene: Scene): Steps {
-  const untilNs = scene.world.nowNs() + SESSION_WAIT_MS * 1e6;
-  const steps: Steps = {
-    evidence: '',
-    start: (done) => done(),
-    verify: (done) =>
-      command(scene, { do: 'reset' }, (_, answers) => {
-        steps.isMissed = answers.every(({ ended }) => ended === '0');
-        steps.evidence = `node ${scene.victims.join(', ')} ${steps.isMissed ? 'had no' : 'lost its'} connection`;
-        done(!steps.isMissed || scene.world.nowNs() >= untilNs);
-      }),
-  };
-  return steps;
-}
-
-export function delaySteps(scene: Scene, ms: number): Steps {
-  const steps: Steps = {
-    evidence: `answers through the link of node ${scene.victims.join(', ')} take ${2 * ms} ms longer`,
-    start(done) {
-      if (!Number.isSafeInteger(ms) || ms < MIN_DELAY_MS)
-        done(`delayMs must be a whole number from ${MIN_DELAY_MS} on`);
-      else awaitUse(scene, steps, 'handshakes', () => command(scene, { do: 'delay', ms }, done));
+    *start() {
+      yield* awaitUse(scene, steps, needed);
+      yield* order(scene, { do: 'cut' });
     },
-    heal: (done) => command(scene, { do: 'delay', ms: 0 }, done),
-    verify: (done) =>
-      roundTrips(scene, 2 * (ms + SILENCE_MS), (times) => {
-        const answered = times.filter(Number.isFinite);
-        // The link's clock has whole milliseconds.
-        done(answered.length === 0 ? 'the link is silent' : Math.max(...answered) >= 2 * (ms - 1));
-      }),
+    *heal() {
+      yield* order(scene, { do: 'join' });
+    },
+    *verify() {
+      const times = yield* roundTrips(scene, SILENCE_MS);
+      return Math.min(...times) === Infinity;
+    },
+  };
+  return steps;
+}
+
+export function resetSteps(scene: Scene): FaultSteps {
+  const deadlineNs = scene.world.nowNs() + SESSION_WAIT_MS * 1e6;
+  const steps: FaultSteps = {
+    evidence: '',
+    start: () => now(undefined),
+    *verify() {
+      const answers = yield* attempt(scene, { do: 'reset' });
+      steps.isMissed = answers.every(({ ended }) => ended === '0');
+      steps.evidence = `node ${scene.victims.join(', ')} ${steps.isMissed ? 'had no' : 'lost its'} connection`;
+      return !steps.isMissed || scene.world.nowNs() >= deadlineNs;
+    },
+  };
+  return steps;
+}
+
+export function delaySteps(scene: Scene, ms: number): FaultSteps {
+  const steps: FaultSteps = {
+    evidence: `answers through the link of node ${scene.victims.join(', ')} take ${2 * ms} ms longer`,
+    *start() {
+      if (!Number.isSafeInteger(ms) || ms < MIN_DELAY_MS)
+        throw new Error(`delayMs must be a whole number from ${MIN_DELAY_MS} on`);
+      yield* awaitUse(scene, steps, 'handshakes');
+      yield* order(scene, { do: 'delay', ms });
+    },
+    *heal() {
+      yield* order(scene, { do: 'delay', ms: 0 });
+    },
+    *verify() {
+      const times = yield* roundTrips(scene, 2 * (ms + SILENCE_MS));
+      const answered = times.filter(Number.isFinite);
+      if (answered.length === 0) throw new Error('the link is silent');
+      // The link's clock has whole milliseconds.
+      return Math.max(...answered) >= 2 * (ms - 1);
+    },
   };
   return steps;
 }
@@ -129,62 +140,49 @@ export function delaySteps(scene: Scene, ms: number): Steps {
  * The link stays cut for the session's whole timeout first. No real ensemble ends a session earlier, and correct applications
  * rely on that. `afterwards` runs when the session has ended.
  */
-export function expireSteps(
-  scene: Scene,
-  afterwards: (steps: Steps, done: Done) => void = (_, done) => done(),
-): Steps {
+export function expireSteps(scene: Scene, afterwards?: (steps: FaultSteps) => Task): FaultSteps {
   const steps = cutSteps(scene, 'live');
   const verifyCut = steps.verify;
   steps.timeoutMs = EXPIRE_LIMIT_MS;
-  steps.verify = (done) =>
-    command(scene, { do: 'expire', afterTimeout: true }, (error, answers) => {
-      if (error !== undefined) {
-        done(error);
-        return;
-      }
-      const ended = answers.filter(({ sessions }) => sessions !== '');
-      steps.isMissed = ended.length === 0;
-      for (const { sessions } of ended) steps.evidence += `, the servers ended session ${sessions}`;
-      steps.verify = verifyCut;
-      verifyCut((isCut) => afterwards(steps, (failure) => done(failure ?? isCut)));
-    });
+  steps.verify = function* () {
+    const answers = yield* order(scene, { do: 'expire', afterTimeout: true });
+    const ended = answers.filter(({ sessions }) => sessions !== '');
+    steps.isMissed = ended.length === 0;
+    for (const { sessions } of ended) steps.evidence += `, the servers ended session ${sessions}`;
+    steps.verify = verifyCut;
+    const isCut = yield* verifyCut();
+    if (afterwards !== undefined) yield* afterwards(steps);
+    return isCut;
+  };
   return steps;
 }
 
 /** Many applications create their nodes only once for each session. */
-export function lostRenewalSteps(scene: Scene): Steps {
-  return expireSteps(scene, (steps, done) => {
+export function lostRenewalSteps(scene: Scene): FaultSteps {
+  return expireSteps(scene, function* (steps) {
     const match = { op: 'create', onlySuccess: true, withinMs: WRITE_WAIT_MS } as const;
-    command(scene, { do: 'lose-reply', ...match }, (_, lost) => {
-      steps.evidence += `, then ${lost.length === 0 ? 'it created no node' : describeLost(lost)}`;
-      done();
-    });
-    command(scene, { do: 'join' }, () => {});
+    const [lost = []] = yield* all([
+      attempt(scene, { do: 'lose-reply', ...match }),
+      order(scene, { do: 'join' }),
+    ]);
+    steps.evidence += `, then ${lost.length === 0 ? 'it created no node' : describeLost(lost)}`;
   });
 }
 
 /** Each victim loses the reply to a write, and then to a read. If all are idle, they lose that of a ping. */
-export function lostReplySteps(scene: Scene): Steps {
-  const lost: Values[] = [];
-  const lose = (op: 'write' | 'read' | 'ping', withinMs: number, next: () => void): void =>
-    command(scene, { do: 'lose-reply', op, withinMs }, (_, answers) => {
-      lost.push(...answers);
-      next();
-    });
-  const steps: Steps = {
+export function lostReplySteps(scene: Scene): FaultSteps {
+  const lose = (op: 'write' | 'read' | 'ping', withinMs: number): Task<Values[]> =>
+    attempt(scene, { do: 'lose-reply', op, withinMs });
+  const steps: FaultSteps = {
     evidence: 'no request was answered through the connectString that program() gets',
-    start: (done) => done(),
-    verify(done) {
-      const finish = (): void => {
-        steps.isMissed = lost.length === 0;
-        if (lost.length > 0) steps.evidence = describeLost(lost);
-        done(true);
-      };
-      lose('write', WRITE_WAIT_MS, () =>
-        lose('read', READ_WAIT_MS, () =>
-          lost.length > 0 ? finish() : lose('ping', PING_WAIT_MS, finish),
-        ),
-      );
+    start: () => now(undefined),
+    *verify() {
+      const lost = yield* lose('write', WRITE_WAIT_MS);
+      lost.push(...(yield* lose('read', READ_WAIT_MS)));
+      if (lost.length === 0) lost.push(...(yield* lose('ping', PING_WAIT_MS)));
+      steps.isMissed = lost.length === 0;
+      if (lost.length > 0) steps.evidence = describeLost(lost);
+      return true;
     },
   };
   return steps;

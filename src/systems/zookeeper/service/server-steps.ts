@@ -1,8 +1,8 @@
 /** The steps of faults that kill servers of a used ensemble. */
 
-import { forAll } from '../../../base/for-all.ts';
+import { all, type Task, until } from '../../../base/task.ts';
 import type { FaultSteps } from '../../../harness/interfaces/fault-kind.ts';
-import { type DeployedServer, type Deployment, type Done, isServing } from './deployment.ts';
+import { type DeployedServer, type Deployment, isServing } from './deployment.ts';
 
 const ANSWER_MS = 1000;
 const MODES = ['leader', 'follower', 'all'];
@@ -11,40 +11,38 @@ const MODES = ['leader', 'follower', 'all'];
 export function killSteps(deployment: Deployment, mode: string): FaultSteps {
   const { servers } = deployment;
   let victims: readonly DeployedServer[] = [];
-  const ask = (
-    asked: typeof servers,
-    done: (answers: readonly (string | undefined)[]) => void,
-  ): void =>
-    forAll(asked, (server, answered) => deployment.askStatus(server, ANSWER_MS, answered), done);
-  const change = (action: 'kill' | 'start', done: Done): void =>
-    forAll<DeployedServer, string | undefined>(
-      victims,
-      (server, changed) => server[action](changed),
-      (errors) => done(errors.find((error) => error !== undefined)),
+  const ask = (asked: typeof servers): Task<(string | undefined)[]> =>
+    all(
+      asked.map((server) =>
+        until<string | undefined>((done) => deployment.askStatus(server, ANSWER_MS, done)),
+      ),
     );
+  function* change(action: 'kill' | 'start'): Task {
+    const errors = yield* all(
+      victims.map((server) => until<string | undefined>((done) => server[action](done))),
+    );
+    const error = errors.find((one) => one !== undefined);
+    if (error !== undefined) throw new Error(error);
+  }
   return {
     get evidence() {
       return `ZooKeeper's server ${victims.map((one) => servers.indexOf(one) + 1).join(', ')} refuses connections`;
     },
-    start: (done) =>
-      ask(servers, (answers) => {
-        if (!MODES.includes(mode)) {
-          done(`mode must be one of ${MODES.join(', ')}, not ${mode}`);
-          return;
-        }
-        const index = Math.max(
-          0,
-          answers.findIndex((text) => text?.includes(`Mode: ${mode}`)),
-        );
-        victims = mode === 'all' ? servers : servers.slice(index, index + 1);
-        change('kill', done);
-      }),
-    heal: (done) => change('start', done),
-    verify: (done) =>
-      ask(victims, (answers) => {
-        if (answers.every((text) => text === '')) done(true);
-        else
-          done(answers.every(isServing) ? false : 'a server of ZooKeeper runs, but does not serve');
-      }),
+    *start() {
+      if (!MODES.includes(mode))
+        throw new Error(`mode must be one of ${MODES.join(', ')}, not ${mode}`);
+      const answers = yield* ask(servers);
+      const found = answers.findIndex((text) => text?.includes(`Mode: ${mode}`));
+      const index = Math.max(0, found);
+      victims = mode === 'all' ? servers : servers.slice(index, index + 1);
+      yield* change('kill');
+    },
+    heal: () => change('start'),
+    *verify() {
+      const answers = yield* ask(victims);
+      if (answers.every((text) => text === '')) return true;
+      if (answers.every(isServing)) return false;
+      throw new Error('a server of ZooKeeper runs, but does not serve');
+    },
   };
 }

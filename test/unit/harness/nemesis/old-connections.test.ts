@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { perform } from '../../../../src/base/task.ts';
 import { OldConnections } from '../../../../src/harness/nemesis/old-connections.ts';
 
 /** Each look at the world takes the next of `looks`. `heal` returns how many are left at its end. */
@@ -17,7 +18,7 @@ function scene(looks) {
   const connections = new OldConnections(world, clock, () => state.isFaultHeld);
   const heal = (faultMs) => {
     let left = -1;
-    connections.awaitAfterHeal(faultMs, () => {
+    perform(connections.awaitAfterHeal(faultMs), () => {
       left = looks.length;
     });
     expect(state.stops).toBe(0);

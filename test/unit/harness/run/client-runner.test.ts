@@ -1,5 +1,6 @@
 /** What becomes of an operation whose time is over at the very moment at which it could begin. */
 import { describe, expect, test } from 'vitest';
+import { perform } from '../../../../src/base/task.ts';
 import type { Program, ProgramOutcome } from '../../../../src/client/core/program.ts';
 import { HistoryRecorder } from '../../../../src/harness/history/history.ts';
 import type { OperationResult } from '../../../../src/harness/interfaces/workload.ts';
@@ -58,7 +59,7 @@ function stage({ limitMs }: { readonly limitMs?: number } = {}) {
   } as unknown as RunContext;
   const runner = new ClientRunner(run, { id: 0, servers: [1], startNs: 0, firstProcess: 0 });
   const op = { id: 'c0-0', f: 'put', ...(limitMs === undefined ? {} : { limitMs }) };
-  runner.runOne(op, () => {});
+  perform(runner.runOne(op), () => {});
   const body = program as unknown as Program<unknown>;
   return {
     begin: () => {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { perform } from '../../../../src/base/task.ts';
 import { HistoryRecorder } from '../../../../src/harness/history/history.ts';
 import type { Mode, World } from '../../../../src/harness/interfaces/world.ts';
 import { singleLeader } from '../../../../src/harness/judge/single-leader.ts';
-import { watchLeaders } from '../../../../src/harness/run/leader-watch.ts';
+import { LeaderWatch } from '../../../../src/harness/run/leader-watch.ts';
 import { EventQueue } from '../../../../src/harness/world/simulation/event-queue.ts';
 import { type GivenFault, recordOfFaults } from '../../../support/harness/recorded-faults.ts';
 
@@ -21,7 +22,9 @@ function watch(modeOf: (node: number, atMs: number) => Mode, answerMs: number[],
     },
   } as World;
   const recorder = new HistoryRecorder(world, 0);
-  watchLeaders(world, [1, 2, 3], recorder, isSingle);
+  const spawn = (task) => perform(task, () => {});
+  const leaders = new LeaderWatch({ world, recorder, hasSingleLeader: isSingle, spawn });
+  for (const node of [1, 2, 3]) spawn(leaders.follow(node));
   for (let next = queue.take(20e6); next !== undefined; next = queue.take(20e6)) next();
   return recorder.entries;
 }

@@ -1,29 +1,14 @@
-/** What the steps of an operator share: clients that no history records, and tasks that wait for one step after the other. */
+/** What the steps of an operator share: clients that no history records, and patience. */
+import { now, sleep, type Task, until } from '../../../../base/task.ts';
 import type { FaultKind, FaultSteps } from '../../../../harness/interfaces/fault-kind.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Program, ProgramOutcome } from '../../../../program/program.ts';
-
-/** Yields steps that call back. A simulation cannot await. */
-export type Task<T> = Generator<(resume: (value: unknown) => void) => void, T, unknown>;
 
 /** Other faults may leave the ensemble without a leader for this long. */
 export const PATIENCE_MS = 90_000;
 const RETRY_MS = 200;
 const ADMINISTRATOR = 1_000_001;
 const SESSION_MS = 4000;
-
-export function* until<T>(step: (done: (value: T) => void) => void): Task<T> {
-  return (yield step) as T;
-}
-
-export function perform<T>(task: Task<T>, done: (value: T) => void): void {
-  const resume = (value?: unknown): void => {
-    const step = task.next(value);
-    if (step.done === true) done(step.value);
-    else step.value(resume);
-  };
-  resume();
-}
 
 /** Repeats an attempt as long as it returns a problem. Returns the last problem if the time is over. */
 export function* insist(
@@ -34,7 +19,7 @@ export function* insist(
   for (;;) {
     const problem = yield* attempt();
     if (problem === undefined || world.nowNs() >= limitNs) return problem;
-    yield* until<void>((done) => world.schedule(RETRY_MS, done));
+    yield* sleep(world, RETRY_MS);
   }
 }
 
@@ -72,19 +57,17 @@ export function stepsOf(
   heal?: Task<string | undefined>,
 ): FaultSteps {
   let isInEffect = false;
-  const step =
-    (task: Task<string | undefined>, isStart: boolean): FaultSteps['start'] =>
-    (done) =>
-      perform(task, (problem) => {
-        if (problem === undefined) isInEffect = isStart;
-        done(problem);
-      });
+  function* run(task: Task<string | undefined>, isStart: boolean): Task {
+    const problem = yield* task;
+    if (problem !== undefined) throw new Error(problem);
+    isInEffect = isStart;
+  }
   return {
     evidence,
     timeoutMs: 2 * PATIENCE_MS,
-    start: step(start, true),
-    ...(heal && { heal: step(heal, false) }),
-    verify: (done) => done(isInEffect),
+    start: () => run(start, true),
+    ...(heal && { heal: () => run(heal, false) }),
+    verify: () => now(isInEffect),
   };
 }
 

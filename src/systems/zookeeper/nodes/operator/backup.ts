@@ -2,6 +2,7 @@
 import { prngStream } from '../../../../base/prng.ts';
 import { hasWeight, isQuorum } from '../../../../base/quorum-rule.ts';
 import type { CommandAnswer } from '../../../../base/server-core.ts';
+import { type Task, until } from '../../../../base/task.ts';
 import { ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
@@ -10,15 +11,7 @@ import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
 import type { Program } from '../../../../program/program.ts';
-import {
-  inSession,
-  insist,
-  operatorFault,
-  PATIENCE_MS,
-  stepsOf,
-  type Task,
-  until,
-} from './administration.ts';
+import { inSession, insist, operatorFault, PATIENCE_MS, stepsOf } from './administration.ts';
 import { Bystanders } from './bystanders.ts';
 
 export const snapshot: FaultKind = {
@@ -91,11 +84,11 @@ export function* restore({ seed, cluster }: Plan, world: World): Task<string | u
   }
   function* loseTarget(): Task<string | undefined> {
     const others = nodes.filter((node) => node !== target);
-    yield* until((done) => world.inject({ action: 'power-loss', node: target }, done));
+    yield* until<unknown>((done) => world.inject({ action: 'power-loss', node: target }, done));
     const problem = isQuorum(rule, others)
       ? yield* expectAll('before', `after a restore on server ${target} and its crash`, others)
       : undefined;
-    yield* until((done) => world.inject({ action: 'start', node: target }, done));
+    yield* until<unknown>((done) => world.inject({ action: 'start', node: target }, done));
     return problem;
   }
   const backups: Uint8Array[] = [];
@@ -123,7 +116,7 @@ export function* restore({ seed, cluster }: Plan, world: World): Task<string | u
     (yield* write('later'));
   if (problem !== undefined) return problem;
   for (const action of ['power-loss', 'start'] as const) {
-    for (const node of nodes) yield* until((done) => world.inject({ action, node }, done));
+    for (const node of nodes) yield* until<unknown>((done) => world.inject({ action, node }, done));
   }
   return yield* expectAll('before, later', 'after a restore and a loss of power');
 }

@@ -1,9 +1,11 @@
 /** Clients that stay connected while an operator restores older data. Their sessions must end, and must never see that data. */
+
+import { type Task, until } from '../../../../base/task.ts';
 import { ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Program } from '../../../../program/program.ts';
-import { PATIENCE_MS, type Task, until } from './administration.ts';
+import { PATIENCE_MS } from './administration.ts';
 
 const FIRST_ID = 1_000_100;
 const SESSION_MS = 4000;

@@ -1,6 +1,7 @@
 /** Crashes at the moment of a change of the members. Only scripts ask for them, because no other fault of a process could be verified meanwhile. */
+
+import { sleep, type Task } from '../../../../base/task.ts';
 import type { FaultContext, FaultSite } from '../../../../harness/interfaces/fault-kind.ts';
-import { perform, type Task, until } from './administration.ts';
 
 const DOWN_MS = 1500;
 
@@ -11,20 +12,19 @@ const DOWN_MS = 1500;
  */
 export function strikeAtChange(
   { nodes, params: { crashAfterMs, restartedAtChange } }: FaultContext,
-  { world, stopNode, startNode }: FaultSite,
+  { world, stopNode, startNode, spawn }: FaultSite,
 ): void {
   function* crashAll(leader: number): Task<void> {
-    yield* until<void>((done) => world.schedule(Number(crashAfterMs), done));
-    for (const node of nodes) yield* until((done) => stopNode(node, done));
-    for (const node of nodes)
-      if (node !== leader) yield* until((done) => startNode(node, undefined, done));
-    yield* until<void>((done) => world.schedule(DOWN_MS, done));
-    yield* until((done) => startNode(leader, undefined, done));
+    yield* sleep(world, Number(crashAfterMs));
+    for (const node of nodes) yield* stopNode(node);
+    for (const node of nodes) if (node !== leader) yield* startNode(node);
+    yield* sleep(world, DOWN_MS);
+    yield* startNode(leader);
   }
   function* restart(node: number): Task<void> {
-    yield* until<void>((done) => world.schedule(0, done));
-    yield* until((done) => stopNode(node, done));
-    yield* until((done) => startNode(node, undefined, done));
+    yield* sleep(world, 0);
+    yield* stopNode(node);
+    yield* startNode(node);
   }
   if (crashAfterMs === undefined && restartedAtChange === undefined) return;
   let isArmed = true;
@@ -32,6 +32,6 @@ export function strikeAtChange(
     if (!isArmed || act !== 'ProposalSent' || !('members' in args)) return;
     isArmed = false;
     const task = crashAfterMs === undefined ? restart(Number(restartedAtChange)) : crashAll(node);
-    perform(task, () => undefined);
+    spawn(task);
   });
 }

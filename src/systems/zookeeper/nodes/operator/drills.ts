@@ -2,7 +2,6 @@
 
 import type { Drill } from '../../../../harness/interfaces/system-capabilities.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
-import { perform } from './administration.ts';
 import { restore } from './backup.ts';
 import { useUpCounters } from './used-counters.ts';
 import { wipeMajority } from './wiped-majority.ts';
@@ -25,5 +24,5 @@ const drills = [
 
 export function drillOf(plan: Plan): Drill | undefined {
   const drill = drills.find(({ parameter }) => plan.cluster[parameter] === 1);
-  return drill && { ...drill, run: (world, done) => perform(drill.task(plan, world), done) };
+  return drill && { ...drill, run: (world) => drill.task(plan, world) };
 }

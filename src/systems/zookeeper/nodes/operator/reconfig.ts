@@ -1,6 +1,7 @@
 /** The fault `reconfig`: an operator changes the members while the ensemble runs, and later changes them back. */
 import type { Prng } from '../../../../base/prng.ts';
 import type { Members } from '../../../../base/quorum-rule.ts';
+import { type Task, until } from '../../../../base/task.ts';
 import { type ConfigChange, ZkError } from '../../../../client/core/program.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type {
@@ -15,7 +16,7 @@ import { quorumRuleOf } from '../../../../harness/plan/voters.ts';
 import type { Program } from '../../../../program/program.ts';
 import { groupLines, SUPER_PASSWORD } from '../cluster.ts';
 import { drawWeights } from '../weights.ts';
-import { inSession, insist, operatorFault, stepsOf, type Task, until } from './administration.ts';
+import { inSession, insist, operatorFault, stepsOf } from './administration.ts';
 import { strikeAtChange } from './change-strikes.ts';
 
 interface Target extends Members {

@@ -1,5 +1,6 @@
 /** The drill in which recipes reach the end of their sequence numbers. A restored snapshot puts the counters just before it. */
 import { prngStream } from '../../../../base/prng.ts';
+import { perform, type Task, until } from '../../../../base/task.ts';
 import { acquireLock, releaseLock } from '../../../../client/core/recipes/lock.ts';
 import { put, take } from '../../../../client/core/recipes/queue.ts';
 import { nextId } from '../../../../client/core/recipes/unique-id.ts';
@@ -10,7 +11,7 @@ import type { Program } from '../../../../program/program.ts';
 import { zeroStat } from '../../../../server/core/tree/znode.ts';
 import { encodeSnapshotFile } from '../../../../wire/snapshot.ts';
 import { CHROOT } from '../cluster.ts';
-import { inSession, insist, perform, type Task, until } from './administration.ts';
+import { inSession, insist } from './administration.ts';
 import { restoreOn } from './backup.ts';
 
 const ROUNDS = 6;

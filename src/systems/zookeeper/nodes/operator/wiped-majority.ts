@@ -1,11 +1,12 @@
 /** The drill in which a majority loses its disks and takes a write. Data is lost, but all servers must end with one tree. */
 import { prngStream } from '../../../../base/prng.ts';
+import { type Task, until } from '../../../../base/task.ts';
 import { ensureNode } from '../../../../client/core/recipes/parents.ts';
 import { zk } from '../../../../client/core/zk.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
 import type { Plan } from '../../../../harness/plan/plan.ts';
 import type { Program } from '../../../../program/program.ts';
-import { inSession, insist, type Task, until } from './administration.ts';
+import { inSession, insist } from './administration.ts';
 
 export function* wipeMajority({ seed, cluster }: Plan, world: World): Task<string | undefined> {
   const nodes = prngStream(seed, 'wipe').shuffle(
@@ -13,7 +14,7 @@ export function* wipeMajority({ seed, cluster }: Plan, world: World): Task<strin
   );
   const wiped = nodes.slice(0, (nodes.length >> 1) + 1);
   function* each(action: 'kill' | 'start', some: readonly number[]): Task<void> {
-    for (const node of some) yield* until((done) => world.inject({ action, node }, done));
+    for (const node of some) yield* until<unknown>((done) => world.inject({ action, node }, done));
   }
   /** Writes through each server, and compares their trees. */
   function* agree(some: readonly number[], path: string): Task<string | undefined> {
@@ -40,7 +41,9 @@ export function* wipeMajority({ seed, cluster }: Plan, world: World): Task<strin
   const unprepared = yield* agree(nodes, '/before-wipe');
   yield* each('kill', nodes);
   for (const node of wiped)
-    yield* until((done) => world.inject({ action: 'damage', damage: 'wipe', seed: 0, node }, done));
+    yield* until<unknown>((done) =>
+      world.inject({ action: 'damage', damage: 'wipe', seed: 0, node }, done),
+    );
   yield* each('start', wiped);
   const unwritten = yield* agree(wiped, '/after-wipe');
   yield* each('start', nodes.slice(wiped.length));

@@ -1,4 +1,6 @@
 /** The fault `wrong-learner`: servers that are set up wrongly dial the leader, which must hang up and go on. */
+
+import { type Task, until } from '../../../../base/task.ts';
 import type { FaultKind } from '../../../../harness/interfaces/fault-kind.ts';
 import type { Operator } from '../../../../harness/interfaces/operator.ts';
 import type { World } from '../../../../harness/interfaces/world.ts';
@@ -9,7 +11,7 @@ import {
   PacketType,
   QuorumPacket,
 } from '../../../../wire/quorum.ts';
-import { insist, operatorFault, stepsOf, type Task, until } from './administration.ts';
+import { insist, operatorFault, stepsOf } from './administration.ts';
 
 export const wrongLearner: FaultKind = {
   ...operatorFault,

@@ -1,0 +1,83 @@
+/** After the workload phase all faults are healed. The system then has to serve the same clients again. */
+import { required } from '../../base/assert.ts';
+import { all, sleep, type Task, until } from '../../base/task.ts';
+import { requiredKinds } from '../interfaces/workload.ts';
+import type { ProbeResult } from '../interfaces/world.ts';
+import type { Run } from './run.ts';
+import { requireServing } from './serving.ts';
+
+export const MIN_RECOVERY_MS = 1000;
+/** The recovery may last this long, or three session timeouts if that is longer. By then every waiting client must have been served. */
+const MAX_RECOVERY_MS = 20_000;
+const RECOVERY_TIMEOUTS = 3;
+const PENDING_POLL_MS = 500;
+
+/** If the plan has a `missing` node, that node is then killed, and the others have to serve without it. */
+export function* healEverything(run: Run): Task {
+  const { plan, world, nemesis, nodes } = run;
+  const { settleMs, missing } = plan.final;
+  run.isHealing = true;
+  run.workloadNs = [run.workloadNs[0], world.nowNs()];
+  run.note('phase', 'heal');
+  yield* nemesis.healAll();
+  yield* all(nodes.map((node) => restartIfExited(run, node)));
+
+  run.note('phase', 'settle');
+  if (missing !== undefined) yield* nemesis.killLast(missing);
+  yield* sleep(world, settleMs);
+  const others = nodes.filter((node) => node !== missing);
+  yield* requireServing(run, 'final', others);
+}
+
+/** A node that has exited by itself must still have its data. */
+function* restartIfExited(run: Run, node: number): Task {
+  const { world, word } = run;
+  const seen = yield* until<ProbeResult>((done) => world.probe({ probe: 'process', node }, done));
+  if (seen.probe !== 'process' || seen.state !== 'dead') return;
+  const error = yield* until<string | undefined>((done) =>
+    world.inject({ action: 'start', node }, done),
+  );
+  if (error !== undefined) run.failedRestarts.push(`${word} ${node} did not start: ${error}`);
+}
+
+/**
+ * The clients go on with their plans for at least a second. They stop when each required kind of operation has succeeded once more
+ * and all nodes make progress, or when the time for that is over.
+ */
+export function* recover(run: Run): Task {
+  const { plan, world, recorder, nemesis, progress } = run;
+  run.note('phase', 'recovery');
+  const startNs = world.nowNs();
+  const startIndex = recorder.entries.length;
+  const kinds = kindsToRecover(run);
+  const maxMs = Math.max(MAX_RECOVERY_MS, RECOVERY_TIMEOUTS * plan.knobs.sessionTimeoutMs);
+  const elapsedMs = (): number => (world.nowNs() - startNs) / 1e6;
+  const mayWait = (): boolean => progress?.isBroken === false && elapsedMs() < progress.waitMs;
+  const isPending = (): boolean => mayWait() && progress?.isPending(startNs) === true;
+  const isOver = (): boolean => {
+    if (elapsedMs() < MIN_RECOVERY_MS || isPending()) return false;
+    if (progress?.isBroken === true) return true;
+    const lacking = kinds.filter((f) => !recorder.hasSucceeded(f, startIndex));
+    if (mayWait() && progress?.lacksAnswers(startNs, lacking) === true) return false;
+    return elapsedMs() >= maxMs || lacking.length === 0;
+  };
+
+  // While the clock of the plan is stopped, the clients slow down, so that their operations last.
+  const resumeClock = progress && nemesis.clock.stop('answers after the last heal');
+  yield* all(
+    run.runners.map((runner, index) =>
+      runner.work(required(plan.clients[index], 'the plan of a client').ops, isOver),
+    ),
+  );
+  // A call may be open when the clients have no operations left.
+  while (isPending()) yield* sleep(world, PENDING_POLL_MS);
+  resumeClock?.();
+}
+
+/** In a test file, a kind that has never succeeded may be a mistake in its description. */
+function kindsToRecover({ plan, workload, recorder }: Run): readonly string[] {
+  const planned = new Set(plan.clients.flatMap(({ ops }) => ops.map(({ f }) => f)));
+  const isTrusted = (f: string): boolean =>
+    workload.system.mayBeMisdescribed !== true || recorder.hasSucceeded(f, 0);
+  return requiredKinds(workload, plan).filter((f) => planned.has(f) && isTrusted(f));
+}

@@ -1,0 +1,64 @@
+/** Requires that the nodes serve, at the start of a run and after its faults. */
+import type { Task } from '../../base/task.ts';
+import type { ServerExit } from '../interfaces/world.ts';
+import { awaitServing, isServingMode, type Modes, type Serving } from '../world/shared/ensemble.ts';
+import { EarlyEnd, type Run } from './run.ts';
+
+type Phase = 'start' | 'final';
+
+/** Some nodes did not serve in time. The finding is recorded. */
+export class NotServing extends EarlyEnd {
+  readonly modes: Modes;
+
+  constructor(modes: Modes) {
+    super();
+    this.modes = modes;
+  }
+}
+
+/** Returns the modes of the nodes when they all serve. Throws NotServing if they do not in time. */
+export function* requireServing(run: Run, phase: Phase, nodes = run.nodes): Task<Modes> {
+  const { plan, world, word } = run;
+  const isHopeless = (): boolean => phase === 'start' && world.exits().length > 0;
+  const serving = yield* run.waitFor(
+    `all ${word}s to serve`,
+    awaitServing(world, nodes, plan.final.timeoutMs, isHopeless, word),
+  );
+  if (serving.isServing) return serving.modes;
+  run.noteUnavailable(phase, describeOutage(run, phase, nodes, serving));
+  throw new NotServing(serving.modes);
+}
+
+function describeOutage(
+  run: Run,
+  phase: Phase,
+  nodes: readonly number[],
+  { modes, seen }: Serving,
+): string {
+  const { plan, world, word } = run;
+  const { system } = run.workload;
+  // In a test file, "the ensemble" would read as a service that the nodes use.
+  const isOfTestFile = system.library !== undefined;
+  const who = isOfTestFile ? 'the nodes' : 'the ensemble';
+  const [exit] = world.exits();
+  if (phase === 'start' && exit !== undefined)
+    return `${word} ${exit.node} ended while ${who} started: ${describeExit(exit)}`;
+
+  const healed = nodes.length === run.nodes.length ? 'everything' : 'all but one server';
+  const start = isOfTestFile ? 'their start' : 'its start';
+  const when = phase === 'start' ? start : `${healed} was healed`;
+  const down = nodes.filter((node) => !isServingMode(modes.get(node)));
+  const leaders = [...modes.values()].filter((mode) => mode === 'leader');
+  const advice =
+    phase === 'start' && isOfTestFile && leaders.length > 1
+      ? '. Only one node may lead, or one in each group if `role` returns { role, group }'
+      : '';
+  const causes = system.explainOutage?.(run.events, down) ?? advice;
+  const restarts = run.failedRestarts.map((text) => `; ${text}`).join('');
+  return `${who} did not serve within ${plan.final.timeoutMs} ms after ${when}: ${seen}${restarts}${causes}`;
+}
+
+function describeExit({ node, reason, output = [] }: ServerExit): string {
+  if (output.length === 0) return reason;
+  return `${reason.split(';')[0]}. Its log is servers/${node}/server.log, beside the report. Its last output:\n${output.map((line) => `    ${line}`).join('\n')}`;
+}

@@ -1,0 +1,97 @@
+/** The beginning of a run: the nodes start and form their cluster, and the workload creates its data. */
+import { sleep, type Task, until } from '../../base/task.ts';
+import type { Program } from '../../program/program.ts';
+import { withinLimit } from '../nemesis/own-steps.ts';
+import { type Modes, SERVING_POLL_MS } from '../world/shared/ensemble.ts';
+import { runAndDrop } from './client-runner.ts';
+import { EarlyEnd, type Run } from './run.ts';
+
+const SETUP_ATTEMPTS = 5;
+const SETUP_RETRY_MS = 1000;
+
+/** Records a mistake of the test or the host, and returns the error that ends the run. */
+function cannotBegin(run: Run, problem: string): EarlyEnd {
+  run.problem(problem);
+  return new EarlyEnd();
+}
+
+export function* startNodes(run: Run): Task {
+  const { world, workload, word } = run;
+  const { uses, compose } = workload.system;
+  for (const [target, answer] of workload.services?.() ?? []) world.serve(target, answer);
+  run.note('phase', 'start');
+  if (uses !== undefined && world.used === undefined) {
+    const problem = `the world ${world.name} cannot start the services of \`uses\`: leave --connect out`;
+    throw cannotBegin(run, problem);
+  }
+  const error = yield* run.waitFor(
+    compose === undefined ? `all ${word}s to serve` : 'Compose to build and start its services',
+    until<string | undefined>((done) => world.start(done)),
+  );
+  // A start may load code, and no client has run yet.
+  run.forgetLag();
+  if (error !== undefined) throw cannotBegin(run, `the run cannot begin: ${error}`);
+}
+
+/** Waits until all nodes accept connections, and lets the system form its cluster. */
+export function* bootstrap(run: Run): Task {
+  const { plan, world, workload } = run;
+  if (workload.system.bootstrap === undefined || plan.running !== undefined) return;
+  function* attempt(): Task<string | undefined> {
+    for (;;) {
+      const result = yield* until<boolean | string>((done) => world.bootstrap?.(done));
+      if (typeof result === 'string') return `bootstrap() failed: ${result}`;
+      if (result || world.exits().length > 0) return undefined;
+      yield* sleep(world, SERVING_POLL_MS);
+    }
+  }
+  const { timeoutMs } = plan.final;
+  const late = (): string =>
+    `bootstrap() had not ended ${timeoutMs} ms after the start. It is called when each node accepts connections at one of its \`ports\``;
+  const error = yield* run.waitFor('bootstrap()', withinLimit(world, timeoutMs, attempt(), late));
+  // If a node has exited, the wait for service reports that, with the node's output.
+  if (error !== undefined && world.exits().length === 0) throw cannotBegin(run, error);
+}
+
+export function* setUp(run: Run, modes: Modes): Task {
+  const failure = yield* run.waitFor('the setup of the workload', trySetup(run, modes));
+  if (failure === undefined) return;
+  run.noteUnavailable('setup', failure);
+  throw new EarlyEnd();
+}
+
+/** Returns the reason if no attempt succeeds. */
+function* trySetup(run: Run, modes: Modes): Task<string | undefined> {
+  const { plan, world, workload, journal } = run;
+  function* program(): Program<void> {
+    yield { call: 'connected' };
+    yield* workload.setup(plan.workloadParams);
+    yield* workload.system.close();
+  }
+  const attempts = serversOfAttempts(run, modes);
+  let failure = '';
+  for (const [index, servers] of attempts.entries()) {
+    if (index > 0) yield* sleep(world, SETUP_RETRY_MS);
+    const label = `setup/${index + 1}`;
+    const { sessionTimeoutMs } = plan.knobs;
+    const observed = journal?.observer(label);
+    const client = world.openClient({ id: -1, servers, sessionTimeoutMs, label, observed });
+    // A setup may have many operations, so it gets the time limit of the other long waits.
+    const outcome = yield* runAndDrop(world, client, program(), plan.final.timeoutMs);
+    if (outcome?.ok === true) return undefined;
+    failure = `the setup failed ${index + 1} times, last with: ${outcome ? String(outcome.error) : 'a timeout'}`;
+    // After a timeout, another attempt would take as long again.
+    if (outcome === undefined || run.hasProblem) break;
+  }
+  return failure;
+}
+
+/** A client library talks to one node, so it tries the nodes in turn, from the leader on. */
+function serversOfAttempts(run: Run, modes: Modes): readonly (readonly number[])[] {
+  const nodes = run.clientNodes;
+  if (run.workload.system.library === undefined) return Array(SETUP_ATTEMPTS).fill(nodes);
+  const leader = nodes.findIndex((node) => modes.get(node) === 'leader');
+  const first = Math.max(0, leader);
+  const length = Math.max(SETUP_ATTEMPTS, 2 * nodes.length + 1);
+  return Array.from({ length }, (_, turn) => [nodes[(first + turn) % nodes.length] as number]);
+}
