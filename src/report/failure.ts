@@ -4,6 +4,7 @@ import { violationsIn } from '../checker/findings.ts';
 import { sentenceCase } from '../checker/report.ts';
 import type { Anomaly, CheckResult } from '../checker/verdict.ts';
 import { factsOf } from '../harness/facts/facts.ts';
+import { hasTag } from '../harness/interfaces/fault-kind.ts';
 import { tell } from '../harness/judge/headline.ts';
 import { type Scene, sceneOf } from '../harness/judge/scene.ts';
 import { circumstancesOf } from '../harness/judge/violation-text.ts';
@@ -36,7 +37,7 @@ export function failureOf(input: ReportInput): Failure | undefined {
 export function cutOf({ faults, from }: Failure, nodes: number): PayloadCut | null {
   const cut = faults.findLast(
     ({ kind, verified, held }) =>
-      faultKinds.get(kind)?.isTwoSided && verified !== undefined && held.until >= from,
+      hasTag(faultKinds.get(kind), 'two-sided') && verified !== undefined && held.until >= from,
   );
   if (cut?.applied === undefined) return null;
   const others = Array.from({ length: nodes }, (_, index) => index + 1).filter(

@@ -1,6 +1,6 @@
 /** Each search of the client finds a model-planted bug, so none of them passes for nothing. */
 import { expect, test } from 'vitest';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { shrinkPlan } from '../../src/harness/shrink/shrink.ts';
 import { searchSlice } from '../../src/main-job/list/searched.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { createServer } from '../../src/api/server.ts';
 import { projectRoot } from '../../src/build/installation.ts';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { generatedSlice } from '../../src/main-job/list/searched.ts';
 import { patchesOf, zooEntries } from '../../src/systems/zookeeper/zoo.ts';
 import { simulatorWith, workloads } from '../support/planted/patched-engine.ts';

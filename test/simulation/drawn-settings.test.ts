@@ -3,7 +3,7 @@
  * seeds, so a new one needs no line here. The small size takes the rare settings, which a job would meet last.
  */
 import { expect, test } from 'vitest';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { swarmPlan } from '../../src/jobs/plans/portfolio.ts';
 import { jobEnsembles, lockstepRuns } from '../../src/main-job/list/job-list.ts';

@@ -1,8 +1,8 @@
 /** The features of the default plans: they take turns, reach their goals, and are judged by the quorums in force. */
 import { expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { portfolioPlans } from '../../src/jobs/plans/portfolio.ts';

@@ -1,10 +1,10 @@
 /** The plans of the main job, in the simulator. */
 
 import { expect, test } from 'vitest';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { coverageOf } from '../../src/harness/judge/coverage.ts';
 import { goalNames } from '../../src/harness/judge/goals.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
 import { checkPlan } from '../../src/harness/plan/plan.ts';
 import { runSimulated } from '../../src/harness/run/one-run.ts';
 import { defaultPlanCount, endlessPlans } from '../../src/main-job/list/default-plans.ts';

@@ -1,7 +1,7 @@
 /** Random plans on the unpatched server: no violation, and no seed with two traces. Each run is checked against the model of ZAB too. */
 
 import { expect, test } from 'vitest';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { contextFor } from '../../src/jobs/engine/run-context.ts';
 import { runMany } from '../../src/jobs/runs/run-series.ts';
 import { testbed } from '../../src/main-job/testbeds/built-in.ts';

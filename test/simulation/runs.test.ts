@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import type { Workload } from '../../src/harness/interfaces/workload.ts';
 import type { World } from '../../src/harness/interfaces/world.ts';
 import { judge } from '../../src/harness/judge/judge.ts';
-import { faultKinds, usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { faultKinds } from '../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import {
   type RunOutcome,

@@ -1,6 +1,6 @@
 /** The searches of the main job. The job runs a slice of them, and `npm run long` runs all. */
 import { expect, test } from 'vitest';
-import { usualFaults } from '../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../src/harness/generate/phase-table.ts';
 import { checkRunnable } from '../../src/harness/run/plan-mistakes.ts';
 import { formatPlan, parsePlan } from '../../src/harness/store/plan-file.ts';
 import { listedPlan } from '../../src/main-job/list/job-list.ts';

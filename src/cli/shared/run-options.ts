@@ -3,13 +3,14 @@
 import { resolve } from 'node:path';
 import { workloadNames } from '../../../workloads/names.ts';
 import { commandLine } from '../../build/installation.ts';
+import { occasionOf, usualFaults } from '../../harness/generate/phase-table.ts';
+import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
 import {
   type FaultKinds,
   faultFamilies,
   faultKinds,
   faultKindsNamed,
-  usualFaults,
   whyNotWithNodes,
 } from '../../harness/nemesis/faults.ts';
 import { namedKinds, titleOf } from '../../harness/nemesis/named-faults.ts';
@@ -188,9 +189,12 @@ export function parseRunOptions(
   kinds: FaultKinds = faultKinds,
   isOfFile = false,
 ): AskedRun {
-  const own = [...kinds.values()].filter(({ name, isOfTestFiles, isSpecial }) =>
-    isOfTestFiles ? isOfFile : !usualFaults.includes(name) && !isSpecial,
-  );
+  const isAdded = (kind: FaultKind): boolean => {
+    const occasion = occasionOf(kind);
+    if (occasion === 'always') return !usualFaults.includes(kind.name);
+    return isOfFile && occasion !== 'on-request';
+  };
+  const own = [...kinds.values()].filter(isAdded);
   const usual = [...usualFaults, ...own.map(({ name }) => name)];
   const given = Object.entries<RunOption>(runOptions).flatMap(([name, option]) => {
     const text = options[name as keyof RunOptions];

@@ -2,6 +2,7 @@
 import type { FaultKind } from '../interfaces/fault-kind.ts';
 import { gapIn } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
+import type { Abilities } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
 import { SERVICE_FAULTS, type ServiceFault, serviceFault } from '../nemesis/service-faults.ts';
 import {
@@ -22,15 +23,16 @@ const keepsData = ({ volumes = [], volumes_from = [] }: ComposeService): boolean
 
 function kindOf(key: string, service: ComposeService, fault: ServiceFault): FaultKind {
   const mayForget = (fault === 'kill' || fault === 'sigterm') && !keepsData(service);
+  const kind = serviceFault(key, fault);
+  const { tags = [] } = kind;
+  // The filter of a node carries out one fault at a time, and also shows whether the node uses the service.
+  const whyNot = ({ primitives }: Abilities): string | undefined =>
+    gapIn(primitives, 'break') ?? (fault === 'pause' ? gapIn(primitives, 'pause') : undefined);
   return {
-    ...serviceFault(key, fault),
-    ...(mayForget && { isSpecial: true }),
-    ...(isBuiltInName(key) && { name: `service-${key}-${fault}` }),
-    // The filter of a node carries out one fault at a time, and also shows whether the node uses the service.
-    uses: 'addresses',
-    whyNot: (world) =>
-      gapIn(world.primitives, 'break') ??
-      (fault === 'pause' ? gapIn(world.primitives, 'pause') : undefined),
+    ...kind,
+    name: isBuiltInName(key) ? `service-${kind.name}` : kind.name,
+    tags: mayForget ? [...tags, 'on-request'] : tags,
+    needs: [...kind.needs, { of: 'addresses' }, { of: 'world', whyNot }],
   };
 }
 

@@ -3,7 +3,13 @@ import type { Prng } from '../../base/prng.ts';
 import { settled, sleep, start, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
 import { checkedParams, checkedTarget, isRole } from '../generate/script.ts';
-import type { FaultContext, FaultKind, FaultSite, FaultSteps } from '../interfaces/fault-kind.ts';
+import type {
+  FaultContext,
+  FaultKind,
+  FaultSite,
+  FaultSteps,
+  FaultTag,
+} from '../interfaces/fault-kind.ts';
 import type { ScriptTarget } from '../interfaces/script-step.ts';
 import type { World } from '../interfaces/world.ts';
 import { isBuiltInName } from '../nemesis/faults.ts';
@@ -102,18 +108,18 @@ export function defineFault<Port extends string = string, Name extends string = 
     );
   }
   refuseUnknownMembers(subject, definition, members);
+  const tags: FaultTag[] = ['slow-steps'];
+  if (definition.isAlone === true) tags.push('alone');
+  if (definition.isOnRequest === true) tags.push('on-request');
   return {
     name,
     title,
     family: 'own',
-    needs: [],
-    minNodes: 1,
+    tags,
+    needs: isRole(definition.target)
+      ? [{ of: 'addresses' }, { of: 'roles' }]
+      : [{ of: 'addresses' }],
     maxHoldMs: 4000,
-    stopsClock: true,
-    uses: 'addresses',
-    isAlone: definition.isAlone === true,
-    ...(definition.isOnRequest === true ? { isSpecial: true } : {}),
-    ...(isRole(definition.target) ? { needsRoles: true } : {}),
     draw(prng, { nodes }) {
       const target = checkedTarget(subject, definition.target ?? 'any', nodes);
       try {

@@ -6,7 +6,7 @@
 import { connect } from 'node:net';
 import { messageOf } from '../../base/thrown.ts';
 import { CANCELLED, PROGRAM_FAILED } from '../history/outcome.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import type { NodeAddress } from '../interfaces/node-address.ts';
 import type { NodeProgram } from '../interfaces/node-program.ts';
 import type { GroupModes } from '../interfaces/primitives.ts';
@@ -314,7 +314,7 @@ function systemOf<Client, Port extends string, Uses>(given: object): System {
     requireMembers(`the system ${name}, which has singleLeader,`, definition, ['role']);
   const hasSingleLeader = definition.singleLeader ?? (uses !== undefined && role !== undefined);
   const ownFaults = checkedFaults(name, definition.faults ?? []);
-  const aimed = ownFaults.find(({ needsRoles }) => needsRoles);
+  const aimed = ownFaults.find((kind) => hasCondition(kind, 'roles'));
   if (aimed !== undefined)
     requireMembers(`the system ${name}, whose fault ${aimed.name} targets a role,`, definition, [
       'role',

@@ -7,7 +7,7 @@
 
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { isQuorum } from '../../base/quorum-rule.ts';
-import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
+import { conditionOf, type DrawContext, type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { Overrides, Scenario, ScenarioDraw } from '../interfaces/scenario.ts';
 import type { System } from '../interfaces/system.ts';
@@ -101,7 +101,8 @@ export function generatePlan(asked: PlanOptions, scenario?: Scenario): Plan {
   )
     .map((name) => kindNamed(name, system))
     .filter(({ family }) => family !== 'none');
-  const needed = Object.fromEntries(kinds.flatMap(({ settings = {} }) => Object.entries(settings)));
+  const settings = kinds.flatMap((kind) => conditionOf(kind, 'setting') ?? []);
+  const needed = Object.fromEntries(settings.map(({ name }) => [name, 1]));
   const cluster = { ...needed, ...drawnCluster };
   const knobs = knobPrng ? drawKnobs(knobPrng, cluster, timeLimitMs) : fixedKnobs(timeLimitMs);
   const drawing = { nodes, sessionTimeoutMs: knobs.sessionTimeoutMs };
@@ -485,8 +486,8 @@ function drawLane(
       id,
       at: atMs,
       ...(when === undefined ? {} : { when }),
-      ...(kind.isAlone === true ? { servingWithinMs: MIN_SERVING_LIMIT_MS } : {}),
-      ...(kind.stopsClock === true ? { stopsClock: true } : {}),
+      ...(hasTag(kind, 'alone') ? { servingWithinMs: MIN_SERVING_LIMIT_MS } : {}),
+      ...(hasTag(kind, 'slow-steps') ? { stopsClock: true } : {}),
       kind: kind.name,
       target: when === undefined ? target : aimed(target, stream(`aim/${id}`)),
       params,

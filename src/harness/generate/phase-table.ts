@@ -1,7 +1,71 @@
-/** The phases that a default run can have: which faults each one has, and how long they last. No row knows a fault by its name. */
+/** When faults are generated: in which runs, and in which phases of a default run. */
 import type { Prng } from '../../base/prng.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import {
+  type FaultKind,
+  hasCondition,
+  hasTag,
+  type Manner,
+  mannerOf,
+} from '../interfaces/fault-kind.ts';
+import { faultKinds } from '../nemesis/faults.ts';
 import type { PlanPhase } from '../plan/plan.ts';
+
+/**
+ * The runs in which a fault is generated although nobody has named it.
+ *
+ * - `always`: for every system.
+ * - `test-files`: only for the system of a test file.
+ * - `phases`: the same, but only in the later phases of the default run. A short run has none.
+ * - `on-request`: in none.
+ */
+export type Occasion = 'always' | 'test-files' | 'phases' | 'on-request';
+
+const RARE_BREAKS = ['close', 'truncate', 'fragment', 'half-open', 'late-reply', 'blackhole'];
+const CLOCKS = ['clock-bump', 'clock-strobe', 'clock-rate'];
+
+/** A built-in fault that is not listed runs only on request. Adding a name here changes the plan of every seed. */
+const BUILT_IN: readonly (readonly [Occasion, readonly string[]])[] = [
+  ['always', ['none', 'kill', 'kill-all', 'pause', 'power-loss', 'slow-links', 'slow-disk']],
+  ['always', ['partition-one', 'partition-halves', 'partition-one-way']],
+  ['always', ['partition-majorities-ring', 'partition-datacenters', ...CLOCKS]],
+  ['always', ['client-pause', 'client-cut', ...CLOCKS.map((name) => `client-${name}`)]],
+  ['test-files', ['reset', 'lose-reply']],
+  ['phases', [...RARE_BREAKS, 'sigterm']],
+];
+
+/** These faults of a service, and those that make it refuse, run only in phases. Its other faults always run. */
+const OF_SERVICES_IN_PHASES = [...RARE_BREAKS, 'sigterm', 'pause'];
+
+/** The sizes of the clusters in which a fault does most, where that is not three nodes. Of four, neither half is a quorum. */
+export const BEST_NODES: Readonly<Record<string, number>> = {
+  'partition-halves': 4,
+  'partition-datacenters': 5,
+};
+
+export function occasionOf(kind: FaultKind): Occasion {
+  if (hasTag(kind, 'on-request')) return 'on-request';
+  if (kind.service !== undefined) {
+    const isLate = hasTag(kind, 'refuses') || OF_SERVICES_IN_PHASES.includes(ownNameOf(kind));
+    return isLate ? 'phases' : 'always';
+  }
+  if (kind.family === 'own') return 'always';
+  return BUILT_IN.find(([, names]) => names.includes(kind.name))?.[0] ?? 'on-request';
+}
+
+/** The built-in faults of runs that ask for none by name. */
+export const usualFaults: readonly string[] = [...faultKinds.values()]
+  .filter((kind) => occasionOf(kind) === 'always')
+  .map(({ name }) => name);
+
+/** Real nodes get the faults of their disks, and slow links, only on request. */
+export function isUsualOnlyInSimulation({ family }: FaultKind): boolean {
+  return family === 'latency' || family === 'disk';
+}
+
+/** The name of a service's fault without the name of the service. */
+function ownNameOf({ name, service }: FaultKind): string {
+  return name.split(`${service}-`).at(-1) as string;
+}
 
 /** The same fault of each service, or one fault of nodes. The first kind that finds traffic runs. */
 export type Choice = readonly FaultKind[];
@@ -45,33 +109,39 @@ export function phasesFor(
   const ofNodes = kinds.filter((kind) => !kind.service && hasOwnPhase(kind)).map((kind) => [kind]);
   const where = (choices: readonly Choice[], test: (kind: FaultKind) => unknown): Choice[] =>
     prng.shuffle(choices.filter(([kind]) => test(kind as FaultKind)));
-  const inManner = (wanted: FaultKind['manner']): Choice[] =>
-    where(ofServices, ({ manner }) => manner === wanted);
+  const inManner = (wanted: Manner | undefined): Choice[] =>
+    where(ofServices, (kind) => mannerOf(kind) === wanted);
   const silences = inManner('silences');
-  const pauses = where(ofNodes, ({ subfamily }) => subfamily === 'pause');
-  const kills = where(ofNodes, ({ manner }) => manner === 'stops');
+  const pauses = where(ofNodes, (kind) => hasTag(kind, 'pause'));
+  const kills = where(ofNodes, (kind) => hasTag(kind, 'stops'));
   // Only some power losses keep a part of what was not flushed, so they come more often.
   const powerLosses = kills.filter(([kind]) => kind?.family === 'disk');
   // With services, the code under test is mostly behind the node, and the test's own connections matter little.
   const share = ofServices.length > 0 ? 1 : 4;
   const short = (choices: readonly Choice[], weight: number, title = titleOf(choices)): Phase => ({
-    ...{ title, choices, weight },
+    title,
+    choices,
+    weight,
     load: prng.pick(['steady', 'bursts'] as const),
   });
   const long = (title: string, choices: readonly Choice[], longMs: number): Phase => ({
-    ...{ title, choices, longMs },
+    title,
+    choices,
+    longMs,
     weight: 0,
     load: 'light',
   });
   const ofFamily = (...families: FaultKind['family'][]): Choice[] =>
-    where(ofNodes, ({ family, manner }) => manner !== 'stops' && families.includes(family));
-  const cuts = ofNodes.filter(([kind]) => mayTalk && kind?.isTwoSided && !kind.hasOwnTarget);
+    where(ofNodes, (kind) => !hasTag(kind, 'stops') && families.includes(kind.family));
+  const cuts = ofNodes.filter(
+    ([kind]) => mayTalk && hasTag(kind, 'two-sided') && !hasTag(kind, 'own-target'),
+  );
   // Nodes with services seldom talk to each other.
   const isReplicated = ofServices.length === 0;
   const mostMs = isReplicated && cuts.length > 0 ? 20_000 : 24_000;
   const outageMs = Math.min(prng.int(16_000, mostMs), prng.int(16_000, mostMs));
   const outage = outageOf(ofServices, cuts.length > 0 && kills.length > 0 ? kills : ofNodes, prng);
-  const longSilences = silences.filter(([kind]) => kind?.stopsClock === true).slice(0, 1);
+  const longSilences = silences.filter(([kind]) => hasTag(kind, 'slow-steps')).slice(0, 1);
   const phases: Phase[] = [
     { ...long('a long outage', [outage], outageMs), isOutage: true },
     ...inManner('breaks').map((choice) => short([choice], 4)),
@@ -85,7 +155,8 @@ export function phasesFor(
     short(inManner('stops'), 4, 'kills of a service after a write'),
     {
       ...long('a long partition', cuts, PARTITION_MS),
-      ...{ pick: 'primary', ...(!isReplicated && { isExtra: true }) },
+      pick: 'primary',
+      ...(!isReplicated && { isExtra: true }),
     },
     long('late replies', inManner('delays'), LATE_MS),
     ...inManner('refuses').map((choice) => short([choice], 2)),
@@ -107,13 +178,14 @@ export function phasesFor(
 /** The functions of other faults may take any time, so those run only among all the others. */
 export const hasOwnPhase = (kind: FaultKind): boolean =>
   kind.family !== 'own' ||
-  (kind.service !== undefined && Boolean(kind.manner ?? kind.needsPhase ?? !kind.stopsClock));
+  (kind.service !== undefined &&
+    (mannerOf(kind) !== undefined || occasionOf(kind) === 'phases' || !hasTag(kind, 'slow-steps')));
 
 /** Groups the faults of services by the rest of their names. */
 export function groupsOf(kinds: readonly FaultKind[]): readonly Choice[] {
   const groups = new Map<string, Choice>();
   for (const kind of kinds) {
-    const key = kind.name.split(`${kind.service}-`).at(-1) as string;
+    const key = ownNameOf(kind);
     groups.set(key, [...(groups.get(key) ?? []), kind]);
   }
   return [...groups.values()];
@@ -132,19 +204,17 @@ function outageOf(ofServices: readonly Choice[], ofNodes: readonly Choice[], prn
   const kinds = prng.shuffle(ofServices.flat());
   const ofEach = [...new Set(kinds.map(({ service }) => service))].flatMap((name) => {
     // A power loss does not count if the service has written nothing.
-    const own = kinds.filter(({ service, settings }) => service === name && settings === undefined);
-    const silencing = own.filter(({ manner }) => manner === 'silences');
+    const own = kinds.filter((kind) => kind.service === name && !hasCondition(kind, 'setting'));
+    const silencing = own.filter((kind) => hasTag(kind, 'silences'));
     return (
-      own.find(({ manner }) => manner === 'stops') ??
-      silencing.find(({ deposes }) => deposes) ??
+      own.find((kind) => hasTag(kind, 'stops')) ??
+      silencing.find((kind) => hasTag(kind, 'deposes')) ??
       silencing.slice(0, 1)
     );
   });
   if (ofEach.length > 0) return ofEach;
   const able = ofNodes
     .flat()
-    .filter(
-      ({ isolates, hasOwnTarget, manner }) => isolates && !hasOwnTarget && manner !== 'silences',
-    );
+    .filter((kind) => kind.isolating && !hasTag(kind, 'own-target') && !hasTag(kind, 'silences'));
   return prng.shuffle(able).slice(0, 1);
 }

@@ -4,12 +4,21 @@
  * outage comes last, so that its damage lasts until the final reads.
  */
 import type { Prng } from '../../base/prng.ts';
-import type { DrawContext, FaultKind } from '../interfaces/fault-kind.ts';
+import {
+  type DrawContext,
+  type FaultKind,
+  hasCondition,
+  hasOptionalParam,
+  hasTag,
+  type Manner,
+  mannerOf,
+} from '../interfaces/fault-kind.ts';
 import { ACKNOWLEDGED, type PlanFault, type PlanPhase } from '../plan/plan.ts';
 import {
   type Choice,
   groupsOf,
   hasOwnPhase,
+  occasionOf,
   type Phase,
   phasesFor,
   type Shape,
@@ -132,7 +141,7 @@ class PhaseWriter {
 
   #addMix(round: number, lengthMs: number): void {
     const { kinds, hasSpareServices, mix } = this.#options;
-    const usual = kinds.filter(({ needsPhase }) => needsPhase !== true);
+    const usual = kinds.filter((kind) => occasionOf(kind) !== 'phases');
     const groups = hasSpareServices ? groupsOf(usual.filter(({ service }) => service)) : [];
     const groupOf = (name: string): Choice | undefined =>
       groups.find((group) => group.some((kind) => kind.name === name));
@@ -158,15 +167,18 @@ class PhaseWriter {
   #chainOf(choice: Choice): readonly FaultKind[] {
     const { kinds, hasSpareServices } = this.#options;
     const chain = this.#prng.shuffle(choice);
-    const { whyNoTraffic, service, manner } = chain[0] as FaultKind;
-    if (whyNoTraffic === undefined) return chain;
+    const first = chain[0] as FaultKind;
+    if (!hasCondition(first, 'traffic')) return chain;
     const drawn = (test: (kind: FaultKind) => unknown): FaultKind[] =>
       this.#prng.shuffle(kinds.filter((kind) => hasOwnPhase(kind) && test(kind)));
-    const ofNodes = (wanted: FaultKind['manner']): FaultKind[] =>
-      drawn((kind) => !(kind.service ?? kind.whyNoTraffic) && kind.manner === wanted).slice(0, 1);
-    if (service !== undefined) return hasSpareServices ? [...chain, ...ofNodes(manner)] : chain;
+    const ofNodes = (wanted: Manner | undefined): FaultKind[] =>
+      drawn(
+        (kind) => !kind.service && !hasCondition(kind, 'traffic') && mannerOf(kind) === wanted,
+      ).slice(0, 1);
+    if (first.service !== undefined)
+      return hasSpareServices ? [...chain, ...ofNodes(mannerOf(first))] : chain;
     // Nodes that talk to no other program have only their files.
-    const [breaks = []] = groupsOf(drawn((kind) => kind.service && kind.manner === 'breaks'));
+    const [breaks = []] = groupsOf(drawn((kind) => kind.service && hasTag(kind, 'breaks')));
     return [...chain, ...breaks, ...ofNodes('stops')];
   }
 
@@ -198,12 +210,12 @@ class PhaseWriter {
     const nodes = Array.from({ length: this.#options.draw.nodes }, (_, index) => index + 1);
     this.#addChain(
       (isExtra ? choice : this.#chainOf(choice))
-        .filter(({ manner }) => manner !== 'breaks')
+        .filter((kind) => !hasTag(kind, 'breaks'))
         .map((kind) => ({
           ...this.#faultOf(kind, this.#atMs + leadMs, holdMs),
           ...(kind.service && { target: { nodes } }),
           ...(pick !== undefined && { target: { pick } }),
-          ...(['silences', 'delays'].includes(kind.manner ?? '') && { endsInCall: true }),
+          ...((hasTag(kind, 'silences') || hasTag(kind, 'delays')) && { endsInCall: true }),
         })),
     );
   }
@@ -212,7 +224,7 @@ class PhaseWriter {
     const { target, params } = kind.draw(this.#prng, this.#options.draw);
     const id = `p${this.phases.length}.${this.faults.length + 1}`;
     // Libraries treat a connection that ends at once differently from one that is refused, so an outage has both.
-    const refusal = kind.optional?.refusesAfterMs !== undefined && { refusesAfterMs: holdMs >> 1 };
+    const refusal = hasOptionalParam(kind, 'refusesAfterMs') && { refusesAfterMs: holdMs >> 1 };
     return {
       id,
       at,
@@ -230,20 +242,20 @@ class PhaseWriter {
   #aimed(kind: FaultKind, fault: PlanFault): PlanFault {
     const isOfOne = 'pick' in fault.target && fault.target.pick !== 'all';
     const { nodes } = this.#options.draw;
-    const ending = kind.manner === 'silences' && kind.service && { endsInCall: true };
-    if (kind.manner === 'silences' && isOfOne && nodes > 1 && kind.stopsClock !== true)
+    const ending = hasTag(kind, 'silences') && kind.service && { endsInCall: true };
+    if (hasTag(kind, 'silences') && isOfOne && nodes > 1 && !hasTag(kind, 'slow-steps'))
       return {
         ...fault,
         ...ending,
         takeoverMs: Math.floor(TAKEOVER_SHARE * Math.min(PHASES_MS, this.#options.timeLimitMs)),
       };
-    if (kind.optional?.message !== undefined && this.#resets++ % 2 === 0) {
+    if (hasOptionalParam(kind, 'message') && this.#resets++ % 2 === 0) {
       const message = MESSAGES[(this.#resets >> 1) % MESSAGES.length] as number;
       return { ...fault, params: { ...fault.params, message } };
     }
-    if (kind.manner !== 'stops') return { ...fault, ...ending };
+    if (!hasTag(kind, 'stops')) return { ...fault, ...ending };
     const turn =
-      kind.optional?.afterChanges !== undefined && (isOfOne || nodes === 1) ? this.#kills++ : -1;
+      hasOptionalParam(kind, 'afterChanges') && (isOfOne || nodes === 1) ? this.#kills++ : -1;
     const when = { act: ACKNOWLEDGED, nth: this.#prng.int(1, 8), withinMs: ACKNOWLEDGED_WITHIN_MS };
     return {
       ...fault,
@@ -275,8 +287,8 @@ function timesOf(kind: FaultKind, leftMs: number, prng: Prng): [holdMs: number, 
     const top = Math.max(least, Math.floor(Math.min(most, leftMs)));
     return prng.int(least, Math.max(least, prng.pick([top >> 3, top >> 1, top])));
   };
-  if (kind.manner === 'breaks') return [between(MIN_HOLD_MS, 600), between(100, 600)];
-  if (kind.manner === 'stops') return [between(MIN_HOLD_MS, 2000), RESTART_MS + between(0, 400)];
-  if (kind.subfamily === 'pause') return [prng.int(150, 250), prng.int(40, 120)];
+  if (hasTag(kind, 'breaks')) return [between(MIN_HOLD_MS, 600), between(100, 600)];
+  if (hasTag(kind, 'stops')) return [between(MIN_HOLD_MS, 2000), RESTART_MS + between(0, 400)];
+  if (hasTag(kind, 'pause')) return [prng.int(150, 250), prng.int(40, 120)];
   return [between(500, kind.maxHoldMs), between(100, 1500)];
 }

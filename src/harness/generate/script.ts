@@ -1,7 +1,15 @@
 /** Checks a fixed script of faults, and turns it into the faults of a plan. */
 import { adviceForName } from '../../base/nearest.ts';
 import { prngStream } from '../../base/prng.ts';
-import type { DrawContext, FaultKind, FaultParams } from '../interfaces/fault-kind.ts';
+import {
+  type DrawContext,
+  type FaultKind,
+  type FaultParams,
+  hasOptionalParam,
+  hasTag,
+  minNodesOf,
+  type ParamRule,
+} from '../interfaces/fault-kind.ts';
 import type { ScriptStep, ScriptTarget } from '../interfaces/script-step.ts';
 import { type FaultKinds, injects, laneOf } from '../nemesis/faults.ts';
 import type { FaultTarget, Plan, PlanFault } from '../plan/plan.ts';
@@ -263,12 +271,9 @@ function kindOf(subject: string, name: string, { kinds, nodes }: ScriptContext):
       [...kinds.keys()].filter((one) => one !== 'none'),
     );
   }
-  if (nodes >= kind.minNodes) return kind;
-  throw mistake(
-    subject,
-    `has ${name}, which needs ${kind.minNodes} nodes`,
-    `Use --nodes ${kind.minNodes}.`,
-  );
+  const least = minNodesOf(kind);
+  if (nodes >= least) return kind;
+  throw mistake(subject, `has ${name}, which needs ${least} nodes`, `Use --nodes ${least}.`);
 }
 
 /** A probe cannot measure a delay or a loss on a link that has another fault. */
@@ -322,10 +327,10 @@ type Aim = Pick<PlanFault, 'target' | 'params'>;
 
 function aim(subject: string, step: ScriptStep, kind: FaultKind, drawn: Aim, nodes: number): Aim {
   const given = checkedParams(subject, step.params ?? {});
-  if (kind.family !== 'own' || kind.allowed !== undefined)
-    checkBuiltInParams(subject, kind, given, { ...kind.optional, ...drawn.params });
+  if (kind.family !== 'own' || kind.params !== undefined)
+    checkBuiltInParams(subject, kind, given, drawn.params);
   const params = { ...drawn.params, ...given };
-  if (kind.optional?.groups !== undefined) checkGroups(subject, given.groups, nodes);
+  if (hasOptionalParam(kind, 'groups')) checkGroups(subject, given.groups, nodes);
   const isDrawnAll = 'pick' in drawn.target && drawn.target.pick === 'all';
   if (step.target === undefined || (step.target === 'all' && isDrawnAll))
     return { target: drawn.target, params };
@@ -333,7 +338,7 @@ function aim(subject: string, step: ScriptStep, kind: FaultKind, drawn: Aim, nod
     step.when !== undefined && (step.target === 'reporter' || step.target === 'partner')
       ? { pick: step.target }
       : checkedTarget(subject, step.target, nodes);
-  if (kind.family === 'client' || kind.hasOwnTarget === true) {
+  if (kind.family === 'client' || hasTag(kind, 'own-target')) {
     throw mistake(
       subject,
       `has a target, but ${kind.name} chooses its own`,
@@ -369,20 +374,25 @@ function checkBuiltInParams(
   given: FaultParams,
   drawn: FaultParams,
 ): void {
+  const optional = Object.keys(kind.params ?? {}).filter((name) => hasOptionalParam(kind, name));
+  const names = [...new Set([...optional, ...Object.keys(drawn)])];
   for (const [name, value] of Object.entries(given)) {
-    if (!Object.hasOwn(drawn, name)) throw unknown(subject, 'parameter', name, Object.keys(drawn));
-    const allowed = kind.allowed?.[name];
-    let wanted: string | undefined;
-    if (typeof value !== typeof drawn[name]) wanted = `a ${typeof drawn[name]}`;
-    else if (allowed === undefined) continue;
-    else if ('least' in allowed) {
-      const isWithin =
-        Number.isInteger(value) && Number(value) >= allowed.least && Number(value) <= allowed.most;
-      if (!isWithin) wanted = `a whole number from ${allowed.least} to ${allowed.most}`;
-    } else if (!allowed.includes(String(value))) wanted = allowed.join(' or ');
+    if (!names.includes(name)) throw unknown(subject, 'parameter', name, names);
+    const wanted = whatIsWanted(kind.params?.[name] ?? {}, drawn[name], value);
     if (wanted !== undefined)
       throw mistake(subject, `has \`${name}\` ${JSON.stringify(value)}`, `Write ${wanted}.`);
   }
+}
+
+/** Returns undefined if the value fits the rule. */
+function whatIsWanted(rule: ParamRule, drawn: unknown, value: unknown): string | undefined {
+  const { least, most = Infinity, oneOf } = rule;
+  const type = typeof (drawn ?? rule.default);
+  if (typeof value !== type) return `a ${type}`;
+  if (oneOf !== undefined) return oneOf.includes(String(value)) ? undefined : oneOf.join(' or ');
+  if (least === undefined) return undefined;
+  const isWithin = Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
+  return isWithin ? undefined : `a whole number from ${least} to ${most}`;
 }
 
 export function checkedTarget(

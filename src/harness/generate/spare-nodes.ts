@@ -1,6 +1,6 @@
 /** Fits the kinds of drawn faults to a cluster in which some nodes take no faults. */
 
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { conditionOf, type FaultKind, minNodesOf } from '../interfaces/fault-kind.ts';
 import { nodesTaking, sparedNodes } from '../interfaces/node-kinds.ts';
 import type { System } from '../interfaces/system.ts';
 import { HarnessError } from '../support/harness-error.ts';
@@ -15,12 +15,12 @@ export function sparingNodes(
   if (first === undefined || sparedNodes(system, nodes).length === 0) return kinds;
   const exposed = nodesTaking('faults', system, nodes);
   const possible = kinds.filter(
-    ({ splitsAll, minNodes }) => splitsAll !== true || minNodes <= exposed.length,
+    (kind) => (conditionOf(kind, 'exposed-nodes')?.least ?? 0) <= exposed.length,
   );
   if (possible.length === 0) {
     throw new HarnessError(
       'fault-not-injectable',
-      `The fault ${first.name} needs ${first.minNodes} nodes that take faults, and ${system.name} has ${exposed.length}.`,
+      `The fault ${first.name} needs ${minNodesOf(first)} nodes that take faults, and ${system.name} has ${exposed.length}.`,
       'Raise --nodes, or choose other faults with --nemesis.',
     );
   }

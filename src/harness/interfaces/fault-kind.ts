@@ -8,109 +8,143 @@ import type { Abilities, Injection, World } from './world.ts';
 
 export type { Expectation, HeldInjection };
 
-/** A kind of fault. The nemesis injects its effect, verifies it, and heals it. All that it inherits is optional. */
-export interface FaultKind extends FaultNeeds, FaultDrawing, FaultReach, FaultScripting {
+/** A kind of fault. The nemesis injects its effect, verifies it, and heals it. `phase-table.ts` says when it is generated. */
+export interface FaultKind {
   /** `--nemesis` and scripts choose it by this name. */
   readonly name: string;
-  /** `--nemesis` selects all kinds of a family by this name. */
-  readonly family:
-    | 'none'
-    | 'partition'
-    | 'latency'
-    | 'process'
-    | 'clock'
-    | 'disk'
-    | 'client'
-    | 'own'
-    | 'links'
-    | 'connection'
-    | 'shutdown'
-    | 'members';
   /** One sentence for `list`. */
   readonly title: string;
-  /** The primitives that it injects. It is refused in a world that lacks one. */
-  readonly needs: readonly Injection['action'][];
-  /** It is left out in smaller clusters. */
-  readonly minNodes: number;
-  /** Longest useful duration, in milliseconds. */
+  /** `--nemesis` selects all kinds of a family by this name. */
+  readonly family: Family;
+  /** Two generated faults of one lane never overlap. The default depends on the family: see `laneOf`. */
+  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
+  /** The name of the service that it acts on, or whose links. */
+  readonly service?: string;
+  readonly tags?: readonly FaultTag[];
+  /** The primitives that it injects, and its other conditions. It is left out or refused where one is not met. */
+  readonly needs: readonly (Injection['action'] | Condition)[];
+  /** The rules for the parameters that a script gives. A system's own fault without them takes any parameter. */
+  readonly params?: Readonly<Record<string, ParamRule>>;
+  /** The longest useful duration. */
   readonly maxHoldMs: number;
-  /** Draws the parameters that a plan stores. */
+  /** Generates the target and the parameters that a plan stores. */
   draw(
     prng: Prng,
     context: DrawContext,
   ): { readonly target: FaultTarget; readonly params: FaultParams };
+  /**
+   * Returns the further parameters with which it takes one chosen node away and leaves the others connected, or undefined if it
+   * cannot do that in a cluster of this size.
+   */
+  isolating?(nodes: number): FaultParams | undefined;
   /** Returns the injections, and what probes must see while they hold. */
   effect(context: FaultContext): FaultEffect;
 }
 
-/** What the fault needs from the world and the cluster, beside its primitives. */
-export interface FaultNeeds {
-  /** The member of a world that its steps use. Async functions can run only in a world with `addresses`. */
-  readonly uses?: 'addresses' | 'operator';
-  /** For a kind with steps: why they cannot run in this world. Otherwise use `needs` and `uses`. */
-  whyNot?(world: Abilities): string | undefined;
-  /** Returns a reason if its links have carried nothing so far. A plan with phases then leaves it out. */
-  whyNoTraffic?(world: World): Task<string | undefined>;
-  /** The parameters that the cluster needs for it. */
-  readonly settings?: Readonly<Record<string, number>>;
-  /** It is left out in clusters of an even size. */
-  readonly needsOddNodes?: true;
-  /** Its author has aimed it at a leader or a follower. */
-  readonly needsRoles?: true;
-}
+export type Family =
+  | 'none'
+  | 'partition'
+  | 'latency'
+  | 'process'
+  | 'clock'
+  | 'disk'
+  | 'client'
+  | 'own'
+  | 'links'
+  | 'connection'
+  | 'shutdown'
+  | 'members';
 
-/** How the fault is drawn into plans. */
-export interface FaultDrawing {
-  /** Reports show the kind under this family, because it tests something else than the rest of `family`. */
-  readonly subfamily?: 'crash' | 'pause' | 'damage';
-  /** Two drawn faults of one lane never overlap. Default: by the family, for `own` that of processes. */
-  readonly lane?: 'network' | 'process' | 'client' | 'disk' | 'connection';
-  /** Where it is drawn, it waits until the system serves, and overlaps with no other fault. */
-  readonly isAlone?: boolean;
-  /** It is drawn only if it is asked for. Without this mark it is one of the default faults. */
-  readonly isSpecial?: true;
-  /** It is a default fault of test files only. A fault or a service of the file may take its name. */
-  readonly isOfTestFiles?: true;
-  /** The quick look of a short run leaves it out, unless it is asked for. */
-  readonly needsPhase?: true;
-  /** Only a timeout of the caller ends it. So it is drawn only if the workload states one, or if it is named. */
-  readonly needsCallLimit?: true;
-  /**
-   * A phase chooses its lengths and moments by this. `breaks` acts on single messages. `silences` gives no sign, so only a timeout
-   * notices it. `delays` lasts until a caller gives up. `refuses` makes a server answer with errors. `stops` ends a process.
-   */
-  readonly manner?: 'breaks' | 'silences' | 'delays' | 'refuses' | 'stops';
-  /** The ensemble in which the fault does most, if not three servers. */
-  readonly bestNodes?: number;
-  /** The plan's time stands still while it is injected, and while it is healed. */
-  readonly stopsClock?: true;
-}
+/**
+ * How the system notices a fault. A fault has at most one of these tags, and the phases choose its lengths and moments by it.
+ *
+ * - `breaks`: it acts on single messages.
+ * - `silences`: it gives no sign, so only a timeout notices it.
+ * - `delays`: it lasts until a caller gives up.
+ * - `refuses`: a server responds with errors.
+ * - `stops`: a process exits.
+ */
+const MANNERS = ['breaks', 'silences', 'delays', 'refuses', 'stops'] as const;
+export type Manner = (typeof MANNERS)[number];
 
-/** Whom the fault strikes. Plans and checkers ask this, and not its name. */
-export interface FaultReach {
-  /** The name of the service that it acts on, or whose links. */
-  readonly service?: string;
+/** Reports show a fault under such a tag instead of its family, because it tests something else than the rest of the family. */
+const SUBFAMILIES = ['crash', 'pause', 'damage'] as const;
+
+/** Plans and checkers ask for the tags of a fault, and not for its name. */
+export type FaultTag =
+  | Manner
+  | (typeof SUBFAMILIES)[number]
+  /** It takes the leadership from its victim. The leaders of a system with such a fault do not depend on their peers. */
+  | 'deposes'
+  /** It cuts all links between its nodes and the others, in both directions. */
+  | 'two-sided'
   /** It chooses its victims itself, so a script cannot give it a target. */
-  readonly hasOwnTarget?: true;
-  /** It leaves no group of nodes whole. So it cuts only links between nodes that take faults. */
-  readonly splitsAll?: true;
-  /** It cuts all links between its nodes and the others, both ways. */
-  readonly isTwoSided?: true;
-  /** It can take one chosen node away from the others, and leave them connected. It gets these `params` for that. */
-  readonly isolates?: { readonly needsOddNodes?: true; readonly params?: FaultParams };
-  /** It takes the leadership from its victim. Leaders of a system with such a kind do not depend on their peers. */
-  readonly deposes?: true;
+  | 'own-target'
+  /** Its steps may take any time, so the clock of the plan stops while it is injected and while it is healed. */
+  | 'slow-steps'
+  /** It waits until the system serves, and overlaps with no other generated fault. */
+  | 'alone'
+  /** For the faults that a system brings: it runs only if it is named. */
+  | 'on-request';
+
+export type Condition =
+  | { readonly of: 'nodes'; readonly least: number }
+  /** It leaves no group of nodes whole, so it counts and cuts only the nodes that take faults. */
+  | { readonly of: 'exposed-nodes'; readonly least: number }
+  | { readonly of: 'odd-nodes' }
+  /** It targets a leader or a follower. */
+  | { readonly of: 'roles' }
+  /** Only a timeout of the caller ends it, so the workload has to state one. */
+  | { readonly of: 'call-limit' }
+  /** The cluster gets this parameter, with the value 1. */
+  | { readonly of: 'setting'; readonly name: string }
+  /** Its steps are async functions, which dial the nodes. */
+  | { readonly of: 'addresses' }
+  /** Its steps use the operator of a simulation. */
+  | { readonly of: 'operator' }
+  | { readonly of: 'world'; whyNot(world: Abilities): string | undefined }
+  /** `whyNot` returns a reason if its links have carried nothing so far. A plan with phases then leaves the fault out. */
+  | { readonly of: 'traffic'; whyNot(world: World): Task<string | undefined> };
+
+export interface ParamRule {
+  /** Present for a parameter that is never generated. */
+  readonly default?: FaultParams[string];
+  /** The limits of a whole number. */
+  readonly least?: number;
+  readonly most?: number;
+  readonly oneOf?: readonly string[];
 }
 
-/** The parameters that a script may give. */
-export interface FaultScripting {
-  /** Parameters that are never drawn and that a script may give, with their defaults. */
-  readonly optional?: FaultParams;
-  /** The values that a script may give to parameters. */
-  readonly allowed?: Readonly<
-    Record<string, { readonly least: number; readonly most: number } | readonly string[]>
-  >;
+export const hasTag = (kind: FaultKind | undefined, tag: FaultTag): boolean =>
+  kind?.tags?.includes(tag) === true;
+
+export const mannerOf = (kind: FaultKind | undefined): Manner | undefined =>
+  MANNERS.find((manner) => hasTag(kind, manner));
+
+export const subfamilyOf = (kind: FaultKind | undefined): string | undefined =>
+  SUBFAMILIES.find((tag) => hasTag(kind, tag));
+
+export function conditionOf<Of extends Condition['of']>(
+  kind: FaultKind | undefined,
+  of: Of,
+): Extract<Condition, { of: Of }> | undefined {
+  return kind?.needs.find(
+    (need): need is Extract<Condition, { of: Of }> => typeof need === 'object' && need.of === of,
+  );
 }
+
+export const hasCondition = (kind: FaultKind | undefined, of: Condition['of']): boolean =>
+  conditionOf(kind, of) !== undefined;
+
+export const actionsOf = (kind: FaultKind | undefined): readonly Injection['action'][] =>
+  kind?.needs.filter((need) => typeof need === 'string') ?? [];
+
+export const minNodesOf = (kind: FaultKind | undefined): number =>
+  (conditionOf(kind, 'nodes') ?? conditionOf(kind, 'exposed-nodes'))?.least ?? 1;
+
+/** True if a script or a phase may give this parameter, which `draw` leaves out. */
+export const hasOptionalParam = (kind: FaultKind, name: string): boolean =>
+  kind.params?.[name]?.default !== undefined;
 
 export type FaultParams = PlanFault['params'];
 
@@ -124,9 +158,9 @@ export interface DrawContext {
 }
 
 export interface FaultContext {
-  /** Ids of clients for the faults of clients, else sids. */
+  /** The ids of clients for a fault of clients, and otherwise of nodes. */
   readonly victims: readonly number[];
-  /** All sids, ascending. */
+  /** All nodes, ascending. */
   readonly nodes: readonly number[];
   /** The nodes that take faults. Default: all. */
   readonly exposed?: readonly number[];

@@ -6,7 +6,7 @@
 import { nodeWord } from '../../base/node-word.ts';
 import type { Anomaly, CheckResult } from '../../checker/verdict.ts';
 import { factsOf } from '../facts/facts.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
 import { CLIENTS } from '../interfaces/world.ts';
 import type { Recording } from '../recording/recording.ts';
 import { countExcusedEnds, excusedEnds } from './disk-notes.ts';
@@ -38,8 +38,10 @@ function placeIn(stack: readonly string[]): string {
 function adviceAt(time: number, { faults }: Recording, kinds: readonly FaultKind[]): string {
   const kindOf = (name = ''): FaultKind | undefined => kinds.find((kind) => kind.name === name);
   const last = faults.findLast(({ kind, requested }) => requested <= time && kindOf(kind)?.service);
-  const { manner, service, name } = kindOf(last?.kind) ?? {};
-  if (manner !== 'refuses' || time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS) return '';
+  const kind = kindOf(last?.kind);
+  const { service, name } = kind ?? {};
+  if (!hasTag(kind, 'refuses') || time > (last?.healVerified ?? Infinity) + LAST_ERROR_NS)
+    return '';
   return `. If it may end at such an error of ${service}, use --without ${name}`;
 }
 

@@ -6,8 +6,9 @@
 
 import { nodeWord } from '../../base/node-word.ts';
 import { factsOf } from '../facts/facts.ts';
+import { occasionOf } from '../generate/phase-table.ts';
 import type { Evidence } from '../interfaces/evidence.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import { type Goal, hasCounted, whyNotCounted } from '../interfaces/result.ts';
 import type { Workload } from '../interfaces/workload.ts';
 import { requiredKinds } from '../interfaces/workload.ts';
@@ -76,15 +77,15 @@ function faultGoals(
   );
   /** Whether a kind that never counted stands against a pass. `judgeNamedFaults` adds what the user has named. */
   const isOwed = (kind: FaultKind | undefined, hasReason: boolean): boolean => {
-    const { family, service, needsPhase, whyNoTraffic } = kind ?? {};
-    const isBetweenNodes = whyNoTraffic !== undefined && service === undefined;
+    const { family, service } = kind ?? {};
+    const isBetweenNodes = hasCondition(kind, 'traffic') && service === undefined;
     if (script !== undefined && !isBetweenNodes) return true;
     // The nodes may have no TCP connections.
     if (family === 'connection') return false;
     // They have to use each service of `uses`.
     const isUsed = counted.some((one) => kinds.get(one)?.service === service);
     if (system.uses?.[service ?? ''] !== undefined && !isUsed) return true;
-    if (needsPhase === true) return false;
+    if (kind !== undefined && occasionOf(kind) === 'phases') return false;
     // Nodes need not keep files, unless the system says how its disk behaves.
     if (family === 'disk' && hasReason && !mustWrite(evidence.plan, system)) return false;
     // They need not talk to each other, and a service need not write.

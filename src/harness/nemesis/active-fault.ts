@@ -2,6 +2,7 @@
  * The life of one fault. The history records every step of it. If the fault or its heal cannot be verified, the run proves
  * nothing, even if the checkers find something.
  */
+
 import { required } from '../../base/assert.ts';
 import { forever, race, Signal, sleep, type Task } from '../../base/task.ts';
 import { messageOf } from '../../base/thrown.ts';
@@ -11,6 +12,7 @@ import type {
   FaultSteps,
   HeldInjection,
 } from '../interfaces/fault-kind.ts';
+import { hasCondition, minNodesOf } from '../interfaces/fault-kind.ts';
 import { type Expectation, nameOf, rowOf } from '../interfaces/primitives.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { PlanFault } from '../plan/plan.ts';
@@ -129,9 +131,9 @@ export class ActiveFault implements BegunFault {
   #effectOn(victims: readonly number[]): FaultEffect {
     const { nodes: all, exposed, streams, word } = this.#context;
     const { id, target, params } = this.planned;
-    const { splitsAll, minNodes } = this.kind;
+    const minNodes = minNodesOf(this.kind);
     const prng = streams.stream(`fault/${id}`);
-    const nodes = splitsAll === true && 'pick' in target ? exposed : all;
+    const nodes = hasCondition(this.kind, 'exposed-nodes') && 'pick' in target ? exposed : all;
     if (nodes.length < Math.min(minNodes, all.length))
       throw new Error(`it needs ${minNodes} ${word}s that take faults`);
     return this.kind.effect({ victims, nodes, exposed, params, prng });

@@ -1,9 +1,11 @@
 /** The faults that disturb connections while both ends live. Nodes and services share this table. */
 import type { Prng } from '../../base/prng.ts';
 import type { BreakOrder, Side } from '../interfaces/breaks.ts';
-import type { FaultKind, FaultParams } from '../interfaces/fault-kind.ts';
+import type { FaultKind, FaultParams, Manner } from '../interfaces/fault-kind.ts';
 
-interface Disturbance extends Pick<FaultKind, 'manner' | 'needsPhase' | 'needsCallLimit'> {
+interface Disturbance {
+  readonly manner?: Manner;
+  readonly needs?: FaultKind['needs'];
   /** It completes "the connections …". */
   readonly effect: string;
   /** For the evidence of a fault. */
@@ -29,58 +31,52 @@ export const disturbances: Readonly<Record<BreakOrder['how'], Disturbance>> = {
     word: 'closed',
     manner: 'breaks',
     percents: [100, 30, 10],
-    needsPhase: true,
   },
   truncate: {
     effect: 'end after any byte of a message',
     word: 'ended inside a message',
     manner: 'breaks',
     percents: [50, 20, 10],
-    needsPhase: true,
   },
   fragment: {
     effect: 'deliver their bytes in small pieces',
     word: 'split into pieces',
-    needsPhase: true,
   },
   'half-open': {
     effect: 'go silent while new ones work, and are reset at the heal',
     word: 'silenced',
     manner: 'silences',
-    needsPhase: true,
   },
   'late-reply': {
     effect: 'keep a reply back until its caller gives up and sends the next request',
     word: 'kept waiting for a reply',
     manner: 'delays',
     percents: PERCENTS,
-    needsPhase: true,
   },
   blackhole: {
     effect: 'go silent for good at one of their messages, while new ones work',
     word: 'silenced for good',
     manner: 'breaks',
     messages: [1, 2, 3, 4, 8, 8, 8],
-    needsPhase: true,
-    needsCallLimit: true,
+    needs: [{ of: 'call-limit' }],
   },
 };
 
-/** The members that the kinds of nodes and of services have in common, and their drawn parameters. */
-export function disturbing(how: BreakOrder['how']): Pick<
-  FaultKind,
-  'manner' | 'needsPhase' | 'needsCallLimit' | 'allowed'
-> & {
-  params(prng: Prng): FaultParams;
-} {
-  const { effect: _, word: __, percents, messages, ...drawing } = disturbances[how];
+interface Disturbing extends Required<Pick<FaultKind, 'tags' | 'needs' | 'params'>> {
+  drawParams(prng: Prng): FaultParams;
+}
+
+/** What the kinds for nodes and for services have in common. */
+export function disturbing(how: BreakOrder['how']): Disturbing {
+  const { manner, needs = [], percents, messages } = disturbances[how];
   return {
-    ...drawing,
-    allowed: {
+    tags: manner === undefined ? [] : [manner],
+    needs,
+    params: {
       ...(percents && { percent: { least: 1, most: 100 } }),
       ...(messages && { message: { least: 1, most: 100 } }),
     },
-    params: (prng) => ({
+    drawParams: (prng) => ({
       ...(percents && { percent: prng.pick(percents) }),
       ...(messages && { message: prng.pick(messages) }),
     }),
@@ -99,21 +95,16 @@ export function orderOf(
 }
 
 function ofNodes(how: BreakOrder['how']): FaultKind {
-  const { params: drawParams, allowed, ...common } = disturbing(how);
+  const { tags, needs, params: rules, drawParams } = disturbing(how);
   const { effect, word } = disturbances[how];
   return {
-    ...common,
     name: how,
     title: `the connections of one server with its clients and peers ${effect}`,
     family: 'connection',
     lane: 'connection',
-    needs: ['break'],
-    settings: { breaksConnections: 1 },
-    optional: { with: 'all' },
-    allowed: { ...allowed, with: ['clients', 'peers', 'all'] },
-    minNodes: 1,
-    isSpecial: true,
-    isOfTestFiles: true,
+    tags,
+    needs: ['break', { of: 'setting', name: 'breaksConnections' }, ...needs],
+    params: { ...rules, with: { default: 'all', oneOf: ['clients', 'peers', 'all'] } },
     maxHoldMs: 1500,
     draw: (prng) => ({
       target: { pick: prng.pick(['leader', 'any'] as const) },

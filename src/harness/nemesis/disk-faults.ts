@@ -4,7 +4,7 @@ import type { FaultEffect, FaultKind } from '../interfaces/fault-kind.ts';
 import type { DamageKind, DiskFailure } from '../interfaces/world.ts';
 import type { FaultTarget } from '../plan/plan.ts';
 
-const common = { family: 'disk', minNodes: 1, maxHoldMs: 4000, isSpecial: true } as const;
+const common = { family: 'disk', maxHoldMs: 4000 } as const;
 
 function drawVictim(prng: Prng): FaultTarget {
   return { pick: prng.pick(['leader', 'follower', 'any']) };
@@ -23,10 +23,10 @@ function damaging(damage: DamageKind, title: string): FaultKind {
   return {
     ...common,
     name: `damage-${damage}`,
-    subfamily: 'damage',
+    tags: ['damage'],
     title: `one server is killed, and starts with ${title}`,
     needs: ['damage', 'start'],
-    optional: damage === 'flip' || damage === 'truncate' ? { file: '' } : {},
+    params: damage === 'flip' || damage === 'truncate' ? { file: { default: '' } } : {},
     draw: (prng, { nodes }) => {
       const first = Math.min(nodes, Math.floor(nodes / 2) + 2);
       return { target: { nodes: [prng.int(first, nodes)] }, params: {} };
@@ -58,7 +58,7 @@ export const diskFaults: readonly FaultKind[] = [
     ...common,
     name: 'disk-error',
     title: 'every write or every flush of one server fails with an I/O error',
-    allowed: { operation: ['write', 'flush'] },
+    params: { operation: { oneOf: ['write', 'flush'] } },
     needs: ['fail-disk', 'start'],
     draw: (prng) => ({
       target: drawVictim(prng),

@@ -5,12 +5,18 @@
 
 import type { Prng } from '../../base/prng.ts';
 import {
+  actionsOf,
+  conditionOf,
   type DrawContext,
   type Expectation,
   type FaultContext,
   type FaultEffect,
   type FaultKind,
+  hasCondition,
+  hasTag,
   MIN_DELAY_MS,
+  minNodesOf,
+  subfamilyOf,
 } from '../interfaces/fault-kind.ts';
 import { gapIn, type Party, type Primitive, primitivesWith } from '../interfaces/primitives.ts';
 import type { System } from '../interfaces/system.ts';
@@ -43,7 +49,7 @@ function linksBetween(a: readonly number[], b: readonly number[]): Link[] {
 }
 
 function others(context: FaultContext): number[] {
-  return context.nodes.filter((sid) => !context.victims.includes(sid));
+  return context.nodes.filter((node) => !context.victims.includes(node));
 }
 
 function drawOne(prng: Prng): FaultTarget {
@@ -72,11 +78,11 @@ function sitesOf({ victims, nodes, params, prng }: FaultContext): readonly (read
     return params.groups.split('|').map((group) => group.split(' ').map(Number));
   }
   if (victims.length < nodes.length) {
-    return [victims, nodes.filter((sid) => !victims.includes(sid))];
+    return [victims, nodes.filter((node) => !victims.includes(node))];
   }
   const count = Math.min(Number(params.sites), nodes.length);
   const sites = Array.from({ length: count }, (): number[] => []);
-  for (const [place, sid] of prng.shuffle(nodes).entries()) sites[place % count]?.push(sid);
+  for (const [place, node] of prng.shuffle(nodes).entries()) sites[place % count]?.push(node);
   return sites;
 }
 
@@ -87,7 +93,7 @@ function separatingSites(context: FaultContext): FaultEffect {
     sites.slice(place + 1).flatMap((other) => linksBetween(site, other)),
   );
   const largest = sites.reduce((best, site) => (site.length > best.length ? site : best));
-  const outside = context.nodes.filter((sid) => !largest.includes(sid));
+  const outside = context.nodes.filter((node) => !largest.includes(node));
   const effect = cutting(outside, links);
   const periodMs = Number(context.params.periodMs);
   if (periodMs <= 0) return effect;
@@ -187,11 +193,10 @@ function pausing({ prefix, name, target, parties }: Struck): FaultKind {
   return {
     name: `${prefix}pause`,
     ...(prefix === ''
-      ? { family: 'process', subfamily: 'pause', isolates: {}, manner: 'silences' }
+      ? { family: 'process', tags: ['pause', 'silences'], isolating: () => ({}) }
       : { family: 'client' }),
     title: `${name} stands still${prefix === '' ? ' (SIGSTOP)' : ''} and then goes on`,
     needs: ['pause', 'resume'],
-    minNodes: 1,
     maxHoldMs: 6000,
     draw: (prng) => ({ target: target(prng), params: {} }),
     effect: (context) => {
@@ -207,7 +212,7 @@ function pausing({ prefix, name, target, parties }: Struck): FaultKind {
 
 function misdating({ prefix, name, target, stepsMs, parties }: Struck): readonly FaultKind[] {
   const family = prefix === '' ? 'clock' : 'client';
-  const common = { family, needs: ['set-clock'], minNodes: 1, maxHoldMs: 5000 } as const;
+  const common = { family, needs: ['set-clock'], maxHoldMs: 5000 } as const;
   const drawOffset = (prng: Prng): { target: FaultTarget; params: { offsetMs: number } } => {
     const offsetMs = prng.pick(stepsMs) * prng.pick([-1, 1]);
     return { target: target(prng), params: { offsetMs } };
@@ -232,7 +237,7 @@ function misdating({ prefix, name, target, stepsMs, parties }: Struck): readonly
       ...common,
       name: `${prefix}clock-strobe`,
       title: `the wall clock of ${name} swings to and fro many times`,
-      allowed: { periodMs: { least: 20, most: 60_000 } },
+      params: { periodMs: { least: 20, most: 60_000 } },
       draw: (prng) => {
         const drawn = drawOffset(prng);
         return { ...drawn, params: { ...drawn.params, periodMs: prng.int(20, 300) } };
@@ -286,7 +291,6 @@ const cuttingClient: FaultKind = {
   family: 'client',
   title: 'one client or all lose their connections, for good or again and again',
   needs: ['disconnect', 'connect'],
-  minNodes: 1,
   maxHoldMs: 5000,
   draw: (prng) => {
     const everyMs = prng.pick([0, 400, 400, 1000]);
@@ -309,9 +313,8 @@ const slowingLinks: FaultKind = {
   name: 'slow-links',
   family: 'latency',
   title: 'all links of one server are slow',
-  needs: ['delay'],
-  allowed: { delayMs: { least: MIN_DELAY_MS, most: 2000 } },
-  minNodes: 2,
+  needs: ['delay', { of: 'nodes', least: 2 }],
+  params: { delayMs: { least: MIN_DELAY_MS, most: 2000 } },
   maxHoldMs: 6000,
   draw: (prng) => ({
     target: { pick: prng.pick(['follower', 'follower', 'any'] as const) },
@@ -334,10 +337,8 @@ const losingPackets: FaultKind = {
   family: 'links',
   lane: 'network',
   title: 'all links of one server lose a share of their packets',
-  needs: ['lose-packets'],
-  allowed: { percent: { least: 5, most: 90 } },
-  minNodes: 2,
-  isSpecial: true,
+  needs: ['lose-packets', { of: 'nodes', least: 2 }],
+  params: { percent: { least: 5, most: 90 } },
   maxHoldMs: 6000,
   draw: (prng) => ({
     target: { pick: prng.pick(['leader', 'follower', 'any'] as const) },
@@ -360,10 +361,7 @@ const cuttingClients: FaultKind = {
   // The harness asks a node for its clock as a client does, and a node that is paused looks cut off.
   lane: 'process',
   title: 'one server and its clients no longer hear each other, while its peers still do',
-  needs: ['cut-clients'],
-  settings: { cutsClients: 1 },
-  minNodes: 1,
-  isSpecial: true,
+  needs: ['cut-clients', { of: 'setting', name: 'cutsClients' }],
   maxHoldMs: 6000,
   draw: (prng) => ({ target: { pick: prng.pick(['leader', 'any'] as const) }, params: {} }),
   effect: ({ victims }) => ({
@@ -380,8 +378,7 @@ const slowingDisks: FaultKind = {
   lane: 'disk',
   title: 'the disks of one server or of all are slow',
   needs: ['slow-disk'],
-  allowed: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
-  minNodes: 1,
+  params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
   maxHoldMs: 6000,
   draw: (prng) => ({
     target: prng.chance(500) ? { pick: 'all' } : drawOne(prng),
@@ -405,11 +402,12 @@ const changingMembers: FaultKind = {
   name: 'members',
   family: 'members',
   title: 'one server leaves the ensemble while it runs, and joins it again',
-  needs: ['leave'],
-  settings: { changesMembers: 1 },
-  minNodes: 3,
-  needsOddNodes: true,
-  isSpecial: true,
+  needs: [
+    'leave',
+    { of: 'nodes', least: 3 },
+    { of: 'odd-nodes' },
+    { of: 'setting', name: 'changesMembers' },
+  ],
   maxHoldMs: 4000,
   draw: (prng) => ({ target: drawOne(prng), params: {} }),
   effect: ({ victims }) => ({
@@ -425,34 +423,28 @@ const table: readonly FaultKind[] = [
     family: 'none',
     title: 'no fault at all',
     needs: [],
-    minNodes: 1,
     maxHoldMs: 0,
     draw: () => ({ target: { nodes: [] }, params: {} }),
     effect: () => ({ nodes: [], injections: [], expectations: [] }),
   },
   {
     name: 'partition-one',
-    isTwoSided: true,
-    isolates: {},
     family: 'partition',
     title: 'one server is cut off from all others, both ways',
-    needs: ['cut'],
-    minNodes: 2,
+    needs: ['cut', { of: 'nodes', least: 2 }],
+    tags: ['two-sided'],
+    isolating: () => ({}),
     maxHoldMs: 6000,
     draw: (prng) => ({ target: drawOne(prng), params: {} }),
     effect: (context) => cutting(context.victims, linksBetween(context.victims, others(context))),
   },
   {
     name: 'partition-halves',
-    isTwoSided: true,
-    hasOwnTarget: true,
-    isolates: { needsOddNodes: true, params: { hasVictim: true } },
     family: 'partition',
     title: 'a random smaller half is cut off from the rest',
-    needs: ['cut'],
-    minNodes: 2,
-    // Of an even number, neither half is a quorum.
-    bestNodes: 4,
+    needs: ['cut', { of: 'nodes', least: 2 }],
+    tags: ['two-sided', 'own-target'],
+    isolating: (nodes) => (nodes % 2 === 1 ? { hasVictim: true } : undefined),
     maxHoldMs: 6000,
     draw: () => ({ target: { pick: 'all' }, params: {} }),
     effect: (context) => {
@@ -463,14 +455,14 @@ const table: readonly FaultKind[] = [
       const half = Math.floor(shuffled.length / 2);
       const { exposed = shuffled } = context;
       const minority = shuffled
-        .filter((sid) => exposed.includes(sid) || context.victims.includes(sid))
+        .filter((node) => exposed.includes(node) || context.victims.includes(node))
         .slice(0, half)
         .sort((a, b) => a - b);
       return cutting(
         minority,
         linksBetween(
           minority,
-          shuffled.filter((sid) => !minority.includes(sid)),
+          shuffled.filter((node) => !minority.includes(node)),
         ),
       );
     },
@@ -479,9 +471,8 @@ const table: readonly FaultKind[] = [
     name: 'partition-one-way',
     family: 'partition',
     title: 'one server is no longer heard by the others, or no longer hears them',
-    allowed: { direction: ['from', 'to'] },
-    needs: ['cut'],
-    minNodes: 2,
+    needs: ['cut', { of: 'nodes', least: 2 }],
+    params: { direction: { oneOf: ['from', 'to'] } },
     maxHoldMs: 6000,
     draw: (prng) => ({
       target: drawOne(prng),
@@ -498,27 +489,21 @@ const table: readonly FaultKind[] = [
   },
   {
     name: 'partition-majorities-ring',
-    hasOwnTarget: true,
-    splitsAll: true,
     family: 'partition',
     title: 'every server hears a majority, no two the same',
-    needs: ['cut'],
-    minNodes: 3,
+    needs: ['cut', { of: 'exposed-nodes', least: 3 }],
+    tags: ['own-target'],
     maxHoldMs: 6000,
     draw: () => ({ target: { pick: 'all' }, params: {} }),
     effect: (context) => cutting(context.nodes, ringLinks(context)),
   },
   {
     name: 'partition-datacenters',
-    splitsAll: true,
     family: 'partition',
     title: 'two or three sites lose their connection, for good or again and again',
-    needs: ['cut'],
-    minNodes: 2,
-    bestNodes: 5,
+    needs: ['cut', { of: 'exposed-nodes', least: 2 }],
+    params: { groups: { default: '' }, sites: { least: 2, most: 9 } },
     maxHoldMs: 8000,
-    optional: { groups: '' },
-    allowed: { sites: { least: 2, most: 9 } },
     draw: drawSites,
     effect: separatingSites,
   },
@@ -526,30 +511,23 @@ const table: readonly FaultKind[] = [
   slowingDisks,
   {
     name: 'kill',
-    optional: { graceMs: 0, afterChanges: 0 },
-    allowed: { graceMs: GRACE_MS, afterChanges: CHANGES },
-    subfamily: 'crash',
-    manner: 'stops',
-    isolates: {},
     family: 'process',
     title: 'kill -9 of one server; the operating system keeps what it has written',
     needs: ['kill', 'start'],
-    minNodes: 1,
+    tags: ['crash', 'stops'],
+    params: { graceMs: { default: 0, ...GRACE_MS }, afterChanges: { default: 0, ...CHANGES } },
+    isolating: () => ({}),
     maxHoldMs: 4000,
     draw: (prng) => ({ target: drawOne(prng), params: {} }),
     effect: (context) => strikingProcesses('kill', context),
   },
   {
     name: 'kill-all',
-    optional: { afterChanges: 0 },
-    allowed: { afterChanges: CHANGES },
-    subfamily: 'crash',
-    manner: 'stops',
-    hasOwnTarget: true,
     family: 'process',
     title: 'kill -9 of every server at once',
     needs: ['kill', 'start'],
-    minNodes: 1,
+    tags: ['crash', 'stops', 'own-target'],
+    params: { afterChanges: { default: 0, ...CHANGES } },
     maxHoldMs: 2500,
     draw: (prng) => ({ target: { pick: 'all' }, params: drawStagger(prng) }),
     effect: (context) => strikingProcesses('kill', context),
@@ -557,13 +535,11 @@ const table: readonly FaultKind[] = [
   pausing(servers),
   {
     name: 'power-loss',
-    optional: { afterChanges: 0 },
-    allowed: { afterChanges: CHANGES },
-    manner: 'stops',
     family: 'disk',
     title: 'machines lose their power: unflushed writes and names are lost, torn or reordered',
     needs: ['power-loss', 'start'],
-    minNodes: 1,
+    tags: ['stops'],
+    params: { afterChanges: { default: 0, ...CHANGES } },
     maxHoldMs: 2500,
     draw: (prng) => ({
       target: prng.chance(600) ? { pick: 'all' } : drawOne(prng),
@@ -573,12 +549,10 @@ const table: readonly FaultKind[] = [
   },
   {
     name: 'power-loss-all',
-    hasOwnTarget: true,
     family: 'disk',
     title: 'all machines lose their power at once',
     needs: ['power-loss', 'start'],
-    minNodes: 1,
-    isSpecial: true,
+    tags: ['own-target'],
     maxHoldMs: 2500,
     draw: (prng) => ({ target: { pick: 'all' }, params: drawStagger(prng) }),
     effect: (context) => strikingProcesses('power-loss', context),
@@ -595,15 +569,17 @@ const table: readonly FaultKind[] = [
   {
     name: 'sigterm',
     family: 'shutdown',
-    manner: 'stops',
     title: 'one server gets SIGTERM, and a kill if it has not ended in time, and starts again',
-    needs: ['kill', 'start'],
-    whyNot: ({ name }) => (name === 'running' ? 'only a kill has a command here' : undefined),
-    allowed: { graceMs: GRACE_MS },
-    minNodes: 1,
-    isSpecial: true,
-    isOfTestFiles: true,
-    needsPhase: true,
+    needs: [
+      'kill',
+      'start',
+      {
+        of: 'world',
+        whyNot: ({ name }) => (name === 'running' ? 'only a kill has a command here' : undefined),
+      },
+    ],
+    tags: ['stops'],
+    params: { graceMs: GRACE_MS },
     maxHoldMs: 2500,
     draw: (prng) => ({ target: drawOne(prng), params: { graceMs: SIGTERM_GRACE_MS } }),
     effect: (context) => strikingProcesses('kill', context, true),
@@ -612,7 +588,9 @@ const table: readonly FaultKind[] = [
 
 const rows = table.map((kind): FaultKind => {
   const isOfLinks = primitivesOf(kind).some((one) => LINK_PRIMITIVES.includes(one));
-  return isOfLinks ? { ...kind, whyNoTraffic: whyNodesAreSilent } : kind;
+  return isOfLinks
+    ? { ...kind, needs: [...kind.needs, { of: 'traffic', whyNot: whyNodesAreSilent }] }
+    : kind;
 });
 
 export const faultKinds: ReadonlyMap<string, FaultKind> = new Map(
@@ -630,11 +608,6 @@ export function faultKindsOf(
   return new Map([...rows, ...own].map((kind) => [kind.name, kind] as const));
 }
 
-/** The faults of runs that ask for none by name. */
-export const usualFaults: readonly string[] = rows
-  .filter(({ isSpecial }) => isSpecial !== true)
-  .map(({ name }) => name);
-
 export const lanes = ['network', 'process', 'client', 'disk', 'connection'] as const;
 
 /** Two faults of one lane never overlap. */
@@ -650,13 +623,8 @@ export function excludeEachOther(
   other: FaultKind | undefined,
 ): boolean {
   const disturbs = (a: typeof one, b: typeof one): boolean =>
-    a?.isAlone === true || (a?.family === 'connection' && b?.uses === 'addresses');
+    hasTag(a, 'alone') || (a?.family === 'connection' && hasCondition(b, 'addresses'));
   return laneOf(one) === laneOf(other) || disturbs(one, other) || disturbs(other, one);
-}
-
-/** Real nodes get the faults of their disks, and slow links, only on request. */
-export function isUsualOnlyInSimulation({ family }: FaultKind): boolean {
-  return family === 'latency' || family === 'disk';
 }
 
 /** False in the default run of a system without `disk`. Its nodes get power losses, although they may have no files. */
@@ -667,7 +635,7 @@ export function mustWrite(plan: Pick<Plan, 'phases'>, system: Pick<System, 'disk
 /** The family under which reports show a kind. A system's own kinds stand for themselves. */
 export function familyOf(name: string): string {
   const kind = faultKinds.get(name);
-  return kind?.subfamily ?? kind?.family ?? name;
+  return subfamilyOf(kind) ?? kind?.family ?? name;
 }
 
 /** The kinds that a name selects: the name of a kind, a prefix of names, or a family. Undefined if there are none. */
@@ -683,20 +651,20 @@ export function faultKindsNamed(
   // A system's own faults may have the name of a subfamily, or begin with it. They come first.
   return [
     all.filter((kind) => belongsTo(kind, name)),
-    all.filter(({ subfamily }) => subfamily === name),
+    all.filter((kind) => subfamilyOf(kind) === name),
   ].find((found) => found.length > 0);
 }
 
 /** Damage goes beyond what many systems promise, so it comes only by its own name. */
-function belongsTo({ name, family, subfamily }: FaultKind, group: string): boolean {
-  return name.startsWith(`${group}-`) || (family === group && subfamily !== 'damage');
+function belongsTo(kind: FaultKind, group: string): boolean {
+  return kind.name.startsWith(`${group}-`) || (kind.family === group && !hasTag(kind, 'damage'));
 }
 
-/** True if a system may not give this name to a fault or a service. */
+/** True if a system may not give this name to a fault or a service. Names such as `reset` and `sigterm` stay free. */
 export function isBuiltInName(name: string): boolean {
-  return rows.some(
-    (kind) => kind.isOfTestFiles !== true && (kind.name === name || belongsTo(kind, name)),
-  );
+  return rows
+    .filter(({ family }) => family !== 'connection' && family !== 'shutdown')
+    .some((kind) => kind.name === name || belongsTo(kind, name));
 }
 
 /** The names that select several kinds, for `list` and the manual. */
@@ -715,7 +683,7 @@ export function faultFamilies(kinds: FaultKinds = faultKinds): ReadonlyMap<strin
 
 export function primitivesOf(kind: FaultKind | undefined): readonly Primitive[] {
   const isOfClient = kind?.family === 'client';
-  return kind?.needs.flatMap((action) => primitivesWith('apply', action, isOfClient)) ?? [];
+  return actionsOf(kind).flatMap((action) => primitivesWith('apply', action, isOfClient));
 }
 
 /** True if the built-in kind with this name uses one of these primitives. */
@@ -726,7 +694,7 @@ export function injects(name: string, ...primitives: readonly Primitive[]): bool
 /** True if a leader can lose its role under this kind, and not know it. */
 export function leavesAlive(kind: FaultKind | undefined): boolean {
   return (
-    kind?.deposes === true || primitivesOf(kind).some((one) => one === 'pause' || one === 'cut')
+    hasTag(kind, 'deposes') || primitivesOf(kind).some((one) => one === 'pause' || one === 'cut')
   );
 }
 
@@ -752,21 +720,22 @@ export function whyNotInjectable(
       .map((name) => gapIn(world.primitives, name))
       .find((gap) => gap !== undefined) ??
     whyNoSteps(kind, world) ??
-    kind.whyNot?.(world)
+    conditionOf(kind, 'world')?.whyNot(world)
   );
 }
 
-export function whyNotWithNodes(
-  { minNodes, needsOddNodes }: FaultKind,
-  nodes: number,
-): string | undefined {
-  if (nodes < minNodes) return `it needs ${minNodes} servers, as with --nodes ${minNodes}`;
-  if (needsOddNodes !== true || nodes % 2 === 1) return undefined;
+export function whyNotWithNodes(kind: FaultKind, nodes: number): string | undefined {
+  const least = minNodesOf(kind);
+  if (nodes < least) return `it needs ${least} servers, as with --nodes ${least}`;
+  if (!hasCondition(kind, 'odd-nodes') || nodes % 2 === 1) return undefined;
   return `it needs an odd number of servers, as with --nodes ${nodes + 1}`;
 }
 
-/** Returns why the world cannot run the functions of a kind, or undefined if it can. */
-export function whyNoSteps({ uses }: FaultKind, world: Abilities): string | undefined {
-  if (uses === undefined || world[uses] !== undefined) return undefined;
-  return uses === 'operator' ? 'it exists only in simulation' : 'it needs real servers';
+/** Returns why the world cannot run the steps of a kind, or undefined if it can. */
+export function whyNoSteps(kind: FaultKind, world: Abilities): string | undefined {
+  if (hasCondition(kind, 'operator') && world.operator === undefined)
+    return 'it exists only in simulation';
+  if (hasCondition(kind, 'addresses') && world.addresses === undefined)
+    return 'it needs real servers';
+  return undefined;
 }

@@ -11,9 +11,8 @@ export const holdBack: FaultKind = {
   lane: 'disk',
   title: 'one message between servers, or one flush, is held back while all else goes on',
   needs: ['hold-back'],
-  allowed: { item: items },
-  minNodes: 1,
-  isSpecial: true,
+  tags: ['on-request'],
+  params: { item: { oneOf: items } },
   maxHoldMs: 1500,
   draw: (prng, { nodes }) => ({
     target: { pick: 'any' },

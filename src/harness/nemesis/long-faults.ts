@@ -4,6 +4,7 @@
  */
 
 import type { Prng } from '../../base/prng.ts';
+import { hasTag } from '../interfaces/fault-kind.ts';
 import type { Failover } from '../interfaces/system-capabilities.ts';
 import type { PlanFault } from '../plan/plan.ts';
 import { type FaultKinds, faultKinds, injects, laneOf, lanes } from './faults.ts';
@@ -58,10 +59,11 @@ function limitOf({ timeMs }: Failover): number {
 
 /** True for kinds that can take one chosen node away from the others, and leave them connected. */
 export function canDepose(kind: string, nodes: number, kinds: FaultKinds): boolean {
-  const { deposes, isolates, family } = kinds.get(kind) ?? {};
-  if (deposes === true) return true;
-  if (family === 'partition' && [...kinds.values()].some((other) => other.deposes)) return false;
-  return isolates !== undefined && (isolates.needsOddNodes !== true || nodes % 2 === 1);
+  const own = kinds.get(kind);
+  if (hasTag(own, 'deposes')) return true;
+  const hasDeposing = [...kinds.values()].some((other) => hasTag(other, 'deposes'));
+  if (own?.family === 'partition' && hasDeposing) return false;
+  return own?.isolating?.(nodes) !== undefined;
 }
 
 function chooseFailovers(
@@ -78,7 +80,7 @@ function chooseFailovers(
 }
 
 function againstLeader(fault: PlanFault, options: LongFaultOptions, kinds: FaultKinds): PlanFault {
-  const params = kinds.get(fault.kind)?.isolates?.params ?? fault.params;
+  const params = { ...fault.params, ...kinds.get(fault.kind)?.isolating?.(options.nodes) };
   const aimed: PlanFault = { ...fault, target: { pick: 'leader' }, params };
   if (options.isLengthSet) return aimed;
   const { timeMs } = options;

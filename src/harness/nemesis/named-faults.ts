@@ -1,6 +1,6 @@
 /** Each fault or family that the user has named must really have run. These functions judge that from results. */
 
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { type FaultKind, hasCondition } from '../interfaces/fault-kind.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import { hasCounted } from '../interfaces/result.ts';
 import { type FaultKinds, faultKinds, faultKindsNamed } from './faults.ts';
@@ -62,7 +62,7 @@ export function judgeNamedFaults(
     const own = records.filter(({ kind }) => kind === name);
     if (own.length > 0)
       return own.find(({ whyUnmet }) => whyUnmet)?.whyUnmet ?? 'no injection of it counted';
-    if (kinds.get(name)?.needsCallLimit === true && !named.has(name)) return NO_CALL_LIMIT;
+    if (hasCondition(kinds.get(name), 'call-limit') && !named.has(name)) return NO_CALL_LIMIT;
     const [why, ...others] = results.map(({ notInjected }) => notInjected[name]);
     return why === undefined || others.includes(undefined) ? NOT_DRAWN : why;
   };

@@ -11,7 +11,7 @@ import { RandomStreams } from '../../base/prng.ts';
 import { all, Signal, sleep, type Task, until } from '../../base/task.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { HistoryRecorder } from '../history/history.ts';
-import type { FaultKind } from '../interfaces/fault-kind.ts';
+import { actionsOf, type FaultKind, hasTag } from '../interfaces/fault-kind.ts';
 import { sparedNodes } from '../interfaces/node-kinds.ts';
 import type { FaultRecord } from '../interfaces/result.ts';
 import type { System } from '../interfaces/system.ts';
@@ -140,7 +140,7 @@ export class Nemesis {
       spawn,
     };
 
-    world.expect?.(plan.faults.flatMap(({ kind }) => kinds.get(kind)?.needs ?? []));
+    world.expect?.(plan.faults.flatMap(({ kind }) => actionsOf(kinds.get(kind))));
     world.onEvent((event) => {
       victims.observe(event);
       this.#triggers.reached(event.node, event.act);
@@ -228,8 +228,8 @@ export class Nemesis {
     const [only, other] = this.#active;
     if (only === undefined || other !== undefined || this.#isNodeDown) return undefined;
     const { kind, record } = only;
-    const isOfOne = (kind.isolates ?? kind.deposes) !== undefined && record.nodes.length === 1;
-    return isOfOne ? this.isolations[0] : undefined;
+    const isolates = kind.isolating !== undefined || hasTag(kind, 'deposes');
+    return isolates && record.nodes.length === 1 ? this.isolations[0] : undefined;
   }
 
   /** A fault is active, or a node is down after a failed start or a crash. */
@@ -415,7 +415,7 @@ export class Nemesis {
     if (index >= 0) this.#retry(waiting.splice(index, 1));
     // These faults also wait for other lanes, and other lanes wait for them.
     const crossesLanes = ({ kind }: { kind: FaultKind }): boolean =>
-      kind.isAlone === true || kind.family === 'connection';
+      hasTag(kind, 'alone') || kind.family === 'connection';
     if ([fault, ...waiting].some(crossesLanes)) this.#retry(waiting.splice(0));
   }
 

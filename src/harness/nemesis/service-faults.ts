@@ -31,19 +31,8 @@ interface Scene extends FaultContext {
   readonly refusals: Refusals | undefined;
 }
 
-interface Row
-  extends Pick<
-    FaultKind,
-    | 'title'
-    | 'draw'
-    | 'allowed'
-    | 'stopsClock'
-    | 'deposes'
-    | 'manner'
-    | 'needsPhase'
-    | 'needsCallLimit'
-    | 'optional'
-  > {
+interface Row extends Pick<FaultKind, 'title' | 'draw' | 'tags' | 'params'> {
+  readonly needs?: FaultKind['needs'];
   readonly isOfServer?: true;
   steps(scene: Scene): FaultSteps;
 }
@@ -57,14 +46,15 @@ const oneNode = (prng: Prng): FaultTarget => ({ pick: prng.pick(['leader', 'any'
 const drawNothing: Row['draw'] = () => ({ target: { pick: 'any' }, params: {} });
 
 function breaking(how: BreakOrder['how']): Row {
-  const { params, ...common } = disturbing(how);
+  const { tags, needs, params, drawParams } = disturbing(how);
   return {
-    ...common,
     title: `the connections of the nodes with the service ${disturbances[how].effect}`,
-    stopsClock: true,
+    tags: [...tags, 'slow-steps'],
+    needs,
+    params,
     draw: (prng, { nodes }) => ({
       target: { nodes: Array.from({ length: nodes }, (_, index) => index + 1) },
-      params: params(prng),
+      params: drawParams(prng),
     }),
     steps: (scene) => breakSteps(scene, how),
   };
@@ -72,8 +62,7 @@ function breaking(how: BreakOrder['how']): Row {
 
 const ofServer = {
   isOfServer: true,
-  stopsClock: true,
-  manner: 'stops',
+  tags: ['stops', 'slow-steps'],
   draw: drawNothing,
 } as const;
 
@@ -81,8 +70,7 @@ function refusing(refusal: Refusal, title: string): Row {
   return {
     ...ofServer,
     title,
-    manner: 'refuses',
-    needsPhase: true,
+    tags: ['refuses', 'slow-steps'],
     steps: (scene) =>
       whenUsed(
         scene,
@@ -96,20 +84,18 @@ function refusing(refusal: Refusal, title: string): Row {
 const rows = {
   reset: {
     ...breaking('reset'),
-    optional: { message: 0 },
-    allowed: { percent: { least: 1, most: 100 }, message: { least: 1, most: 100 } },
+    params: { percent: { least: 1, most: 100 }, message: { default: 0, least: 1, most: 100 } },
   },
   'lose-reply': breaking('lose-reply'),
   cut: {
     title: 'nothing passes between one node and the service, and neither is notified',
-    deposes: true,
-    manner: 'silences',
+    tags: ['silences', 'deposes'],
     draw: (prng) => ({ target: oneNode(prng), params: {} }),
     steps: (scene) => slowSteps(scene, Infinity, (link, isOn) => link.setCut(isOn)),
   },
   delay: {
     title: 'everything between one node and the service takes longer',
-    allowed: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
+    params: { delayMs: { least: MIN_DELAY_MS, most: 10_000 } },
     draw: (prng) => ({ target: oneNode(prng), params: { delayMs: prng.int(150, 400) } }),
     steps(scene) {
       const delayMs = Number(scene.params.delayMs);
@@ -119,7 +105,7 @@ const rows = {
   kill: {
     ...ofServer,
     title: 'kill -9 of the service',
-    optional: { refusesAfterMs: 0 },
+    params: { refusesAfterMs: { default: 0 } },
     steps: (scene) => stopSteps(scene, { action: 'kill' }),
   },
   'power-loss': {
@@ -134,17 +120,14 @@ const rows = {
   sigterm: {
     ...ofServer,
     title: 'the service gets SIGTERM, and a kill if it has not ended in time',
-    needsPhase: true,
-    optional: { refusesAfterMs: 0 },
-    allowed: { graceMs: GRACE_MS },
+    params: { refusesAfterMs: { default: 0 }, graceMs: GRACE_MS },
     draw: () => ({ target: { pick: 'any' }, params: { graceMs: SIGTERM_GRACE_MS } }),
     steps: (scene) => stopSteps(scene, { action: 'kill', graceMs: Number(scene.params.graceMs) }),
   },
   pause: {
     ...ofServer,
     title: 'the service stands still (SIGSTOP) and then goes on',
-    manner: 'silences',
-    needsPhase: true,
+    tags: ['silences', 'slow-steps'],
     steps: pauseSteps,
   },
   'late-reply': breaking('late-reply'),
@@ -173,8 +156,8 @@ export type ServiceFault =
   | 'blackhole'
   | ('read-only' | 'cancel' | 'terminate' | 'full');
 /** These need commands of the server. */
-export const REFUSALS = (Object.keys(rows) as ServiceFault[]).filter(
-  (fault) => (rows[fault] as Row).manner === 'refuses',
+export const REFUSALS = (Object.keys(rows) as ServiceFault[]).filter((fault) =>
+  (rows[fault] as Row).tags?.includes('refuses'),
 );
 /** The faults that any program can have. */
 export const SERVICE_FAULTS = (Object.keys(rows) as ServiceFault[]).filter(
@@ -186,28 +169,31 @@ export const diskSetting = (name: string): string => `${name}LosesPower`;
 
 /** All services share one lane, because a fault of a link cannot be verified without its server. */
 export function serviceFault(name: string, fault: ServiceFault, refusals?: Refusals): FaultKind {
-  const { steps, isOfServer, ...row }: Row = rows[fault];
+  const { steps, isOfServer, needs = [], ...row }: Row = rows[fault];
   const serviceIn = (world: World): ServiceTarget =>
     world.used?.get(name) as unknown as ServiceTarget;
+  function* whyNoTraffic(world: World): Task<string | undefined> {
+    const { connected, others } = yield* usersOf(serviceIn(world));
+    if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;
+    return others.length > 0 ? undialled(name) : unused(name);
+  }
+  const ofDisk: FaultKind['needs'] = [
+    { of: 'setting', name: diskSetting(name) },
+    { of: 'world', whyNot: (world) => gapIn(world.primitives, 'power-loss') },
+  ];
   return {
-    allowed: {},
+    params: {},
     ...row,
     name: `${name}-${fault}`,
     service: name,
-    *whyNoTraffic(world) {
-      const { connected, others } = yield* usersOf(serviceIn(world));
-      if (connected.length > 0 || (isOfServer && others.length > 0)) return undefined;
-      return others.length > 0 ? undialled(name) : unused(name);
-    },
     family: 'own',
     lane: 'client',
-    needs: [],
-    minNodes: 1,
+    needs: [
+      { of: 'traffic', whyNot: whyNoTraffic },
+      ...needs,
+      ...(fault === 'power-loss' ? ofDisk : []),
+    ],
     maxHoldMs: 6000,
-    ...(fault === 'power-loss' && {
-      settings: { [diskSetting(name)]: 1 },
-      whyNot: (world) => gapIn(world.primitives, 'power-loss'),
-    }),
     effect: (context) => ({
       nodes: isOfServer ? [] : context.victims,
       injections: [],

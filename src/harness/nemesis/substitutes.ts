@@ -1,6 +1,8 @@
 /** In a plan with phases, a fault whose links have carried nothing is left out, and its time goes to its substitute. */
+
 import { sleep, type Task } from '../../base/task.ts';
 import type { HistoryRecorder } from '../history/history.ts';
+import { conditionOf } from '../interfaces/fault-kind.ts';
 import type { World } from '../interfaces/world.ts';
 import type { Plan, PlanFault } from '../plan/plan.ts';
 import type { FaultKinds } from './faults.ts';
@@ -40,7 +42,7 @@ export class Substitutes {
   *choose(fault: PlanFault): Task<PlanFault | undefined> {
     const { plan, recorder, kinds, clock } = this.#options;
     const { kind } = fault;
-    const ask = kinds.get(kind)?.whyNoTraffic;
+    const ask = conditionOf(kinds.get(kind), 'traffic')?.whyNot;
     if (ask === undefined || plan.phases === undefined || this.#withTraffic.has(kind)) return fault;
     const why = yield* clock.stopDuring(`traffic for ${kind}`, this.#awaitTraffic(ask));
     if (why === undefined) {

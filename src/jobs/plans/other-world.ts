@@ -1,6 +1,6 @@
 /** Finds out what the worlds of this host can inject, without starting a node. Errors and hints advise a world by that. */
 
-import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
+import { type FaultKind, hasCondition } from '../../harness/interfaces/fault-kind.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Abilities, World, WorldName } from '../../harness/interfaces/world.ts';
 import {
@@ -101,7 +101,7 @@ export function mayRunAsProcesses(plan: Plan, system: System): boolean {
   const support = processSupport(system);
   return kindsIn(plan, system).every(
     (kind) =>
-      kind.uses !== 'operator' &&
+      !hasCondition(kind, 'operator') &&
       primitivesOf(kind).every((name) => typeof support[name] === 'object'),
   );
 }

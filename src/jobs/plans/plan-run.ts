@@ -2,8 +2,14 @@
 
 import { commandLine } from '../../build/installation.ts';
 import type { PlanOptions } from '../../harness/generate/generator.ts';
+import { isUsualOnlyInSimulation } from '../../harness/generate/phase-table.ts';
 import { PHASES_MS } from '../../harness/generate/phases.ts';
-import type { FaultKind } from '../../harness/interfaces/fault-kind.ts';
+import {
+  conditionOf,
+  type FaultKind,
+  hasCondition,
+  hasTag,
+} from '../../harness/interfaces/fault-kind.ts';
 import { sparedNodes } from '../../harness/interfaces/node-kinds.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
@@ -12,7 +18,6 @@ import {
   type FaultKinds,
   faultKinds,
   faultKindsOf,
-  isUsualOnlyInSimulation,
   whyNotInjectable,
   whyNotWithModule,
   whyNotWithNodes,
@@ -160,9 +165,11 @@ async function fitFaults(
   const named = namedKinds(request, kinds);
   const takesAll = world === 'simulation' || named.size > 0 || request.isNemesisChosen === true;
   // Only a power loss shows a missing fsync, so the default run has it wherever the host can inject it.
-  const isPromised = ({ manner }: FaultKind): boolean => hasPhases && manner === 'stops';
-  const isSurvivable = ({ name: own, needsCallLimit }: FaultKind): boolean =>
-    needsCallLimit !== true || workload.progress?.callMs !== undefined || named.has(own);
+  const isPromised = (kind: FaultKind): boolean => hasPhases && hasTag(kind, 'stops');
+  const isSurvivable = (kind: FaultKind): boolean =>
+    !hasCondition(kind, 'call-limit') ||
+    workload.progress?.callMs !== undefined ||
+    named.has(kind.name);
   const wanted = known
     .filter((kind) => takesAll || !isUsualOnlyInSimulation(kind) || isPromised(kind))
     .filter(isSurvivable);
@@ -258,12 +265,15 @@ async function findGaps(
   const system = await systemOf(plan, context);
   const abilities = await abilitiesOf(world, plan, system, context);
   const exposed = nodes - sparedNodes(system, nodes).length;
+  const whyTooFewExposed = (kind: FaultKind): string | undefined => {
+    const least = conditionOf(kind, 'exposed-nodes')?.least;
+    if (least === undefined || exposed >= least) return undefined;
+    return `it needs ${least} nodes that take faults, and ${system.name} has ${exposed}: raise --nodes`;
+  };
   const whyNot = (kind: FaultKind): string | undefined =>
     whyNotWithModule(kind, system) ??
     whyNotInjectable(kind, abilities, nodes) ??
-    (kind.splitsAll === true && exposed < kind.minNodes
-      ? `it needs ${kind.minNodes} nodes that take faults, and ${system.name} has ${exposed}: raise --nodes`
-      : undefined);
+    whyTooFewExposed(kind);
   const gaps = new Map<string, string>();
   for (const kind of wanted) {
     const why = whyNot(kind);

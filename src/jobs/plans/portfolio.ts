@@ -2,6 +2,8 @@
 
 import { type Prng, prngStream } from '../../base/prng.ts';
 import { generatePlan, type PlanOptions } from '../../harness/generate/generator.ts';
+import { BEST_NODES } from '../../harness/generate/phase-table.ts';
+import { actionsOf, minNodesOf } from '../../harness/interfaces/fault-kind.ts';
 import { plainScenario } from '../../harness/interfaces/scenario.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import { type FaultKinds, faultKindsOf, laneOf, lanes } from '../../harness/nemesis/faults.ts';
@@ -110,8 +112,8 @@ function coveragePlan(request: RunRequest, workloads: readonly Workload[], index
   const first = prngStream(request.seed, 'portfolio/coverage').int(0, workloads.length - 1);
   const fault = nemesis[Math.floor(place / perFault)] as string;
   const workload = workloads[(first + place + round) % workloads.length] as Workload;
-  const { minNodes = 1, bestNodes = DEFAULT_NODES } =
-    faultKindsOf(workload.system).get(fault) ?? {};
+  const minNodes = minNodesOf(faultKindsOf(workload.system).get(fault));
+  const bestNodes = BEST_NODES[fault] ?? DEFAULT_NODES;
   // The leading 0 keeps these seeds apart from those of the swarms.
   const seed = `${request.seed}-0${index.toString(16)}`;
   return generatePlan(
@@ -135,7 +137,7 @@ function coveragePlan(request: RunRequest, workloads: readonly Workload[], index
 function drawKinds(able: readonly string[], faultKinds: FaultKinds, prng: Prng): readonly string[] {
   const drawn = lanes.flatMap((lane) => {
     const ofLane = able.filter((name) => laneOf(faultKinds.get(name)) === lane);
-    const needsOf = (name: string): string => `${faultKinds.get(name)?.needs}`;
+    const needsOf = (name: string): string => `${actionsOf(faultKinds.get(name))}`;
     const byNeeds = new Map(prng.shuffle(ofLane).map((name) => [needsOf(name), name]));
     return prng.shuffle([...byNeeds.values()]).slice(0, prng.pick([0, 1, 1, 2]));
   });

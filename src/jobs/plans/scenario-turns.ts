@@ -1,8 +1,9 @@
 /** Chooses the scenarios of a system for a batch of random plans. They take turns, so that every seed tests each of them. */
 import { prngStream } from '../../base/prng.ts';
+import { usualFaults } from '../../harness/generate/phase-table.ts';
 import { plainScenario, type Scenario } from '../../harness/interfaces/scenario.ts';
 import type { System } from '../../harness/interfaces/system.ts';
-import { faultKindsOf, laneOf, usualFaults } from '../../harness/nemesis/faults.ts';
+import { faultKindsOf, laneOf } from '../../harness/nemesis/faults.ts';
 import type { RunRequest } from './plan-run.ts';
 
 /** A request that chooses its faults or its observers gets no scenarios. One that chooses a size or a time gets those that fit. */

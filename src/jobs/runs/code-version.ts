@@ -1,7 +1,7 @@
 /** Names the code that simulates. Two machines with the same name get the same result from the same plan. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { usualFaults } from '../../harness/nemesis/faults.ts';
+import { usualFaults } from '../../harness/generate/phase-table.ts';
 import { planHash } from '../../harness/plan/plan-hash.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { RunContext } from '../engine/run-context.ts';

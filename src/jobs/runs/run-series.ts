@@ -1,9 +1,10 @@
 /** Jobs of many runs: as many as a number or a budget asks for, in one world. */
 
 import { counted, formatCount } from '../../base/counted.ts';
+import { usualFaults } from '../../harness/generate/phase-table.ts';
 import type { Verdict } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
-import { faultKindsOf, usualFaults } from '../../harness/nemesis/faults.ts';
+import { faultKindsOf } from '../../harness/nemesis/faults.ts';
 import { judgeNamedFaults } from '../../harness/nemesis/named-faults.ts';
 import { Meter } from '../engine/meter.ts';
 import type { RunContext } from '../engine/run-context.ts';

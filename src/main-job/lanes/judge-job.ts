@@ -1,9 +1,9 @@
 /** Puts the parts of the main job together, and finds what the job owed and did not do. */
 
+import { usualFaults } from '../../harness/generate/phase-table.ts';
 import type { Claim, RunResult } from '../../harness/interfaces/result.ts';
 import { coverageOf } from '../../harness/judge/coverage.ts';
 import type { JobDetails, PartTime } from '../../harness/judge/job-result.ts';
-import { usualFaults } from '../../harness/nemesis/faults.ts';
 import { judgeNamedFaults } from '../../harness/nemesis/named-faults.ts';
 import type { WorldObservations } from '../../harness/tolerance/compare.ts';
 import { judgeTolerance } from '../../harness/tolerance/judge-tolerance.ts';

@@ -1,12 +1,12 @@
 /** The job's plans of searches, and what they reached. */
 import { counted } from '../../base/counted.ts';
 import { mergeVerdicts } from '../../checker/verdict.ts';
+import { usualFaults } from '../../harness/generate/phase-table.ts';
 import type { RunResult } from '../../harness/interfaces/result.ts';
 import type { Search } from '../../harness/interfaces/search.ts';
 import type { Workload } from '../../harness/interfaces/workload.ts';
 import { isFailure } from '../../harness/judge/failure-groups.ts';
 import type { JobDetails } from '../../harness/judge/job-result.ts';
-import { usualFaults } from '../../harness/nemesis/faults.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
 import { whyNoCaseSite } from '../../harness/world/programs/case-site.ts';
 import {

@@ -3,8 +3,8 @@
  * take turns with each plan, so that all of them see the same machine.
  */
 
+import { usualFaults } from '../../../src/harness/generate/phase-table.ts';
 import type { Workload } from '../../../src/harness/interfaces/workload.ts';
-import { usualFaults } from '../../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../../src/harness/plan/plan.ts';
 import { runSimulated, traceHashOf } from '../../../src/harness/run/one-run.ts';
 import { possibleFaults } from '../../../src/jobs/plans/plan-run.ts';

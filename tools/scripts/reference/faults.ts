@@ -1,5 +1,8 @@
 /** The reference of faults: what each world can inject on a host that has every tool. */
+
 import { generatePlan } from '../../../src/harness/generate/generator.ts';
+import { occasionOf } from '../../../src/harness/generate/phase-table.ts';
+import { hasCondition, minNodesOf } from '../../../src/harness/interfaces/fault-kind.ts';
 import type { Support } from '../../../src/harness/interfaces/primitives.ts';
 import {
   familyOf,
@@ -35,15 +38,19 @@ const worlds: Readonly<Record<string, Support>> = {
   running: runningSupport({}, system),
 };
 
+const REMARKS = {
+  always: '',
+  'test-files': ' (without a test file only on request)',
+  phases: ' (without a test file only on request)',
+  'on-request': ' (only on request)',
+} as const;
+
 export function faultsPage(): string {
   const rows = [...faultKinds.values()].map((kind) => [
     code(kind.name),
     familyOf(kind.name),
-    kind.title +
-      (kind.isSpecial
-        ? ` (${kind.isOfTestFiles ? 'without a test file ' : ''}only on request)`
-        : ''),
-    `${kind.minNodes}${kind.needsOddNodes ? ', odd' : ''}`,
+    kind.title + REMARKS[occasionOf(kind)],
+    `${minNodesOf(kind)}${hasCondition(kind, 'odd-nodes') ? ', odd' : ''}`,
     ...Object.values(worlds).map((support) =>
       primitivesOf(kind).every((name) => typeof support[name] === 'object') ? 'yes' : 'no',
     ),

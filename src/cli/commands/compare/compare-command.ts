@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import type { DiscoveryWorkload } from '../../../../workloads/discovery/workload.ts';
+import { minNodesOf } from '../../../harness/interfaces/fault-kind.ts';
 import type { WorldName } from '../../../harness/interfaces/world.ts';
 import { faultKinds } from '../../../harness/nemesis/faults.ts';
 import { worldNames } from '../../../jobs/engine/testbed.ts';
@@ -87,7 +88,7 @@ async function parseCompareOptions(options: CompareOptions, shell: Shell): Promi
   for (const name of systems.split(',')) contestants.push(await contestantOf(name.trim(), shell));
   const world = worldOf(options.world, contestants);
   const count = parseCount(nodes, '--nodes', 1, 9);
-  const least = faultKinds.get(fault)?.minNodes ?? 1;
+  const least = minNodesOf(faultKinds.get(fault));
   if (count < least) {
     throw new UsageError({
       code: 'too-few-nodes',

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { workloads } from '../../../../workloads/index.ts';
-import { usualFaults } from '../../../harness/nemesis/faults.ts';
+import { usualFaults } from '../../../harness/generate/phase-table.ts';
 import { parseStored, type StoredFormat } from '../../../harness/support/stored-format.ts';
 import type { BugSearch } from '../../../jobs/runs/bug-search.ts';
 import { needsRealServers, zooEntries } from '../../../systems/zookeeper/zoo.ts';

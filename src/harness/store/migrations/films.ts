@@ -1,5 +1,6 @@
 /** The two formats in which recordings up to 0.1.0 kept messages. They are converted to a message trace. */
 
+import { hasTag } from '../../interfaces/fault-kind.ts';
 import type { FaultRecord } from '../../interfaces/result.ts';
 import {
   clientEndpoint,
@@ -39,7 +40,7 @@ const mapEnds =
 export function fromFilm(film: Film, faults: readonly FaultRecord[], nodes: number): MessageTrace {
   const all = Array.from({ length: nodes }, (_, index) => index + 1);
   const cuts = faults.flatMap(({ kind, nodes: side, applied, healed }) => {
-    if (applied === undefined || faultKinds.get(kind)?.isTwoSided !== true) return [];
+    if (applied === undefined || !hasTag(faultKinds.get(kind), 'two-sided')) return [];
     const times = { fromUs: applied / 1000, toUs: healed === undefined ? null : healed / 1000 };
     const others = all.filter((node) => !side.includes(node));
     return side.flatMap((from) => others.map((to) => ({ from, to, ...times })));

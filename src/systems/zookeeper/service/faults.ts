@@ -15,8 +15,7 @@ import {
 } from './link-steps.ts';
 import { killSteps } from './server-steps.ts';
 
-interface Row
-  extends Pick<FaultKind, 'name' | 'title' | 'draw' | 'stopsClock' | 'deposes' | 'manner'> {
+interface Row extends Pick<FaultKind, 'name' | 'title' | 'draw' | 'tags'> {
   readonly isOfServers?: true;
   steps(scene: Scene, params: FaultParams): FaultSteps;
 }
@@ -29,8 +28,8 @@ const drawOneNode: Row['draw'] = (prng) => ({ target: oneNode(prng), params: {} 
 const rows: readonly Row[] = [
   {
     name: 'cut',
-    manner: 'silences',
     title: 'nothing passes between one node and ZooKeeper, and neither is notified',
+    tags: ['silences'],
     draw: drawOneNode,
     steps: (scene) => cutSteps(scene),
   },
@@ -43,15 +42,14 @@ const rows: readonly Row[] = [
   {
     name: 'expire',
     title: 'one node is cut off from ZooKeeper until its session has expired',
-    stopsClock: true,
-    deposes: true,
+    tags: ['deposes', 'slow-steps'],
     draw: drawOneNode,
     steps: (scene) => expireSteps(scene),
   },
   {
     name: 'reset',
     title: 'the connections of one node with ZooKeeper end, and its session goes on',
-    stopsClock: true,
+    tags: ['slow-steps'],
     draw: drawOneNode,
     steps: resetSteps,
   },
@@ -59,7 +57,7 @@ const rows: readonly Row[] = [
     name: 'lose-reply',
     title:
       'ZooKeeper carries out a request of each node, and the connection breaks before the reply',
-    stopsClock: true,
+    tags: ['slow-steps'],
     draw: (_, { nodes }) => ({
       target: { nodes: Array.from({ length: nodes }, (_each, index) => index + 1) },
       params: {},
@@ -69,7 +67,7 @@ const rows: readonly Row[] = [
   {
     name: 'lose-renewal',
     title: 'the session of one node expires, and the reply to its next successful create is lost',
-    stopsClock: true,
+    tags: ['slow-steps'],
     draw: drawOneNode,
     steps: lostRenewalSteps,
   },
@@ -85,8 +83,8 @@ const rows: readonly Row[] = [
   },
   {
     name: 'outage',
-    manner: 'stops',
     title: "all of ZooKeeper's servers are killed",
+    tags: ['stops'],
     isOfServers: true,
     draw: () => ({ target: { pick: 'any' }, params: {} }),
     steps: ({ deployment }) => killSteps(deployment, 'all'),
@@ -105,7 +103,6 @@ function kindOf(service: string, { steps, isOfServers, ...row }: Row): FaultKind
     family: 'own',
     lane: 'client',
     needs: [],
-    minNodes: 1,
     maxHoldMs: MAX_HOLD_MS,
     effect: ({ victims, params }) => ({
       nodes: isOfServers ? [] : victims,

@@ -14,7 +14,7 @@ import {
   parseRunOptions,
   resolveNemesis,
 } from '../../../../src/cli/shared/run-options.ts';
-import { usualFaults } from '../../../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../../../src/harness/generate/phase-table.ts';
 import { describeError, UsageError } from '../../../../src/jobs/summary/errors.ts';
 
 function codeOf(action: () => unknown): string {

@@ -1,6 +1,6 @@
 /** The parts of a small job in which everything happened that it owes. */
 
-import { usualFaults } from '../../../../src/harness/nemesis/faults.ts';
+import { usualFaults } from '../../../../src/harness/generate/phase-table.ts';
 import { realPatterns } from '../../../../src/main-job/list/job-list.ts';
 import { sampleRun } from '../../report/sample-run.ts';
 

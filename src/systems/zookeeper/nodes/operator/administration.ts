@@ -73,8 +73,7 @@ export function stepsOf(
 
 /** In the lane of disks, an operator's work overlaps with crashes, partitions and faults of clients. */
 export const operatorFault = {
-  needs: [],
   lane: 'disk',
-  isSpecial: true,
-  uses: 'operator',
-} satisfies Partial<FaultKind>;
+  tags: ['on-request'],
+  needs: [{ of: 'operator' }],
+} as const satisfies Partial<FaultKind>;

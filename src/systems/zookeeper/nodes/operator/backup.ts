@@ -19,7 +19,6 @@ export const snapshot: FaultKind = {
   name: 'snapshot',
   family: 'own',
   title: 'an operator makes one server write a snapshot',
-  minNodes: 1,
   maxHoldMs: 600,
   draw: () => ({ target: { pick: 'any' }, params: {} }),
   effect: ({ victims: [node = 1] }) => ({

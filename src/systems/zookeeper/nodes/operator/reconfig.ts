@@ -41,12 +41,19 @@ export const reconfig: FaultKind = {
   ...operatorFault,
   name: 'reconfig',
   family: 'members',
-  settings: { changesMembers: 1 },
   title: 'servers leave, replace each other, become observers, or get other weights or ports',
-  minNodes: 3,
+  needs: [
+    ...operatorFault.needs,
+    { of: 'nodes', least: 3 },
+    { of: 'setting', name: 'changesMembers' },
+  ],
+  params: {
+    movesClients: { default: false },
+    crashAfterMs: { default: 0, least: 0, most: 60_000 },
+    restartedAtChange: { default: 0 },
+    way: { oneOf: [...new Set(ways)] },
+  },
   maxHoldMs: 1500,
-  optional: { movesClients: false, crashAfterMs: 0, restartedAtChange: 0 },
-  allowed: { way: [...new Set(ways)], crashAfterMs: { least: 0, most: 60_000 } },
   draw(prng) {
     const { target, ...params } = drawChange(prng);
     return { target: { pick: target }, params };

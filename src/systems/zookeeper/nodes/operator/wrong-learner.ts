@@ -18,7 +18,7 @@ export const wrongLearner: FaultKind = {
   name: 'wrong-learner',
   family: 'own',
   title: 'learners with a wrong id, version or first packet dial the leader',
-  minNodes: 2,
+  needs: [...operatorFault.needs, { of: 'nodes', least: 2 }],
   maxHoldMs: 1000,
   draw: () => ({ target: { pick: 'any' }, params: {} }),
   effect: ({ nodes }) => ({
