@@ -14,13 +14,16 @@ export interface FailedRun {
   readonly history: readonly HistoryEntry[];
 }
 
+/** The smallest plan that has failed so far, with its run. */
 export interface Smallest {
   plan: Plan;
   run: FailedRun;
+  /** The needless faults have been removed, so the remaining candidates are less urgent. */
+  hasFewFaults?: true;
 }
 
-/** Yields plans that may be tried together, the best first. It is resumed with true after one has failed and become the smallest. */
-export type Narrowing = Generator<readonly Plan[], void, boolean>;
+/** Yields batches of plans, the most promising plan first. It is resumed with true if a plan of the batch has become the smallest. */
+export type Candidates<Result = void> = Generator<readonly Plan[], Result, boolean>;
 
 type Faults = readonly PlanFault[];
 
@@ -35,7 +38,7 @@ const SCALES = [1 / 8, 1 / 4, 1 / 2];
 /** Of the faults of a plan without phases, so many are tried together. */
 const GROUP_SIZE = 4;
 
-export function* narrow(smallest: Smallest): Narrowing {
+export function* narrow(smallest: Smallest): Candidates {
   const { plan } = smallest;
   const [likeliest = [], ...others] = suspectedGroups(smallest);
   const tryEach = (lists: readonly Faults[]): Plan[] => {

@@ -1,8 +1,13 @@
 /**
- * Makes a failing plan small: a run of it ends where the violation showed, and takes as few faults and operations as
- * possible. Draws are split by label, so that leaving one fault or client out leaves all others as they were.
+ * Makes a failing plan small, in every world. A generator proposes smaller plans, and an oracle says whether they still fail. In
+ * simulation the oracle is exact, because one run decides. On real nodes it is statistical: see `jobs/tasks/shrink-real.ts`.
+ *
+ * Invariant: `smallest.run` has the signature of the first failure, and it is a run of `smallest.plan`, apart from steps and faults
+ * that the run never reached. So shrinking can stop at any time with a valid result. That result is called minimal only if the
+ * oracle has decided every candidate.
  */
 
+import { required } from '../../base/assert.ts';
 import { deltaDebug } from '../../base/delta-debug.ts';
 import { property } from '../../base/properties.ts';
 import { violationsIn } from '../../checker/findings.ts';
@@ -12,7 +17,7 @@ import type { Lockstep } from '../interfaces/workload.ts';
 import { waitsForSystem } from '../nemesis/long-faults.ts';
 import type { Behaviour } from '../plan/behaviour.ts';
 import { ACKNOWLEDGED, type Plan, type PlanFault, type PlanOperation } from '../plan/plan.ts';
-import { type FailedRun, narrow, type Smallest } from './narrow.ts';
+import { type Candidates, type FailedRun, narrow, type Smallest } from './narrow.ts';
 
 /** The part of a result that must stay the same, so that shrinking does not end at another bug. */
 export function signatureOf(result: RunResult): string {
@@ -26,6 +31,36 @@ export function signatureOf(result: RunResult): string {
 
 export type { FailedRun };
 
+/** An oracle's answer to a batch of candidates: the first plan that fails in the same way, or why there is none. */
+export type Answer = Pick<Smallest, 'plan' | 'run'> | 'none-fails' | 'out-of-budget';
+
+/** The loop of all shrinking. It yields each batch to an oracle, and returns whether the smallest plan is minimal. */
+function* shrinking(
+  smallest: Smallest,
+  batches: Candidates,
+): Generator<readonly Plan[], boolean, Answer> {
+  let step = batches.next();
+  while (step.done !== true) {
+    const answer = yield step.value;
+    if (answer === 'out-of-budget') return false;
+    if (answer !== 'none-fails') Object.assign(smallest, answer);
+    step = batches.next(answer !== 'none-fails');
+  }
+  return true;
+}
+
+/** Shrinks `smallest` in place with an oracle that has to wait for its runs. Resolves to true if the plan is minimal. */
+export async function shrinkAsync(
+  smallest: Smallest,
+  batches: Candidates,
+  oracle: (batch: readonly Plan[]) => Promise<Answer>,
+): Promise<boolean> {
+  const loop = shrinking(smallest, batches);
+  let step = loop.next();
+  while (step.done !== true) step = loop.next(await oracle(step.value));
+  return step.value;
+}
+
 export interface ShrinkResult {
   readonly plan: Plan;
   readonly tries: number;
@@ -33,82 +68,53 @@ export interface ShrinkResult {
   readonly isMinimal: boolean;
 }
 
-/** Yields candidates, and is resumed with the run of each that fails in the same way. */
-type Search<Result> = Generator<Plan, Result, FailedRun | undefined>;
-
-/** The budget. `isUrgent` is true until the needless faults are left out, which deserves more time than the rest. */
-type MayGoOn = (isUrgent: boolean) => boolean;
-
-/** `first`: a failed run of the plan. `fails` runs a plan. */
+/**
+ * Shrinks with the exact oracle. `first` is a failed run of the plan, and `fails` simulates a candidate. `mayGoOn` is the budget.
+ * Its `isUrgent` is true until the needless faults are removed, which deserves more time than the rest.
+ */
 export function shrinkPlan(
   plan: Plan,
   first: FailedRun,
   fails: (candidate: Plan) => FailedRun | undefined,
-  mayGoOn: MayGoOn,
+  mayGoOn: (isUrgent: boolean) => boolean,
   lockstep?: Lockstep,
 ): ShrinkResult {
-  const search = smallerPlans({ plan, run: first }, mayGoOn, lockstep);
-  let step = search.next();
-  while (step.done !== true) step = search.next(fails(step.value));
-  return step.value;
-}
-
-/** As `shrinkPlan`, for plans that take their time. */
-export async function shrinkSlowly(
-  plan: Plan,
-  first: FailedRun,
-  fails: (candidate: Plan) => Promise<FailedRun | undefined>,
-  mayGoOn: MayGoOn,
-): Promise<ShrinkResult> {
-  const search = smallerPlans({ plan, run: first }, mayGoOn);
-  let step = search.next();
-  while (step.done !== true) step = search.next(await fails(step.value));
-  return step.value;
-}
-
-function* isStillFailing(smallest: Smallest, candidate: Plan): Search<boolean> {
-  const run = yield candidate;
-  if (run === undefined) return false;
-  smallest.plan = candidate;
-  smallest.run = run;
-  return true;
-}
-
-function* smallerPlans(
-  smallest: Smallest,
-  mayGoOn: MayGoOn,
-  lockstep?: Lockstep,
-): Search<ShrinkResult> {
-  const urgent = [narrowPhases, endEarlier, leaveOutFaults];
-  let stages = [...urgent, leaveOutOperations, leaveOutFaults, endEarlier];
-  if (lockstep !== undefined) stages = [() => leaveOutSteps(smallest, lockstep)];
-  if (smallest.plan.search !== undefined) stages = [simplifyChoices];
+  const smallest: Smallest = { plan, run: first };
   let tries = 0;
-  for (const [index, stage] of stages.entries()) {
-    const search = stage(smallest);
-    for (let step = search.next(); step.done !== true; step = search.next(yield step.value)) {
-      if (!mayGoOn(index < urgent.length)) return { plan: smallest.plan, tries, isMinimal: false };
+  const oracle = (batch: readonly Plan[]): Answer => {
+    for (const candidate of batch) {
+      if (!mayGoOn(smallest.hasFewFaults !== true)) return 'out-of-budget';
       tries++;
+      const run = fails(candidate);
+      if (run !== undefined) return { plan: candidate, run };
     }
-  }
-  return { plan: smallest.plan, tries, isMinimal: true };
+    return 'none-fails';
+  };
+  const loop = shrinking(smallest, candidates(smallest, lockstep));
+  let step = loop.next();
+  while (step.done !== true) step = loop.next(oracle(step.value));
+  return { plan: smallest.plan, tries, isMinimal: step.value };
 }
 
-/** A run with many phases is long, and most of its bugs need only one of them. */
-function* narrowPhases(smallest: Smallest): Search<void> {
-  if ((smallest.plan.phases?.length ?? 0) <= 2) return;
-  const search = narrow(smallest);
-  for (let step = search.next(); step.done !== true; ) {
-    let hasFailed = false;
-    for (const plan of step.value) hasFailed ||= yield* isStillFailing(smallest, plan);
-    step = search.next(hasFailed);
-  }
+/** Random streams are split by label, so removing one fault or client leaves all others as they were. */
+export function* candidates(smallest: Smallest, lockstep?: Lockstep): Candidates {
+  const { search, phases = [] } = smallest.plan;
+  if (search !== undefined) return yield* simplifyChoices(smallest, search.name);
+  if (lockstep !== undefined) return yield* leaveOutSteps(smallest, lockstep);
+  // A run with many phases is long, and most bugs need only one phase.
+  if (phases.length > 2) yield* narrow(smallest);
+  yield* endEarlier(smallest);
+  yield* leaveOutFaults(smallest);
+  smallest.hasFewFaults = true;
+  yield* leaveOutOperations(smallest);
+  yield* leaveOutFaults(smallest);
+  yield* endEarlier(smallest);
 }
 
 /** A run ends at the step that fails, so the later ones are left out without a try. */
-function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Search<void> {
+function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Candidates {
   const cut = (): Behaviour => {
-    const whole = smallest.plan.behaviour as Behaviour;
+    const whole = required(smallest.plan.behaviour, 'the behaviour of a lockstep plan');
     const { length } = factsOf(smallest.run).notes('step');
     const behaviour = { ...whole, steps: whole.steps.slice(0, length) };
     smallest.plan = { ...smallest.plan, behaviour };
@@ -116,26 +122,25 @@ function* leaveOutSteps(smallest: Smallest, lockstep: Lockstep): Search<void> {
   };
   const search = lockstep.shorten(cut());
   for (let next = search.next(); next.done !== true; ) {
-    const fails = yield* isStillFailing(smallest, { ...smallest.plan, behaviour: next.value });
+    const fails = yield [{ ...smallest.plan, behaviour: next.value }];
     next = search.next(fails ? cut().steps.length : undefined);
   }
 }
 
 /** Keeps only the case that failed. The first option of a choice is the simplest, so each choice then tries that one. */
-function* simplifyChoices(smallest: Smallest): Search<void> {
-  const { name = '' } = smallest.plan.search ?? {};
+function* simplifyChoices(smallest: Smallest, name: string): Candidates {
   const taken = (): readonly number[] => factsOf(smallest.run).notes('search')[0]?.value.path ?? [];
   const planWith = (path: readonly number[]): Plan => ({
     ...smallest.plan,
     search: { name, path },
   });
-  yield* isStillFailing(smallest, planWith(taken()));
+  yield [planWith(taken())];
   // Such a case has shrunk its program by itself.
   if (factsOf(smallest.run).program !== undefined) return;
   for (let place = 0; place < taken().length; place++) {
     if (taken()[place] === 0) continue;
-    if (yield* isStillFailing(smallest, planWith(taken().slice(0, place)))) return;
-    yield* isStillFailing(smallest, planWith(taken().with(place, 0)));
+    if (yield [planWith(taken().slice(0, place))]) return;
+    yield [planWith(taken().with(place, 0))];
   }
 }
 
@@ -143,19 +148,18 @@ function* simplifyChoices(smallest: Smallest): Search<void> {
 const MARGINS_MS = [50, 2000];
 
 /** Leaves out what came after the violation. */
-function* endEarlier(smallest: Smallest): Search<void> {
+function* endEarlier(smallest: Smallest): Candidates {
   const { settleMs, timeoutMs } = smallest.plan.final;
   for (const marginMs of MARGINS_MS) {
     const shorter = upToViolation(smallest.plan, smallest.run, marginMs);
-    if (yield* isStillFailing(smallest, { ...shorter, final: { settleMs, timeoutMs } })) return;
-    if (yield* isStillFailing(smallest, shorter)) return;
+    const withPlainEnd = { ...shorter, final: { settleMs, timeoutMs } };
+    if (yield [withPlainEnd, shorter]) return;
   }
 }
 
-/**
- * What the run did until it failed. Each operation begins when it began then, also when others are left out.
- */
+/** What the run did until it failed. Each operation begins when it began then, also when others are left out. */
 function upToViolation(plan: Plan, { result, history }: FailedRun, marginMs: number): Plan {
+  // A run that fails in its setup has no workload phase.
   const startNs = history.find(({ f, value }) => f === 'phase' && value === 'workload')?.time ?? 0;
   const sinceStartMs = (time: number): number => Math.max(0, (time - startNs) / 1e6);
   const failedAt = violationsIn(result.checks)[0]?.anomaly?.time;
@@ -221,11 +225,8 @@ function asTheyRan(
   });
 }
 
-function* leaveOutFaults(smallest: Smallest): Search<void> {
-  yield* leaveOut(smallest, smallest.plan.faults, (faults: readonly PlanFault[]) => ({
-    ...smallest.plan,
-    faults,
-  }));
+function* leaveOutFaults(smallest: Smallest): Candidates {
+  yield* leaveOut(smallest.plan.faults, (faults) => ({ ...smallest.plan, faults }));
 }
 
 interface Begun {
@@ -233,12 +234,12 @@ interface Begun {
   readonly op: PlanOperation;
 }
 
-function* leaveOutOperations(smallest: Smallest): Search<void> {
+function* leaveOutOperations(smallest: Smallest): Candidates {
   const { clients } = smallest.plan;
   const all = clients
     .flatMap(({ id, ops }) => ops.map((op): Begun => ({ client: id, op })))
     .sort((one, other) => (one.op.at ?? 0) - (other.op.at ?? 0));
-  yield* leaveOut(smallest, all, (kept) => {
+  yield* leaveOut(all, (kept) => {
     const ids = new Set(kept.map(({ op }) => op.id));
     const left = clients.map((client) => ({
       ...client,
@@ -252,18 +253,16 @@ function* leaveOutOperations(smallest: Smallest): Search<void> {
  * Leaves out as many items as possible. What matters is mostly the last that happened before the violation: so it looks
  * for the smallest end of the list that is enough, and only then for single items (Zeller's ddmin).
  */
-function* leaveOut<T>(
-  smallest: Smallest,
-  items: readonly T[],
-  planWith: (items: readonly T[]) => Plan,
-): Search<void> {
+function* leaveOut<T>(items: readonly T[], planWith: (items: readonly T[]) => Plan): Candidates {
   let current = items;
   for (let count = 0; count < items.length; count = Math.max(1, 2 * count)) {
     const last = items.slice(items.length - count);
-    if (yield* isStillFailing(smallest, planWith(last))) {
+    if (yield [planWith(last)]) {
       current = last;
       break;
     }
   }
-  yield* deltaDebug(current, (rest) => isStillFailing(smallest, planWith(rest)));
+  yield* deltaDebug(current, function* (rest): Candidates<boolean> {
+    return yield [planWith(rest)];
+  });
 }

@@ -3,8 +3,13 @@
 import { counted } from '../../base/counted.ts';
 import type { Likelihood, Share } from '../../harness/interfaces/result.ts';
 import type { Plan } from '../../harness/plan/plan.ts';
-import { narrow, type Smallest, withThreeTries } from '../../harness/shrink/narrow.ts';
-import { type FailedRun, shrinkSlowly } from '../../harness/shrink/shrink.ts';
+import {
+  type FailedRun,
+  narrow,
+  type Smallest,
+  withThreeTries,
+} from '../../harness/shrink/narrow.ts';
+import { type Answer, candidates, shrinkAsync } from '../../harness/shrink/shrink.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { SideBySide } from '../runs/side-by-side.ts';
 import { type ShrunkRun, sizeOf } from '../stored/shrunk.ts';
@@ -89,22 +94,21 @@ export async function shrinkForReal(
   };
 
   const smallest: Smallest = { plan: withLimit(failed.plan, savedMs), run: failedOf(failed) };
-  const search = narrow(smallest);
   const larger: Plan[] = [];
-  let step = failed.plan.behaviour === undefined ? search.next() : search.return();
-  while (step.done !== true && mayGoOn()) {
-    const plans = step.value;
+  // An interrupted run does not show that its plan passes.
+  const noFailure = (): Answer => (signal.aborted ? 'out-of-budget' : 'none-fails');
+  const sideBySide = async (plans: readonly Plan[]): Promise<Answer> => {
+    if (!mayGoOn()) return 'out-of-budget';
     progress.update(`trying shorter runs than ${sizeOf(smallest.plan, smallest.run.result)}`);
     const tries = Math.min(REPEATS, Math.ceil((2 * nodes.width) / plans.length));
     const run = await nodes.firstFailure(Array.from({ length: tries }, () => plans).flat());
-    if (run !== undefined) {
-      const others = plans.slice(plans.indexOf(run.plan) + 1);
-      larger.unshift(...(chain.length === 0 ? others.slice(0, 2) : [smallest.plan]));
-      Object.assign(smallest, { plan: performedOf(run), run: note(run) });
-    }
-    step = search.next(run !== undefined);
-  }
-  let isMinimal = step.done === true;
+    if (run === undefined) return noFailure();
+    const others = plans.slice(plans.indexOf(run.plan) + 1);
+    larger.unshift(...(chain.length === 0 ? others.slice(0, 2) : [smallest.plan]));
+    return { plan: performedOf(run), run: note(run) };
+  };
+  const isLockstep = failed.plan.behaviour !== undefined;
+  let isMinimal = isLockstep || (await shrinkAsync(smallest, narrow(smallest), sideBySide));
   let best = await mostReliable(
     chain.splice(0).at(-1),
     [withThreeTries(smallest.plan) ?? [], larger].flat(),
@@ -114,19 +118,18 @@ export async function shrinkForReal(
   // The slow search also leaves out operations. It suits a plan that always fails, and is the last resort for any other.
   if (best === undefined || (rateOf(best.share) === 1 && leftMs() > MANY_TURNS * repeatsMs())) {
     const from = best?.run ?? failed;
-    const fails = async (plan: Plan): Promise<FailedRun | undefined> => {
-      progress.update(`trying ${sizeOf(plan)}`);
-      const alike: FinishedRun[] = [];
-      for await (const run of nodes.run([plan, plan])) if (nodes.isAlike(run)) alike.push(run);
-      return alike.length < (best === undefined ? 1 : 2)
-        ? undefined
-        : note(alike.at(-1) as FinishedRun);
-    };
-    const start = withLimit(from.plan, savedMs);
-    const lastRun = nodes.runs + HOPELESS_RUNS;
-    const isHopeful = (): boolean =>
-      mayGoOn() && (best !== undefined || chain.length > 0 || nodes.runs < lastRun);
-    ({ isMinimal } = await shrinkSlowly(start, failedOf(from), fails, isHopeful));
+    const start: Smallest = { plan: withLimit(from.plan, savedMs), run: failedOf(from) };
+    const lastRun = best === undefined ? nodes.runs + HOPELESS_RUNS : Infinity;
+    isMinimal = await shrinkAsync(start, candidates(start), async (plans) => {
+      for (const plan of plans) {
+        if (!mayGoOn() || (chain.length === 0 && nodes.runs >= lastRun)) return 'out-of-budget';
+        progress.update(`trying ${sizeOf(plan)}`);
+        const alike: FinishedRun[] = [];
+        for await (const run of nodes.run([plan, plan])) if (nodes.isAlike(run)) alike.push(run);
+        if (alike.length >= (best ? 2 : 1)) return { plan, run: note(alike.at(-1) as FinishedRun) };
+      }
+      return noFailure();
+    });
     const smaller = await mostReliable(chain.at(-1));
     if (smaller !== undefined && (best === undefined || rateOf(smaller.share) >= 0.5))
       best = smaller;

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseRunOptions } from '../../../src/cli/shared/run-options.ts';
 import { faultKindsOf } from '../../../src/harness/nemesis/faults.ts';
-import { shrinkSlowly, signatureOf } from '../../../src/harness/shrink/shrink.ts';
+import { signatureOf } from '../../../src/harness/shrink/shrink.ts';
+import { shrinkSlowly } from '../../support/harness/shrink-slowly.ts';
 import { toldOf } from '../../support/harness/told.ts';
 import { planSimulator, simulatorOf, workloadIn } from '../../support/programs/test-files.ts';
 import { ECHOES, LISTS } from '../../support/stacks/run.ts';

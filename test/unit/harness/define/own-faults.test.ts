@@ -15,10 +15,11 @@ import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import { faultKindsOf } from '../../../../src/harness/nemesis/faults.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
-import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
+import type { FailedRun } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import { NodeStarts } from '../../../../src/harness/world/shared/node-starts.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
+import { shrinkSlowly } from '../../../support/harness/shrink-slowly.ts';
 
 interface Case {
   readonly fault?: Partial<FaultDefinition>;

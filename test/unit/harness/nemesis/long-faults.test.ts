@@ -9,9 +9,10 @@ import type { FaultRecord } from '../../../../src/harness/interfaces/result.ts';
 import type { Workload } from '../../../../src/harness/interfaces/workload.ts';
 import type { Plan } from '../../../../src/harness/plan/plan.ts';
 import type { RunOutcome } from '../../../../src/harness/run/one-run.ts';
-import { type FailedRun, shrinkSlowly } from '../../../../src/harness/shrink/shrink.ts';
+import type { FailedRun } from '../../../../src/harness/shrink/shrink.ts';
 import { formatPlan, parsePlan } from '../../../../src/harness/store/plan-file.ts';
 import { MockCluster, mockSystem } from '../../../support/harness/mock-cluster.ts';
+import { shrinkSlowly } from '../../../support/harness/shrink-slowly.ts';
 
 interface Store {
   /** A leader that is cut off acknowledges writes, and a failover loses them. */
