@@ -7,7 +7,7 @@ import { violationsIn } from '../../checker/findings.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { RunResult } from '../interfaces/result.ts';
 import { sceneOf } from '../judge/scene.ts';
-import type { Plan, PlanFault, PlanPhase } from '../plan/plan.ts';
+import type { Plan, PlanClient, PlanFault, PlanPhase } from '../plan/plan.ts';
 
 export interface FailedRun {
   readonly result: RunResult;
@@ -27,15 +27,15 @@ export type Candidates<Result = void> = Generator<readonly Plan[], Result, boole
 
 type Faults = readonly PlanFault[];
 
-/** The clients work for so long before the first phase, and after the last fault. */
+/** How long the clients work before each phase, and after the last fault. */
 const MARGIN_MS = 1000;
 /** Longer times without a fault are cut to this. It is longer than the silence before an outage. */
 const GAP_MS = 2000;
-/** The clients keep operations for so much time beyond the plan, for waits and for the recovery. */
+/** The clients keep the operations of this much time beyond the plan, for waits and for the recovery. */
 const RESERVE_MS = 15_000;
 const LONG_MS = 1000;
 const SCALES = [1 / 8, 1 / 4, 1 / 2];
-/** Of the faults of a plan without phases, so many are tried together. */
+/** How many faults are tried together in a plan without phases. */
 const GROUP_SIZE = 4;
 
 export function* narrow(smallest: Smallest): Candidates {
@@ -85,7 +85,7 @@ function suspects(smallest: Smallest): Faults {
 const phaseOf = ({ phases }: Plan, { at = 0 }: PlanFault): PlanPhase | undefined =>
   phases?.findLast((phase) => phase.at <= at);
 
-/** The faults of each phase. That of the evidence leads, and the one after it may have lost a write. The earlier ones follow. */
+/** The faults of each phase: first the phase of the evidence, then the earlier phases from last to first, then the later phases. */
 function suspectedGroups(smallest: Smallest): readonly Faults[] {
   const { plan, run } = smallest;
   const faults = performed(smallest);
@@ -95,7 +95,8 @@ function suspectedGroups(smallest: Smallest): readonly Faults[] {
   const place = anchor === undefined ? 0 : faults.indexOf(anchor);
   const keyOf = (fault: PlanFault): unknown =>
     phaseOf(plan, fault) ?? Math.floor((place - faults.indexOf(fault)) / GROUP_SIZE);
-  const [before, after] = [faults.slice(0, place + 1).reverse(), faults.slice(place + 1)];
+  const before = faults.slice(0, place + 1).reverse();
+  const after = faults.slice(place + 1);
   const keys = [...new Set([...before, ...after].map(keyOf))];
   return keys.map((key) => faults.filter((fault) => keyOf(fault) === key));
 }
@@ -121,12 +122,18 @@ function fewer(smallest: Smallest): readonly Faults[] {
   return lists.filter((list) => list.length > 0 && list.length < length);
 }
 
-/** Returns the plan with only these of its faults, and without the time between them. `scale` shortens the long ones. */
+/**
+ * Returns the plan with only these of its faults, and without the idle time between them. `scale` shortens the long faults.
+ * Each fault keeps the load of its phase. It also keeps its distance to the end of the earlier faults, up to `GAP_MS`, so faults
+ * that overlapped still overlap.
+ */
 export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
   const phases: PlanPhase[] = [{ at: 0, load: 'steady' }];
-  let phase: PlanPhase | undefined;
-  // The end of the faults so far, before and after the cuts.
-  let [oldMs, newMs] = [0, 0];
+  let oldPhase: PlanPhase | undefined;
+  let newPhaseMs = 0;
+  // The end of the faults so far, in the old plan and in the new plan.
+  let oldEndMs = 0;
+  let newEndMs = 0;
   const faults = chosen
     .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
     .map((planned): PlanFault => {
@@ -134,31 +141,26 @@ export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
       if (fault.during !== undefined) return fault;
       const { at = 0 } = fault;
       const holdMs = holdOf(fault) > LONG_MS ? Math.ceil(holdOf(fault) * scale) : holdOf(fault);
-      const own = phaseOf(plan, fault);
-      if (own !== undefined && own !== phase) {
-        [phase, oldMs, newMs] = [own, own.at, newMs + MARGIN_MS];
-        const leadMs = Math.min(GAP_MS, at - own.at);
-        const silentMs = leadMs + Math.ceil(((own.silentMs ?? 0) - (at - own.at)) * scale);
-        phases.push({ at: newMs, load: own.load, ...(silentMs > leadMs && { silentMs }) });
+      const phase = phaseOf(plan, fault);
+      if (phase !== undefined && phase !== oldPhase) {
+        oldPhase = phase;
+        oldEndMs = phase.at;
+        newEndMs += MARGIN_MS;
+        newPhaseMs = newEndMs;
+        phases.push(movedPhase(phase, newPhaseMs, at - phase.at, scale));
       }
-      const startMs = Math.max(phases.at(-1)?.at ?? 0, newMs + Math.min(GAP_MS, at - oldMs));
-      [oldMs, newMs] = [Math.max(oldMs, at + holdOf(fault)), Math.max(newMs, startMs + holdMs)];
+      const startMs = Math.max(newPhaseMs, newEndMs + Math.min(GAP_MS, at - oldEndMs));
+      oldEndMs = Math.max(oldEndMs, at + holdOf(fault));
+      newEndMs = Math.max(newEndMs, startMs + holdMs);
       return { ...fault, at: startMs, heal: fault.heal === 'final' ? 'final' : { after: holdMs } };
     });
   const isBound = faults.some(({ during }) => during !== undefined);
   const timeLimitMs = isBound
     ? plan.knobs.timeLimitMs
-    : Math.ceil(Math.max(newMs, GAP_MS)) + MARGIN_MS;
+    : Math.ceil(Math.max(newEndMs, GAP_MS)) + MARGIN_MS;
   const waitsMs = faults.map(({ failover, takeoverMs = 0 }) => failover?.withinMs ?? takeoverMs);
   const lengthMs = timeLimitMs + RESERVE_MS + Math.max(0, ...waitsMs);
-  const clients = plan.clients.map((client) => {
-    let dueMs = 0;
-    const isDue = ({ at, after = 0 }: Plan['clients'][number]['ops'][number]): boolean => {
-      dueMs = at ?? dueMs + after;
-      return dueMs <= lengthMs;
-    };
-    return { ...client, ops: client.ops.filter(isDue) };
-  });
+  const clients = plan.clients.map((client) => withOperationsUntil(client, lengthMs));
   const { omitted: _, owesFailover, ...rest } = plan;
   const hasFailover = owesFailover === true && faults.some(({ failover }) => failover);
   const knobs = { ...plan.knobs, timeLimitMs };
@@ -170,6 +172,23 @@ export function withFaults(plan: Plan, chosen: Faults, scale = 1): Plan {
     ...(plan.phases && { phases }),
     ...(hasFailover && { owesFailover }),
   };
+}
+
+/** The phase's first fault came `leadMs` after its start. Silence that reached into that fault still does, scaled like the fault. */
+function movedPhase(phase: PlanPhase, at: number, leadMs: number, scale: number): PlanPhase {
+  const { load, silentMs = 0 } = phase;
+  const overlapMs = Math.ceil((silentMs - leadMs) * scale);
+  if (overlapMs <= 0) return { at, load };
+  return { at, load, silentMs: Math.min(GAP_MS, leadMs) + overlapMs };
+}
+
+function withOperationsUntil(client: PlanClient, endMs: number): PlanClient {
+  let dueMs = 0;
+  const ops = client.ops.filter(({ at, after = 0 }) => {
+    dueMs = at ?? dueMs + after;
+    return dueMs <= endMs;
+  });
+  return { ...client, ops };
 }
 
 /** A race may need several tries. Returns undefined unless the plan has one fault, with a time and an end of its own. */

@@ -1,4 +1,7 @@
-/** Shrinks a failure of real nodes. There a plan fails only in some of its runs, so the result is repeated before it is handed over. */
+/**
+ * Shrinks a failure of real nodes. There a plan fails only in some of its runs, so the oracles are statistical: they run each
+ * candidate several times, and the smallest plan is repeated before it is returned.
+ */
 
 import { counted } from '../../base/counted.ts';
 import type { Likelihood, Share } from '../../harness/interfaces/result.ts';
@@ -15,18 +18,195 @@ import type { SideBySide } from '../runs/side-by-side.ts';
 import { type ShrunkRun, sizeOf } from '../stored/shrunk.ts';
 
 const REPEATS = 4;
-/** The search calls a node stuck after so long. The repeats wait as long as the test says. */
+/** The progress limit of a candidate, which saves time if a node is stuck. The repeats use the limit of the test. */
 const QUICK_PROGRESS_MS = 8000;
-/** Leaving out operations takes at least so many runs in a row. */
+/** Removing operations takes at least this many consecutive runs. */
 const MANY_TURNS = 40;
-/** So many runs of the whole plan without the violation show that it seldom fails. */
+/** After this many runs without the violation, a plan fails too seldom to be shrunk. */
 export const HOPELESS_RUNS = 6;
-/** Each fault of a result with at most so many is left out in turn. */
+/** The largest number of faults that are removed one by one, to show which are needed. */
 const EXPLAINED_MAX = 3;
 
-interface Repeated {
-  readonly run: FinishedRun;
+/** How often a plan failed in several runs, and the last run that did. */
+interface Sample {
+  readonly run: FinishedRun | undefined;
   readonly share: Share;
+}
+
+interface Repeated extends Sample {
+  readonly run: FinishedRun;
+}
+
+interface Outcome {
+  /** Undefined if no candidate has failed. */
+  readonly best: Repeated | undefined;
+  readonly isMinimal: boolean;
+}
+
+/** Returns undefined if the violation did not come back. `endMs` is the time at which the context's signal ends all runs. */
+export async function shrinkForReal(
+  failed: FinishedRun,
+  nodes: SideBySide,
+  endMs: number,
+  context: RunContext,
+): Promise<ShrunkRun | undefined> {
+  const shrinker = new RealShrinker(failed, nodes, endMs, context);
+  const narrowed = await shrinker.removeFaults();
+  const { best, isMinimal } = await shrinker.removeOperations(narrowed);
+  if (best === undefined) return undefined;
+  const likelihood = await shrinker.explain(best);
+  const { run } = best;
+  return {
+    plan: run.plan,
+    tries: nodes.runs,
+    isMinimal,
+    regression: narrowed.best?.run ?? failed,
+    run: { ...run, result: { ...run.result, likelihood } },
+  };
+}
+
+class RealShrinker {
+  readonly #failed: FinishedRun;
+  readonly #nodes: SideBySide;
+  readonly #endMs: number;
+  readonly #context: RunContext;
+  /** The time by which the progress limit of a candidate is shorter than that of the test. */
+  readonly #savedMs: number;
+
+  constructor(failed: FinishedRun, nodes: SideBySide, endMs: number, context: RunContext) {
+    this.#failed = failed;
+    this.#nodes = nodes;
+    this.#endMs = endMs;
+    this.#context = context;
+    const { progressMs = QUICK_PROGRESS_MS } = failed.plan.knobs;
+    const isStuck = failed.result.checks.some(
+      ({ verdict, layer }) => verdict === 'violation' && layer === 'progress',
+    );
+    this.#savedMs = isStuck ? Math.max(0, progressMs - QUICK_PROGRESS_MS) : 0;
+  }
+
+  /** The plans of a batch run side by side, and one failed run is enough to accept a plan. */
+  async removeFaults(): Promise<Outcome> {
+    if (this.#failed.plan.behaviour !== undefined) return { best: undefined, isMinimal: true };
+    const smallest = this.#startAt(this.#failed);
+    const larger: Plan[] = [];
+    let found: FinishedRun | undefined;
+    const isMinimal = await shrinkAsync(smallest, narrow(smallest), async (batch) => {
+      if (!this.#hasTime(found)) return 'out-of-budget';
+      const size = sizeOf(smallest.plan, smallest.run.result);
+      this.#context.progress.update(`trying shorter runs than ${size}`);
+      const tries = Math.min(REPEATS, Math.ceil((2 * this.#nodes.width) / batch.length));
+      const run = await this.#nodes.firstFailure(Array(tries).fill(batch).flat());
+      if (run === undefined) return this.#noFailure();
+      const later = batch.slice(batch.indexOf(run.plan) + 1);
+      larger.unshift(...(found === undefined ? later.slice(0, 2) : [smallest.plan]));
+      found = run;
+      return this.#accept(performedOf(run), run);
+    });
+    const repeatedFault = withThreeTries(smallest.plan);
+    if (repeatedFault !== undefined) larger.unshift(repeatedFault);
+    return { best: found && (await this.#mostReliable(found, larger)), isMinimal };
+  }
+
+  /**
+   * Tries the candidates of a simulation, each twice, which is slow. It suits a plan that always fails, and then both runs must
+   * fail. It is also the last resort if `removeFaults` has found nothing, and then one failed run is enough.
+   */
+  async removeOperations(narrowed: Outcome): Promise<Outcome> {
+    const { best } = narrowed;
+    const isAffordable = this.#endMs - Date.now() > MANY_TURNS * this.#repeatsMs();
+    if (best !== undefined && (rateOf(best.share) < 1 || !isAffordable)) return narrowed;
+    const smallest = this.#startAt(best?.run ?? this.#failed);
+    const failuresMin = best === undefined ? 1 : 2;
+    const hopelessRuns = best === undefined ? this.#nodes.runs + HOPELESS_RUNS : Infinity;
+    let found: FinishedRun | undefined;
+    const isMinimal = await shrinkAsync(smallest, candidates(smallest), async (batch) => {
+      for (const plan of batch) {
+        const isHopeless = found === undefined && this.#nodes.runs >= hopelessRuns;
+        if (isHopeless || !this.#hasTime(found)) return 'out-of-budget';
+        this.#context.progress.update(`trying ${sizeOf(plan)}`);
+        const { run, share } = await this.#sample(plan, 2);
+        if (run === undefined || share.failed < failuresMin) continue;
+        found = run;
+        return this.#accept(plan, run);
+      }
+      return this.#noFailure();
+    });
+    const smaller = found && (await this.#mostReliable(found, []));
+    const isBetter = smaller !== undefined && (best === undefined || isReliable(smaller.share));
+    return { best: isBetter ? smaller : best, isMinimal };
+  }
+
+  /** Repeats the plan without each of its faults. That shows nothing if two faults have one kind: each may replace the other. */
+  async explain({ run: { plan }, share }: Repeated): Promise<Likelihood> {
+    const { faults } = plan;
+    const without: Record<string, Share> = {};
+    const hasDistinctKinds = new Set(faults.map(({ kind }) => kind)).size === faults.length;
+    if (share.runs < REPEATS || faults.length > EXPLAINED_MAX || !hasDistinctKinds)
+      return { plan: share, without };
+    for (const removed of faults) {
+      const rest = await this.#repeat({ ...plan, faults: faults.filter((one) => one !== removed) });
+      if (rest.share.runs === REPEATS) without[removed.id] = rest.share;
+    }
+    return { plan: share, without };
+  }
+
+  /** A plan that fails in fewer than half of its repeats gives way to a `larger` plan that fails more often. */
+  async #mostReliable(found: FinishedRun, larger: readonly Plan[]): Promise<Repeated | undefined> {
+    let best: Repeated | undefined;
+    for (const [index, plan] of [performedOf(found), ...larger].entries()) {
+      // A run with the shorter progress limit proves nothing.
+      const known = index === 0 && this.#savedMs === 0 ? found : undefined;
+      const { run = known, share } = await this.#repeat(plan);
+      const isBetter = best === undefined || rateOf(share) > rateOf(best.share);
+      if (run !== undefined && isBetter) best = { run, share };
+      if (isReliable(share) || this.#context.signal.aborted) break;
+    }
+    return best;
+  }
+
+  #repeat(plan: Plan): Promise<Sample> {
+    this.#context.progress.update(`repeating a plan with ${counted(plan.faults.length, 'fault')}`);
+    return this.#sample(this.#withProgressLimit(plan, 0), REPEATS);
+  }
+
+  async #sample(plan: Plan, times: number): Promise<Sample> {
+    const runs: FinishedRun[] = [];
+    for await (const run of this.#nodes.run(Array(times).fill(plan))) runs.push(run);
+    const alike = runs.filter((run) => this.#nodes.isAlike(run));
+    return { run: alike.at(-1), share: { failed: alike.length, runs: runs.length } };
+  }
+
+  #startAt(run: FinishedRun): Smallest {
+    return { plan: this.#withProgressLimit(run.plan, this.#savedMs), run: failedOf(run) };
+  }
+
+  #accept(plan: Plan, run: FinishedRun): Answer {
+    this.#context.progress.line(`still fails with ${sizeOf(run.plan, run.result)}`);
+    return { plan, run: failedOf(run) };
+  }
+
+  /** An interrupted run does not show that its plan passes. */
+  #noFailure(): Answer {
+    return this.#context.signal.aborted ? 'out-of-budget' : 'none-fails';
+  }
+
+  /** Once a smaller plan has been found, enough of the budget must remain to repeat it. */
+  #hasTime(found: FinishedRun | undefined): boolean {
+    if (this.#context.signal.aborted) return false;
+    const neededMs = 2 * this.#nodes.lastMs + 1.5 * this.#repeatsMs();
+    return found === undefined || this.#endMs - Date.now() > neededMs;
+  }
+
+  #repeatsMs(): number {
+    return Math.ceil(REPEATS / this.#nodes.width) * (this.#nodes.lastMs + this.#savedMs);
+  }
+
+  #withProgressLimit(plan: Plan, savedMs: number): Plan {
+    const { progressMs } = this.#failed.plan.knobs;
+    if (progressMs === undefined) return plan;
+    return { ...plan, knobs: { ...plan.knobs, progressMs: progressMs - savedMs } };
+  }
 }
 
 export const failedOf = ({ result, recording }: FinishedRun): FailedRun => ({
@@ -42,118 +222,4 @@ const performedOf = ({ plan, result }: FinishedRun): Plan => ({
 
 const rateOf = ({ failed, runs }: Share): number => failed / Math.max(1, runs);
 
-/** Returns undefined if the violation did not come back. `endMs` is the time at which the context's signal ends all runs. */
-export async function shrinkForReal(
-  failed: FinishedRun,
-  nodes: SideBySide,
-  endMs: number,
-  { progress, signal }: RunContext,
-): Promise<ShrunkRun | undefined> {
-  const { progressMs } = failed.plan.knobs;
-  const isStuck = failed.result.checks.some(
-    ({ verdict, layer }) => verdict === 'violation' && layer === 'progress',
-  );
-  const savedMs = isStuck ? Math.max(0, (progressMs ?? 0) - QUICK_PROGRESS_MS) : 0;
-  const withLimit = (plan: Plan, lessMs: number): Plan =>
-    progressMs === undefined
-      ? plan
-      : { ...plan, knobs: { ...plan.knobs, progressMs: progressMs - lessMs } };
-  const chain: FinishedRun[] = [];
-  const note = (run: FinishedRun): FailedRun => {
-    chain.push(run);
-    progress.line(`still fails with ${sizeOf(run.plan, run.result)}`);
-    return failedOf(run);
-  };
-  const leftMs = (): number => endMs - Date.now();
-  const repeatsMs = (): number => Math.ceil(REPEATS / nodes.width) * (nodes.lastMs + savedMs);
-  const mayGoOn = (): boolean =>
-    !signal.aborted && (chain.length === 0 || leftMs() > 2 * nodes.lastMs + 1.5 * repeatsMs());
-
-  const repeat = async (plan: Plan): Promise<{ run: FinishedRun | undefined; share: Share }> => {
-    progress.update(`repeating a plan with ${counted(plan.faults.length, 'fault')}`);
-    const runs: FinishedRun[] = [];
-    for await (const run of nodes.run(Array(REPEATS).fill(withLimit(plan, 0)))) runs.push(run);
-    const alike = runs.filter((run) => nodes.isAlike(run));
-    return { run: alike.at(-1), share: { failed: alike.length, runs: runs.length } };
-  };
-  /** A plan that fails in fewer than half of its repeats gives way to one of the `larger` ones that does better. */
-  const mostReliable = async (
-    found: FinishedRun | undefined,
-    larger: readonly Plan[] = [],
-  ): Promise<Repeated | undefined> => {
-    let best: Repeated | undefined;
-    for (const [index, plan] of (found ? [performedOf(found), ...larger] : []).entries()) {
-      // A run with the shorter limit proves nothing.
-      const known = index === 0 && savedMs === 0 ? found : undefined;
-      const { run = known, share } = await repeat(plan);
-      if (run !== undefined && rateOf(share) > (best ? rateOf(best.share) : -1))
-        best = { run, share };
-      if (rateOf(share) >= 0.5 || signal.aborted) break;
-    }
-    return best;
-  };
-
-  const smallest: Smallest = { plan: withLimit(failed.plan, savedMs), run: failedOf(failed) };
-  const larger: Plan[] = [];
-  // An interrupted run does not show that its plan passes.
-  const noFailure = (): Answer => (signal.aborted ? 'out-of-budget' : 'none-fails');
-  const sideBySide = async (plans: readonly Plan[]): Promise<Answer> => {
-    if (!mayGoOn()) return 'out-of-budget';
-    progress.update(`trying shorter runs than ${sizeOf(smallest.plan, smallest.run.result)}`);
-    const tries = Math.min(REPEATS, Math.ceil((2 * nodes.width) / plans.length));
-    const run = await nodes.firstFailure(Array.from({ length: tries }, () => plans).flat());
-    if (run === undefined) return noFailure();
-    const others = plans.slice(plans.indexOf(run.plan) + 1);
-    larger.unshift(...(chain.length === 0 ? others.slice(0, 2) : [smallest.plan]));
-    return { plan: performedOf(run), run: note(run) };
-  };
-  const isLockstep = failed.plan.behaviour !== undefined;
-  let isMinimal = isLockstep || (await shrinkAsync(smallest, narrow(smallest), sideBySide));
-  let best = await mostReliable(
-    chain.splice(0).at(-1),
-    [withThreeTries(smallest.plan) ?? [], larger].flat(),
-  );
-  const regression = best?.run ?? failed;
-
-  // The slow search also leaves out operations. It suits a plan that always fails, and is the last resort for any other.
-  if (best === undefined || (rateOf(best.share) === 1 && leftMs() > MANY_TURNS * repeatsMs())) {
-    const from = best?.run ?? failed;
-    const start: Smallest = { plan: withLimit(from.plan, savedMs), run: failedOf(from) };
-    const lastRun = best === undefined ? nodes.runs + HOPELESS_RUNS : Infinity;
-    isMinimal = await shrinkAsync(start, candidates(start), async (plans) => {
-      for (const plan of plans) {
-        if (!mayGoOn() || (chain.length === 0 && nodes.runs >= lastRun)) return 'out-of-budget';
-        progress.update(`trying ${sizeOf(plan)}`);
-        const alike: FinishedRun[] = [];
-        for await (const run of nodes.run([plan, plan])) if (nodes.isAlike(run)) alike.push(run);
-        if (alike.length >= (best ? 2 : 1)) return { plan, run: note(alike.at(-1) as FinishedRun) };
-      }
-      return noFailure();
-    });
-    const smaller = await mostReliable(chain.at(-1));
-    if (smaller !== undefined && (best === undefined || rateOf(smaller.share) >= 0.5))
-      best = smaller;
-  }
-  if (best === undefined) return undefined;
-
-  const { run, share } = best;
-  const without: Record<string, Share> = {};
-  const { faults } = run.plan;
-  // Of several faults of one kind, each may stand in for another.
-  const isExplained =
-    share.runs === REPEATS &&
-    faults.length <= EXPLAINED_MAX &&
-    new Set(faults.map(({ kind }) => kind)).size === faults.length;
-  for (const left of isExplained ? faults : []) {
-    const rest = await repeat({ ...run.plan, faults: faults.filter((fault) => fault !== left) });
-    if (rest.share.runs === REPEATS) without[left.id] = rest.share;
-  }
-  const likelihood: Likelihood = { plan: share, without };
-  return {
-    plan: run.plan,
-    tries: nodes.runs,
-    isMinimal,
-    regression,
-    run: { ...run, result: { ...run.result, likelihood } },
-  };
-}
+const isReliable = (share: Share): boolean => rateOf(share) >= 0.5;
