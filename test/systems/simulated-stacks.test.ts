@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PRELOAD } from '../../src/harness/interfaces/service-program.ts';
 import { NOWHERE, Stepper } from '../../src/harness/world/stepped/stepper.ts';
-import { BUILDS, C_FOLDER } from '../../src/harness/world/stepped/stepper-tools.ts';
+import { BUILDS, C_FOLDER, stepperTools } from '../../src/harness/world/stepped/stepper-tools.ts';
 import { runUmpire } from '../support/cli/command-line.ts';
 import { commandLineArguments } from '../support/cli/programs.ts';
 import { example, newFolder, runStack } from '../support/stacks/run.ts';
@@ -96,6 +96,15 @@ test('the addresses that a server sees do not depend on PATH', () => {
     return readFileSync(`${stepper.folder}/address.txt`, 'utf8');
   });
   expect(addresses).toEqual([expect.stringMatching(/^0x/), addresses[0]]);
+});
+
+test('a scheduler that may not be executed is refused with the error of the system', () => {
+  const tools = stepperTools();
+  const { scheduler } = tools;
+  onTestFinished(() => void Object.assign(tools, { scheduler }));
+  Object.assign(tools, { scheduler: join(newFolder(), 'scheduler') });
+  writeFileSync(tools.scheduler, readFileSync(scheduler), { mode: 0o600 });
+  expect(() => new Stepper(NOWHERE, { command: ['true'] })).toThrow(/cannot be started: EACCES/);
 });
 
 test('the C files compile without a warning', () => {

@@ -1,5 +1,5 @@
 /** The harness's end of one scheduler (scheduler.c). Each exchange blocks, so the simulation stands still while the server runs. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, readSync, writeSync } from 'node:fs';
 import process from 'node:process';
 import { getSystemErrorName } from 'node:util';
@@ -70,14 +70,20 @@ export class Stepper {
   constructor({ host, port }: HostAndPort, program: NodeProgram, limitMs = LIMIT_MS) {
     const { scheduler, library } = stepperTools();
     const env = { PATH: paddedPath(), TZ: 'UTC', [PRELOAD]: `${HOME}/library.so` };
-    this.#child = spawn(scheduler, [host, `${port}`, `${limitMs}`, ...program.command], {
+    const words = [host, `${port}`, `${limitMs}`, ...program.command];
+    this.#child = spawn(scheduler, words, {
       env: { ...env, ...program.environment },
       stdio: ['pipe', 'ignore', 'ignore'],
       // Ctrl-C must not reach the server before the harness.
       detached: true,
     });
     this.#child.on('error', () => {}).unref();
-    if (this.#child.pid === undefined) throw new Error(`${scheduler} cannot be started`);
+    if (this.#child.pid === undefined) {
+      // `spawn` emits its error too late for a constructor, so a blocking attempt gets the reason.
+      const { error } = spawnSync(scheduler, words, { stdio: 'ignore', timeout: limitMs });
+      const reason = (error as NodeJS.ErrnoException | undefined)?.code ?? 'a temporary failure';
+      throw new Error(`${scheduler} cannot be started: ${reason}`);
+    }
     const { _handle: handle } = this.#child.stdin as unknown as Pipe;
     handle.setBlocking(true);
     this.#fd = handle.fd;
