@@ -4,8 +4,10 @@ import { bundleServer } from '../../src/build/bundle.ts';
 import { generatePlan } from '../../src/harness/generate/generator.ts';
 import type { Plan } from '../../src/harness/plan/plan.ts';
 import { describeLikelihood } from '../../src/harness/shrink/likelihood.ts';
+import { HarnessError } from '../../src/harness/support/harness-error.ts';
 import { contextFor, type RunContext } from '../../src/jobs/engine/run-context.ts';
 import { simulationTestbed } from '../../src/jobs/engine/testbed.ts';
+import { failingSimulation } from '../../src/jobs/tasks/shrink.ts';
 import { shrinkInSimulation } from '../../src/jobs/tasks/shrink-plan.ts';
 import { counter } from '../../workloads/counter/workload.ts';
 
@@ -53,4 +55,28 @@ test('a candidate that never ends is given up with the budget', async () => {
     context,
   );
   expect([isMinimal, run.result.verdict]).toEqual([false, 'violation']);
+});
+
+/** The lines that the user sees while a failure of real nodes is tried in simulation. */
+async function linesOfSimulating(workload: string, testbed = context.testbed): Promise<string[]> {
+  const lines: string[] = [];
+  const progress = { update() {}, line: (text: string) => lines.push(text) };
+  const result = { verdict: 'violation', faults: [], checks: [] };
+  const first = { plan: planOf(workload), result, recording: { history: [] } };
+  expect(await failingSimulation(first, { ...context, testbed, progress })).toBeUndefined();
+  return lines;
+}
+
+test('a test that cannot be simulated says why it is shrunk on real nodes', async () => {
+  const refusal = new HarnessError('no-such-world', 'It cannot run.', 'Use another.', 'It has C.');
+  const testbed = { ...context.testbed, programWorld: () => Promise.reject(refusal) };
+  expect(await linesOfSimulating('own-counter', testbed)).toEqual([
+    'not tried in simulation: It cannot run. It has C.',
+  ]);
+});
+
+test('a simulation that ends in a harness error says so', async () => {
+  expect(await linesOfSimulating('fatal-checker')).toEqual([
+    expect.stringMatching(/^the simulation was given up: .*a worker ended with 7/),
+  ]);
 });

@@ -2,6 +2,7 @@
 
 import { basename, resolve } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { messageOf } from '../../base/thrown.ts';
 import { isBuilt } from '../../build/installation.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
 import type { WorldName } from '../../harness/interfaces/world.ts';
@@ -9,6 +10,7 @@ import { isTimed, type Plan } from '../../harness/plan/plan.ts';
 import { narrow, withFaults } from '../../harness/shrink/narrow.ts';
 import { signatureOf } from '../../harness/shrink/shrink.ts';
 import { createRunDirectory, RunDirectory } from '../../harness/store/store.ts';
+import { HarnessError } from '../../harness/support/harness-error.ts';
 import { shellWord } from '../../harness/support/shell-word.ts';
 import type { FinishedRun, RunContext } from '../engine/run-context.ts';
 import type { RealWorldName } from '../engine/testbed.ts';
@@ -176,19 +178,24 @@ async function real(
   return { first, shrunk, runs: runs + nodes.runs };
 }
 
-/** Returns a short plan that fails alike in simulation, if the test can be simulated and one is found. */
-async function failingSimulation(
+/** Returns a short plan that fails in the same way in simulation, if one is found. It prints why a plan cannot be simulated. */
+export async function failingSimulation(
   first: FinishedRun,
   context: RunContext,
 ): Promise<Regression | undefined> {
+  const batch = narrow({ plan: first.plan, run: failedOf(first) }).next().value ?? [];
   const plans: Plan[] = [];
-  for (const plan of narrow({ plan: first.plan, run: failedOf(first) }).next().value ?? []) {
-    // A test that cannot be simulated is shrunk on real nodes.
-    await requireInjectable(plan, 'simulation', context).then(
-      () => plans.push(plan),
-      () => {},
-    );
+  const refusals = new Set<string>();
+  for (const plan of batch) {
+    try {
+      await requireInjectable(plan, 'simulation', context);
+      plans.push(plan);
+    } catch (error) {
+      const hasCause = error instanceof HarnessError && error.why !== undefined;
+      refusals.add(hasCause ? `${error.message} ${error.why}` : messageOf(error));
+    }
   }
+  for (const refusal of refusals) context.progress.line(`not tried in simulation: ${refusal}`);
   context.progress.update('trying whether it also fails in simulation');
   // The plan without faults is the least likely one.
   const ordered = plans.toSorted(
@@ -211,7 +218,10 @@ async function firstFailing(
   const tasks = [...plans, ...reseeded.flat()].map((plan) => ({ plan, keep: 'never' as const }));
   for await (const { plan, result } of runAll(tasks, { world: 'simulation' }, context)) {
     if (signatureOf(result) === signature) return { plan, result };
-    if (result.verdict === 'harness-error') break;
+    if (result.verdict === 'harness-error') {
+      context.progress.line(`the simulation was given up: ${result.sentence}`);
+      break;
+    }
   }
   return undefined;
 }
