@@ -4,12 +4,10 @@ import { comparisonPlan, numbersOf } from '../../workloads/discovery/comparison.
 import type { DiscoveryWorkload } from '../../workloads/discovery/workload.ts';
 import { counted } from '../base/counted.ts';
 import { commandLine } from '../build/installation.ts';
-import { umpireVersion } from '../build/umpire-version.ts';
 import { mergeVerdicts } from '../checker/verdict.ts';
-import { ExitCode, RESULT_VERSION } from '../harness/interfaces/result.ts';
+import { ExitCode } from '../harness/interfaces/result.ts';
 import type { WorldName } from '../harness/interfaces/world.ts';
 import type { Plan } from '../harness/plan/plan.ts';
-import { toJson } from '../harness/plan/plan-hash.ts';
 import { createRunDirectory, RunDirectory } from '../harness/store/store.ts';
 import { shellWord } from '../harness/support/shell-word.ts';
 import { enterWorld } from '../harness/world/namespace/enter.ts';
@@ -18,7 +16,7 @@ import type { RunContext } from '../jobs/engine/run-context.ts';
 import { injectableFaults } from '../jobs/plans/plan-run.ts';
 import { carryOut } from '../jobs/runs/carry-out.ts';
 import { countsOf, pathsOf, saveFinished } from '../jobs/stored/save-run.ts';
-import { writeStoredReports } from '../jobs/stored/stored-reports.ts';
+import { saveJobResult } from '../jobs/stored/stored-reports.ts';
 import { exitCodeOf } from '../jobs/summary/exit-code.ts';
 import { describeEnvironment } from '../jobs/summary/host.ts';
 import type { Summary } from '../jobs/summary/summary.ts';
@@ -94,8 +92,6 @@ export async function compare(
       : `${worst?.title}: ${worst?.result.sentence}`;
   const command = commandOf(asked);
   const stored = {
-    v: RESULT_VERSION,
-    umpireVersion: umpireVersion(),
     name: `comparison of ${names}`,
     ...{ verdict, sentence, world, fault, seed },
     commit: context.commit,
@@ -113,8 +109,7 @@ export async function compare(
     // Other commands take this run where they are given the comparison.
     focus: dirname(worst?.link ?? ''),
   };
-  directory.write('result.json', `${toJson(stored, 1)}\n`);
-  writeStoredReports(directory);
+  saveJobResult(directory, 'comparison', stored);
   const summary: Summary = {
     verdict,
     sentence,

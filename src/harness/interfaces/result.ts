@@ -9,6 +9,9 @@ export const RESULT_FORMAT: StoredFormat = { name: 'a result', version: RESULT_V
 
 export type { Verdict };
 
+/** The `kind` of a `result.json`. A `check` is a stored run that was checked again, and a `job` has many runs. */
+export type ResultKind = 'run' | 'check' | 'job' | 'tolerance' | 'comparison';
+
 export interface FaultRecord {
   readonly id: string;
   readonly kind: string;
@@ -125,6 +128,9 @@ export interface RunResult {
   /** Host, Node version and the like, in words. */
   readonly environment?: Readonly<Record<string, string>>;
 }
+
+/** The content of a `result.json`. Only the kinds `run` and `check` have all properties of a run. */
+export type StoredResult = RunResult & { readonly kind: ResultKind };
 
 /** Exit codes of the command line. */
 export const ExitCode = {

@@ -10,7 +10,7 @@ import { exactText } from '../../base/exact-text.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import type { HistoryEntry } from '../../checker/history.ts';
 import type { Evidence, TimedEvent } from '../interfaces/evidence.ts';
-import { RESULT_FORMAT, type RunResult } from '../interfaces/result.ts';
+import { RESULT_FORMAT, type RunResult, type StoredResult } from '../interfaces/result.ts';
 import type { WireEvent } from '../messages/wire-tap/wire-tap.ts';
 import type { Plan } from '../plan/plan.ts';
 import { toJson } from '../plan/plan-hash.ts';
@@ -86,16 +86,17 @@ export class RunDirectory {
     return parseExactLines(this.#read('tap.ndjson'), this.file('tap.ndjson'), 'body');
   }
 
-  writeResult(result: RunResult): string {
+  writeResult(result: RunResult, kind: 'run' | 'check' = 'run'): string {
     const { umpireVersion: version = umpireVersion() } = result;
-    return this.write('result.json', `${exactText({ ...result, umpireVersion: version }, 1)}\n`);
+    const stored: StoredResult = { ...result, kind, umpireVersion: version };
+    return this.write('result.json', `${exactText(stored, 1)}\n`);
   }
 
   readPlan(): Plan {
     return readPlan(this.file('plan.json'));
   }
 
-  readResult(): RunResult {
+  readResult(): StoredResult {
     const text = this.#read('result.json');
     return upgradeResult(parseStored(text, this.file('result.json'), RESULT_FORMAT));
   }

@@ -32,7 +32,7 @@ export function checkRun(
   const result = traits?.withNames?.(renewed, plan) ?? renewed;
   const checked = createDatedDirectory(realpathSync(directory.path), 'checks', Date.now());
   const { verdict, reasons, seed, planHash, traceHash } = result;
-  const resultFile = checked.writeResult(result);
+  const resultFile = checked.writeResult(result, 'check');
   const report = writeRunReports(checked.path, reportInput(plan, result, recording));
   const summary: Summary = {
     ...{ verdict, sentence: result.sentence, reasons, seed, planHash, traceHash },

@@ -2,13 +2,7 @@
 
 import { counted } from '../../base/counted.ts';
 import { commandLine } from '../../build/installation.ts';
-import { umpireVersion } from '../../build/umpire-version.ts';
-import {
-  ExitCode,
-  type Goal,
-  RESULT_VERSION,
-  type RunResult,
-} from '../../harness/interfaces/result.ts';
+import { ExitCode, type Goal, type RunResult } from '../../harness/interfaces/result.ts';
 import { coverageOf } from '../../harness/judge/coverage.ts';
 import { operationsText } from '../../harness/judge/judge.ts';
 import { sumDriven } from '../../harness/judge/lockstep.ts';
@@ -23,7 +17,7 @@ import { writeRows } from './job-rows.ts';
 import { isSameRun, saveFailures, type TriagedRuns } from './save-failures.ts';
 import { countsOf, leadsOf, nodePathsOf, pathsOf, saveOrSay, serverVersionOf } from './save-run.ts';
 import type { StoredJob } from './stored-jobs.ts';
-import { writeStoredReports } from './stored-reports.ts';
+import { saveJobResult } from './stored-reports.ts';
 
 export interface ManyRunsAsked {
   readonly name: string;
@@ -84,7 +78,6 @@ function saveMany(
     return { ...result, replay: [commandLine('replay', many.argumentsFor(result))] };
   });
   const stored: StoredJob = {
-    ...{ v: RESULT_VERSION, umpireVersion: umpireVersion() },
     ...{ name: asked.name, verdict, sentence, reasons: allReasons, remarks: ownRemarks, failures },
     ...(plantedBugs.length > 0 ? { plantedBugs } : {}),
     date: new Date(asked.startedMs).toISOString(),
@@ -109,8 +102,7 @@ function saveMany(
     }),
   };
   writeRows(directory, rows);
-  directory.write('result.json', `${JSON.stringify(stored, null, 1)}\n`);
-  writeStoredReports(directory);
+  saveJobResult(directory, 'job', stored);
   const exitCode =
     many.isInterrupted && many.isStoppedAtFailure !== true
       ? ExitCode.interrupted

@@ -3,12 +3,19 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { commandLine } from '../../build/installation.ts';
+import { umpireVersion } from '../../build/umpire-version.ts';
 import type { Verdict } from '../../checker/verdict.ts';
-import type { RunResult } from '../../harness/interfaces/result.ts';
+import {
+  RESULT_VERSION,
+  type ResultKind,
+  type RunResult,
+} from '../../harness/interfaces/result.ts';
+import { toJson } from '../../harness/plan/plan-hash.ts';
 import { followLatest } from '../../harness/store/latest-run.ts';
 import { upgradeChecks } from '../../harness/store/migrations/result.ts';
 import { keepEarlier, RunDirectory } from '../../harness/store/store.ts';
 import { HarnessError } from '../../harness/support/harness-error.ts';
+import { damaged } from '../../harness/support/stored-format.ts';
 import {
   REPORT_FILES,
   writeComparisonReports,
@@ -31,34 +38,53 @@ export interface WrittenReport {
 /** By the name of a checker: what it tests. */
 type Properties = ReadonlyMap<string, string>;
 
+/** Stores the result of many runs, and writes its reports. The other files that the reports read must be stored already. */
+export function saveJobResult(
+  directory: RunDirectory,
+  kind: Exclude<ResultKind, 'run' | 'check'>,
+  result: object,
+): void {
+  const stored = { v: RESULT_VERSION, kind, umpireVersion: umpireVersion(), ...result };
+  directory.write('result.json', `${toJson(stored, 1)}\n`);
+  writeStoredReports(directory);
+}
+
 /** Writes the reports of the `result.json` in this directory, whichever command has stored it. */
-export function writeStoredReports(directory: RunDirectory, known?: Properties): WrittenReport {
+function writeStoredReports(directory: RunDirectory, known?: Properties): WrittenReport {
   const { path } = directory;
   const result = directory.readResult();
-  const { verdict } = result;
+  const { kind, verdict } = result;
   const completed = <Part extends { readonly result: RunResult }>(part: Part): Part => ({
     ...part,
     result: upgradeChecks(part.result, known),
   });
-  if ('systems' in result) {
-    const input = readComparison(directory, result);
-    const systems = input.systems.map(completed);
-    return { verdict, report: writeComparisonReports(path, { ...input, systems }) };
+  switch (kind) {
+    case 'run':
+    case 'check': {
+      // `check` stores its result in `RUN/checks/TIME`.
+      const run = kind === 'check' ? new RunDirectory(join(path, '../..')) : directory;
+      const input = withPresentPaths(run, readReportInput(run, directory));
+      return { verdict, report: writeRunReports(path, completed(input)) };
+    }
+    case 'job': {
+      const { input, gap } = readJob(directory, result);
+      // The first reports of such a job show more than these can.
+      if (gap !== undefined) for (const name of REPORT_FILES) keepEarlier(directory.file(name));
+      const rows = input.rows.map(completed);
+      const focus = input.focus && completed(input.focus);
+      const report = writePortfolioReports(path, { ...input, rows, ...(focus && { focus }) });
+      return { verdict, gap, report };
+    }
+    case 'tolerance':
+      return { verdict, report: writeToleranceReports(path, readTolerance(directory, result)) };
+    case 'comparison': {
+      const input = readComparison(directory, result);
+      const systems = input.systems.map(completed);
+      return { verdict, report: writeComparisonReports(path, { ...input, systems }) };
+    }
+    default:
+      throw damaged(directory.file('result.json'), `kind: ${toJson(kind)} is not known`);
   }
-  if ('tables' in result)
-    return { verdict, report: writeToleranceReports(path, readTolerance(directory, result)) };
-  if ('runs' in result || 'selfCheck' in result) {
-    const { input, gap } = readJob(directory, result);
-    // The first reports of such a job show more than these can.
-    if (gap !== undefined) for (const name of REPORT_FILES) keepEarlier(directory.file(name));
-    const [rows, focus] = [input.rows.map(completed), input.focus && completed(input.focus)];
-    const report = writePortfolioReports(path, { ...input, rows, ...(focus && { focus }) });
-    return { verdict, gap, report };
-  }
-  // `check` stores its result in `RUN/checks/TIME`.
-  const run = 'checkedBy' in result ? new RunDirectory(join(path, '../..')) : directory;
-  const input = withPresentPaths(run, readReportInput(run, directory));
-  return { verdict, report: writeRunReports(path, completed(input)) };
 }
 
 /** These folders of a run hold files of its nodes, whatever their names are. */

@@ -1,8 +1,7 @@
 /** Observes which servers serve under patterns of failures, and stores the result with its report. */
 
 import { register } from '../../../workloads/register/workload.ts';
-import { umpireVersion } from '../../build/umpire-version.ts';
-import { ExitCode, RESULT_VERSION } from '../../harness/interfaces/result.ts';
+import { ExitCode } from '../../harness/interfaces/result.ts';
 import { toJson } from '../../harness/plan/plan-hash.ts';
 import { createRunDirectory, type RunDirectory } from '../../harness/store/store.ts';
 import type { WorldObservations } from '../../harness/tolerance/compare.ts';
@@ -13,7 +12,7 @@ import type { JobCommands } from '../../jobs/stored/portfolio-summary.ts';
 import { saveFailures } from '../../jobs/stored/save-failures.ts';
 import { summarizeMany } from '../../jobs/stored/save-many.ts';
 import { pathsOf } from '../../jobs/stored/save-run.ts';
-import { writeStoredReports } from '../../jobs/stored/stored-reports.ts';
+import { saveJobResult } from '../../jobs/stored/stored-reports.ts';
 import { exitCodeOf } from '../../jobs/summary/exit-code.ts';
 import { describeEnvironment } from '../../jobs/summary/host.ts';
 import type { Summary } from '../../jobs/summary/summary.ts';
@@ -37,8 +36,6 @@ export async function runTolerance(
   const { failures } = saveFailures(directory, triaged);
   const next = [...failures.slice(0, 1).map((group) => group.command), command];
   const result = {
-    v: RESULT_VERSION,
-    umpireVersion: umpireVersion(),
     name: 'tolerance',
     ...judged,
     ...{ sizes, seed, zoo, commit: context.commit },
@@ -48,9 +45,8 @@ export async function runTolerance(
     replay: next,
     failures,
   };
-  directory.write('result.json', `${toJson(result, 1)}\n`);
   saveObservations(directory, seen);
-  writeStoredReports(directory);
+  saveJobResult(directory, 'tolerance', result);
   const { verdict, sentence, reasons, tables } = judged;
   const observations = seen.flatMap((world) => world.observations);
   const count = (wanted: Outcome): number =>

@@ -1,11 +1,20 @@
 /** Upgrades `result.json`, of a run or of any other command. Its shape may not have been checked yet. */
 import { withProperties } from '../../../checker/properties.ts';
-import type { RunResult } from '../../interfaces/result.ts';
+import type { ResultKind, RunResult, StoredResult } from '../../interfaces/result.ts';
 import { isObject } from '../../support/stored-format.ts';
 
 /** A result from before 0.1.0 has no version. It must not get the version of this code if it is stored again. */
-export function upgradeResult(stored: RunResult): RunResult {
-  return { ...upgradeTexts(stored), umpireVersion: stored.umpireVersion ?? null };
+export function upgradeResult(stored: RunResult & { readonly kind?: ResultKind }): StoredResult {
+  const { kind = kindOf(stored), umpireVersion = null } = stored;
+  return { ...upgradeTexts(stored), kind, umpireVersion };
+}
+
+/** Earlier releases stored no `kind`, so only the properties of a result show which command wrote it. */
+function kindOf(stored: object): ResultKind {
+  if ('systems' in stored) return 'comparison';
+  if ('tables' in stored) return 'tolerance';
+  if ('runs' in stored || 'selfCheck' in stored) return 'job';
+  return 'checkedBy' in stored ? 'check' : 'run';
 }
 
 /** The part of the upgrade that also applies to the results in the lines of a shard, which never have a version. */

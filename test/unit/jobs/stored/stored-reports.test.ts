@@ -37,6 +37,7 @@ test('the commands of a moved run name its present place', async () => {
 
 test.each([
   [{ date: 'yesterday' }, 'date'],
+  [{ kind: 'survey' }, 'kind: "survey" is not known'],
   [{ selfCheck: null }, 'selfCheck'],
   [{ runs: undefined }, 'runs'],
   [{ focus: 'runs/../../elsewhere' }, 'focus: not a run of this job'],

@@ -41,14 +41,25 @@ test('a result gets the present wording, and no version of this code', () => {
     reasons: [sentence, 'another reason'],
     checks: [{ anomalies: [{ message }] }],
   });
-  const present = { ...resultOf(BUG_LAST, 'twice'), umpireVersion: null };
+  const present = { ...resultOf(BUG_LAST, 'twice'), kind: 'run', umpireVersion: null };
   expect(upgradeResult(resultOf(BUG_FIRST, 'split brain: twice'))).toEqual(present);
   expect(upgradeResult(present)).toEqual(present);
 });
 
 test('a result that is no violation keeps its sentence, and a damaged one is left to its reader', () => {
   const stored = { verdict: 'unknown', sentence: BUG_FIRST, checks: [null], umpireVersion: '1' };
-  expect(upgradeResult(stored)).toEqual(stored);
+  expect(upgradeResult(stored)).toEqual({ ...stored, kind: 'run' });
+});
+
+test.each([
+  [{ checks: [] }, 'run'],
+  [{ checks: [], checkedBy: '0.2.0+a' }, 'check'],
+  [{ runs: [], selfCheck: [] }, 'job'],
+  [{ tables: [], checks: [] }, 'tolerance'],
+  [{ systems: [] }, 'comparison'],
+  [{ kind: 'job', tables: [] }, 'job'],
+])('a result with %j has the kind %s', (stored, kind) => {
+  expect(upgradeResult({ verdict: 'pass', sentence: '', ...stored }).kind).toBe(kind);
 });
 
 test('a check gets the property that its system knows', () => {
