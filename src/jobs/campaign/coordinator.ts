@@ -139,6 +139,7 @@ function openQueue(redis: CampaignRedis, campaign: Campaign): BatchQueue {
     prefix: PREFIX,
     streams: { events: { maxLen: EVENTS_MAX } },
   });
+  // The queue repeats the errors of its connection, which `openRedis` reports.
   queue.on('error', () => {});
   return queue;
 }

@@ -1,5 +1,6 @@
 /** Finds out what the worlds of this host can inject, without starting a node. Errors and hints advise a world by that. */
 
+import { messageOf } from '../../base/thrown.ts';
 import { type FaultKind, hasCondition } from '../../harness/interfaces/fault-kind.ts';
 import type { System } from '../../harness/interfaces/system.ts';
 import type { Abilities, World, WorldName } from '../../harness/interfaces/world.ts';
@@ -53,9 +54,11 @@ export async function worldWithFaults(
   context: RunContext,
 ): Promise<WorldName | undefined> {
   if (plan.running !== undefined) return undefined;
-  // A world that cannot be made is not a candidate.
-  const tryWorld = (name: WorldName) =>
-    abilitiesOf(name, plan, system, context).catch(() => undefined);
+  const tryWorld = (name: WorldName): Promise<Abilities | undefined> =>
+    abilitiesOf(name, plan, system, context).catch((error: unknown) => {
+      context.progress.detail?.(`the ${name} world is not an alternative: ${messageOf(error)}`);
+      return undefined;
+    });
   const processes = await tryWorld('process');
   const hasNamespaces = system.program !== undefined && worldOfProcesses() === 'namespace';
   const worlds = [

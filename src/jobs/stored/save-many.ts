@@ -1,5 +1,6 @@
 /** Saves many runs with one report and one verdict, and summarizes them. */
 
+import { required } from '../../base/assert.ts';
 import { counted } from '../../base/counted.ts';
 import { commandLine } from '../../build/installation.ts';
 import { ExitCode, type Goal, type RunResult } from '../../harness/interfaces/result.ts';
@@ -53,12 +54,12 @@ function saveMany(
   const version = serverVersionOf(results, traits);
   const plantedBugs = [...new Set(results.flatMap((result) => result.plantedBugs ?? []))];
   const good =
-    `Nothing wrong in ${counted(counts.runs ?? 0, 'run')} and ${operationsText(counts.operations ?? 0, counts.ok ?? 0)}; ` +
-    `${counted(counts.faultsVerified ?? 0, 'fault')} verified${goalsPart(goals)}.`;
+    `Nothing wrong in ${counted(counts.runs, 'run')} and ${operationsText(counts.operations, counts.ok)}; ` +
+    `${counted(counts.faultsVerified, 'fault')} verified${goalsPart(goals)}.`;
   const sentence =
     verdict === 'pass'
       ? namingPlantedBugs({ verdict, sentence: good }, plantedBugs)
-      : (reasons[0] ?? '');
+      : required(reasons[0], 'the reason of a verdict other than pass');
   const first = many.groups.find(({ results: [one] }) => one.verdict === verdict)?.results[0];
   // If no single run decided the verdict, show the first one on real servers, or else the last simulated one.
   const shown =

@@ -34,7 +34,9 @@ export interface Saving {
   readonly argumentsFor?: ArgumentsFor | undefined;
 }
 
-export function countsOf(results: readonly RunResult[]): Record<string, number> {
+type Count = 'runs' | 'operations' | 'ok' | 'fail' | 'info' | 'faults' | 'faultsVerified';
+
+export function countsOf(results: readonly RunResult[]): Record<Count, number> {
   const counts = { runs: results.length, ok: 0, fail: 0, info: 0, faults: 0, faultsVerified: 0 };
   for (const { counts: kinds, faults } of results) {
     for (const { ok, fail, info } of Object.values(kinds)) {

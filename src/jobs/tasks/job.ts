@@ -1,6 +1,7 @@
 /** A job is a request for one system in one world. The main job, `run`, `test` and `maelstrom test` do theirs here, whole or as a shard. */
 
 import { createHash } from 'node:crypto';
+import { required } from '../../base/assert.ts';
 import { inWordsOf } from '../../base/node-word.ts';
 import { umpireVersion } from '../../build/umpire-version.ts';
 import { ExitCode } from '../../harness/interfaces/result.ts';
@@ -172,7 +173,8 @@ export function summarizeJob(
   for (const line of job.detailsOn?.(many) ?? []) progress.detail?.(line);
   for (const line of job.remarksOn?.(many) ?? []) progress.line(line);
   const { name, again, options } = job;
-  const asked = { name: `${name} batch`, seed: options.seed ?? '', again, ...about };
+  const seed = required(options.seed, 'the seed of the job');
+  const asked = { name: `${name} batch`, seed, again, ...about };
   const summary = summarizeMany(directory, asked, many);
   if (job.world === 'simulation') writePortfolioSummary(directory, many, summary, job, about);
   return summary;

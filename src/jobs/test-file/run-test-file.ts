@@ -2,11 +2,13 @@
  * Runs a test file from a test runner. `umpire test` runs in a process of its own, because namespaces need a new process,
  * and the fake timers and mocks of the runner must not reach the harness.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { required } from '../../base/assert.ts';
 import { plainLines } from '../../base/plain-text.ts';
 import { isBuilt, projectRoot } from '../../build/installation.ts';
 import type { Verdict } from '../../checker/verdict.ts';
@@ -141,7 +143,7 @@ export async function runTestFile(
     verdict,
     sentence,
     seed,
-    report: resolve(cwd, paths.report ?? ''),
+    report: resolve(cwd, required(paths.report, 'the path of the report')),
   };
   if (verdict === 'pass') return result;
   const title = verdict.toUpperCase().replace('-', ' ');

@@ -120,8 +120,9 @@ function requireAllUsed(
 }
 
 function requireModule({ module }: System, path: string): void {
-  const file = resolve(dirname(path), module ?? '');
-  if (module === undefined || statSync(file, { throwIfNoEntry: false })?.isFile()) return;
+  if (module === undefined) return;
+  const file = resolve(dirname(path), module);
+  if (statSync(file, { throwIfNoEntry: false })?.isFile()) return;
   throw new UsageError({
     code: 'no-module',
     what: `The module ${module} of ${path} is not a file.`,
@@ -152,9 +153,14 @@ async function withServiceFaults(
     );
     const { withComposeFaults } = await import('../../harness/define/compose-faults.ts');
     const { file, nodes } = system.compose;
-    // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.
-    const read = await readComposeFile(resolve(dirname(path), file), nodes).catch(() => undefined);
-    systems.set(system, read === undefined ? system : withComposeFaults(system, read));
+    try {
+      const read = await readComposeFile(resolve(dirname(path), file), nodes);
+      systems.set(system, withComposeFaults(system, read));
+    } catch (error) {
+      if (!(error instanceof HarnessError && error.code === 'compose-unreadable')) throw error;
+      // A run reports a file that cannot be read. Other tasks, such as a check of a stored run, do not need it.
+      systems.set(system, system);
+    }
   }
   return workloads.map((one) => {
     const system = systems.get(one.system);
