@@ -83,6 +83,8 @@ export function keepServiceData(
   target: string,
   openScript: string | undefined,
 ): void {
+  // A service that has never started has no data.
+  if (!existsSync(data)) return;
   try {
     const names = readdirSync(data, { recursive: true, encoding: 'utf8' });
     if (names.length === 0) return;
@@ -93,7 +95,17 @@ export function keepServiceData(
     moveFiles(data, join(target, 'data'));
     if (openScript !== undefined) writeFileSync(join(target, SCRIPT), `${openScript}\n`);
   } catch (error) {
-    if (existsSync(target)) writeFileSync(join(target, NOTE), messageOf(error));
+    leaveNote(target, messageOf(error));
+  }
+}
+
+/** If the disk takes no note either, the reason becomes a warning of the process. */
+function leaveNote(target: string, reason: string): void {
+  try {
+    mkdirSync(target, { recursive: true });
+    writeFileSync(join(target, NOTE), reason);
+  } catch {
+    process.emitWarning(`the data of ${basename(target)} was not kept: ${reason}`);
   }
 }
 

@@ -50,7 +50,10 @@ function* readCapture(onSegment: (segment: Segment) => void): Parser {
   const isLittle = [MAGIC_MICROSECONDS, MAGIC_NANOSECONDS].includes(header.getUint32(0, true));
   const magic = header.getUint32(0, isLittle);
   if (magic !== MAGIC_MICROSECONDS && magic !== MAGIC_NANOSECONDS) {
-    throw new PcapError(`a capture does not begin with 0x${magic.toString(16)}`);
+    const expected = `0x${MAGIC_MICROSECONDS.toString(16)} or 0x${MAGIC_NANOSECONDS.toString(16)}`;
+    throw new PcapError(
+      `a capture must begin with ${expected}, but this one begins with 0x${magic.toString(16)}`,
+    );
   }
   const link = header.getUint32(20, isLittle) & 0xffff;
   if (link !== LINK_ETHERNET) throw new PcapError(`packets of link type ${link}, not Ethernet`);

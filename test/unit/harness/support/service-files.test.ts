@@ -76,3 +76,10 @@ test('data beyond the limit leaves only a note', () => {
   expect(readFileSync(note, 'utf8')).toBe('it has 257 MB, and the limit is 256 MB');
   expect(others).toEqual({ name: 'db' });
 });
+
+test('data that cannot be read leaves a note with the error', () => {
+  const folder = scratch();
+  writeFileSync(join(folder, 'data'), 'not a folder');
+  keepServiceData(join(folder, 'data'), join(folder, 'held/db'), 'ls');
+  expect(readFileSync(join(folder, 'held/db/not-kept.txt'), 'utf8')).toContain('ENOTDIR');
+});

@@ -106,7 +106,9 @@ describe('a capture', () => {
   });
 
   test('that is none, or that lacks bytes, is refused', () => {
-    expect(() => segmentsOf(new Uint8Array(64), 64)).toThrow('does not begin with');
+    expect(() => segmentsOf(new Uint8Array(64), 64)).toThrow(
+      'a capture must begin with 0xa1b2c3d4 or 0xa1b23c4d, but this one begins with 0x0',
+    );
     expect(() => segmentsOf(captureOf([up(1, 16, 'hello')], 2), 512)).toThrow('cut short');
   });
 });
